@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { GateSubject } from '../result/documents/gate.ts';
+import { sampleServiceGate } from '../report/text/testing/sample-gate.ts';
 import type { Experiment } from './rounds/experiment.ts';
-import { gateExit } from './gate-exit.ts';
+import { concludeGate } from './gate-verdict.ts';
 import { budgetFor } from './gate.ts';
 import { subjectsOf } from './rounds/judge-series.ts';
 import { doubtIfDiluted } from './subjects/benchmarks/benchmark-subjects.ts';
@@ -33,10 +34,7 @@ function seriesOf(better: GateSubject['better'], ratio: number, over: Partial<Se
 const subjectOf = (series: Series) => subjectsOf([series], 'the budget')[0] as GateSubject;
 
 const exitOf = (subject: GateSubject, strict = false) =>
-  gateExit(
-    { status: 'complete', subjects: [subject], counts: [], added: [], broken: [] } as unknown as Parameters<typeof gateExit>[0],
-    strict,
-  );
+  concludeGate({ ...sampleServiceGate(), subjects: [subject] }, { strict }).exit;
 
 test.each([
   ['less time', 'lower', 0.8, 'faster'],

@@ -10,16 +10,17 @@ import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
 import { type Acceptance, type Gate, GATE_VERSION, type GateSubject } from '../result/documents/gate.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
-import { gateExit } from './gate-exit.ts';
+import { askAbout } from '../report/text/gate/gate-questions.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
+import { concludeGate, findOpenFigures, type GateRules } from './gate-verdict.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
 import type { GateLists } from './lists/listed-ids.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
 import { readThresholds } from './lists/thresholds.ts';
 import { pinnableCores } from './rounds/cores.ts';
 import { subjectsOf } from './rounds/judge-series.ts';
-import { playRounds, RERUN_SHARE } from './rounds/play-rounds.ts';
+import { isPrimary, playRounds, RERUN_SHARE } from './rounds/play-rounds.ts';
 import { BenchmarkProcessError } from './subjects/benchmarks/benchmark-process.ts';
 import { listBenchmarkSubjects } from './subjects/benchmarks/benchmark-subjects.ts';
 import { noBenchmarkText, requireBenchmarkFiles } from './subjects/benchmarks/missing-benchmarks.ts';
@@ -53,7 +54,9 @@ export interface GateOutcome {
 export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const { clock, seed, signal, onProgress, shard } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
-  const accepted = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
+  const entries = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
+  const accepted = entries.filter((each) => each.unanswered === undefined);
+  const gaps = entries.filter((each) => each.unanswered === true);
   const renamings = await readRenamings(join(options.checkout, 'results', 'renamed.json'));
   const thresholds = await readThresholds(options.thresholdsPath);
   const startedWallMs = clock.wallTime();
@@ -79,7 +82,11 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   for (const listing of listings) groups.push(await listing.prepare());
   const budgetMs = options.budgetMs ?? budgetFor(groups.map(({ cost }) => cost));
   const setUpSeconds = (clock.now() - startMs) / 1_000;
-  const measured = await measure(groups, acceptances, budgetMs, context);
+  const rules = { acceptances, gaps, minChange: options.minChange, strict: options.strict };
+  const planned = groups
+    .flatMap(({ experiments }) => experiments)
+    .flatMap(({ metrics }) => metrics.filter(isPrimary).map(askAbout));
+  const measured = await measure(groups, rules, budgetMs, context);
   const result: Omit<Gate, 'exit'> = {
     schema: 'windtunnel-gate',
     schemaVersion: GATE_VERSION,
@@ -107,7 +114,8 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
     unused: findUnused(acceptances, measured.subjects, groups, options),
   };
   const isUnpaired = listings.some(({ isInBase }) => isInBase) && !listings.some(({ hasPairs }) => hasPairs);
-  return { gate: { ...result, exit: gateExit(result, options.strict, isUnpaired) }, profiles };
+  const answers = groups.flatMap((group) => group.answers?.() ?? []);
+  return { gate: concludeGate(result, { ...rules, planned, answers, isUnpaired }), profiles };
 }
 
 /** @throws BenchmarkProcessError if there is nothing to measure */
@@ -124,7 +132,7 @@ async function listSubjects(context: GateContext, given: GateLists) {
 /** Counts, plays the rounds of all groups in turns, and explains what got slower. */
 async function measure(
   groups: readonly SubjectGroup[],
-  acceptances: readonly Acceptance[],
+  rules: Required<GateRules>,
   budgetMs: number,
   context: GateContext,
 ): Promise<Pick<Gate, 'subjects' | 'counts'>> {
@@ -133,11 +141,15 @@ async function measure(
   const counted: GateSubject[] = [];
   for (const group of groups) counted.push(...((await group.count?.(endMs - clock.now())) ?? []));
   const timed = groups.flatMap(({ experiments }) => experiments).filter((each) => !counted.some(({ id }) => id === each.id));
-  const series = await playRounds(timed, { ...context, budgetMs: endMs - clock.now() });
+  const series = await playRounds(timed, {
+    ...context,
+    budgetMs: endMs - clock.now(),
+    findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules),
+  });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
   let subjects: readonly GateSubject[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
-  subjects = subjects.map((subject) => accept(subject, acceptances));
+  subjects = subjects.map((subject) => accept(subject, rules.acceptances));
   // Scenarios go first, so that their systems have stopped when benchmarks are profiled.
   for (const group of groups.toReversed()) subjects = (await group.explain?.(subjects)) ?? subjects;
   const fields = { subjects: [...subjects], counts: [] };

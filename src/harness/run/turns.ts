@@ -3,6 +3,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Random } from '../../runtime/random.ts';
+import { type SampleSet, selectSamples } from '../load/statistics/threshold-samples.ts';
+import type { AnyThreshold } from '../load/statistics/threshold-verdicts.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { givenNames } from '../scenario/k6/given-variables.ts';
@@ -16,6 +18,12 @@ import { type RunScenarioOptions, startGenerators, startSystem } from './run.ts'
 import { resultOf } from './scenario-result.ts';
 import { beginSinglePass, type SinglePass } from './single-pass.ts';
 
+export interface PlayedTurn {
+  readonly result: ScenarioResult;
+  /** Returns the samples of one of the scenario's thresholds on a distribution. */
+  readonly selectSamples: (threshold: AnyThreshold) => SampleSet | undefined;
+}
+
 export interface Turns extends AsyncDisposable {
   readonly system: Pick<RunningSystem, 'network'>;
   /**
@@ -23,7 +31,7 @@ export interface Turns extends AsyncDisposable {
    * @param slices if given, the turn lasts for their period, and starts operations only in its own slices
    * @throws LaunchError if a member has ended; GeneratorError if a generator has failed
    */
-  play(slices?: Slices): Promise<ScenarioResult>;
+  play(slices?: Slices): Promise<PlayedTurn>;
   /** Begins a pass of single requests, between two turns. */
   readonly beginPass: () => Promise<SinglePass>;
 }
@@ -57,7 +65,7 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
 
-  async function play(slices?: Slices): Promise<ScenarioResult> {
+  async function play(slices?: Slices): Promise<PlayedTurn> {
     const played = slices === undefined ? scenario : lasting(scenario, slices.periodMs);
     await using turn = new AsyncDisposableStack();
     const members = turn.adopt(new RunMembers(played, options), (each) => each.close());
@@ -80,7 +88,10 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
       historyFiles: [],
       metricsFile: '',
     });
-    return { ...result, memberResources: seen.resources };
+    return {
+      result: { ...result, memberResources: seen.resources },
+      selectSamples: (threshold) => selectSamples(threshold, measured.recorder),
+    };
   }
 
   const beginPass = () => beginSinglePass(scenario, generators, system.calls, options);

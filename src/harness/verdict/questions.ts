@@ -3,7 +3,7 @@
 
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatCount, plural } from '../../runtime/numbers.ts';
-import type { PlannedQuestion, Question } from '../result/parts/questions.ts';
+import { type PlannedQuestion, type Question, questionKey } from '../result/parts/questions.ts';
 
 export interface VerdictOptions {
   /** The headline of a pass. Default 'passed'. */
@@ -22,7 +22,7 @@ export interface CommandVerdict {
   readonly reasons: string[];
 }
 
-type BlockingQuestion = Extract<Question, { readonly answer: 'failed' | 'not answered' }>;
+export type BlockingQuestion = Extract<Question, { readonly answer: 'failed' | 'not answered' }>;
 
 /** The most serious first. A violation is certain even in an interrupted or unsound measurement. */
 const SERIOUSNESS: readonly (number | NonNullable<VerdictOptions['interrupted']> | 'unsound')[] = [
@@ -53,9 +53,8 @@ export function completeAnswers(
   answers: readonly Question[],
   explain: (open: PlannedQuestion) => { readonly reason: string; readonly remedy?: string },
 ): Question[] {
-  const keyOf = ({ topic, name, figure }: PlannedQuestion): string => JSON.stringify([topic, name, figure]);
-  const answered = new Set(answers.map(keyOf));
-  const open = planned.filter((each) => !answered.has(keyOf(each)));
+  const answered = new Set(answers.map(questionKey));
+  const open = planned.filter((each) => !answered.has(questionKey(each)));
   return [...answers, ...open.map((each): Question => ({ ...each, answer: 'not answered', ...explain(each) }))];
 }
 

@@ -28,7 +28,7 @@ import { known } from '../../../runtime/assert.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { roundsUntilAgreement } from './agreement.ts';
 import { holm } from './holm.ts';
-import { estimateDifference, type PairedEstimate, signedRankTest } from './signed-rank.ts';
+import { condense, estimateDifference, type PairedEstimate, signedRankTest } from './signed-rank.ts';
 
 export interface Look {
   readonly rounds: number;
@@ -41,6 +41,12 @@ export const LOOKS: readonly Look[] = [
   { rounds: 20, share: 0.3 },
   { rounds: 30, share: 0.5 },
 ];
+
+/**
+ * Looks for what would otherwise leave the gate without an answer. They share a second level of the same size, so that the usual
+ * looks keep their power.
+ */
+export const LATE_LOOKS: readonly Look[] = [60, 120, 240, 480, 960].map((rounds) => ({ rounds, share: 0.2 }));
 
 /**
  * A change is huge if each of the first four rounds is beyond a factor of 1.5, in the same direction. In 4,420 recorded rounds of
@@ -142,8 +148,8 @@ export function judgeLooks(
 ): Map<string, Judgement> {
   const states = new Map([...benchmarks].map(([id, rounds]) => [id, judgeLeap(rounds, benchmarks.size, leastChange(id), leaps)]));
   const roundsOf = (id: string) => known(benchmarks.get(id), 'every state is of a benchmark');
-  for (const look of LOOKS) {
-    for (const [id, state] of states) {
+  for (const look of [...LOOKS, ...LATE_LOOKS]) {
+    for (const [id, state] of LOOKS.includes(look) ? states : []) {
       const rounds = state.judgement.verdict === 'undecided' ? agreement(id, roundsOf(id).slice(0, look.rounds - 1)) : undefined;
       if (rounds === undefined) continue;
       const estimate = estimateDifference(roundsOf(id).slice(0, rounds), confidenceAt(look));
@@ -152,8 +158,9 @@ export function judgeLooks(
     const due = [...states].filter(
       ([id, { judgement }]) => judgement.verdict === 'undecided' && roundsOf(id).length >= look.rounds,
     );
+    if (due.length === 0) continue;
     for (const [id, state] of due) {
-      const { above, below } = signedRankTest(roundsOf(id).slice(0, look.rounds));
+      const { above, below } = signedRankTest(condense(roundsOf(id).slice(0, look.rounds)));
       state.pSlower = Math.min(state.pSlower, above / look.share);
       state.pFaster = Math.min(state.pFaster, below / look.share);
     }
@@ -169,7 +176,20 @@ export function judgeLooks(
 
 /** An undecided benchmark counts as harmless if it is at most 20 % slower. The value is ln of that ratio. */
 export const HARMLESS = Math.log(1.2);
-const HARMLESS_CONFIDENCE = 0.93;
+/** Two-sided confidence of an interval whose ends have 93 % each. */
+const BOUND_CONFIDENCE = 0.86;
+
+/** Returns the interval that bounds a difference which no test has found. Reports print the same one. Needs one round. */
+export function boundDifference(rounds: readonly number[]): PairedEstimate {
+  return estimateDifference(condense(rounds), BOUND_CONFIDENCE);
+}
+
+/** Whether the interval of `boundDifference` lies wholly above the slowdown that may pass. */
+export function isSuspected(rounds: readonly number[], leastChange = MIN_CHANGE): boolean {
+  if (rounds.length === 0) return false;
+  const { low, confidence } = boundDifference(rounds);
+  return confidence >= BOUND_CONFIDENCE && low > Math.max(HARMLESS, leastChange);
+}
 
 /**
  * Whether an undecided benchmark is harmless: its rounds rule out a slowdown above 20 % (or `leastChange`, if larger), and do not
@@ -177,9 +197,8 @@ const HARMLESS_CONFIDENCE = 0.93;
  */
 export function isHarmless(rounds: readonly number[], leastChange = MIN_CHANGE): boolean {
   if (rounds.length === 0) return false;
-  const bothSides = 2 * HARMLESS_CONFIDENCE - 1;
-  const { low, high, confidence } = estimateDifference(rounds, bothSides);
-  return confidence >= bothSides && high <= Math.max(HARMLESS, leastChange) && low <= leastChange;
+  const { low, high, confidence } = boundDifference(rounds);
+  return confidence >= BOUND_CONFIDENCE && high <= Math.max(HARMLESS, leastChange) && low <= leastChange;
 }
 
 export type CutShort = 'the budget' | 'the interruption' | 'another regression';
@@ -244,7 +263,7 @@ function judgeLeap(rounds: readonly number[], benchmarks: number, leastChange: n
   const verdict = pSlower <= CHANGE_LEVEL ? 'slower' : pFaster <= CHANGE_LEVEL ? 'faster' : 'undecided';
   const looked = verdict === 'undecided' ? 0 : ((up ?? down)?.rounds ?? 0);
   const judged = verdict === 'undecided' ? rounds : rounds.slice(0, looked);
-  const estimate = judged.length === 0 ? undefined : estimateDifference(judged, confidence);
+  const estimate = judged.length === 0 ? undefined : estimateDifference(judged.slice(0, first.rounds), confidence);
   return { pSlower, pFaster, judgement: { verdict, rounds: looked, measured: rounds.length, estimate, pSlower, pFaster } };
 }
 
@@ -264,7 +283,7 @@ function adjusted(states: ReadonlyMap<string, State>, side: 'pSlower' | 'pFaster
 }
 
 function judgeAt(look: Look, all: readonly number[], pSlower: number, pFaster: number, leastChange: number): Judgement {
-  const rounds = all.slice(0, look.rounds);
+  const rounds = condense(all.slice(0, look.rounds));
   const estimate = estimateDifference(rounds, confidenceAt(look));
   const same = estimateDifference(rounds, 1 - 2 * SAME_LEVEL * look.share);
   const closely = Math.max(CLOSELY, leastChange);
@@ -273,7 +292,7 @@ function judgeAt(look: Look, all: readonly number[], pSlower: number, pFaster: n
       ? 'slower'
       : pFaster <= CHANGE_LEVEL && estimate.estimate < -leastChange
         ? 'faster'
-        : same.low > -closely && same.high < closely && (estimate.estimate <= leastChange || look === LOOKS.at(-1))
+        : same.low > -closely && same.high < closely && (estimate.estimate <= leastChange || !LOOKS.slice(0, -1).includes(look))
           ? 'same'
           : 'undecided';
   return { verdict, rounds: look.rounds, measured: all.length, estimate, pSlower, pFaster };

@@ -18,6 +18,19 @@ export interface PairedEstimate {
 /** Limit on pairs: the exact method needs n^2 / 2 means, and beyond this the normal approximation is nearly as good. */
 const MAX_PAIRS = 200;
 
+/** Longer series are condensed to this length, at which the exact method takes about a millisecond. */
+const CONDENSED_PAIRS = 120;
+
+/** Replaces neighbouring differences of a long series by their means. Those are still independent and symmetric. */
+export function condense(differences: readonly number[]): readonly number[] {
+  if (differences.length <= CONDENSED_PAIRS) return differences;
+  const startOf = (group: number): number => Math.floor((group * differences.length) / CONDENSED_PAIRS);
+  return Array.from({ length: CONDENSED_PAIRS }, (_, at) => {
+    const group = differences.slice(startOf(at), startOf(at + 1));
+    return sum(group) / group.length;
+  });
+}
+
 /**
  * @param differences 1 to 200 finite numbers, independent and symmetric around the estimate
  * @param confidence above 0 and below 1
@@ -44,12 +57,15 @@ function walshAverages(differences: readonly number[]): Float64Array {
   return means.sort();
 }
 
+/** The distributions that have been computed, by their number of pairs. */
+const DISTRIBUTIONS: Float64Array[] = [];
+
 /**
  * Returns the rank (from 1) of the pairwise mean at which the confidence interval ends, and the confidence that this achieves.
  */
 function rankOf(n: number, confidence: number): { readonly rank: number; readonly achieved: number } {
   const tail = (1 - confidence) / 2;
-  const probabilities = signedRankDistribution(n);
+  const probabilities = (DISTRIBUTIONS[n] ??= signedRankDistribution(n));
   let below = 0;
   let rank = 0;
   while (below + known(probabilities[rank], 'both tails together are less than all') <= tail)
@@ -105,8 +121,9 @@ export function signedRankDistribution(n: number): Float64Array {
 function signSums(ranks: readonly number[]): Float64Array {
   const probabilities = new Float64Array(1 + sum(ranks));
   probabilities[0] = 1;
-  for (const rank of ranks)
-    for (let total = probabilities.length - 1; total >= 0; total--) {
+  let highest = 0;
+  for (const rank of ranks.toSorted((a, b) => a - b))
+    for (let total = (highest += rank); total >= 0; total--) {
       // The loop counts downwards, so that `total - rank` does not include this rank yet.
       const without = total < rank ? 0 : (probabilities[total - rank] as number);
       probabilities[total] = ((probabilities[total] as number) + without) / 2;

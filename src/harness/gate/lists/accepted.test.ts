@@ -9,7 +9,7 @@ import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/documents/gate.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
-import { gateExit } from '../gate-exit.ts';
+import { concludeGate } from '../gate-verdict.ts';
 import { leastChangeFor, readThresholds } from './thresholds.ts';
 import { GatedRepository } from '../testing/gated-repository.ts';
 
@@ -137,7 +137,7 @@ function gateOf(subjects: GateSubject[], more: Partial<Gate> = {}, strict = fals
     unused: [],
     ...more,
   };
-  return { ...gate, exit: gateExit(gate, strict) };
+  return concludeGate(gate, { strict });
 }
 
 describe('the exit code', () => {
@@ -213,7 +213,9 @@ describe('the report', () => {
 
   test('advises no larger budget after a regression has ended the measuring', () => {
     const reasons = ['cut short by another regression after 4 rounds', 'HEAD: checks did not hold'];
-    const ended = gateOf(reasons.map((reason) => slower(1, [0.9, 1.3], { verdict: 'undecided', reason })));
+    const ended = gateOf(
+      reasons.map((reason, at) => slower(1, [0.9, 1.3], { verdict: 'undecided', reason, ...(at === 0 && { overtaken: true }) })),
+    );
     expect(renderGateMarkdown(ended)).toContain('Fix or accept the regression');
     expect(renderGateMarkdown(ended)).not.toContain('gives every benchmark');
   });

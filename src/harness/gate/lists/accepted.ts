@@ -1,5 +1,5 @@
 // results/accepted.json lists intended slowdowns, reviewed like code. Each entry names a commit. The entry applies to a gate if
-// HEAD contains that commit and BASE does not.
+// HEAD contains that commit and BASE does not. The file also lists the questions that may stay unanswered, in any gate.
 
 import { z } from 'zod';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
@@ -18,9 +18,24 @@ class AcceptanceError extends ExpectedError {
   override readonly name = 'AcceptanceError';
 }
 
+const gapSchema = z.strictObject({
+  benchmark: z.string().min(1).describe('The name of a route, a link, a benchmark or one figure, or a glob'),
+  unanswered: z.literal(true),
+  reason: z.string().min(1),
+});
+export type AcceptedGap = z.infer<typeof gapSchema>;
+
+const entrySchema = z.discriminatedUnion(
+  'unanswered',
+  [acceptanceSchema.extend({ unanswered: z.undefined().optional() }), gapSchema],
+  {
+    error: ({ code }) => (code === 'invalid_union' ? 'write true, or leave it out' : undefined),
+  },
+);
+
 /** Reads accepted.json. A missing file is an empty list, unless the user named it. @throws ResultError */
-export function readAccepted(path: string, isNamed = false): Promise<Acceptance[]> {
-  return isNamed ? readChecked(path, z.array(acceptanceSchema), 'list') : readReviewed(path, acceptanceSchema);
+export function readAccepted(path: string, isNamed = false): Promise<z.infer<typeof entrySchema>[]> {
+  return isNamed ? readChecked(path, z.array(entrySchema), 'list') : readReviewed(path, entrySchema);
 }
 
 /** Reads a hand-written JSON list. A missing file is an empty list. @throws ResultError */
@@ -87,9 +102,10 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
  * Returns ln of the slowdown that an entry for a whole scenario, such as 'shop p50', allows the times of its requests and its CPU
  * time. Those are parts of the accepted slowdown, and need no entries of their own. -Infinity if the entry does not apply.
  */
-function allowedByScenario({ benchmark, ratio }: Acceptance, { kind, id, measure }: GateSubject): number {
+function allowedByScenario({ benchmark, ratio }: Acceptance, { kind, id, measure, question }: GateSubject): number {
   const [, scenario, figure] = /^(\S+) (p\d+|throughput)$/.exec(benchmark) ?? [];
-  const isPart = measure === 'cpu' || measure === 'tail' || (measure === 'time' && /: .* p50$/s.test(id));
+  const isPart =
+    question?.topic === 'threshold' || measure === 'cpu' || measure === 'tail' || (measure === 'time' && /: .* p50$/s.test(id));
   if (kind !== 'scenario' || scenario === undefined || !id.startsWith(`${scenario} `) || !isPart) return -Infinity;
   return slowdownOf(ratio, figure === 'throughput' ? 'higher' : 'lower');
 }

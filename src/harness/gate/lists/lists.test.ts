@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleGate, sampleServiceGate } from '../../report/text/testing/sample-gate.ts';
 import type { GateSubject } from '../../result/documents/gate.ts';
-import { gateExit } from '../gate-exit.ts';
+import { concludeGate } from '../gate-verdict.ts';
 import { accept } from './accepted.ts';
 import { ignoreSmallChanges } from './min-change.ts';
 import { leastChangeFor } from './thresholds.ts';
@@ -24,6 +24,6 @@ test.each([
   [1, ['pricing/total']],
   [3, []],
 ])('with a smallest change of %d, a strict gate fails for %j', (share, names) => {
-  const { reasons } = gateExit(ignoreSmallChanges(sampleGate(), share), true);
+  const { reasons } = concludeGate(ignoreSmallChanges(sampleGate(), share), { strict: true }).exit;
   expect(reasons.map((reason) => reason.split(' ')[0])).toEqual(names);
 });

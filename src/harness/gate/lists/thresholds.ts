@@ -23,7 +23,7 @@ export function readThresholds(path: string): Promise<Threshold[]> {
   return readReviewed(path, thresholdSchema);
 }
 
-export function matchesThreshold(id: string, { benchmark }: Threshold): boolean {
+export function matchesThreshold(id: string, { benchmark }: Pick<Threshold, 'benchmark'>): boolean {
   const names = benchmark.includes(' ') ? spellingsOf(id) : [id];
   return names.some((name) => benchmark === name || matchesGlob(name, benchmark));
 }

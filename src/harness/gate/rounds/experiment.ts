@@ -16,8 +16,6 @@ export interface Experiment {
   readonly needsOneCore?: boolean;
   /** Whether the gate will fail because of this experiment. Its other metrics then get only a few rounds. */
   readonly isClearlyWorse?: boolean;
-  /** Whether a round takes only seconds, so that a noisy machine can get many more. */
-  readonly hasShortRounds?: boolean;
   /** Fields that the result has for each of the metrics. */
   readonly details?: Pick<GateSubject, 'edited' | 'callsPerSample'>;
   /**
@@ -28,7 +26,7 @@ export interface Experiment {
   play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]>;
 }
 
-export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'> {
+export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure' | 'question'> {
   /** Name that the gate prints: 'suite/name', or scenario and metric. */
   readonly id: string;
   /** ln of the smallest ratio that counts as a change. Default: `MIN_CHANGE`. */
@@ -39,6 +37,10 @@ export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure'>
   readonly leap?: Leap;
   /** Set while a round has too few samples for a precise value. Says how many it has. */
   readonly fewSamples?: string | undefined;
+  /** Why the gate needs no verdict on this time. A slowdown that it finds still counts. */
+  readonly notRequired?: string | undefined;
+  /** Set for a metric other than a time if BASE has it in most rounds. A lack of pairs is then missing evidence. */
+  readonly isSteady?: boolean;
   /** Why some rounds have no pair, if that casts doubt on the metric. */
   readonly doubt?: string | undefined;
 }

@@ -1,21 +1,25 @@
 // Turns the measured rounds into the subjects of the gate's result.
 
 import { known } from '../../../runtime/assert.ts';
-import { medianOf } from '../../../runtime/median.ts';
+import { highMedianOf, medianOf } from '../../../runtime/median.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
 import {
+  boundDifference,
   CLOSELY,
   conclude,
   type CutShort,
+  HUGE,
   isHarmless,
+  isSuspected,
   type Judgement,
-  LOOKS,
   MIN_CHANGE,
 } from '../../benchmarks/compare/gate-rule.ts';
-import { estimateDifference } from '../../benchmarks/compare/signed-rank.ts';
 import { type GateRatios, type GateSubject, SERVICE_MEASURES } from '../../result/documents/gate.ts';
-import { isClearSlowdown, isMemory, type Metric } from './experiment.ts';
-import { isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worseningsOf } from './play-rounds.ts';
+import { isClearSlowdown, isMemory, type Metric, type Pair } from './experiment.ts';
+import { FIRST_LOOK, isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worseningsOf } from './play-rounds.ts';
+
+const TIMES: ReadonlySet<Metric['measure']> = new Set(['time', 'mean', 'tail', 'cpu']);
 
 /**
  * Judges all metrics and returns the entries (subjects) of the gate's result. Metrics other than time are listed only if they
@@ -24,57 +28,110 @@ import { isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worsening
  */
 export function subjectsOf(all: readonly Series[], by: CutShort): GateSubject[] {
   const judgements = judgeMetrics(all.map(({ metric, first }) => ({ metric, worsenings: worseningsOf(metric.better, first) })));
-  const subjects = all.flatMap(({ experiment, metric, ...series }): GateSubject[] => {
-    const first = known(judgements.get(metric.id), 'each is judged');
-    const worsenings = worseningsOf(metric.better, series.first);
-    const rerun = series.rerun.length === 0 ? undefined : judgeAlone(metric, worseningsOf(metric.better, series.rerun));
-    const { id, measure, unit, better } = metric;
-    const isSetAside = by === 'the budget' && experiment.isClearlyWorse === true && !isClearSlowdown(metric, worsenings);
-    const decided = verdictOf(series, conclude(first, isMemory(metric) ? first : rerun, isSetAside ? 'another regression' : by));
-    const hasChanged = decided.verdict === 'slower' || decided.verdict === 'faster';
-    const mayHaveChanged = decided.verdict === 'undecided' && looksWorse(metric, worsenings);
-    const isUnconfirmed = decided.verdict === 'undecided' && first.verdict === 'slower';
-    // The rerun of a scenario has new processes. If it shows no slowdown, the first processes differed by chance.
-    const isRefuted = experiment.kind === 'scenario' && isUnconfirmed && refutes(metric, series.rerun);
-    // A scenario has dozens of further figures, and some of them always look worse by chance. So more evidence is needed.
-    const isSuspect = isUnconfirmed ? !isRefuted : mayHaveChanged && measure !== 'tail' && isAlwaysWorse(metric, worsenings);
-    const isNews = SERVICE_MEASURES.some((each) => each === measure) ? isSuspect : mayHaveChanged;
-    const hasSmallRise = measure === 'calls' && decided.verdict === 'same' && worsenings.every((round) => round > CLOSELY);
-    if (measure !== 'time' && !hasChanged && !isNews && !hasSmallRise) return [];
-    const hasFewSamples =
-      decided.verdict === 'undecided' &&
-      metric.fewSamples !== undefined &&
-      series.disturbed === undefined &&
-      (!isUnconfirmed || isRefuted);
-    return [
-      {
-        kind: experiment.kind,
-        id,
-        measure,
-        unit,
-        better,
-        ...decided,
-        ...(decided.verdict === 'undecided' &&
-          (first.verdict === 'slower' ? isRefuted : isHarmless(worsenings, metric.leastChange)) && { harmless: true }),
-        ...(hasFewSamples && { fewSamples: true, reason: `too few samples: ${metric.fewSamples}` }),
-        ...(series.violated && { violated: true }),
-        ...(series.base.length > 0 && { base: medianOf(series.base), head: medianOf(series.head) }),
-        first: ratiosOf(metric, series.first, withExtraRounds(first, worsenings)),
-        ...(rerun && { rerun: ratiosOf(metric, series.rerun, rerun) }),
-        ...experiment.details,
-        seconds: series.seconds,
-      },
-    ];
+  const subjects = all.flatMap((series) => {
+    const first = known(judgements.get(series.metric.id), 'each is judged');
+    const subject = judgeSeries(series, first, by);
+    return isListed(subject, series.metric, first) ? [subject] : [];
   });
   return subjects.filter((subject) => !isRepetition(subject, subjects));
 }
 
-/** Rounds after the last scheduled test change no verdict, but they narrow the interval of an undecided metric. */
-function withExtraRounds(judgement: Judgement, worsenings: readonly number[]): Judgement {
-  const { verdict, rounds, estimate } = judgement;
-  if (verdict !== 'undecided' || estimate === undefined || rounds !== LOOKS.at(-1)?.rounds || worsenings.length === rounds)
-    return judgement;
-  return { ...judgement, estimate: estimateDifference(worsenings, estimate.confidence) };
+function judgeSeries(series: Series, first: Judgement, by: CutShort): GateSubject {
+  const { experiment, metric } = series;
+  const { id, measure, unit, better, question } = metric;
+  const [worsenings, again] = [worseningsOf(better, series.first), worseningsOf(better, series.rerun)];
+  const rerun = again.length === 0 ? undefined : judgeAlone(metric, again);
+  const isOvertaken = by === 'the budget' && experiment.isClearlyWorse === true && !isClearSlowdown(metric, worsenings);
+  const decided = verdictOf(series, conclude(first, isMemory(metric) ? first : rerun, isOvertaken ? 'another regression' : by));
+  const doubts = decided.verdict === 'undecided' ? describeDoubts(series, first, isOvertaken) : {};
+  const typical =
+    doubts.refuted === true && rerun !== undefined
+      ? findTypical(series, series.first.length, countShown(rerun))
+      : findTypical(series, 0, countShown(first));
+  return {
+    kind: experiment.kind,
+    id,
+    measure,
+    unit,
+    better,
+    ...decided,
+    ...doubts,
+    ...(question && { question }),
+    ...(series.violated && { violated: true }),
+    ...(series.base.length > 0 && { base: medianOf(series.base), head: medianOf(series.head) }),
+    ...(typical && { typical }),
+    first: ratiosOf(metric, series.first, withShownInterval(first, worsenings)),
+    ...(rerun && { rerun: ratiosOf(metric, series.rerun, withShownInterval(rerun, again)) }),
+    ...experiment.details,
+    seconds: series.seconds,
+  };
+}
+
+/** Returns the fields that say why a metric is undecided, and whether that matters. */
+function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean): Partial<GateSubject> {
+  const { experiment, metric, disturbed } = series;
+  const { fewSamples, notRequired, leastChange } = metric;
+  const worsenings = worseningsOf(metric.better, series.first);
+  const remedy = adviseOn(series);
+  const common = { remedy, ...(isOvertaken && { overtaken: true as const }) };
+  // The rerun of a scenario has new processes. If it shows no slowdown, the first processes differed by chance.
+  if (first.verdict === 'slower')
+    return experiment.kind === 'scenario' && refutes(metric, series.rerun)
+      ? { ...common, refuted: true, harmless: true }
+      : { ...common, suspected: true };
+  const isFew = fewSamples !== undefined && disturbed === undefined && !isOvertaken;
+  const fields = { ...common, ...(isFew && { fewSamples: true as const, reason: `few samples: ${fewSamples}` }) };
+  // Rounds of one or two samples scatter so widely that a handful of them can miss a large slowdown.
+  const hasEnough = fewSamples === undefined || worsenings.length >= FIRST_LOOK;
+  if (hasEnough && isHarmless(worsenings, leastChange)) return { ...fields, harmless: true };
+  if (isSuspected(worsenings, leastChange)) return { ...fields, suspected: true };
+  return notRequired === undefined ? fields : { ...fields, notRequired: true, reason: `not judged, because ${notRequired}` };
+}
+
+function adviseOn({ disturbed, metric }: Series): string {
+  if (disturbed !== undefined) return 'Remove that cause, and run the gate again.';
+  return metric.fewSamples === undefined
+    ? 'Raise --budget, or use a quieter machine.'
+    : 'Send rare requests more often, or raise --budget.';
+}
+
+/** Every time is listed. Other metrics are listed if they have changed, or seem worse. */
+function isListed(subject: GateSubject, metric: Metric, first: Judgement): boolean {
+  const { measure, verdict, suspected, refuted } = subject;
+  const worsenings = worseningsOf(metric.better, subject.first.rounds);
+  if (measure === 'time' || verdict === 'slower' || verdict === 'faster') return true;
+  if (verdict !== 'undecided') return measure === 'calls' && verdict === 'same' && worsenings.every((round) => round > CLOSELY);
+  if (!SERVICE_MEASURES.some((each) => each === measure)) return looksWorse(metric, worsenings);
+  if (first.verdict === 'slower') return refuted !== true;
+  const needed = highMedianOf(worsenings) > (metric.leastChange ?? MIN_CHANGE) ? FIRST_LOOK : HUGE.rounds;
+  if (metric.isSteady === true && worsenings.length < needed) return true;
+  // A scenario has dozens of further figures, and some of them always look worse by chance. So more evidence is needed.
+  if (suspected === true && worsenings.length >= FIRST_LOOK) return true;
+  return measure !== 'tail' && looksWorse(metric, worsenings) && isAlwaysWorse(metric, worsenings);
+}
+
+/** Returns the number of rounds that a row rests on. */
+function countShown({ verdict, rounds, measured }: Judgement): number {
+  return verdict === 'undecided' ? measured : rounds;
+}
+
+/** A change keeps the interval of the test that found it. Any other row gets the one by which the gate rules out a slowdown. */
+function withShownInterval(judgement: Judgement, worsenings: readonly number[]): Judgement {
+  if (judgement.verdict === 'slower' || judgement.verdict === 'faster' || worsenings.length === 0) return judgement;
+  return { ...judgement, estimate: boundDifference(worsenings.slice(0, countShown(judgement))) };
+}
+
+/**
+ * Returns a value for each side, both from the same rounds. The two medians may come from different rounds, and can then
+ * contradict the change on a machine whose speed varies.
+ */
+function findTypical({ base, head, metric }: Series, from: number, count: number): GateSubject['typical'] {
+  const pairs = base.slice(from, from + count).map((value, at) => ({ base: value, head: head[from + at] ?? 0 }));
+  if (!TIMES.has(metric.measure) || pairs.length === 0 || pairs.some((pair) => pair.base * pair.head === 0)) return undefined;
+  const quarter = Math.floor(pairs.length / 4);
+  const middle = pairs.toSorted((a, b) => a.head / a.base - b.head / b.base).slice(quarter, pairs.length - quarter);
+  const meanOf = (side: keyof Pair): number => Math.exp(sum(middle, (pair) => Math.log(pair[side])) / middle.length);
+  return { base: meanOf('base'), head: meanOf('head') };
 }
 
 function isAlwaysWorse({ leastChange = MIN_CHANGE }: Metric, worsenings: readonly number[]): boolean {
@@ -84,7 +141,7 @@ function isAlwaysWorse({ leastChange = MIN_CHANGE }: Metric, worsenings: readonl
 /** Whether the rounds of a rerun speak against the slowdown that they were to confirm. */
 function refutes(metric: Metric, rerun: readonly number[]): boolean {
   const worsenings = worseningsOf(metric.better, rerun);
-  if (worsenings.length < known(LOOKS[0], 'there is a first look').rounds) return false;
+  if (worsenings.length < FIRST_LOOK) return false;
   return isPrimary(metric) ? isHarmless(worsenings, metric.leastChange) : !looksWorse(metric, worsenings);
 }
 

@@ -14,6 +14,7 @@ import {
 import { subjectsOf } from './judge-series.ts';
 import { judgeMetrics, playRounds, type PlayOptions } from './play-rounds.ts';
 import { needing } from '../../../runtime/testing/loud-skips.ts';
+import { findOpenFigures } from '../gate-verdict.ts';
 
 const clock = () => new VirtualClock();
 
@@ -91,19 +92,23 @@ test('all metrics of an experiment have the same rounds, until something can be 
 });
 
 /** Counts how many of forty gates pass a time whose rounds scatter by 40 %, as on a crowded machine. */
-async function countPasses(factor: number, hasShortRounds: boolean): Promise<number> {
+async function countPasses(factor: number, goesOn: boolean): Promise<number> {
   let passes = 0;
   for (let seed = 0; seed < 40; seed++) {
     const random = new Random(seed);
     const fake = new FakeExperiment('noisy', () => [{ base: 10, head: 10 * factor * Math.exp(random.float() - random.float()) }]);
     const metrics = [{ ...fake.metrics[0], leastChange: Math.log(1.1) }];
-    const [subject] = subjectsOf(await playRounds([Object.assign(fake, { hasShortRounds, metrics })], options()), 'the budget');
+    const series = await playRounds([Object.assign(fake, { metrics })], {
+      ...options(),
+      findOpen: (soFar) => (goesOn ? findOpenFigures(subjectsOf(soFar, 'the budget'), {}) : []),
+    });
+    const [subject] = subjectsOf(series, 'the budget');
     passes += Number(subject?.verdict === 'same' || subject?.harmless === true);
   }
   return passes;
 }
 
-test('further short rounds let unchanged code pass on a noisy machine, but no slowdown', async () => {
+test('further rounds let unchanged code pass on a noisy machine, but no slowdown', async () => {
   expect(await countPasses(1, false)).toBeLessThan(36);
   expect(await countPasses(1, true)).toBe(40);
   expect(await countPasses(1.35, true)).toBe(0);

@@ -17,14 +17,14 @@ import { sum } from '../../../runtime/sum.ts';
 import {
   GROWN,
   HUGE,
-  isHarmless,
   type Judgement,
   judgeRerun,
   judgeRounds,
+  LATE_LOOKS,
   MIN_CHANGE,
   LOOKS,
 } from '../../benchmarks/compare/gate-rule.ts';
-import { signedRankTest } from '../../benchmarks/compare/signed-rank.ts';
+import { condense, signedRankTest } from '../../benchmarks/compare/signed-rank.ts';
 import {
   type Experiment,
   ExperimentError,
@@ -55,6 +55,8 @@ export interface PlayOptions {
   /** Aborting ends the measuring. The rounds so far are returned. */
   readonly signal: AbortSignal;
   readonly onProgress: (progress: GateProgress) => void;
+  /** Returns the ids of the metrics that get the rest of the budget after the usual rounds. Default: none. */
+  readonly findOpen?: (series: readonly Series[]) => readonly string[];
 }
 
 export interface Series {
@@ -92,10 +94,15 @@ interface Entry {
 /** Benchmarks and scenarios are judged after these numbers of rounds. */
 const STAGES: readonly number[] = [HUGE.rounds, ...LOOKS.map(({ rounds }) => rounds)];
 
-const FIRST_LOOK = known(LOOKS[0], 'there is a first look').rounds;
+export const FIRST_LOOK = known(LOOKS[0], 'there is a first look').rounds;
 
-/** Short rounds go on to these numbers while a time may be much slower. They can rule that out, but raise no alarm. */
-const EXTRA_STAGES: readonly number[] = [60, 120];
+const LAST_LOOK = known(LATE_LOOKS.at(-1), 'there is a last look').rounds;
+
+/** While a metric is open, the number of rounds grows by this factor. Smaller steps would give it more chances to pass by luck. */
+const GROWTH = 1.5;
+
+/** The gate stops waiting for a metric after this many rounds without a pair, or after `FIRST_LOOK` if failures explain that. */
+const MAX_ROUNDS_WITHOUT_PAIR = 100;
 
 /** Limit on parallel rounds. More would compete for memory and caches. */
 const MAX_LANES = 4;
@@ -113,7 +120,7 @@ export async function playRounds(experiments: readonly Experiment[], options: Pl
     await gate.measureUntil(rounds);
     await gate.confirm();
   }
-  for (const rounds of EXTRA_STAGES) await gate.narrowUntil(rounds);
+  while (await gate.extend()) await gate.confirm();
   return gate.series();
 }
 
@@ -147,11 +154,27 @@ class RoundKeeper {
     return this.#play(rounds, open, 'first');
   }
 
-  /** Measures on where only noise would fail the gate. The choice is made once, because each look could pass by chance. */
-  narrowUntil(rounds: number): Promise<void> {
+  /** Adds rounds for the metrics that are still open. Resolves with whether any round was added. */
+  async extend(): Promise<boolean> {
+    const open = new Set(this.#options.findOpen?.(this.series()));
     const judged = this.#judged();
-    const doubtful = this.#entries.filter((entry) => isDoubtful(entry, judged));
-    return this.#play(rounds, () => doubtful, 'first');
+    const countRounds = (): number => sum(this.#entries, ({ rounds }) => rounds.first.length + rounds.rerun.length);
+    const before = countRounds();
+    for (const which of ['rerun', 'first'] as const) {
+      const needsRounds = (entry: Entry, metric: Metric, at: number): boolean => {
+        const isConfirming = judged.get(metric.id)?.verdict === 'slower';
+        return open.has(metric.id) && isConfirming === (which === 'rerun') && canGainPairs(entry, at, which);
+      };
+      const entries = this.#entries.filter((entry) =>
+        entry.experiment.metrics.some((metric, at) => needsRounds(entry, metric, at)),
+      );
+      // The machine may have become quieter.
+      for (const entry of entries) if (entry.rounds.first.length > 0) entry.disturbances = 0;
+      const fewest = Math.min(...entries.filter((each) => !isGivenUp(each)).map(({ rounds }) => rounds[which].length));
+      const nextLook = LATE_LOOKS.find(({ rounds }) => rounds > fewest)?.rounds ?? Infinity;
+      await this.#play(Math.min(nextLook, Math.max(FIRST_LOOK, Math.ceil(GROWTH * fewest))), () => entries, which);
+    }
+    return countRounds() > before;
   }
 
   /** Reruns the benchmarks and scenarios that got slower, until each slowdown is confirmed or refuted. */
@@ -231,7 +254,7 @@ class RoundKeeper {
     // A time that lacks a few rounds would miss its scheduled test, so up to half as many rounds are added for it.
     const isAlmostComplete = (metric: Metric, at: number): boolean => {
       const had = pairsOf(entry, at, which).length;
-      return isPrimary(metric) && had < rounds && 3 * had >= 2 * length;
+      return isPrimary(metric) && metric.fewSamples === undefined && had < rounds && 3 * had >= 2 * length;
     };
     return (length < rounds || entry.experiment.metrics.some(isAlmostComplete)) && entry.error === undefined && !isGivenUp(entry);
   }
@@ -322,16 +345,12 @@ function isOpen(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
   });
 }
 
-/** Whether an experiment with short rounds has no regression, but a time for which the scheduled tests could not rule one out. */
-function isDoubtful(entry: Entry, judged: ReadonlyMap<string, Judgement>): boolean {
-  const { hasShortRounds, isClearlyWorse, metrics } = entry.experiment;
-  if (hasShortRounds !== true || isClearlyWorse === true || metrics.some(({ id }) => judged.get(id)?.verdict === 'slower'))
-    return false;
-  return metrics.some((metric, at) => {
-    const { verdict, rounds } = known(judged.get(metric.id), 'each is judged');
-    const isExhausted = verdict === 'undecided' && rounds === STAGES.at(-1);
-    return isPrimary(metric) && isExhausted && !isHarmless(worsenings(entry, at, 'first'), metric.leastChange);
-  });
+/** Whether further rounds can still bring a metric closer to a verdict. */
+function canGainPairs(entry: Entry, at: number, which: RoundKind): boolean {
+  const rounds = entry.rounds[which];
+  const withoutPair = rounds.length - 1 - rounds.findLastIndex((pairs) => pairs[at] !== undefined);
+  const limit = entry.experiment.metrics[at]?.doubt === undefined ? MAX_ROUNDS_WITHOUT_PAIR : FIRST_LOOK;
+  return withoutPair < limit && pairsOf(entry, at, which).length < LAST_LOOK;
 }
 
 /** Once an experiment is clearly worse, only clear slowdowns get all rounds. Other times get ten if they look much worse. */
@@ -345,8 +364,8 @@ function isWorthRounds(entry: Entry, at: number, which: RoundKind): boolean {
 }
 
 /** Whether the gate must reach a verdict on a metric. Other metrics matter only if they got worse. */
-export function isPrimary({ measure, fewSamples }: Metric): boolean {
-  return measure === 'time' && fewSamples === undefined;
+export function isPrimary({ measure, notRequired }: Metric): boolean {
+  return measure === 'time' && notRequired === undefined;
 }
 
 function isGivenUp({ disturbances }: Entry): boolean {
@@ -389,7 +408,7 @@ const SUSPICION_LEVEL = 0.07;
 
 /** Whether the rounds suggest that HEAD is worse. Always false for fewer than four rounds. */
 export function looksWorse({ leastChange = MIN_CHANGE }: Metric, rounds: readonly number[]): boolean {
-  return highMedianOf(rounds) > leastChange && signedRankTest(rounds).above < SUSPICION_LEVEL;
+  return highMedianOf(rounds) > leastChange && signedRankTest(condense(rounds)).above < SUSPICION_LEVEL;
 }
 
 export interface MeasuredMetric {

@@ -2,6 +2,7 @@
 
 import type { Random } from '../../../runtime/random.ts';
 import type { Gate, GateSubject } from '../../result/documents/gate.ts';
+import type { Question } from '../../result/parts/questions.ts';
 import type { GateOptions } from '../gate-options.ts';
 import type { GateLists } from '../lists/listed-ids.ts';
 import type { Experiment } from '../rounds/experiment.ts';
@@ -56,6 +57,8 @@ export interface SubjectGroup {
   annotate?(subject: GateSubject): GateSubject;
   /** Adds causes to this kind's subjects that got slower. Changes no verdict. */
   explain?(subjects: readonly GateSubject[]): Promise<readonly GateSubject[]>;
+  /** Returns the answers that belong to no subject. */
+  answers?(): readonly Question[];
   /** Returns this kind's own fields of gate.json. @param timed the experiments of all kinds that had rounds */
   describe?(timed: readonly Experiment[]): Partial<Pick<Gate, 'counting' | 'counts' | 'scenarios' | 'unread'>>;
 }

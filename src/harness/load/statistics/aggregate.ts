@@ -6,7 +6,7 @@ import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { parseStatistic } from '../../scenario/k6/thresholds.ts';
 import { type Aggregation, holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
 
-type Ranked = Pick<LatencyHistogram, 'count' | 'min' | 'mean' | 'max' | 'nearestRank' | 'enclosing95'>;
+export type Ranked = Pick<LatencyHistogram, 'count' | 'min' | 'mean' | 'max' | 'nearestRank' | 'enclosing95'>;
 
 /**
  * @param per how many of the histogram's units make one unit of the result

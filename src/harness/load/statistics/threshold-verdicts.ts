@@ -182,14 +182,14 @@ function judge(observation: Observation | undefined, expression: ThresholdExpres
   return holds(observation.observed, expression);
 }
 
-const TIMES = {
+export const TIMES = {
   response_time: 'responseTime',
   service_time: 'serviceTime',
   request_time: 'serviceTime',
   first_byte: 'firstByte',
 } as const;
 
-const TRENDS: ReadonlySet<string> = new Set(['trend', 'first_event', 'event_gap', 'event_rate']);
+export const TRENDS: ReadonlySet<string> = new Set(['trend', 'first_event', 'event_gap', 'event_rate']);
 
 /** Whether a threshold is about speed and names no phase, so that the warm-up is left out. */
 function leavesOutWarmup({ selector: { name, tags }, expression }: Threshold): boolean {

@@ -6,8 +6,8 @@ import { gateFindings } from '../text/blocks/gate.ts';
 import { plainText } from '../text/blocks/phrase.ts';
 import { causePhrase, type Change, changeSentence } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
-import { gateChanges, isAboutSubject } from '../text/gate/gate-changes.ts';
-import { outcomeText } from '../text/gate/gate-format.ts';
+import { gateChanges } from '../text/gate/gate-changes.ts';
+import { judgeGate } from '../text/gate/gate-questions.ts';
 import { renderSuites, type Suite } from './junit.ts';
 
 type Case = Suite['cases'][number];
@@ -18,11 +18,9 @@ export function renderGateJunit(gate: Gate): string {
   const whole: Case = {
     name: 'the gate passes',
     outcome: exit.code === EXIT.passed ? 'passed' : isFailure ? 'failure' : 'error',
-    lines: [outcomeText(gate), ...gateFindings(gate).map(({ text }) => plainText(text))],
+    lines: [judgeGate(gate).headline, ...gateFindings(gate).map(({ text }) => plainText(text))],
   };
-  const rows = gateChanges(gate).map((each) =>
-    toCase(each, exit.code === EXIT.invalid && exit.reasons.some((reason) => isAboutSubject(reason, each.subject))),
-  );
+  const rows = gateChanges(gate).map((each) => toCase(each, exit.code === EXIT.invalid && each.blocking !== undefined));
   const suite: Suite = {
     name: 'gate',
     startedAt,

@@ -14,7 +14,7 @@ export function renderGateMarkdown(gate: Gate): string {
 }
 
 function hasNews({ exit, subjects, counts, broken, warnings = [] }: Gate): boolean {
-  const isUnchanged = subjects.every((each) => isQuiet(each) || each.fewSamples === true);
+  const isUnchanged = subjects.every((each) => isQuiet(each) || each.verdict === 'undecided');
   return (
     exit.code !== 0 || !isUnchanged || counts.some(({ verdict }) => verdict !== 'same') || broken.length + warnings.length > 0
   );

@@ -2,12 +2,14 @@
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { gateFindings, gateRemarks } from '../text/blocks/gate.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
+import { gateAdvice, gateFindings, gateRemarks } from '../text/blocks/gate.ts';
 import { plainText } from '../text/blocks/phrase.ts';
 import type { Change } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
-import { ESTIMATE_LEGEND, type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
-import { adviceText, injectionText, methodText, outcomeText, treeText } from '../text/gate/gate-format.ts';
+import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
+import { injectionText, methodText, treeText } from '../text/gate/gate-format.ts';
+import { gateQuestions, judgeGate } from '../text/gate/gate-questions.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
@@ -18,13 +20,19 @@ import { changeSummary, phraseMarkup } from './parts/change-parts.ts';
 export function renderGatePage(original: Gate): string {
   const gate = plainDeep(original);
   const { code } = gate.exit;
-  const changes = [...gateChanges(gate).map(withGrownFunctions), ...gate.counts.map(describeCount)];
+  const rows = gateChanges(gate);
+  const changes = [...rows.map(withGrownFunctions), ...gate.counts.map(describeCount)];
   const summary = changeSummary({
     mood: code === EXIT.passed ? 'good' : code === EXIT.invalid ? 'doubtful' : 'bad',
-    words: outcomeText(gate),
+    words: judgeGate(gate).headline,
     exitCode: code,
     changes,
-    reasons: [injectionText(gate), ...gateFindings(gate).map(({ text }) => text)].filter((each) => each !== undefined),
+    reasons: [
+      injectionText(gate) ?? '',
+      ...gateFindings(gate).map(({ text }) => text),
+      gateAdvice(gate, rows),
+      describeCoverage(gateQuestions(gate)),
+    ].filter(Boolean),
     facts: [
       ['base', treeText(gate.base)],
       ['head', treeText(gate.head)],
@@ -34,12 +42,11 @@ export function renderGatePage(original: Gate): string {
   const remarks = gateRemarks(gate)
     .filter(({ text }) => plainText(text) !== '')
     .map(({ label, text }) => markup`<p>${label !== undefined && markup`<strong>${label}:</strong> `}${phraseMarkup(text)}</p>`);
-  const hasEstimate = changes.some(({ head }) => head.text.startsWith('≈'));
   const body =
     markup`<header class="page"><h1><span>Windtunnel</span> Gate</h1><ul class="facts"><li>${gate.id}</li></ul></header>
 <main id="comparison">${summary}
 <section class="card changes"><h2>Notes</h2>${remarks}
-<p class="note">${methodText(gate)} ${hasEstimate && ESTIMATE_LEGEND} ${adviceText(gate)}</p></section></main>`.text;
+<p class="note">${methodText(gate)}</p></section></main>`.text;
   return renderDocument(
     { title: 'Gate · Windtunnel', body, data: new ChartPlaces().data },
     { skipTo: { id: 'comparison', name: 'the comparison' } },

@@ -5,6 +5,7 @@ import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
 import { environment } from '../schema.ts';
+import { plannedQuestion, questions } from '../parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const GATE_VERSION = 2;
@@ -34,7 +35,7 @@ const ratios = z.strictObject({
     .int()
     .min(0)
     .describe(
-      'Number of rounds on which the verdict is based: 10, 20 or 30, fewer for a huge change or close agreement, 1 or 3 for counted instructions, or 0',
+      'Number of rounds on which the verdict is based: 10, 20, 30, or 60 and its doubles, fewer for a huge change or close agreement, 1 or 3 for counted instructions, or 0',
     ),
   ratio: z.number().positive().optional().describe('HEAD / BASE: the Hodges-Lehmann estimate. Absent without a round'),
   interval: z
@@ -96,10 +97,16 @@ const subject = z.strictObject({
     .literal(true)
     .optional()
     .describe('The subject is undecided, but HEAD is not slower by more than 20 %, with 93 % confidence'),
-  fewSamples: z
+  fewSamples: z.literal(true).optional().describe('The subject is undecided and has few samples in a round'),
+  notRequired: z
     .literal(true)
     .optional()
-    .describe('The subject is undecided because a round has too few samples. It fails the gate only with --strict'),
+    .describe('The subject is undecided, but the inputs ask no question about it. It fails the gate only with --strict'),
+  suspected: z.literal(true).optional().describe('The subject is undecided, but its rounds point to a regression'),
+  refuted: z.literal(true).optional().describe('The first rounds were slower, but the rerun speaks against that'),
+  overtaken: z.literal(true).optional().describe('The subject is undecided, because another regression ended the measuring'),
+  remedy: z.string().optional().describe('How to decide an undecided subject'),
+  question: plannedQuestion.optional().describe('The entry of `questions` that it answers. Absent: the benchmark named `id`'),
   unaffected: z
     .literal(true)
     .optional()
@@ -108,6 +115,10 @@ const subject = z.strictObject({
   violated: z.literal(true).optional().describe('The subject failed because a cluster violated correctness'),
   base: z.number().min(0).optional().describe('The median of all rounds, in its unit'),
   head: z.number().min(0).optional(),
+  typical: z
+    .strictObject({ base: z.number().positive(), head: z.number().positive() })
+    .optional()
+    .describe('The values that reports show: geometric means of the same rounds, the half whose ratios lie in the middle'),
   first: ratios,
   rerun: ratios.optional().describe('The fresh rounds that confirm a slowdown. Absent when there was none to confirm'),
   callsPerSample: z.int().min(1).optional(),
@@ -214,6 +225,7 @@ export const gateSchema = z.strictObject({
   unused: z
     .array(acceptanceSchema)
     .describe('Entries of results/accepted.json that accepted nothing. One whose subject is undecided may still be needed'),
+  questions,
   exit: z.strictObject({
     code: z.int().describe('0, 94 slower, 96 undecided, 105 interrupted, 1 failed'),
     reasons: z.array(z.string()),

@@ -39,8 +39,13 @@ export const question = z.discriminatedUnion('answer', [
 ]);
 export type Question = z.infer<typeof question>;
 
+export const plannedQuestion = z.strictObject(asked);
 /** A question before anything is measured. */
-export type PlannedQuestion = Pick<Question, 'topic' | 'name' | 'figure'>;
+export type PlannedQuestion = z.infer<typeof plannedQuestion>;
+
+export function questionKey({ topic, name, figure }: PlannedQuestion): string {
+  return JSON.stringify([topic, name, figure]);
+}
 
 export const questions = z
   .array(question)

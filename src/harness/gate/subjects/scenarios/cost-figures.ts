@@ -78,7 +78,7 @@ function resourceFigures(service: string, members: readonly MemberResources[], r
     { name: `${service}: CPU time per request`, rule: CPU, value: (1_000 * Math.max(MIN_CORES, cores)) / perSecond },
     { name: `${service}: memory`, rule: RESIDENT, value: bytes },
     { name: `${service}: memory growth per request`, rule: LEAK, value: Math.max(0, growthPerRequest) },
-  ].filter(({ value }) => Number.isFinite(value));
+  ].map((figure) => (Number.isFinite(figure.value) ? figure : { ...figure, value: undefined }));
 }
 
 function counterFigures(result: ScenarioResult, perSecond: number): Figure[] {

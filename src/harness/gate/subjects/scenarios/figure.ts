@@ -1,11 +1,15 @@
 // A figure is one value that a round reads from one side of a scenario, with the rule by which the gate judges it.
 
+import { HUGE } from '../../../benchmarks/compare/gate-rule.ts';
+import type { SampleSet } from '../../../load/statistics/threshold-samples.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import type { PlayedTurn } from '../../../run/turns.ts';
+import type { Aggregation } from '../../../scenario/thresholds.ts';
 import type { Metric } from '../../rounds/experiment.ts';
 import type { RouteCalls } from './call-counter.ts';
 
 /** The measurements of one side in one round. */
-export interface SideRound {
+export interface SideRound extends Partial<Pick<PlayedTurn, 'selectSamples'>> {
   readonly result: ScenarioResult;
   /** The result of the turn before, if the system kept running. */
   readonly previous?: ScenarioResult | undefined;
@@ -16,16 +20,28 @@ export interface SideRound {
   readonly traffic?: readonly { readonly from: string; readonly to: string; readonly bytes: number }[];
 }
 
-export type FigureRule = Pick<Metric, 'measure' | 'unit' | 'better' | 'leastChange' | 'floor' | 'leap'>;
+export type FigureRule = Pick<Metric, 'measure' | 'unit' | 'better' | 'leastChange' | 'floor' | 'leap' | 'notRequired'>;
 
 export interface Figure {
   /** The metric's id without the name of the scenario. */
   readonly name: string;
+  /** The thing that the figure describes, with whose name `name` begins. Default: the whole scenario. */
+  readonly about?: { readonly topic: 'route' | 'step' | 'threshold'; readonly name: string };
   readonly rule: FigureRule;
   /** Undefined if the round has no sample. */
   readonly value: number | undefined;
   /** For a time: the samples that it rests on, and the number that makes it precise enough. */
-  readonly samples?: { readonly count: number; readonly needed: number };
+  readonly samples?: { readonly count: number; readonly needed: number; readonly pooling?: Pooling };
+  /** Whether the figure is a threshold that k6 passes if it has no sample. */
+  readonly mayBeEmpty?: boolean;
+}
+
+/** Describes how the samples of several rounds make one value. */
+interface Pooling {
+  readonly aggregation: Aggregation;
+  /** Samples that each side needs for one pair. */
+  readonly minCount: number;
+  readonly read: () => SampleSet;
 }
 
 /**
@@ -33,3 +49,14 @@ export interface Figure {
  * differ by several percent for as long as they run.
  */
 export const MIN_SERVICE_CHANGE = Math.log(1.1);
+
+export const MIN_TAIL_CHANGE = Math.log(1.25);
+
+export const TIME: FigureRule = { measure: 'time', unit: 'ms', better: 'lower' };
+export const MEDIAN: FigureRule = { ...TIME, leastChange: MIN_SERVICE_CHANGE };
+export const TAIL: FigureRule = {
+  ...TIME,
+  measure: 'tail',
+  leastChange: MIN_TAIL_CHANGE,
+  leap: { ...HUGE, change: Math.log(5) },
+};

@@ -2,19 +2,14 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { HUGE } from '../../../benchmarks/compare/gate-rule.ts';
-import { type RequestRow, requestRows } from '../../../benchmarks/compare/request-rows.ts';
+import { mergeTimes, type RequestRow, requestRows } from '../../../benchmarks/compare/request-rows.ts';
 import { tally } from '../../../result/parts/subjects.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
-import { type Figure, type FigureRule, MIN_SERVICE_CHANGE } from './figure.ts';
+import { type Figure, type FigureRule, MEDIAN, MIN_SERVICE_CHANGE, MIN_TAIL_CHANGE, TAIL, TIME } from './figure.ts';
 
-const MIN_TAIL_CHANGE = Math.log(1.25);
-
-const TIME: FigureRule = { measure: 'time', unit: 'ms', better: 'lower' };
-const MEDIAN: FigureRule = { ...TIME, leastChange: MIN_SERVICE_CHANGE };
-const TAIL: FigureRule = { ...TIME, measure: 'tail', leastChange: MIN_TAIL_CHANGE, leap: { ...HUGE, change: Math.log(5) } };
 /** The floor makes no failure at all comparable with some. */
 const FAILURES: FigureRule = {
   measure: 'failures',
@@ -25,7 +20,7 @@ const FAILURES: FigureRule = {
   leap: { ...HUGE, change: Math.log(50) },
 };
 
-/** Samples that a round needs for the median of a request. */
+/** With fewer samples in a round, a request counts as rare. */
 const MIN_SAMPLES = 5;
 
 /**
@@ -62,19 +57,27 @@ export function overallFigures(scenario: ValidScenario, result?: ScenarioResult,
   ];
 }
 
-/** Gives a figure of the whole scenario the limit of a request, because in turns the luck of a process does not average out. */
-export function inTurns(figure: Figure): Figure {
+/**
+ * Gives a figure of the whole scenario the limit of a request, because in turns the luck of a process does not average out. A
+ * tail needs a verdict only if one turn has enough arrivals for it.
+ */
+export function inTurns(figure: Figure, scenario: ValidScenario, turnMs: number): Figure {
   const leastChange = /^p9\d$/.test(figure.name) ? MIN_TAIL_CHANGE : MIN_SERVICE_CHANGE;
-  return { ...figure, rule: { ...figure.rule, leastChange } };
+  const isTooShort = (arrivalsPerSecond(scenario) * turnMs) / 1_000 < (figure.samples?.needed ?? 0);
+  const notRequired = 'a turn is too short for it. A threshold on it gets a row of its own';
+  return { ...figure, rule: { ...figure.rule, leastChange, ...(isTooShort && { notRequired }) } };
+}
+
+function arrivalsPerSecond({ loads }: ValidScenario): number {
+  return sum(Object.values(loads), (load) => executorOf(load).demand(load).ratePerSecond ?? 0);
 }
 
 /**
  * Returns the highest percentile that the scenario's operations are enough to measure. Assumes that faults and failures leave
  * 70 % of the operations.
  */
-function tailOf({ loads, totalDurationMs, warmupMs }: ValidScenario): readonly number[] {
-  const perSecond = sum(Object.values(loads), (load) => executorOf(load).demand(load).ratePerSecond ?? 0);
-  const expected = (0.7 * perSecond * (totalDurationMs - warmupMs)) / 1_000;
+function tailOf(scenario: ValidScenario): readonly number[] {
+  const expected = (0.7 * arrivalsPerSecond(scenario) * (scenario.totalDurationMs - scenario.warmupMs)) / 1_000;
   return [99, 95, 90].filter((percentile) => LatencyHistogram.samplesFor(percentile) <= expected).slice(0, 1);
 }
 
@@ -85,11 +88,31 @@ function namedRows(result: ScenarioResult): { readonly label: string; readonly r
     .map((row) => ({ label: `${row.load}: ${row.kind === 'step' ? 'step ' : ''}${row.name}`, row }));
 }
 
+function describeRow(label: string, { kind }: Pick<RequestRow, 'kind'>): NonNullable<Figure['about']> {
+  return { topic: kind === 'step' ? 'step' : 'route', name: label };
+}
+
+/** Returns the median of a request that no round has timed yet. @param label its load and operation, such as 'web: GET /' */
+export function expectedMedian(label: string): Figure {
+  const about = describeRow(label, { kind: 'request' });
+  return { name: `${label} p50`, about, rule: MEDIAN, value: undefined, samples: { count: 0, needed: MIN_SAMPLES } };
+}
+
 export function requestTimes(result: ScenarioResult): Figure[] {
-  return namedRows(result).flatMap(({ label, row: { responseTime: { p50, p95 } = {}, timed } }): Figure[] => [
-    { name: `${label} p50`, rule: MEDIAN, value: p50, samples: { count: timed, needed: MIN_SAMPLES } },
-    { name: `${label} p95`, rule: TAIL, value: p95 },
-  ]);
+  return namedRows(result).flatMap(({ label, row }): Figure[] => {
+    const { responseTime: { p50, p95 } = {}, timed, cells } = row;
+    const about = describeRow(label, row);
+    // Many pairs of single samples decide sooner than a few pairs of medians.
+    const pooling = {
+      aggregation: { kind: 'med' },
+      minCount: 1,
+      read: () => ({ values: mergeTimes(cells), per: 1_000 }),
+    } as const;
+    return [
+      { ...expectedMedian(label), about, value: p50, samples: { count: timed, needed: MIN_SAMPLES, pooling } },
+      { name: `${label} p95`, about, rule: TAIL, value: p95 },
+    ];
+  });
 }
 
 /** Returns the share that failed of all requests, and of each request, step, flow and check. */
@@ -104,7 +127,7 @@ export function failureShares(result: ScenarioResult): Figure[] {
   const others = (result.subjects ?? []).filter(({ kind }) => kind === 'check' || kind === 'iteration' || kind === 'connection');
   return [
     ...(total === undefined || rows.length < 2 ? [] : [share('failures', total.failed, total.count)]),
-    ...rows.map(({ label, row }) => share(`${label} failures`, row.failed, row.count)),
+    ...rows.map(({ label, row }) => ({ ...share(`${label} failures`, row.failed, row.count), about: describeRow(label, row) })),
     ...others.map(({ kind, load, name, periods }) => {
       const { failed, tried } = tally(periods);
       return share(`${load}: ${kind} ${name} failures`, failed, tried);

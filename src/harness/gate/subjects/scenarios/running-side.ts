@@ -25,7 +25,8 @@ export async function startSide(turn: ValidScenario, options: RunScenarioOptions
   return {
     beginPass: turns.beginPass,
     async play(slices) {
-      const [previous, whole] = [last, await turns.play(slices)];
+      const previous = last;
+      const { result: whole, selectSamples } = await turns.play(slices);
       // A threshold on a rare request has nothing to judge in some turns.
       const result = { ...whole, thresholds: whole.thresholds.filter(({ observed }) => observed !== undefined) };
       last = result;
@@ -35,7 +36,7 @@ export async function startSide(turn: ValidScenario, options: RunScenarioOptions
         sent.set(`${from} ${to}`, bytesIn);
         return from === CLIENT || to === CLIENT || bytesIn === 0 ? [] : [{ from, to, bytes }];
       });
-      return { result, previous, timeShare: slices === undefined ? 1 : 0.5, routes: counter.take(), traffic };
+      return { result, selectSamples, previous, timeShare: slices === undefined ? 1 : 0.5, routes: counter.take(), traffic };
     },
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   };

@@ -13,6 +13,7 @@
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { plural } from '../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { growthOf } from '../../../benchmarks/compare/grown-parts.ts';
@@ -21,6 +22,7 @@ import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
+import type { Question } from '../../../result/parts/questions.ts';
 import { accept } from '../../lists/accepted.ts';
 import type { Threshold } from '../../lists/thresholds.ts';
 import {
@@ -46,6 +48,7 @@ import { type RunningSide, startSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
+import { listUncompared, thresholdFigures } from './threshold-figures.ts';
 import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 
 export interface ScenarioExperimentOptions {
@@ -84,8 +87,6 @@ interface Session {
   readonly cleanup: AsyncDisposableStack;
   /** Undefined until the systems have been warmed up. */
   isSliced?: boolean;
-  /** The kind of the latest round. */
-  which: RoundKind;
 }
 
 /** Disposing stops the systems that still run. */
@@ -105,6 +106,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #counts: JudgedCounts | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
+  #latestKind: RoundKind = 'first';
   #starts = 0;
   #slicedRounds = 0;
 
@@ -124,8 +126,15 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return this.#metrics.metrics;
   }
 
-  get hasShortRounds(): boolean {
-    return this.#restartedBecause === undefined;
+  /** The answers that belong to no metric. */
+  get answers(): Question[] {
+    const answers = [...(this.#counts?.questions ?? [])];
+    if (this.#options.countsOnly === true) return answers;
+    const { omitted } = this.#metrics;
+    const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
+    const asked = { topic: 'scenario', name: this.id, figure: 'further figures' };
+    if (omitted > 0) answers.push({ ...asked, answer: 'not answered', reason, remedy: 'Give its requests fewer names.' });
+    return [...answers, ...listUncompared(this.#scenario, this.#hasTurns)];
   }
 
   get isClearlyWorse(): boolean {
@@ -169,6 +178,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => judge(soFar).needsMore, surroundings));
       this.#counts = judge(readings);
+      this.#metrics.expect(this.#counts.routes);
       for (const { load, operation } of this.#counts.routes.filter(isMuchSlower))
         this.#metrics.suspect(`${load}: ${operation} p50`);
       return this.#counts;
@@ -195,6 +205,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
     if (this.#failure !== undefined) throw this.#failure;
     const session = await this.#sessionFor(which, surroundings);
+    if (which !== this.#latestKind) this.#metrics.clearPools();
+    this.#latestKind = which;
     const rounds = new Map<Side, SideRound>();
     const doubts: string[] = [];
     const check = (side: Side, { result }: SideRound): void => {
@@ -248,6 +260,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     await session?.cleanup.disposeAsync();
   }
 
+  get #hasTurns(): boolean {
+    return this.#restartedBecause === undefined;
+  }
+
   /** The scenario of a run that explains a slowdown. */
   get #explained(): ValidScenario {
     return this.#restartedBecause === undefined ? shortened(this.#constant, TRACED_MS) : this.#scenario;
@@ -259,8 +275,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   #createMetrics(): ScenarioMetrics {
-    const overall = overallFigures(this.#scenario).map((each) => (this.#restartedBecause === undefined ? inTurns(each) : each));
-    return new ScenarioMetrics(this.id, overall, this.#options.thresholds ?? []);
+    const overall = overallFigures(this.#scenario).map((each) =>
+      this.#hasTurns ? inTurns(each, this.#constant, this.#turnMs) : each,
+    );
+    const named = thresholdFigures(this.#scenario, this.#hasTurns);
+    return new ScenarioMetrics(this.id, [...overall, ...named], this.#options.thresholds ?? []);
   }
 
   #figuresOf(side: Side, round: SideRound, isTimed: boolean): Figure[] {
@@ -269,7 +288,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const overall = overallFigures(this.#scenario, result, round.timeShare);
     const missing = overall.find(({ value }) => value === undefined || value <= 0);
     if (missing !== undefined) throw new DisturbedError(`${side.toUpperCase()} has no ${this.id} ${missing.name}`);
-    return [...overall, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
+    const named = thresholdFigures(this.#scenario, this.#hasTurns, round);
+    return [...overall, ...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
   }
 
   #nextOrder(): readonly Side[] {
@@ -279,14 +299,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** Returns the running systems for a round, or undefined if it must start its own. */
   async #sessionFor(which: RoundKind, surroundings: Surroundings): Promise<Session | undefined> {
     if (this.#restartedBecause !== undefined) return undefined;
-    if (which === 'rerun' && this.#session?.which === 'first' && !this.isClearlyWorse) await this[Symbol.asyncDispose]();
-    this.#session ??= await this.#startSession(which, surroundings);
-    if (this.#session !== undefined) this.#session.which = which;
+    if (which === 'rerun' && this.#latestKind === 'first' && !this.isClearlyWorse) await this[Symbol.asyncDispose]();
+    this.#session ??= await this.#startSession(surroundings);
     return this.#session;
   }
 
   /** Starts both systems. Resolves with undefined if the second does not start beside the first. */
-  async #startSession(which: RoundKind, surroundings: Surroundings): Promise<Session | undefined> {
+  async #startSession(surroundings: Surroundings): Promise<Session | undefined> {
     await using cleanup = new AsyncDisposableStack();
     const sides = new Map<Side, RunningSide>();
     const isFirst = this.#starts === 0;
@@ -302,7 +321,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         return undefined;
       }
     }
-    return { sides, cleanup: cleanup.move(), which };
+    return { sides, cleanup: cleanup.move() };
   }
 
   async #startSide(

@@ -1,10 +1,16 @@
 // The metrics of one scenario. A flow names its requests only while it runs, so the list grows with the rounds.
 
+import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { HUGE, type Leap } from '../../../benchmarks/compare/gate-rule.ts';
+import type { SentRequest } from '../../../observe/calls/call.ts';
+import type { PlannedQuestion } from '../../../result/parts/questions.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
 import { isClearSlowdown, type Metric, type Pair } from '../../rounds/experiment.ts';
+import { FIRST_LOOK } from '../../rounds/play-rounds.ts';
 import type { Figure } from './figure.ts';
+import { expectedMedian } from './request-figures.ts';
+import { SamplePool } from './sample-pool.ts';
 
 /** Maximum number of metrics of a scenario. A request has up to five. */
 export const MAX_METRICS = 1_000;
@@ -13,11 +19,18 @@ const MAX_OMITTED = 10_000;
 /** A time that rests on few samples scatters more than `HUGE` assumes. */
 const LEAP_OF_FEW_SAMPLES: Leap = { ...HUGE, change: Math.log(3) };
 
+/** A request that has only failed in this many rounds is not expected to succeed later. */
+const MIN_TRIES = 3;
+
 interface Entry {
   readonly metric: Metric;
-  readonly needed: number;
-  /** Samples of all rounds, each counted on the side that had fewer. */
-  samples: number;
+  /** The figure that the metric was made from. */
+  readonly figure: Figure;
+  readonly pool: SamplePool;
+  /** Samples of all rounds. */
+  readonly samples: { base: number; head: number };
+  /** Rounds in which both sides had the figure, with or without a value. */
+  tried: number;
   /** ln of how much worse HEAD was, in each round that had a pair. */
   readonly worsenings: number[];
 }
@@ -28,6 +41,10 @@ export class ScenarioMetrics {
   readonly #entries = new Map<string, Entry>();
   readonly #omitted = new Set<string>();
   readonly #suspected = new Set<string>();
+  /** The names of routes, by their load and operation. */
+  readonly #routeNames = new Map<string, string>();
+  /** The number of users of each route that only a user's first iteration sends. */
+  readonly #openings = new Map<string, number>();
   #timedRounds = 0;
   #doubt: string | undefined;
   #metrics: readonly Metric[] = [];
@@ -69,6 +86,25 @@ export class ScenarioMetrics {
     this.#suspected.add(hideSecrets(`${this.#scenario} ${name}`));
   }
 
+  /** Asks for the time of routes that the load is known to send, so that the gate waits for rare ones. */
+  expect(routes: readonly Pick<SentRequest, 'load' | 'name' | 'operation'>[]): void {
+    for (const { load, name, operation } of routes) {
+      this.#routeNames.set(`${load}: ${operation}`, `${load}: ${name}`);
+      this.#register(expectedMedian(`${load}: ${operation}`));
+    }
+    this.#update();
+  }
+
+  /** Records a route that each of so many users sends once, such as a login. No number of rounds could time it. */
+  expectOnce({ load, operation }: Pick<SentRequest, 'load' | 'operation'>, users: number): void {
+    this.#openings.set(`${load}: ${operation}`, users);
+  }
+
+  /** Drops the samples that wait for a pair. A rerun must not use those of the rounds that it is to confirm. */
+  clearPools(): void {
+    for (const { pool } of this.#entries.values()) pool.clear();
+  }
+
   /**
    * Records a round, and returns a pair for each metric that both sides have.
    * @param doubt why the round has no times, if it has none
@@ -79,17 +115,23 @@ export class ScenarioMetrics {
     this.#doubt = doubt ?? this.#doubt;
     const pairs = [...this.#entries].map(([id, entry]) => {
       const [first, second] = [ofBase?.get(id), ofHead?.get(id)];
-      entry.samples += Math.min(first?.samples?.count ?? 0, second?.samples?.count ?? 0);
-      if (first?.value === undefined || second?.value === undefined) return undefined;
-      entry.worsenings.push((entry.metric.better === 'lower' ? 1 : -1) * Math.log(second.value / first.value));
-      return { base: first.value, head: second.value };
+      entry.samples.base += countSamples(first);
+      entry.samples.head += countSamples(second);
+      entry.tried += Number(first !== undefined && second !== undefined);
+      const pair = entry.pool.add(first, second);
+      // A script's own trend may be negative, and then has no ratio.
+      if (pair === undefined || Math.min(pair.base, pair.head) < 0) return undefined;
+      const [before, after] = [pair.base, pair.head].map((value) => Math.max(value, entry.metric.floor ?? 0)) as [number, number];
+      entry.worsenings.push((entry.metric.better === 'lower' ? 1 : -1) * Math.log(after / before));
+      return pair;
     });
     this.#update();
     return pairs;
   }
 
   /** Returns the id of a figure's metric. */
-  #register({ name, rule, samples }: Figure): string {
+  #register(figure: Figure): string {
+    const { name, rule } = figure;
     const id = hideSecrets(`${this.#scenario} ${name}`);
     if (this.#entries.has(id)) return id;
     if (this.#entries.size >= MAX_METRICS) {
@@ -100,23 +142,47 @@ export class ScenarioMetrics {
     const ofScenario = rule.measure === 'failures' ? undefined : leastChangeFor(this.#scenario, this.#thresholds);
     const inherited = rule.measure === 'time' || (ofScenario ?? 0) > (rule.leastChange ?? 0) ? ofScenario : undefined;
     const leastChange = leastChangeFor(id, this.#thresholds.filter(isForFigures)) ?? inherited ?? rule.leastChange;
-    const metric = { id, ...rule, ...(leastChange !== undefined && { leastChange }) };
-    this.#entries.set(id, { metric, needed: samples?.needed ?? 0, samples: 0, worsenings: [] });
+    const metric = { id, question: this.#ask(figure), ...rule, ...(leastChange !== undefined && { leastChange }) };
+    this.#entries.set(id, { metric, figure, pool: new SamplePool(), samples: { base: 0, head: 0 }, tried: 0, worsenings: [] });
     return id;
   }
 
-  #update(): void {
-    this.#metrics = [...this.#entries.values()].map(({ metric, needed, samples }) => {
-      const perRound = samples / this.#timedRounds;
-      const isFew = perRound < needed;
-      const fewSamples = `${Math.floor(10 * perRound) / 10} in a round, and it needs ${needed}`;
-      return {
-        ...metric,
-        ...(isFew && { fewSamples, leap: this.#suspected.has(metric.id) ? HUGE : LEAP_OF_FEW_SAMPLES }),
-        ...(metric.measure === 'time' && !isFew && { doubt: this.#doubt }),
-      };
-    });
+  #ask({ name, about }: Figure): PlannedQuestion {
+    if (about === undefined) return { topic: 'scenario', name: this.#scenario, figure: hideSecrets(name) };
+    const figure = name.slice(about.name.length + 1);
+    const thing = this.#routeNames.get(about.name) ?? about.name;
+    return { topic: about.topic, name: hideSecrets(`${this.#scenario} ${thing}`), ...(figure !== '' && { figure }) };
   }
+
+  #update(): void {
+    this.#metrics = [...this.#entries.values()].map((entry) => ({
+      ...entry.metric,
+      ...(entry.metric.measure === 'time' ? this.#describeSamples(entry) : this.#describeReadings(entry)),
+    }));
+  }
+
+  #describeReadings({ metric, samples, tried }: Entry): Pick<Metric, 'isSteady' | 'doubt'> {
+    const isSteady = metric.measure !== 'tail' && tried > 0 && samples.base > Math.max(HUGE.rounds, this.#timedRounds / 2);
+    return { isSteady, doubt: isSteady && samples.head === 0 ? 'it could not be read in HEAD' : undefined };
+  }
+
+  #describeSamples(entry: Entry): Pick<Metric, 'fewSamples' | 'leap' | 'doubt' | 'notRequired'> {
+    const { metric, figure, samples, tried } = entry;
+    const [fewer, more] = [Math.min(samples.base, samples.head), Math.max(samples.base, samples.head)];
+    if (figure.mayBeEmpty === true && more === 0 && this.#timedRounds >= FIRST_LOOK)
+      return { notRequired: 'no sample has this metric and these tags, and k6 passes such a threshold' };
+    const users = this.#openings.get(figure.about?.name ?? '');
+    if (users !== undefined && more <= users) return { notRequired: 'only the first iteration of a user sends it' };
+    if (fewer === 0 && tried >= MIN_TRIES && figure.about?.topic === 'route')
+      return { doubt: `it never succeeded in ${more === 0 ? 'either commit' : samples.base === 0 ? 'BASE' : 'HEAD'}` };
+    if (fewer >= (figure.samples?.needed ?? 0) * this.#timedRounds) return { doubt: this.#doubt };
+    const leap = this.#suspected.has(metric.id) ? HUGE : (metric.leap ?? LEAP_OF_FEW_SAMPLES);
+    return { fewSamples: `${formatCount(fewer)} in ${plural(this.#timedRounds, 'round')}`, leap };
+  }
+}
+
+function countSamples(figure: Figure | undefined): number {
+  return figure?.samples?.count ?? Number(figure?.value !== undefined);
 }
 
 /** Whether an entry of thresholds.json names figures of a scenario. A glob such as '*' names whole scenarios instead. */

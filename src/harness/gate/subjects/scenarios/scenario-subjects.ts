@@ -5,7 +5,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { showId } from '../../../result/shown-names.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { worseText } from '../../gate-exit.ts';
+import { worseText } from '../../../report/text/gate/gate-questions.ts';
 import type { FailingRequest } from '../../gate-options.ts';
 import { accept } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
@@ -28,6 +28,11 @@ export function listScenarioSubjects(context: GateContext, lists: GateLists): Su
   return { isEmpty: context.scenarios.length === 0, lists, prepare: () => prepareScenarios(context, lists) };
 }
 
+/** Returns the time of one round, for the default budget. */
+export function assumedRoundMs({ totalDurationMs }: ValidScenario): number {
+  return 2 * (totalDurationMs + AROUND_WINDOW_MS);
+}
+
 /** Builds, starts and counts both sides of each scenario. */
 async function prepareScenarios(context: GateContext, lists: GateLists): Promise<SubjectGroup> {
   const { random, countsOnly } = context;
@@ -43,14 +48,14 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   for (const scenario of scenarios) {
     const { experiment, subjects } = await countScenario(scenario, { ...context, onNote }, lists);
     experiments.push(experiment);
-    counted.push(...subjects);
+    counted.push(...subjects.map((subject) => withQuestion(subject, scenario.name)));
     if (countsOnly === true) await experiment[Symbol.asyncDispose]();
     // The times may take minutes, so a log shows the counts at once.
     else for (const each of subjects) if (accept(each, lists.acceptances).verdict === 'slower') onNote(showId(worseText(each)));
   }
   return {
     experiments: countsOnly === true ? [] : experiments,
-    cost: { roundMs: sum(scenarios, ({ totalDurationMs }) => 2 * (totalDurationMs + AROUND_WINDOW_MS)) },
+    cost: { roundMs: sum(scenarios, assumedRoundMs) },
     count: () => Promise.resolve(counted),
     async explain(judged) {
       let subjects = judged;
@@ -58,8 +63,17 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
         subjects = await explainSlower(subjects, experiment, { ...context, random: random.fork('growth'), core: undefined });
       return subjects;
     },
+    answers: () => experiments.flatMap(({ answers }) => answers),
     describe: () => (experiments.length === 0 ? {} : { scenarios: experiments.map(({ summary }) => summary) }),
   };
+}
+
+/** A count answers a question on its route, with whose name its id begins. */
+function withQuestion(subject: GateSubject, scenario: string): GateSubject {
+  const { id, counted } = subject;
+  const route = counted && `: ${counted.route}`;
+  const name = route === undefined ? scenario : id.slice(0, id.indexOf(route) + route.length);
+  return { question: { topic: route === undefined ? 'scenario' : 'route', name, figure: id.slice(name.length + 1) }, ...subject };
 }
 
 /** @param leftOut the operations that earlier plans of the load have dropped */

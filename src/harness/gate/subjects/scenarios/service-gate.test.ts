@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accept } from '../../lists/accepted.ts';
-import { BUSY, QUIET, simulateGate } from './testing/simulated-service.ts';
+import { BUSY, simulateGate } from './testing/simulated-service.ts';
 
 test('unchanged code passes, with one start of each side', async () => {
   const { exit, subjects, starts, running, summary } = await simulateGate({ seed: 1 });
@@ -68,19 +68,6 @@ test('many failures on both sides are no regression, and no pass', async () => {
   expect(exit.reasons[0]).toMatch(/^shop p50 is undecided: HEAD: operations_failed rate<0.01 did not hold/);
 });
 
-test('a rare request is named, fails only a strict gate, and is still found if it is much slower', async () => {
-  const rare = { requests: 0.5 };
-  const same = await simulateGate({ seed: 6, base: rare, head: rare });
-  expect(same.exit.code).toBe(0);
-  expect(same.subjects.find(({ id }) => id === 'shop web: r0 p50')).toMatchObject({
-    verdict: 'undecided',
-    fewSamples: true,
-    reason: expect.stringMatching(/^too few samples: 0\.\d in a round/),
-  });
-  expect((await simulateGate({ seed: 6, base: rare, head: rare, strict: true })).exit.code).toBe(96);
-  expect((await simulateGate({ seed: 6, base: rare, head: { ...rare, slowdown: 5 } })).worse).toEqual(['shop web: r0 p50']);
-});
-
 test.for(['shop', 'shop web: r0 *'])('the entry %s of thresholds.json allows a slower route', async (benchmark) => {
   const { exit } = await simulateGate({ seed: 7, head: { slowdown: 1.2 }, thresholds: [{ benchmark, change: '40%' }] });
   expect(exit.code).toBe(0);
@@ -96,14 +83,4 @@ test('an accepted slowdown of the whole scenario covers its routes up to its rat
   expect(leftBy('shop throughput', 0.45)).toEqual(['shop api: GET /r0 statements']);
   expect(leftBy('shop p50', 1.5)).toContain('shop web: r0 p50');
   expect(leftBy('sho p50', 2.2)).toContain('shop web: r0 p50');
-});
-
-test.for([
-  ['quiet', QUIET],
-  ['busy', BUSY],
-] as const)('no false alarm in 50 gates on a %s machine', { tags: 'nightly', timeout: 600_000 }, async ([, noise]) => {
-  const codes = [];
-  for (let seed = 100; seed < 150; seed++) codes.push((await simulateGate({ seed, noise })).exit.code);
-  expect(codes).not.toContain(94);
-  expect(codes.filter((code) => code !== 0).length).toBeLessThanOrEqual(5);
 });

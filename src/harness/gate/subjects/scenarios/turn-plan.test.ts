@@ -33,7 +33,7 @@ test('a scenario with verify restarts, because turns would skip it', () => {
   expect(findRestartReason(scenario, [scenario])).toBe('it verifies business rules');
 });
 
-test('a turn has time for 100 arrivals, and keeps only the limits on shares', () => {
+test('a turn has time for 100 arrivals, and keeps the limits on times and shares', () => {
   const scenario = scenarioWith({ thresholds: { request_time: ['p(95)<9'], requests_failed: ['rate<0.1'] } });
   expect(turnLengthMs(scenario)).toBe(2_500);
   const flows = { ...scenarioWith({ loads: { web: { ...web, rate: 10 } } }).loads['web'], workload: { kind: 'function' } };
@@ -42,7 +42,7 @@ test('a turn has time for 100 arrivals, and keeps only the limits on shares', ()
     warmupMs: 0,
     totalDurationMs: 2_500,
     loads: { web: { durationMs: 2_500, gracefulStopMs: (scenario.loads['web']?.gracefulStopMs ?? 0) + 27_500 } },
-    thresholds: [{ metric: 'requests_failed' }],
+    thresholds: [{ metric: 'request_time' }, { metric: 'requests_failed' }],
   });
 });
 

@@ -2,6 +2,8 @@
 
 import { formatRate, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { isOnDistribution } from '../../../load/statistics/threshold-samples.ts';
+import type { AnyThreshold } from '../../../load/statistics/threshold-verdicts.ts';
 import { hasShare, isTime } from '../../../result/metric-names.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ScriptThreshold } from '../../../scenario/k6/valid-script.ts';
@@ -96,7 +98,10 @@ export function withConstantLoads(scenario: ValidScenario): { readonly scenario:
 }
 
 /** Whether a threshold is on a time or a throughput. The gate judges those by comparing the sides. */
-function isLeftToComparison({ selector: { name, tags }, expression: { aggregation } }: Threshold): boolean {
+export function isLeftToComparison(threshold: AnyThreshold): boolean {
+  if ('series' in threshold) return scopeInScript(threshold) === 'comparison';
+  const { name, tags } = threshold.selector;
+  const { aggregation } = threshold.expression;
   const isThroughput = /^(operations|requests)$/.test(name) && aggregation.kind === 'rate' && (tags.outcome ?? 'ok') === 'ok';
   return isTime(name) || isThroughput;
 }
@@ -141,7 +146,10 @@ export function shortened(scenario: ValidScenario, durationMs: number): ValidSce
     // A long flow may take as much time to finish as it has in the whole scenario.
     { ...load, durationMs, gracefulStopMs: load.gracefulStopMs + Math.max(0, load.durationMs - durationMs) },
   ]);
-  const thresholds = scenario.thresholds.filter(holdsInEveryTurn).map((threshold) => ({ ...threshold, abortOnFail: false }));
+  // A threshold on times stays, because only then are the samples with its tags kept apart. A script's series do that.
+  const thresholds = scenario.thresholds
+    .filter((each) => holdsInEveryTurn(each) || isOnDistribution(each))
+    .map((threshold) => ({ ...threshold, abortOnFail: false }));
   const script = scenario.script && {
     ...scenario.script,
     thresholds: scenario.script.thresholds

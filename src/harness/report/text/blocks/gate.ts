@@ -1,9 +1,10 @@
 // The blocks of a gate's report.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { formatNanoseconds } from '../../../../runtime/numbers.ts';
+import { formatNanoseconds, formatPercent } from '../../../../runtime/numbers.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { showId, spellingsOf } from '../../../result/shown-names.ts';
+import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
   causePhrase,
@@ -13,26 +14,12 @@ import {
   findLargest,
   listNames,
 } from '../comparison/change.ts';
-import { describeCount, isAboutCount } from '../comparison/comparison-changes.ts';
-import {
-  ESTIMATE_LEGEND,
-  type GateChange,
-  gateChanges,
-  isAboutSubject,
-  isQuiet,
-  reasonsBeyondRows,
-} from '../gate/gate-changes.ts';
+import { describeCount } from '../comparison/comparison-changes.ts';
+import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
-import {
-  adviceText,
-  gateCounts,
-  injectionText,
-  methodText,
-  outcomeText,
-  treeText,
-  unaffectedTexts,
-} from '../gate/gate-format.ts';
+import { adviceText, findMargin, gateCounts, injectionText, methodText, treeText, unaffectedTexts } from '../gate/gate-format.ts';
+import { COUNT_TOPIC, gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
 import {
@@ -59,7 +46,6 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     GAP,
     { kind: 'sides', base: treeText(gate.base), head: treeText(gate.head), place: 'top' },
     changesTable('gate', changes, foldedText(changes), largest),
-    paragraph(changes.some(({ head }) => head.text.startsWith('≈')) ? ESTIMATE_LEGEND : '', { place: 'footer', tone: 'faint' }),
     grownFunctionsTable(gate.subjects),
     countsTable(gate.counts, false),
     GAP,
@@ -74,7 +60,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
 function foldedText(changes: readonly GateChange[]): string {
   const folded = changes.flatMap(({ isFolded, subject }) => (isFolded ? subject : []));
   const { same = [], undecided = [] } = Object.groupBy(folded, (each) => each.verdict);
-  const bound = undecided.every(isQuiet) ? ', probably not slower by more than 20%' : '';
+  const bound = undecided.every(isQuiet) ? `, probably not slower by more than ${formatPercent(findMargin(undecided))}` : '';
   return [
     ...(same.length === 0 ? [] : [`${same.length} same`]),
     ...(undecided.length === 0 ? [] : [`${undecided.length} undecided${bound}`]),
@@ -135,7 +121,13 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('only in BASE', series(removed.map(quote))),
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
+    ...gateQuestions(gate).flatMap((each) =>
+      each.answer === 'not answered' && each.accepted !== undefined
+        ? [remark('accepted gap', quote(`${showId(`${each.name} ${each.figure ?? ''}`.trim())}: ${each.accepted}`))]
+        : [],
+    ),
     paragraph(acceptancePhrase(gate), { label: 'if intended' }),
+    paragraph(gapPhrase(gate), { label: 'to accept a gap' }),
   ];
 }
 
@@ -158,6 +150,22 @@ function acceptancePhrase(gate: Gate): Phrase {
   return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
+const ACCEPTABLE_TOPICS: ReadonlySet<string> = new Set(['route', 'step', 'link', 'threshold']);
+
+/** Shows the entry of accepted.json for the first part of a service that could not be judged. */
+function gapPhrase(gate: Gate): Phrase {
+  const open = gateQuestions(gate).find((each) => isBlocking(each) && ACCEPTABLE_TOPICS.has(each.topic));
+  if (open === undefined || gate.exit.code !== EXIT.invalid || gate.subjects.some(({ suspected }) => suspected)) return '';
+  const entry = `[{ "benchmark": ${JSON.stringify(showId(open.name))}, "unanswered": true, "reason": "…" }]`;
+  return phrase`list it in results/accepted.json, as in ${quoteName(entry)}`;
+}
+
+/** Says how to decide the rows that are open. */
+export function gateAdvice(gate: Gate, changes: readonly GateChange[]): string {
+  const remedies = gate.exit.code === EXIT.invalid ? changes.map(({ blocking, subject }) => blocking && subject.remedy) : [];
+  return [...new Set(remedies), adviceText(gate)].filter(Boolean).join(' ');
+}
+
 /** Returns the reasons, causes and warnings that no row shows. */
 export function gateFindings(gate: Gate): Item[] {
   const growth = gate.subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
@@ -168,9 +176,9 @@ export function gateFindings(gate: Gate): Item[] {
 }
 
 /** Repeats the rows that fail the gate below the verdict, with their causes, because a terminal shows its last lines. */
-function failingRows({ exit, counts }: Gate, changes: readonly GateChange[]): Item[] {
-  const reasonFor = (subject: GateSubject) => exit.reasons.find((each) => isAboutSubject(each, subject));
-  const failing = changes.filter(({ subject, isFolded, causes }) => !isFolded && (causes ?? reasonFor(subject)) !== undefined);
+function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
+  const failing = changes.filter(({ blocking, isFolded, causes }) => !isFolded && (causes ?? blocking) !== undefined);
+  const counts = gateQuestions(gate).filter(({ topic }) => topic === COUNT_TOPIC);
   const { ofScenarios = [], others = [] } = Object.groupBy(byImportance(failing), ({ subject }) =>
     subject.kind === 'scenario' ? 'ofScenarios' : 'others',
   );
@@ -180,8 +188,8 @@ function failingRows({ exit, counts }: Gate, changes: readonly GateChange[]): It
     ...ofScenarios
       .filter(({ direction }) => direction === 'worse')
       .map((each) => ({ text: changeSentence(each), detail: series(each.causes?.slice(1).map(causePhrase) ?? []) })),
-    ...others.map(({ subject }) => ({ text: reasonFor(subject) ?? '' })),
-    ...exit.reasons.filter((each) => isAboutCount(each, counts)).map((text) => ({ text })),
+    ...others.map(({ blocking }) => ({ text: blocking?.reason ?? '' })),
+    ...counts.filter(isBlocking).map(({ reason }) => ({ text: reason })),
     ...ofScenarios
       .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each))
       .map((each): Item => ({ text: phrase`${each.word}: ${changeSentence(each)}`, marker: '·', tone: 'faint' })),
@@ -219,13 +227,14 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
     outcome(gate),
     { kind: 'list', marker: '-', only: 'terminal', items: failingRows(gate, changes) },
     { kind: 'list', marker: '-', place: 'top', items: gateFindings(gate) },
-    paragraph(quote(adviceText(gate) ?? ''), { only: isAdviceFolded ? 'terminal' : undefined }),
+    paragraph(quote(gateAdvice(gate, changes)), { only: isAdviceFolded ? 'terminal' : undefined }),
+    paragraph(describeCoverage(gateQuestions(gate))),
   ];
 }
 
 function outcome(gate: Gate): Block {
   const { code } = gate.exit;
-  const common = { kind: 'outcome', words: outcomeText(gate), exitCode: code } as const;
+  const common = { kind: 'outcome', words: judgeGate(gate).headline, exitCode: code } as const;
   if (code === EXIT.passed) return { ...common, symbol: '✓', tone: 'good', emoji: '✅' };
   return { ...common, symbol: '✗', tone: 'bad', emoji: code === EXIT.invalid ? '❔' : '❌' };
 }

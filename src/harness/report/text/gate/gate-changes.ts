@@ -3,13 +3,17 @@
 import { formatShare } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { showFigure } from '../../../result/shown-names.ts';
+import { questionKey } from '../../../result/parts/questions.ts';
+import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
-import { isAboutCount } from '../comparison/comparison-changes.ts';
 import { quantityText } from '../comparison/comparison-format.ts';
-import { experimentOf, intervalText, isOvertaken, remarkText, wordText } from './gate-format.ts';
+import { experimentOf, intervalText, remarkText, shownRounds, shownValues, wordText } from './gate-format.ts';
+import { askAbout, COUNT_TOPIC, gateQuestions } from './gate-questions.ts';
 
 export interface GateChange extends Change {
   readonly subject: GateSubject;
+  /** The row's question, if it keeps the gate from passing. */
+  readonly blocking: BlockingQuestion | undefined;
 }
 
 const DIRECTIONS = {
@@ -21,8 +25,6 @@ const DIRECTIONS = {
   same: 'none',
 } as const;
 
-export const ESTIMATE_LEGEND = '≈ marks BASE times the change within rounds, where the speed varied too much to compare medians.';
-
 /** Whether a reviewer can ignore this benchmark or scenario: it is unchanged, or undecided but not much slower. */
 export function isQuiet({ verdict, harmless, counted }: GateSubject): boolean {
   return (verdict === 'same' && counted === undefined) || (verdict === 'undecided' && harmless === true);
@@ -32,41 +34,44 @@ export function gateChanges(gate: Gate): GateChange[] {
   const subjects = gate.subjects.filter(({ unaffected }) => unaffected !== true);
   const nameSubject = makeNamer(subjects, gate.scenarios);
   const hasRegression = subjects.some(({ verdict }) => verdict === 'slower');
+  const objections = new Map(
+    gateQuestions(gate)
+      .filter(isBlocking)
+      .map((each) => [questionKey(each), each]),
+  );
   return subjects.map((subject): GateChange => {
-    const { verdict, counted, measure, first, rerun, base, acceptance, causes, fewSamples } = subject;
-    const estimate = estimateHead(subject);
-    const head = estimate ?? subject.head;
+    const { verdict, counted, measure, first, rerun, acceptance, causes, overtaken, notRequired } = subject;
+    const { base, head, ratio } = shownValues(subject);
     const rounds = `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
-    const isBesideThePoint = verdict === 'undecided' && (hasRegression || (fewSamples === true && gate.exit.code === 0));
-    const failsGate = gate.exit.reasons.some((reason) => isAboutSubject(reason, subject));
+    const blocking = objections.get(questionKey(askAbout(subject)));
+    const isBesideThePoint = verdict === 'undecided' && (hasRegression || blocking === undefined);
     return {
       subject,
+      blocking,
       ...nameSubject(subject),
       quantity: measure === 'failures' ? measure : counted?.quantity,
       base: { value: base, text: valueText(subject, base) },
-      head: { value: head, text: `${estimate === undefined ? '' : '≈'}${valueText(subject, head)}` },
-      ratio: counted !== undefined && head === 0 ? 0 : first.ratio,
+      head: { value: head, text: valueText(subject, head) },
+      ratio,
       direction: counted !== undefined && verdict === 'same' ? 'small' : DIRECTIONS[verdict],
       word: wordText(subject),
       isTotal:
         subject.kind === 'scenario' && !/: (?!iteration |step ).+ (p\d+|failures)$/s.test(subject.id) && counted === undefined,
       statistics: counted
         ? { limit: valueText(subject, Math.floor(counted.limit)) }
-        : { interval: measure === 'failures' ? '–' : intervalText(first), rounds },
+        : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
       causes,
       note: [acceptance && acceptanceText(acceptance), remarkText(subject)].filter(Boolean).join('; ') || undefined,
-      isFolded: (isQuiet(subject) && !failsGate) || isOvertaken(subject) || isBesideThePoint,
+      isFolded: (isQuiet(subject) && blocking === undefined) || overtaken === true || isBesideThePoint,
     };
   });
 }
 
 /** Returns the reasons for the exit code that no row shows. */
-export function reasonsBeyondRows({ exit, subjects, counts }: Gate): string[] {
-  return exit.reasons.filter((reason) => !isAboutCount(reason, counts) && !subjects.some((each) => isAboutSubject(reason, each)));
-}
-
-export function isAboutSubject(reason: string, { id }: GateSubject): boolean {
-  return reason.startsWith(id) && /^(:| is | failed | takes )/.test(reason.slice(id.length));
+export function reasonsBeyondRows(gate: Gate): string[] {
+  const rows = new Set(gate.subjects.map(askAbout).map(questionKey));
+  const others = gateQuestions(gate).filter((each) => each.topic !== COUNT_TOPIC && !rows.has(questionKey(each)));
+  return [...new Set(others.filter(isBlocking).map(describeAnswer))];
 }
 
 const OF_REQUEST = /^(?<load>[^\s:]+): (?<row>.+) (?<figure>p\d+|failures|statements|calls|rows|response bytes)$/s;
@@ -84,6 +89,10 @@ function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'
   return (subject: GateSubject): Pick<Change, 'name' | 'figure'> => {
     const experiment = experimentOf(subject);
     const prefix = isAlone ? '' : `${experiment} `;
+    if (subject.question?.topic === 'threshold') {
+      const [, metric, figure = ''] = /^(.+) (\S+)$/s.exec(metricOf(subject)) ?? [];
+      return { name: prefix + metric, figure };
+    }
     const { load, row, figure = '' } = parse(subject) ?? {};
     if (row === undefined) {
       const [, part, rest = ''] = (subject.kind === 'scenario' && /^(.+?): (.*)$/s.exec(metricOf(subject))) || [];
@@ -93,20 +102,6 @@ function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'
     const shown = row.replace(/^(iteration )?function$/, 'iterations');
     return { name: `${prefix}${isShared ? `${load}: ` : ''}${shown}`, figure: showFigure(figure) };
   };
-}
-
-const TIMES: ReadonlySet<GateSubject['measure']> = new Set(['time', 'mean', 'tail', 'cpu']);
-/** The ratio of the medians may differ from the change by 2 %, or by a tenth of the change. */
-const TOLERANCE = { absolute: 0.02, relative: 0.1 };
-
-/**
- * The change is estimated within rounds, while the two medians may come from different rounds. If they contradict the change,
- * returns the value of HEAD at the speed at which BASE had its median.
- */
-function estimateHead({ measure, base = 0, head = 0, first: { ratio } }: GateSubject): number | undefined {
-  if (!TIMES.has(measure) || ratio === undefined || base === 0 || head === 0) return undefined;
-  const tolerance = Math.max(TOLERANCE.absolute, TOLERANCE.relative * Math.abs(Math.log(ratio)));
-  return Math.abs(Math.log(head / base / ratio)) > tolerance ? base * ratio : undefined;
 }
 
 function valueText({ unit, id, measure }: GateSubject, value: number | undefined): string {

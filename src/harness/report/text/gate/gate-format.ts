@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { type Gate, GATE_WORDS, type GatedScenario, type GateSubject } from '../../../result/documents/gate.ts';
+import { type Gate, GATE_WORDS, type GatedScenario, type GateRatios, type GateSubject } from '../../../result/documents/gate.ts';
 import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
@@ -63,9 +63,15 @@ export function wordText({
   return verdict === 'slower' ? 'more memory' : verdict === 'faster' ? 'less memory' : verdict;
 }
 
-/** Whether the gate stopped measuring this figure because its scenario has a regression already. */
-export function isOvertaken({ verdict, reason = '' }: GateSubject): boolean {
-  return verdict === 'undecided' && reason.includes('by another regression');
+/** Returns the rounds that a row shows. A rerun that has refuted a slowdown replaces the first rounds. */
+export function shownRounds({ first, rerun, refuted }: GateSubject): GateRatios {
+  return (refuted && rerun) ?? first;
+}
+
+/** Returns the two values of a row, and their ratio. Without a value for BASE, the ratio of the rounds only ranks the row. */
+export function shownValues(subject: GateSubject): Record<'base' | 'head' | 'ratio', number | undefined> {
+  const { base, head } = subject.typical ?? subject;
+  return { base, head, ratio: base && head !== undefined ? head / base : subject.first.ratio };
 }
 
 function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
@@ -82,15 +88,24 @@ export function gateCounts({ subjects }: Gate): string[] {
   );
 }
 
-export function outcomeText(gate: Gate): string {
-  if (gate.status === 'interrupted') return 'interrupted';
-  if (gate.exit.code === 94) return worseText(gate);
-  if (gate.exit.code === 96 && gate.unhonoured !== undefined) return 'undecided: both commits may have run the same packages';
-  if (gate.exit.code === 96 && gate.subjects.length === 0) return 'nothing was compared';
-  if (gate.exit.code === 96) return 'undecided: something may have got slower';
-  if (gate.exit.code !== 0) return 'failed';
-  const has = (word: string) => gate.subjects.some(({ verdict, fewSamples }) => verdict === word && fewSamples !== true);
-  const except = has('accepted') ? ', except for accepted changes' : '';
+/** The slowdown that the rounds of an undecided figure must rule out, unless its own smallest change is larger. */
+const MIN_MARGIN = 0.2;
+
+/** Returns the share by which the undecided rows that pass may be slower. No interval of theirs reaches further. */
+export function findMargin(subjects: readonly GateSubject[]): number {
+  const margins = subjects
+    .filter(({ verdict, harmless }) => verdict === 'undecided' && harmless === true)
+    .map((subject) => {
+      const [low, high] = shownRounds(subject).interval ?? [1, 1];
+      const share = subject.measure !== 'time' ? 0 : (subject.better === 'lower' ? high : 1 / low) - 1;
+      return Math.max(MIN_MARGIN, Math.ceil(20 * share) / 20);
+    });
+  return Math.max(0, ...margins);
+}
+
+/** Returns the headline of a gate that passes. */
+export function passedText(gate: Omit<Gate, 'exit'>): string {
+  const except = gate.subjects.some(({ verdict }) => verdict === 'accepted') ? ', except for accepted changes' : '';
   if (gate.scenarios?.some(({ countsOnly }) => countsOnly) === true && gate.subjects.every(({ counted }) => counted)) {
     const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
     return `the counts of ${plural(routes, 'route')} are within their limits${except}; times were not compared`;
@@ -99,13 +114,14 @@ export function outcomeText(gate: Gate): string {
   if (gate.subjects.length === 0) return `nothing to compare: ${plural(gate.added.length, 'benchmark')} only in HEAD`;
   const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
   if (gate.subjects.every(({ unaffected }) => unaffected)) return `no benchmark is affected${lost}`;
-  const few = gate.subjects.filter(({ fewSamples }) => fewSamples).length;
-  const unjudged = few === 0 ? '' : `; too few samples for ${plural(few, 'figure')}`;
-  const margin = Math.max(gate.minChange ?? 0, has('undecided') ? 0.2 : 0);
-  return `nothing got slower${margin > 0 ? ` by more than ${formatPercent(margin)}` : ''}${except}${lost}${unjudged}`;
+  const hasGaps = gate.questions?.some(({ answer }) => answer === 'not answered') === true;
+  const margin = Math.max(gate.minChange ?? 0, findMargin(gate.subjects));
+  const bound = margin > 0 ? ` by more than ${formatPercent(margin)}` : '';
+  return `nothing ${hasGaps ? 'that was judged ' : ''}got slower${bound}${except}${lost}`;
 }
 
-function worseText({ subjects }: Gate): string {
+/** Returns the headline of a gate with a regression. */
+export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   const worse = subjects.filter(({ verdict }) => verdict === 'slower');
   if (worse.length === 0) return 'a count rose';
   const words = [...new Set(worse.map(wordText))];
@@ -127,26 +143,34 @@ export function adviceText(gate: Gate): string | undefined {
     return "--suites head measures HEAD's benchmarks on the code of BASE.";
   // Count a command's time once, because all its figures come from the same rounds.
   const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : experimentOf(each));
-  const timed = subjects.filter((each) => isTimed(each) && each.fewSamples !== true && !isOvertaken(each));
-  const open = new Map(timed.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
+  const timed = subjects.filter((each) => isTimed(each) && (each.notRequired ?? each.overtaken) !== true);
+  // The figure with the fewest rounds comes last, and stands for its experiment.
+  const byRounds = timed.toSorted((a, b) => b.first.rounds.length - a.first.rounds.length);
+  const open = new Map(byRounds.flatMap((each) => (each.verdict === 'undecided' ? [[keyOf(each), each]] : [])));
   if (open.size === 0 || gate.scenarios?.some(({ countsOnly }) => countsOnly) === true) return undefined;
   if (subjects.some(({ measure, verdict }) => measure === 'failures' && verdict === 'slower'))
     return 'Fix the failures, and run the gate again to decide the rest.';
-  if (subjects.some(isOvertaken)) return 'Fix or accept the regression, and run the gate again to decide the rest.';
-  const missing = [...open.values()].map(({ first, seconds }) => {
+  if (subjects.some(({ overtaken }) => overtaken))
+    return 'Fix or accept the regression, and run the gate again to decide the rest.';
+  const took = measuringMs(gate) / 1_000;
+  const missing = [...open.values()].map(({ first, seconds, kind }) => {
     const rounds = first.rounds.length;
-    return rounds === 0 ? seconds + MAX_ROUNDS : (seconds / rounds) * Math.max(0, MAX_ROUNDS - rounds);
+    // A scenario goes on until its questions are answered, so only a gate that ran out of time lacks rounds.
+    if (kind === 'scenario' && took < SPENT_SHARE * budgetSeconds) return 0;
+    return rounds === 0 ? seconds + USUAL_ROUNDS : (seconds / rounds) * Math.max(0, USUAL_ROUNDS - rounds);
   });
   const seconds = sum(missing);
-  if (seconds === 0) return 'All rounds were run. To decide the rest, make those benchmarks vary less, or use a quieter machine.';
-  const took = measuringMs(gate) / 1_000;
+  if (seconds === 0) return undefined;
   // Add 20 % for the reruns that confirm slowdowns.
   const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
-  return `--budget ${needed}m gives every benchmark the rounds that it may need.`;
+  return `--budget ${needed}m gives every ${gate.scenarios === undefined ? 'benchmark' : 'figure'} the rounds that it may need.`;
 }
 
-/** Maximum number of rounds that the gate runs for one benchmark. */
-const MAX_ROUNDS = 30;
+/** Share of the budget at which rounds may end, so that a rerun has time. */
+const SPENT_SHARE = 0.85;
+
+/** Number of rounds that decide most benchmarks. */
+const USUAL_ROUNDS = 30;
 
 /** Returns the time that counts against the budget. */
 function measuringMs({ startedAt, finishedAt, setUpSeconds = 0 }: Gate): number {
@@ -179,12 +203,10 @@ export function methodText(gate: Gate): string {
     ...(timed.length === 0
       ? []
       : [
-          'Judged after 10, 20 and 30 rounds; after 4 for a huge change, and from 7 on if both sides agree closely. A rerun must confirm a slowdown.',
+          'Judged after 10, 20 and 30 rounds, and later while a question is open; after 4 for a huge change, and from 7 on if both sides agree closely. A rerun must confirm a slowdown.',
         ]),
     ...(timed.some(({ harmless }) => harmless)
-      ? [
-          'An undecided figure passes if a large slowdown is ruled out with 93% confidence. The intervals are for a higher confidence, so they can reach further.',
-        ]
+      ? ['An undecided figure passes if its interval rules out a large slowdown. Each end of that interval has 93% confidence.']
       : []),
     ...(gate.subjects.some(({ unaffected }) => unaffected)
       ? ['Not affected: uses no file that differs between the commits. --all measures those too.']

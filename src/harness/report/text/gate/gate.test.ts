@@ -32,7 +32,7 @@ test('Markdown is marked as unchanged, and gives no advice, if a reviewer can ig
 
 test('a gate that passes says how many benchmarks of BASE it could not compare', () => {
   const subjects = sampleGate().subjects.filter(({ verdict }) => verdict === 'same');
-  const gate = { ...sampleGate(), subjects, added: ['a/new'], removed: ['a/old'], exit: { code: 0, reasons: [] } };
+  const gate = { ...sampleGate(), subjects, counts: [], added: ['a/new'], removed: ['a/old'], exit: { code: 0, reasons: [] } };
   expect(renderGate(gate, TERMINAL)).toMatch(/renamed\.json[^]*nothing got slower; 1 benchmark of BASE not compared/);
   expect(renderGate({ ...gate, removed: [] }, TERMINAL)).not.toMatch(/renamed\.json|of BASE not compared/);
 });
@@ -110,11 +110,11 @@ test('a gate of a service names the kind of each change, what it compared, and w
     exit: { code: 94, reasons: [] },
   };
   const textOf = (each: Gate) => renderGate(each, { colour: false, width: 200 }).replaceAll(/\s+/g, ' ');
-  expect(textOf(gate)).toMatch(/ a failures \S+ 12\.5% – – .* more failures .* statements 2 6\.3 x3\.0 .* more calls/);
+  expect(textOf(gate)).toMatch(/ a failures \S+ 12\.5% – – .* more failures .* statements 2 6\.3 x3\.2 .* more calls/);
   expect(textOf(gate)).toContain('in every round, because it has faults. Compared: times, statements and calls.');
   expect(textOf(gate)).toContain('✗ more failures, more calls');
-  const passed = { ...gate, subjects: [rare], exit: { code: 0, reasons: [] } };
-  expect(textOf(passed)).toMatch(/✓ nothing got slower;.* too few samples for 1 figure/);
+  const open = { ...gate, subjects: [rare], counts: [], exit: { code: 96, reasons: [] } };
+  expect(textOf(open)).toMatch(/✗ undecided: something may have got slower .* Judged: 0 of 1 /);
 });
 
 test('every report of a service leads with the count and its statement, and names no load', () => {
@@ -133,7 +133,7 @@ test('the comment has each changed row and each remark once, and its figures agr
   const rows = [...shown.matchAll(/^[|-] <code>(.*?)<\/code>\W*(\w*)/gm)].map(([, name, figure]) => `${name} ${figure}`);
   expect(rows).toEqual(['GET /orders queries', 'GET /orders p50', 'GET /cart queries']);
   expect((shown + folded).match(/cut short/g)).toHaveLength(1);
-  expect(folded).toContain('| 37.2ms | ≈42.0ms | +13.0% |');
+  expect(folded).toContain('| 30.0ms | 33.9ms | +13.0% |');
 });
 
 test.each([80, 100])('a terminal of %i columns has each row of a service on one line', (width) => {
@@ -144,7 +144,8 @@ test.each([80, 100])('a terminal of %i columns has each row of a service on one 
 
 test('a gate that only counts says so, and a warning is news', () => {
   const scenarios = [{ name: 'shop', measures: [], countedRoutes: 3, countsOnly: true as const }];
-  const gate = { ...sampleServiceGate(), scenarios, subjects: [], exit: { code: 0, reasons: [] } };
+  const questions = ['a', 'b', 'c'].map((name) => ({ topic: 'route', name, answer: 'held' as const }));
+  const gate = { ...sampleServiceGate(), scenarios, questions, subjects: [], exit: { code: 0, reasons: [] } };
   expect(renderGateMarkdown(gate)).toMatch(
     /: unchanged[^]*the counts of 3 routes are within their limits; times were not compared/,
   );

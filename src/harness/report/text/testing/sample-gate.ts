@@ -95,7 +95,13 @@ export function sampleServiceGate(name = ''): Gate {
     }),
     count(`GET /orders${name}`, 'slower', 21),
     count('GET /cart', 'same', 2),
-    subject('shop default: GET /cart p50', 'undecided', 1.13, { ...time, base: 37.2, head: 28.3, reason: 'cut short' }),
+    subject('shop default: GET /cart p50', 'undecided', 1.13, {
+      ...time,
+      base: 37.2,
+      head: 28.3,
+      typical: { base: 30, head: 33.9 },
+      reason: 'cut short',
+    }),
     subject('shop default: GET / p50', 'undecided', 1.05, { ...time, reason: 'cut short' }),
   ];
   const reasons = subjects.filter(({ verdict }) => verdict !== 'same').map(({ id, verdict }) => `${id} is ${verdict}`);

@@ -6,6 +6,7 @@ import { countLimit, findCountCauses } from '../../../../benchmarks/compare/coun
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import {
   alwaysFails,
@@ -27,6 +28,7 @@ export interface JudgedCounts {
   /** Whether more requests could decide a count, or reach a rare route. */
   readonly needsMore: boolean;
   readonly notes: readonly string[];
+  readonly questions: readonly Question[];
 }
 
 const MAX_NAMED_ROUTES = 5;
@@ -49,6 +51,12 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
   const isRare = ({ base, head }: CountedRoute) => [base, head].every((side) => !alwaysFails(side) || side.sent < MIN_REQUESTS);
   return {
     routes,
+    questions: routes.filter(isCompared).map(({ load, name }) => ({
+      topic: 'route',
+      name: hideSecrets(`${scenario} ${load}: ${name}`),
+      figure: 'counts',
+      answer: 'held',
+    })),
     changes,
     losses: uncounted.flatMap((route) => judgeLoss(scenario, route)),
     needsMore: changes.some(({ verdict }) => verdict === 'undecided') || uncounted.some(isRare),

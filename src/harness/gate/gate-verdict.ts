@@ -1,0 +1,56 @@
+// Applies a team's lists and flags to what a gate has measured, at the end and while rounds go on.
+
+import {
+  answerGate,
+  answerSubject,
+  askAbout,
+  type GatePlan,
+  judgeGate,
+  type MeasuredGate,
+} from '../report/text/gate/gate-questions.ts';
+import type { Acceptance, Gate, GateSubject } from '../result/documents/gate.ts';
+import { type Question, questionKey } from '../result/parts/questions.ts';
+import { isBlocking } from '../verdict/questions.ts';
+import { accept, type AcceptedGap } from './lists/accepted.ts';
+import { ignoreSmallChanges } from './lists/min-change.ts';
+import { matchesThreshold } from './lists/thresholds.ts';
+
+export interface GateRules {
+  readonly acceptances?: readonly Acceptance[];
+  readonly gaps?: readonly AcceptedGap[];
+  readonly minChange?: number | undefined;
+  readonly strict?: boolean;
+}
+
+/** Adds the questions and the exit code to a gate's result. */
+export function concludeGate(measured: MeasuredGate, plan: GatePlan & Pick<GateRules, 'gaps'> = {}): Gate {
+  const gate = { ...measured, questions: acceptGaps(answerGate(measured, plan), measured.subjects, plan.gaps) };
+  const { code, reasons } = judgeGate(gate);
+  return { ...gate, exit: { code, reasons } };
+}
+
+/** Returns the ids of the figures that keep the gate from passing. Empty if it fails anyway, because rounds cannot change that. */
+export function findOpenFigures(
+  judged: readonly GateSubject[],
+  { acceptances = [], gaps, minChange, strict }: GateRules,
+): string[] {
+  const { subjects } = ignoreSmallChanges({ subjects: judged.map((each) => accept(each, acceptances)), counts: [] }, minChange);
+  const answers = subjects.map((each) => answerSubject(each, strict));
+  const blocking = acceptGaps(answers, subjects, gaps).filter(isBlocking);
+  if (blocking.some(({ answer }) => answer === 'failed')) return [];
+  const open = new Set(blocking.map(questionKey));
+  return subjects.flatMap((each) => (open.has(questionKey(askAbout(each))) ? each.id : []));
+}
+
+/** An entry excuses a lack of evidence. It does not excuse a figure whose rounds point to a regression. */
+function acceptGaps(questions: readonly Question[], subjects: readonly GateSubject[], gaps: GateRules['gaps'] = []): Question[] {
+  const rows = new Map(subjects.map((each) => [questionKey(askAbout(each)), each]));
+  return questions.map((question) => {
+    const { name, figure, answer } = question;
+    const row = rows.get(questionKey(question));
+    if (answer !== 'not answered' || row?.suspected === true) return question;
+    const ids = [name, figure && `${name} ${figure}`, row?.id].filter((id) => id !== undefined);
+    const gap = gaps.find((entry) => ids.some((id) => matchesThreshold(id, entry)));
+    return gap === undefined ? question : { ...question, accepted: gap.reason };
+  });
+}

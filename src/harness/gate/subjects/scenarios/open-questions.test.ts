@@ -1,0 +1,121 @@
+import { expect, test } from 'vitest';
+import { Random } from '../../../../runtime/random.ts';
+import { gateChanges } from '../../../report/text/gate/gate-changes.ts';
+import { askAbout, judgeGate } from '../../../report/text/gate/gate-questions.ts';
+import { renderGate } from '../../../report/text/gate/gate-text.ts';
+import { gateSchema } from '../../../result/documents/gate.ts';
+import { concludeGate } from '../../gate-verdict.ts';
+import { subjectsOf } from '../../rounds/judge-series.ts';
+import { isPrimary } from '../../rounds/play-rounds.ts';
+import { ScenarioMetrics } from './scenario-metrics.ts';
+import { BUSY, QUIET, simulateGate } from './testing/simulated-service.ts';
+
+const RARE = { requests: 0.5 };
+const ROUTE = 'shop web: r0 p50';
+const screenOf = (gate) => renderGate(gate, { colour: false, width: 200 });
+
+test('a rare route gets rounds until it is decided', async () => {
+  const same = await simulateGate({ seed: 6, base: RARE, head: RARE, noise: BUSY });
+  expect(same.exit.code).toBe(0);
+  expect(same.turns / 2).toBeGreaterThan(40);
+  expect(screenOf(gateSchema.parse(same.gate))).toContain('Judged: 1 of 1 scenario, 10 of 10 routes.');
+  expect((await simulateGate({ seed: 6, base: RARE, head: { ...RARE, slowdown: 1.5 } })).worse).toEqual([ROUTE]);
+});
+
+test('a rare route that the budget leaves open does not pass, unless the gap is accepted', async () => {
+  const short = { seed: 6, base: RARE, head: RARE, budgetMs: 60_000 };
+  const { exit, gate } = await simulateGate(short);
+  expect(exit).toEqual({ code: 96, reasons: [expect.stringMatching(/r0 p50 is undecided: few samples.* raise --budget/)] });
+  expect(screenOf(gate)).toMatch(/"benchmark": "shop web: r0", "unanswered": true[^]*9 of 10 routes/);
+  const withGap = (benchmark: string, more = {}) =>
+    simulateGate({ ...short, ...more, gaps: [{ benchmark, unanswered: true, reason: 'rare' }] });
+  expect(screenOf((await withGap('shop web: r0')).gate)).toMatch(/\(exit code 0\)[^]*Accepted without an answer: 1 route/);
+  expect((await withGap('shop web: r1')).exit.code).toBe(96);
+  expect((await withGap('shop web: r0', { head: { ...RARE, slowdown: 1.8 }, budgetMs: 80_000 })).exit.code).toBe(96);
+});
+
+test('a route that HEAD never serves stays open, and does not take the whole budget', async () => {
+  const { exit, turns } = await simulateGate({ seed: 1, head: { requests: 0 } });
+  expect(exit.code).toBe(96);
+  expect(turns / 2).toBeLessThanOrEqual(120);
+});
+
+test('a route that the counts have seen is asked for, and a login is not', () => {
+  const metrics = new ScenarioMetrics('shop', [], []);
+  const [rare, login] = ['GET /rare', 'POST /login'].map((name) => ({ load: 'web', name, operation: name }));
+  metrics.expectOnce(login, 5);
+  metrics.expect([rare, login]);
+  expect(metrics.metrics.filter(isPrimary).map(({ id }) => id)).toEqual(['shop web: GET /rare p50']);
+});
+
+test('a percentile that a threshold names is compared', async () => {
+  const limits = ['p(99.5)<700', 'max>=0'];
+  const slow = await simulateGate({ seed: 2, limits, head: { stalling: 0.008 } });
+  expect(slow.worse).toContain('shop request_time p(99.5)');
+  const same = await simulateGate({ seed: 2, limits });
+  expect(screenOf(same.gate)).toMatch(/request_time +p\(99\.5\)[^]*\(exit code 0\)[^]*1 of 1 threshold.*scope: 1 threshold/);
+});
+
+test.for([1, 2, 3])('with seed %i, no interval of a pass contradicts its headline or its row', async (seed) => {
+  const head = (start: number) => ({ slowdown: start === 0 && seed === 3 ? 1.4 : 1 });
+  const { gate } = await simulateGate({ seed, noise: BUSY, head });
+  const margin = Number(/^nothing got slower by more than (\d+)%$/.exec(judgeGate(gate).headline)?.[1]);
+  const rows = gateChanges(gate).filter(({ subject }) => subject.notRequired !== true);
+  expect(rows.length).toBeGreaterThan(10);
+  for (const { base, head, ratio, statistics } of rows) {
+    const [low, high] = statistics.interval.split(' to ').map(Number.parseFloat);
+    expect(ratio).toBe(head.value / base.value);
+    expect([low < 100 * (ratio - 1), 100 * (ratio - 1) < high, high <= margin]).toEqual([true, true, true]);
+  }
+});
+
+test.for([
+  ['a slower route', { head: { slowdown: 1.5 } }],
+  ['a slower rare route', { base: RARE, head: { ...RARE, slowdown: 1.5 } }],
+  ['a slower tail', { limits: ['p(99)<700'], head: { stalling: 0.025 } }],
+  ['more CPU time', { head: { cpuFactor: 1.6 } }],
+  ['more statements', { head: { statements: 13 } }],
+  ['a leak', { head: { leakBytes: 20_000 } }],
+  ['a failing route', { head: { failing: 1 } }],
+] as const)('no loss of evidence lets %s pass', async ([, change]) => {
+  const { gate, series } = await simulateGate({ seed: 4, ...change });
+  expect(gate.exit.code).toBe(94);
+  const planned = series.map(({ metric }) => metric).filter(isPrimary);
+  const random = new Random(1);
+  for (let tries = 0; tries < 30; tries++) {
+    const thin = (rounds) => random.pick([[], rounds.slice(0, 3), rounds.filter(() => random.float() < 0.5), rounds]);
+    const left = series.flatMap((each) => {
+      // Only the figures that fail lose evidence, so that no other gap keeps the gate from passing.
+      if (gate.subjects.every(({ id, verdict }) => id !== each.metric.id || verdict !== 'slower')) return each;
+      if (isPrimary(each.metric) && random.float() < 0.2) return [];
+      const first = thin(each.first);
+      return { ...each, first, rerun: thin(each.rerun) };
+    });
+    const { exit } = concludeGate({ ...gate, subjects: subjectsOf(left, 'the budget') }, { planned: planned.map(askAbout) });
+    expect(exit.code).not.toBe(0);
+  }
+});
+
+const GATES = 200;
+const MACHINES = Object.entries({ quiet: QUIET, busy: BUSY });
+
+test.for(MACHINES.flatMap(([name, noise]) => [0.5, 1, 3, 12].map((requests) => ({ name, noise, requests }))))(
+  'the gate decides on a $name machine, with $requests samples of a route in a round',
+  { tags: 'nightly', timeout: 1_800_000 },
+  async ({ name, noise, requests }) => {
+    const tally = async (slowdown: number) => {
+      const counts = { 0: 0, 94: 0, 96: 0, rounds: 0 };
+      for (let seed = 1_000; seed < 1_000 + GATES; seed++) {
+        const { exit, turns } = await simulateGate({ seed, noise, base: { requests }, head: { requests, slowdown } });
+        counts[exit.code]++;
+        counts.rounds += turns / 2;
+      }
+      return { ...counts, rounds: Math.round(counts.rounds / GATES) };
+    };
+    const [same, slower] = [await tally(1), await tally(1.5)];
+    console.log(`${name}, ${requests}: unchanged ${JSON.stringify(same)}, +50 % ${JSON.stringify(slower)}`);
+    expect(slower[0]).toBeLessThanOrEqual(0.01 * GATES);
+    expect(same[94]).toBeLessThanOrEqual(0.01 * GATES);
+    expect(same[0]).toBeGreaterThanOrEqual(0.95 * GATES);
+  },
+);
