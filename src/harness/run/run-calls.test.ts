@@ -60,6 +60,17 @@ test('names a pool that began TLS before the load, and lets no threshold pass on
   expect(observeCalls(calls.analyse().counted, {}, { kind: 'max' })).toEqual({ note: 'the calls from api to db were not seen' });
 });
 
+test('lets no threshold on all calls pass while a service has no link', async () => {
+  const take = () => Promise.resolve({ ...EMPTY, totals: [totals('api-1', 'SELECT', 1)] });
+  const calls = new RunCalls(MEMBERS, {}, { take }, new VirtualClock(), [
+    { service: 'queue', reason: 'queue belongs to a cluster' },
+  ]);
+  calls.beginLoad(0);
+  await calls.endLoad();
+  const notes = [{}, { member: 'db' }].map((tags) => observeCalls(calls.analyse().counted, tags, { kind: 'max' }).note);
+  expect(notes).toEqual([expect.stringContaining('queue belongs to a cluster'), 'no such request has succeeded']);
+});
+
 test('warns if the links were the limit for more than a moment, or have failed', async () => {
   const busy = { busyShare: 0.9 };
   expect((await collect(busy, busy)).notes).toEqual([]);

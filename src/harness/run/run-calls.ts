@@ -14,7 +14,7 @@ import { TrafficLog } from '../observe/calls/traffic-log.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
 import { requestLine } from '../scenario/request-line.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { CallReport, CallSource, UnreadTraffic } from '../systems/links/call-report.ts';
+import type { CallReport, CallSource, LinkGap, UnreadTraffic } from '../systems/links/call-report.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';
 
 const POLL_INTERVAL_MS = 1_000;
@@ -26,6 +26,7 @@ const MIN_BUSY_REPORTS = 2;
 
 export class RunCalls implements Listener {
   readonly #source: CallSource;
+  readonly #gaps: readonly LinkGap[];
   readonly #clock: Clock;
   readonly #serviceOf: (member: string) => string;
   readonly #requestLines: ReadonlyMap<string, string | undefined>;
@@ -44,10 +45,17 @@ export class RunCalls implements Listener {
   #lastRead: Promise<void> = Promise.resolve();
   #cancel: Cancel = () => {};
 
-  constructor(members: SystemFacts['members'], loads: ValidScenario['loads'], source: CallSource, clock: Clock) {
+  constructor(
+    members: SystemFacts['members'],
+    loads: ValidScenario['loads'],
+    source: CallSource,
+    clock: Clock,
+    gaps: readonly LinkGap[] = [],
+  ) {
     const services = new Map(members.map(({ id, service }) => [id, service || id]));
     this.#requestLines = new Map(Object.keys(loads).map((load) => [load, requestLine(load, loads)]));
     this.#source = source;
+    this.#gaps = gaps;
     this.#clock = clock;
     this.#serviceOf = (member) => services.get(member) ?? member;
     this.#sums = new CallSums(this.#serviceOf);
@@ -151,6 +159,7 @@ export class RunCalls implements Listener {
       pass: this.#pass?.traffic(),
       routes: [...this.#routes.values()],
       originWallMs: this.#originWallMs,
+      gaps: this.#gaps,
       minRequests,
     });
   }

@@ -149,7 +149,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   await options.beforeLoad?.();
   onStep('load', 'loading');
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
-  const calls = system.calls && cleanup.use(new RunCalls(facts.members, scenario.loads, system.calls, clock));
+  const calls = system.calls && cleanup.use(new RunCalls(facts.members, scenario.loads, system.calls, clock, system.linkGaps));
   const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp, pointFiles };
   const measured = await measure(scenario, options, parts);
 

@@ -9,7 +9,7 @@ import { routeKey, type Traffic } from './call.ts';
 import { LinkSpans } from './link-spans.ts';
 import { summariseRoute, typicalRequest } from './route-calls.ts';
 
-export interface CollectedCalls extends Pick<CountedCalls, 'routes'> {
+export interface CollectedCalls extends Pick<CountedCalls, 'routes' | 'gaps'> {
   readonly sums: CallSums;
   readonly load: Traffic | undefined;
   /** The pass of single requests, if the run has made one. */
@@ -30,7 +30,7 @@ export interface CallAnalysis extends Pick<CollectedCalls, 'load' | 'pass'> {
   readonly passSpans: () => ReceivedSpan[];
 }
 
-export function analyseCalls({ sums, load, pass, routes, originWallMs, minRequests }: CollectedCalls): CallAnalysis {
+export function analyseCalls({ sums, load, pass, routes, gaps, originWallMs, minRequests }: CollectedCalls): CallAnalysis {
   const [dependencies, byName] = [sums.dependencies(), sums.byName()];
   const ofLoad = load === undefined || byName.length === 0 ? [] : attributeCalls(load, minRequests);
   const ofPass = pass === undefined ? [] : attributeCalls(pass, minRequests);
@@ -43,7 +43,7 @@ export function analyseCalls({ sums, load, pass, routes, originWallMs, minReques
     pass,
     byRoute,
     result: isEmpty ? undefined : { dependencies, byName, routes: byRoute.map(summariseRoute) },
-    counted: { single: byRoute.flat(), routes, dependencies, hasPass: pass !== undefined },
+    counted: { single: byRoute.flat(), routes, gaps, dependencies, hasPass: pass !== undefined },
     completeTrace: (spans) => linkSpans.complete(spans, singleInLoad, byTrace.get(spans[0]?.traceId ?? '') ?? []),
     passSpans: () => ofPass.flatMap((own) => linkSpans.traceOf(typicalRequest(own))),
   };

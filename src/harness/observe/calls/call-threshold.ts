@@ -5,6 +5,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
 import type { Dependency } from '../../result/parts/calls.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
+import type { LinkGap } from '../../systems/links/call-report.ts';
 import type { SingleRequest } from './attribution.ts';
 import { isCounted, routeKey, type SentRequest } from './call.ts';
 
@@ -15,6 +16,7 @@ export interface CountedCalls {
   /** One request of each route that has had a success. */
   readonly routes: readonly SentRequest[];
   readonly dependencies: readonly Dependency[];
+  readonly gaps?: readonly LinkGap[] | undefined;
   /** Whether the run has made a pass of single requests. */
   readonly hasPass: boolean;
 }
@@ -32,6 +34,9 @@ export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdT
   }
   const unread = dependencies.find((each) => each.unread !== undefined);
   if (unread !== undefined) return { note: `the calls from ${unread.from} to ${unread.to} were not seen` };
+  const [gap] = counted.gaps ?? [];
+  if (gap !== undefined && tags.member === undefined)
+    return { note: `some calls were not seen, because ${gap.reason}; choose a dependency with the tag \`member\`` };
   const requests = counted.single.filter(isChosen);
   const seen = new Set(requests.map(routeKey));
   const missing = counted.routes.find((route) => isChosen(route) && !seen.has(routeKey(route)));
