@@ -9,6 +9,7 @@ import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
 
 interface Shop {
   readonly items?: number;
+  readonly echoes?: number;
   readonly bytes?: number;
   readonly priceMs?: number;
   /** Code that the API runs for /products. */
@@ -29,7 +30,7 @@ export default function (token) {
   sleep(0.05);
 }`;
 
-function writeShop({ folder }: GatedRepository, { items = 0, bytes = 2_000, priceMs = 0, work = '' }: Shop): void {
+function writeShop({ folder }: GatedRepository, { items = 0, echoes = 0, bytes = 2_000, priceMs = 0, work = '' }: Shop): void {
   const files = {
     'load.js': SCRIPT,
     'shop.scenario.ts': `import { defineScenario, k6Script, processes } from '@windtunnel/harness/scenario';
@@ -37,13 +38,20 @@ function writeShop({ folder }: GatedRepository, { items = 0, bytes = 2_000, pric
         loads: k6Script('./load.js'),
         system: processes({
           store: { command: ['node', 'store.cjs'] },
-          api: { command: ['node', 'api.cjs'], env: ({ address }) => ({ STORE: address('store') }) },
+          echo: { command: ['node', 'echo.cjs'] },
+          api: { command: ['node', 'api.cjs'], env: ({ address }) => ({ STORE: address('store'), ECHO: address('echo') }) },
         }) });`,
     'store.cjs': `require('node:http')
       .createServer((request, response) => AbortSignal.timeout(${priceMs}).addEventListener('abort', () => response.end()))
       .listen(process.env.PORT, '127.0.0.1');`,
+    // No link knows this protocol.
+    'echo.cjs': `require('node:net')
+      .createServer((socket) => socket.on('error', () => {}).pipe(socket))
+      .listen(process.env.PORT, '127.0.0.1');`,
     'api.cjs': `const log = (event) => require('node:fs').appendFileSync(${JSON.stringify(join(folder, '.git/events'))}, event + ' ');
       const call = async (path) => (await fetch('http://' + process.env.STORE + path)).text();
+      const socket = require('node:net').connect(process.env.ECHO.split(':')[1], '127.0.0.1').on('error', () => {});
+      const echo = () => new Promise((resolve) => socket.once('data', resolve).write('?'));
       function renderProducts() { ${work}; return 'x'.repeat(${bytes}); }
       const token = String(process.pid);
       log('start');
@@ -54,6 +62,7 @@ function writeShop({ folder }: GatedRepository, { items = 0, bytes = 2_000, pric
         if (url === '/products') return response.end(renderProducts());
         await call('/prices');
         for (let id = 0; id < ${items}; id++) await call('/items/' + id);
+        for (let id = 0; id < ${echoes}; id++) await echo();
         response.end();
       }).listen(process.env.PORT, '127.0.0.1');`,
   };
@@ -81,9 +90,10 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
 
 const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
 
-test('--counts-only names a loop of calls and a larger response', { timeout: 120_000 }, async () => {
-  const { subjects, scenarios, find } = await gateShop({ items: 20, bytes: 40_000 }, 94, '--counts-only');
-  expect(subjects.map(({ verdict }) => verdict)).toEqual(['slower', 'slower']);
+test('--counts-only names a loop of calls, one of round trips, and a larger response', { timeout: 120_000 }, async () => {
+  const { subjects, scenarios, find } = await gateShop({ items: 20, echoes: 30, bytes: 40_000 }, 94, '--counts-only');
+  expect(subjects.map(({ verdict }) => verdict)).toEqual(['slower', 'slower', 'slower']);
+  expect(find('/orders round trips to echo')).toMatchObject({ base: 0, head: 30, reason: expect.stringContaining('spans') });
   expect(find('/orders calls')).toMatchObject({
     base: 1,
     head: 21,

@@ -73,7 +73,7 @@ function indexBackground(idle: readonly Interval[], during: TimeIndex): (duratio
     const length = Math.min(MAX_IDLE_SAMPLES, Math.round(idleMs / sampleMs));
     const samples = Array.from({ length }, (_, at) => duringIdle({ fromMs: at * sampleMs, toMs: (at + 1) * sampleMs }));
     return createAmount((figure) =>
-      Math.round((medianOf(samples.map((steps) => sum(steps, (step) => step[figure]))) * durationMs) / sampleMs),
+      Math.floor(medianOf(samples.map((steps) => sum(steps, (step) => step[figure]))) * (durationMs / sampleMs)),
     );
   };
 }

@@ -176,6 +176,7 @@ describe.skipIf(problem !== undefined)('a run without faults', { timeout: 240_00
     const { system, ask } = await launch({ services }, {}, { observesCalls: true });
     expect([await ask('api', 'legacy:81'), system.calls]).toEqual(['store', undefined]);
     expect(system.notes).toEqual([expect.stringMatching(/were not read.*links between the containers could not be started/)]);
+    expect(system.linkGaps).toMatchObject([{ isFailure: true }]);
   });
 
   test('goes on without links if a service checks addresses at its start', { tags: 'nightly' }, async () => {

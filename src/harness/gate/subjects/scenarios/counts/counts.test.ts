@@ -322,5 +322,5 @@ test('both sides get equally many rounds, however slow one is', async () => {
     await together(60_000, false),
     await playPassApart(async (side) => createSide(side === 'base' ? 6_000 : 60_000), surroundings),
   ];
-  expect(passes.map(({ base, head }) => `${base.sent.length} ${head.sent.length}`)).toEqual(['10 10', '90 90', '3 3', '5 5']);
+  expect(passes.map(({ base, head }) => `${base.sent.length} ${head.sent.length}`)).toEqual(['30 30', '110 110', '3 3', '5 5']);
 });

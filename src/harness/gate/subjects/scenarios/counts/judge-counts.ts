@@ -22,7 +22,6 @@ import {
   pairRoutes,
   type PassReadings,
 } from './counted-routes.ts';
-import { FIRST_ROUNDS } from './play-pass.ts';
 import { findRepeatedCalls } from './repeated-calls.ts';
 import { findTrafficChanges } from './unread-links.ts';
 
@@ -48,6 +47,7 @@ interface CountContext {
 
 /** The median of a count with two usual values, as behind a cache, jumps by chance. From this many requests on, the mean can clear it. */
 const MIN_REQUESTS_FOR_MEAN = 20;
+const MIN_ROUNDS_FOR_BRANCHES = 20;
 const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
 /** The total that includes each count of a single statement or call. */
 const TOTALS: Partial<Record<CountChange['quantity'], CountChange['quantity']>> = {
@@ -75,6 +75,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
     losses: lost.map((route) => ({
       ...COUNT,
       id: `${nameRoute(scenario, route)} failures`,
+      question: { topic: 'route', name: nameRoute(scenario, route), figure: 'failures' },
       measure: 'failures',
       unit: 'percent',
       verdict: 'slower',
@@ -106,7 +107,7 @@ function isRare(route: CountedRoute, rounds: number): boolean {
   if (sides.some((side) => alwaysFails(side) && side.sent >= MIN_REQUESTS)) return false;
   const isOccasional = sides.every(({ sent, failed }) => sent - failed < rounds);
   // A flow that skips a route in some iterations may have branches that it has not taken yet.
-  if (rounds <= FIRST_ROUNDS) return isOccasional || !isCompared(route);
+  if (rounds < MIN_ROUNDS_FOR_BRANCHES) return isOccasional || !isCompared(route);
   return isOccasional && !isCompared(route) && sides.some(({ sent, failed }) => sent - failed < MIN_REQUESTS);
 }
 

@@ -15,8 +15,8 @@ interface PassLimit {
   readonly ms: number;
 }
 
-export const FIRST_ROUNDS = 10;
-const FIRST: PassLimit = { rounds: FIRST_ROUNDS, ms: 10_000 };
+/** Thirty rounds reach a branch that a flow takes one time in ten, with a chance of 96 %. */
+const FIRST: PassLimit = { rounds: 30, ms: 10_000 };
 /** Rounds that are added while a doubt remains, at most `MAX_EXTENSIONS` times. */
 const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
 const MAX_EXTENSIONS = 4;
