@@ -35,3 +35,14 @@ test.each([
 ])('%j is read as dotenv reads it', async (text, expected) => {
   expect(await variablesOf(text)).toEqual(expected);
 });
+
+test('a file that no environment could hold is refused, without its text', async () => {
+  await expect(variablesOf(`A="${'x'.repeat(3e6)}"`)).rejects.toThrow(/^--env-file: \S+a\.env has 2.9 MiB, and no program/);
+  const many = Array.from({ length: 150_000 }, (_, at) => `A${at}=1`).join('\n');
+  await expect(variablesOf(many)).rejects.toThrow(/^--env-file: the variables of \S+ take /);
+  expect(await variablesOf(`A=${'x'.repeat(100_000)}`)).toHaveProperty('A');
+});
+
+test.runIf(process.platform === 'linux')('a variable that Linux would refuse is named', async () => {
+  await expect(variablesOf(`A=1\nKEY=${'x'.repeat(200_000)}`)).rejects.toThrow(/^--env-file: KEY in \S+ has 195 KiB/);
+});

@@ -1,6 +1,6 @@
 // The flags with which CI jobs call k6. Most stand for a variable of the same name, such as K6_RPS for --rps.
 
-import { appendFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TerminalOptions } from '../../harness/run/display/terminal-display.ts';
@@ -9,6 +9,7 @@ import { parseSwitch, readJobSettings } from '../../harness/scenario/k6/job-sett
 import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../runtime/clean-up.ts';
 import {
   firstGiven,
   flag,
@@ -84,7 +85,7 @@ export async function saveStandardInput(args: readonly string[], cleanup: AsyncD
   if (source.length === 0)
     throw new UsageError("'-' reads a k6 script from standard input, which is empty: write run - < script.js");
   const folder = makeTemporaryFolder('script');
-  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+  cleanup.defer(() => discardFolder(folder));
   const stdinPath = join(folder, 'stdin.js');
   await writeFile(stdinPath, source);
   process.env[SCRIPT_FLAGS] = JSON.stringify({ stdinPath } satisfies ScriptFlags);
