@@ -184,11 +184,11 @@ export function boundDifference(rounds: readonly number[]): PairedEstimate {
   return estimateDifference(condense(rounds), BOUND_CONFIDENCE);
 }
 
-/** Whether the interval of `boundDifference` lies wholly above the slowdown that may pass. */
+/** Whether the interval lies wholly above the slowdown that may pass. Two or three rounds must each show a doubling. */
 export function isSuspected(rounds: readonly number[], leastChange = MIN_CHANGE): boolean {
-  if (rounds.length === 0) return false;
+  if (rounds.length < 2) return false;
   const { low, confidence } = boundDifference(rounds);
-  return confidence >= BOUND_CONFIDENCE && low > Math.max(HARMLESS, leastChange);
+  return low > Math.max(confidence >= BOUND_CONFIDENCE ? HARMLESS : Math.LN2, leastChange);
 }
 
 /**

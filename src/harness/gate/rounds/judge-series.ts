@@ -19,6 +19,9 @@ import { type GateRatios, type GateSubject, SERVICE_MEASURES } from '../../resul
 import { isClearSlowdown, isMemory, type Metric, type Pair } from './experiment.ts';
 import { FIRST_LOOK, isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worseningsOf } from './play-rounds.ts';
 
+/** Pairs of one or two samples scatter so widely that fewer of them can miss a large slowdown. */
+const MIN_SPARSE_PAIRS = 7;
+
 const TIMES: ReadonlySet<Metric['measure']> = new Set(['time', 'mean', 'tail', 'cpu']);
 
 /**
@@ -81,8 +84,7 @@ function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean):
       : { ...common, suspected: true };
   const isFew = fewSamples !== undefined && disturbed === undefined && !isOvertaken;
   const fields = { ...common, ...(isFew && { fewSamples: true as const, reason: `few samples: ${fewSamples}` }) };
-  // Rounds of one or two samples scatter so widely that a handful of them can miss a large slowdown.
-  const hasEnough = fewSamples === undefined || worsenings.length >= FIRST_LOOK;
+  const hasEnough = fewSamples === undefined || worsenings.length >= MIN_SPARSE_PAIRS;
   if (hasEnough && isHarmless(worsenings, leastChange)) return { ...fields, harmless: true };
   if (isSuspected(worsenings, leastChange)) return { ...fields, suspected: true };
   return notRequired === undefined ? fields : { ...fields, notRequired: true, reason: `not judged, because ${notRequired}` };
@@ -92,7 +94,7 @@ function adviseOn({ disturbed, metric }: Series): string {
   if (disturbed !== undefined) return 'Remove that cause, and run the gate again.';
   return metric.fewSamples === undefined
     ? 'Raise --budget, or use a quieter machine.'
-    : 'Send rare requests more often, or raise --budget.';
+    : 'Send those requests more often, or raise --budget.';
 }
 
 /** Every time is listed. Other metrics are listed if they have changed, or seem worse. */

@@ -94,7 +94,9 @@ export class BenchmarkExperiment implements Experiment {
     this.edited = benchmark.edited;
     this.leastChange = options.leastChange;
     this.#figures = figuresOf(benchmark.id, options.leastChange);
-    this.metrics = this.#figures;
+    this.metrics = this.#figures.map((each) =>
+      each.measure === 'time' ? each : { ...each, question: { topic: 'benchmark', name: this.id, figure: each.measure } },
+    );
     this.#benchmark = benchmark;
     this.#options = options;
   }

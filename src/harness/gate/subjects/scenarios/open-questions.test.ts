@@ -37,7 +37,7 @@ test('a rare route that the budget leaves open does not pass, unless the gap is 
 test('a route that HEAD never serves stays open, and does not take the whole budget', async () => {
   const { exit, turns } = await simulateGate({ seed: 1, head: { requests: 0 } });
   expect(exit.code).toBe(96);
-  expect(turns / 2).toBeLessThanOrEqual(120);
+  expect(turns / 2).toBeLessThan(200);
 });
 
 test('a route that the counts have seen is asked for, and a login is not', () => {

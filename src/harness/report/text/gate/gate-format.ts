@@ -15,9 +15,10 @@ export function intervalText({ interval, confidence = 0 }: GateSubject['first'])
 }
 
 /** Returns the reason for a verdict, and a warning if the benchmark itself was edited. */
-export function remarkText({ reason, edited, verdict }: GateSubject): string | undefined {
+export function remarkText({ reason, edited, verdict, suspected }: GateSubject): string | undefined {
   const ofSource = edited === true && verdict !== 'same' ? 'the benchmark itself was edited' : undefined;
-  return [reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
+  const suspicion = suspected === true && verdict === 'undecided' ? 'probably worse' : undefined;
+  return [suspicion, reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
 }
 
 /** Names a side of the gate, such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
