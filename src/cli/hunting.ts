@@ -1,6 +1,6 @@
 // Runs `windtunnel hunt`: connects the search to child processes, files and the terminal.
 
-import { realpath, rm } from 'node:fs/promises';
+import { realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { known } from '../runtime/assert.ts';
 import { systemClock } from '../runtime/clock.ts';
@@ -47,6 +47,7 @@ import { asArgument, createFile } from './init/scenario-file.ts';
 import type { Inputs } from './inputs/inputs.ts';
 import { type LoadedInputs, loadInputs, printCoverage } from './inputs/load-inputs.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
+import { discardFolder } from '../runtime/clean-up.ts';
 
 export interface HuntOrder extends Wishes {
   readonly inputs: Inputs;
@@ -78,7 +79,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   // module paths.
   const folder = await realpath((await createResultFolder(order.results, id)).folder);
   const removeFolder = async (error: unknown): Promise<never> => {
-    await rm(folder, { recursive: true, force: true });
+    await discardFolder(folder);
     throw error;
   };
   await using inputs = await loadInputs(order.inputs, { folder }).catch(removeFolder);

@@ -75,5 +75,8 @@ function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error instanceof ExpectedError) return error.message;
   if (process.env['WINDTUNNEL_DEBUG'] !== undefined) return error.stack ?? error.message;
+  const { code } = error as NodeJS.ErrnoException;
+  if (code === 'ENOSPC' || code === 'EDQUOT')
+    return `the disk is full (${error.message}). Free some space, or choose other folders with --results and TMPDIR`;
   return `unexpected error: ${error.message} (set WINDTUNNEL_DEBUG=1 for the stack)`;
 }

@@ -6,7 +6,7 @@ import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/gate/rounds/play-rounds.ts';
-import { writeGate } from '../../harness/gate/gate-files.ts';
+import type { GateOptions } from '../../harness/gate/gate-options.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
 import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
@@ -18,7 +18,7 @@ import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
 import { choice, type CommandDefinition, firstGiven, flag, list, text, UsageError, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
-import { readGateReports, writeGateReports } from '../gate/gate-reports.ts';
+import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag } from '../inputs/input-options.ts';
 import { findSizeOverrides, type Inputs } from '../inputs/inputs.ts';
 import { loadInputs, printCoverage } from '../inputs/load-inputs.ts';
@@ -27,6 +27,7 @@ import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { patternsOf } from '../options/measure-options.ts';
 import { wantsColour } from '../../runtime/terminal.ts';
+import { createCleanup } from '../../runtime/clean-up.ts';
 import { recordCommand } from '../recorded-command.ts';
 
 /** Time between updates of the progress display. */
@@ -77,12 +78,13 @@ Counting does not see caches, the kernel, other threads or waiting. Everything e
 
 A scenario begins with single requests. Their statements and calls may rise by half or by 3, their rows may double or rise by 100, and their response
 bytes may double or rise by 1 KiB. A round then gives each side a short turn of the same load. With faults or fixed ports, and with --restart, it starts
-a fresh system for each side and runs the whole scenario. The gate judges the time and the failures of each request, the CPU time and memory of
+a fresh system for each side and runs the whole scenario. The gate judges the time and the failures of each request, each percentile that a threshold names, the CPU time and memory of
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
 results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
 HEAD and not in BASE. It covers an estimate of up to 3% above its ratio, whatever the interval.
+An entry { "benchmark", "unanswered": true, "reason" } lets a route, link or figure stay unjudged in every gate.
 
 results/thresholds.json lists benchmarks that must change by more than usual: [{ "benchmark": "orders/*", "change": "10%" }].
 
@@ -93,7 +95,7 @@ and on a busy machine. It also adds work, allocations or a slow tail to half of 
 instead, in trees that differ in paths, comments and unrelated code. Each has five tries of the same work for one of 1% more.
 
 Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
-than 20%; 1 when something cannot be measured; 105 interrupted.
+than 20%, or a route or link could not be judged; 1 when something cannot be measured; 105 interrupted.
 
 Examples:
   windtunnel gate --base main
@@ -140,9 +142,10 @@ Examples:
     const progress = gateProgress();
     // The Ctrl-C handler stays installed until the result is written, so that a late Ctrl-C does not lose the result.
     using interruption = catchInterrupts(() => progress.note('interrupted: stopping, and judging what has been measured'));
+    await using cleanup = createCleanup();
     let measured: GateOutcome;
     try {
-      measured = await runGate({
+      const options: GateOptions = {
         checkout: process.cwd(),
         base,
         head: text(invocation, 'head'),
@@ -175,7 +178,8 @@ Examples:
         onProgress: progress.update,
         onNote: (note) => progress.note(note),
         command: recordCommand(invocation),
-      });
+      };
+      measured = await runGate(options, cleanup);
     } catch (error) {
       // A Ctrl-C before the first measurement leaves nothing to judge, so just exit.
       if (interruption.signal.aborted) return EXIT.interrupted;
@@ -183,10 +187,9 @@ Examples:
     } finally {
       progress.end();
     }
-    const { path, gate: written } = await writeGate(results, measured);
-    const areWritten = await writeGateReports(reports, written, path);
-    printCoverage(loaded, written.exit.code);
-    return written.exit.code === EXIT.passed && !areWritten ? EXIT.error : written.exit.code;
+    const code = await saveAndReport(measured, results, reports);
+    printCoverage(loaded, code);
+    return code;
   },
 };
 

@@ -32,6 +32,7 @@ import { CPU_PROFILE_OPTION } from '../options/member-options.ts';
 import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { createCleanup } from '../../runtime/clean-up.ts';
 
 /** The everyday flags come first in the help text. */
 const GROUPS = ['Options', 'Load', 'k6 scripts', 'Result', 'Metrics and profiles', 'Traces', 'System'];
@@ -152,7 +153,7 @@ More examples:
       out.write((await scenarioList(folder, options)) + kindList(options));
       return EXIT.passed;
     }
-    await using cleanup = new AsyncDisposableStack();
+    await using cleanup = createCleanup();
     const inputs = await readInputs({ ...invocation, positionals: await saveStandardInput(invocation.positionals, cleanup) });
     if (inputs.kind === 'scenarios' && inputs.names.length === 0)
       throw new UsageError(

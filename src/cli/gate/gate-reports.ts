@@ -1,6 +1,9 @@
 // Reads --format and --reporter of `windtunnel gate`, and makes those reports.
 
 import { dirname, join } from 'node:path';
+import { writeGate } from '../../harness/gate/gate-files.ts';
+import { withSaveFailure } from '../../harness/gate/gate-verdict.ts';
+import type { GateOutcome } from '../../harness/gate/gate.ts';
 import { renderGateJunit } from '../../harness/report/formats/gate-junit.ts';
 import { renderGatePage } from '../../harness/report/page/gate-page.ts';
 import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
@@ -34,20 +37,31 @@ export async function readGateReports(invocation: GateInvocation): Promise<GateR
   return { printed: printed ?? format, files: reports.filter((report) => !isPrinted(report)) };
 }
 
-/** Resolves with whether all files were written. @param path the path of the result */
-export async function writeGateReports({ printed, files }: GateReports, gate: Gate, path: string): Promise<boolean> {
-  const render = (format: string, colour = false): string => {
-    if (format === 'json') return `${JSON.stringify(gate, null, 2)}\n`;
-    if (format === 'markdown') return renderGateMarkdown(gate);
-    if (format === 'junit') return renderGateJunit(gate);
-    if (format === 'html') return renderGatePage(gate);
-    return renderGate(gate, { colour, width: widthOf(process.stdout), path: shortPath(path) });
-  };
-  const written = await Promise.all(
-    files.map(({ reporter, file = join(dirname(path), reporter.defaultFile ?? '') }) =>
-      attemptWrite(`${file} was not written`, () => writeWhole(file, (handle) => handle.writeFile(render(reporter.name)))),
-    ),
-  );
-  process.stdout.write(render(printed, wantsColour(process.stdout)));
-  return !written.includes(false);
+interface SavedGate {
+  readonly gate: Gate;
+  /** The path of gate.json. Absent if the result could not be saved. */
+  readonly path?: string;
+}
+
+/** Saves the result and makes the reports. The verdict is printed even if the disk is full. Resolves with the exit code. */
+export async function saveAndReport(outcome: GateOutcome, results: string, { printed, files }: GateReports): Promise<number> {
+  let saved: SavedGate = { gate: outcome.gate };
+  const save = async () => (saved = await writeGate(results, outcome));
+  const written = [await attemptWrite(`the result was not saved in ${results}`, save)];
+  for (const { reporter, file = saved.path && join(dirname(saved.path), reporter.defaultFile ?? '') } of files) {
+    if (file === undefined) continue;
+    const write = () => writeWhole(file, (handle) => handle.writeFile(render(reporter.name, saved)));
+    written.push(await attemptWrite(`${file} was not written`, write));
+  }
+  const gate = written.includes(false) ? withSaveFailure(saved.gate) : saved.gate;
+  process.stdout.write(render(printed, { ...saved, gate }, wantsColour(process.stdout)));
+  return gate.exit.code;
+}
+
+function render(format: string, { gate, path }: SavedGate, colour = false): string {
+  if (format === 'json') return `${JSON.stringify(gate, null, 2)}\n`;
+  if (format === 'markdown') return renderGateMarkdown(gate);
+  if (format === 'junit') return renderGateJunit(gate);
+  if (format === 'html') return renderGatePage(gate);
+  return renderGate(gate, { colour, width: widthOf(process.stdout), ...(path !== undefined && { path: shortPath(path) }) });
 }

@@ -1,6 +1,5 @@
 // Turns the inputs of a command into its scenarios.
 
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
@@ -12,6 +11,7 @@ import { plural } from '../../runtime/numbers.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../runtime/clean-up.ts';
 import type { OpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import type { LeftOutOperation } from '../init/openapi/operations.ts';
 import type { Inputs } from './inputs.ts';
@@ -47,8 +47,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
   const builds = startsTwice ? cleanup.use(await shareBuilds()) : undefined;
   const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true });
-  const folder =
-    options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => rm(path, { recursive: true, force: true }));
+  const folder = options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => discardFolder(path));
   const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
   const { traffic } = resolved;
   let flow = traffic.kind === 'openapi' ? traffic.flow : undefined;

@@ -1,6 +1,5 @@
 // Few real documents work in full. So the operations are tried before the load, and the flow is planned again without those that fail.
 
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { startTrialSystem } from '../../harness/run/trial-system.ts';
@@ -13,6 +12,7 @@ import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { poll } from '../../runtime/wait.ts';
+import { discardFolder } from '../../runtime/clean-up.ts';
 import { UsageError } from '../command.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../init/openapi/openapi-flow.ts';
 import type { LeftOutOperation } from '../init/openapi/operations.ts';
@@ -100,7 +100,7 @@ export async function findWorkingFlow(
     const logs = keepsLogs ? `\nThe logs of the services are in ${folder}` : '';
     throw new TrialError(nameFlags(hideSecrets(error.message)) + logs, { cause: error });
   } finally {
-    if (!keepsLogs) await rm(folder, { recursive: true, force: true });
+    if (!keepsLogs) await discardFolder(folder);
   }
 }
 

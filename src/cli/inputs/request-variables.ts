@@ -1,12 +1,13 @@
 // Writes a request as source that reads its possible secrets from the environment, because the source lies among the results.
 
 import { isUtf8 } from 'node:buffer';
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { shownBody, shownHeader, shownQuery } from '../../runtime/hidden-values.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
+import { discardFolderSync } from '../../runtime/clean-up.ts';
 import type { Field } from '../init/literals.ts';
 import { property, quote } from '../init/scenario-source.ts';
 
@@ -25,7 +26,7 @@ function isHarmless(text: string, shown: (text: string) => string): boolean {
 export function provideValues(values: RequestVariables['values']): Record<string, string> {
   const files = Object.entries(values).filter(([, value]) => typeof value !== 'string');
   const folder = files.length === 0 ? '' : makeTemporaryFolder('request');
-  if (folder !== '') process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  if (folder !== '') process.once('exit', () => discardFolderSync(folder));
   for (const [name, bytes] of files) writeFileSync(join(folder, name), bytes);
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, typeof value === 'string' ? value : join(folder, name)]),

@@ -1,6 +1,6 @@
 // Runs `windtunnel resilience`: connects its course to child processes, files and the terminal.
 
-import { mkdir, realpath, rm, writeFile } from 'node:fs/promises';
+import { mkdir, realpath, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -27,6 +27,7 @@ import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import type { Report } from '../../harness/run/display/make-report.ts';
 import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
+import { discardFolder } from '../../runtime/clean-up.ts';
 import { asArgument } from '../init/scenario-file.ts';
 import { adviseScenario, describeFiles } from '../inputs/compose-files.ts';
 import { nameFlags } from '../inputs/generated-scenario.ts';
@@ -57,7 +58,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const say = (line: string): void =>
     void process.stderr.write(`${formatDuration(Math.max(1_000, clock.now() - startedMs)).padStart(6)}  ${plain(line)}\n`);
   const removeFolder = async (error: unknown): Promise<never> => {
-    await rm(folder, { recursive: true, force: true });
+    await discardFolder(folder);
     throw error;
   };
   const compose = order.inputs.kind === 'described' && order.inputs.system.kind === 'compose' ? order.inputs.system : undefined;

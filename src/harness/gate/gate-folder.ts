@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { abandonedFolders, makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../runtime/clean-up.ts';
 
 const COMPILE_CACHE = 'NODE_COMPILE_CACHE';
 
@@ -18,7 +19,7 @@ export async function makeGateFolder(cleanup: AsyncDisposableStack): Promise<str
   await removeAbandoned();
   for (const name of OF_ONE_REPOSITORY) delete process.env[name];
   const folder = makeTemporaryFolder('gate');
-  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+  cleanup.defer(() => discardFolder(folder));
   const usual = process.env[COMPILE_CACHE];
   process.env[COMPILE_CACHE] = join(folder, 'compile-cache');
   cleanup.defer(() => {

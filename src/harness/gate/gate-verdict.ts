@@ -1,5 +1,6 @@
 // Applies a team's lists and flags to what a gate has measured, at the end and while rounds go on.
 
+import { EXIT } from '../../runtime/exit-code.ts';
 import {
   answerGate,
   answerSubject,
@@ -24,7 +25,17 @@ export interface GateRules {
 
 /** Adds the questions and the exit code to a gate's result. */
 export function concludeGate(measured: MeasuredGate, plan: GatePlan & Pick<GateRules, 'gaps'> = {}): Gate {
-  const gate = { ...measured, questions: acceptGaps(answerGate(measured, plan), measured.subjects, plan.gaps) };
+  return withExit({ ...measured, questions: acceptGaps(answerGate(measured, plan), measured.subjects, plan.gaps) });
+}
+
+/** Fails a gate that has passed, because one of its files was not written. Any other exit code stays. */
+export function withSaveFailure(gate: Gate): Gate {
+  const reason = 'the result or a report could not be written';
+  const failure: Question = { topic: 'file', name: 'result', answer: 'failed', exitCode: EXIT.error, summary: 'failed', reason };
+  return gate.exit.code === EXIT.passed ? withExit({ ...gate, questions: [...(gate.questions ?? []), failure] }) : gate;
+}
+
+function withExit(gate: MeasuredGate): Gate {
   const { code, reasons } = judgeGate(gate);
   return { ...gate, exit: { code, reasons } };
 }

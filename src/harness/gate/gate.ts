@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
 import { Random } from '../../runtime/random.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
@@ -47,11 +48,12 @@ export interface GateOutcome {
 }
 
 /**
- * Runs the gate. All processes have exited and both trees are removed when the promise settles.
+ * Runs the gate.
+ * @param cleanup stops all processes and removes both trees. Dispose it after the result is saved
  * @throws TreeError, BenchmarkProcessError, ResultError or AcceptanceError when the gate cannot start, and the signal's reason when it is
  * aborted before the first round
  */
-export async function runGate(options: GateOptions): Promise<GateOutcome> {
+export async function runGate(options: GateOptions, cleanup: AsyncDisposableStack): Promise<GateOutcome> {
   const { clock, seed, signal, onProgress, shard } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const entries = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
@@ -61,7 +63,6 @@ export async function runGate(options: GateOptions): Promise<GateOutcome> {
   const thresholds = await readThresholds(options.thresholdsPath);
   const startedWallMs = clock.wallTime();
   const startMs = clock.now();
-  await using cleanup = new AsyncDisposableStack();
   const folder = await makeGateFolder(cleanup);
   const onStep = (step: string) => onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
   const hasOthers = options.scenarios.length + (options.commands?.length ?? 0) > 0;
@@ -151,7 +152,9 @@ async function measure(
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
   // Scenarios go first, so that their systems have stopped when benchmarks are profiled.
-  for (const group of groups.toReversed()) subjects = (await group.explain?.(subjects)) ?? subjects;
+  const keepVerdict = (error: unknown): undefined =>
+    void context.onNote?.(hideSecrets(`An error ended the search for causes: ${errorMessage(error)}`));
+  for (const group of groups.toReversed()) subjects = (await group.explain?.(subjects).catch(keepVerdict)) ?? subjects;
   const fields = { subjects: [...subjects], counts: [] };
   for (const group of groups) Object.assign(fields, group.describe?.(timed));
   return fields;

@@ -3,6 +3,7 @@
 import type { Clock } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { abortable } from '../../runtime/wait.ts';
+import { createCleanup } from '../../runtime/clean-up.ts';
 import { connectDrivers, type Drivers, type RunAddresses } from '../load/generators/connect.ts';
 import { followMovedPorts, refuseEarlyConnections } from '../load/generators/moved-ports.ts';
 import { planRounds, SingleRequests } from '../load/generators/single-requests.ts';
@@ -32,7 +33,7 @@ export async function countCalls(given: ValidScenario, options: CountCallsOption
   const loads = Object.fromEntries(Object.entries(given.loads).filter(([, { workload }]) => !isChecked(workload)));
   const single = new SingleRequests((request) => calls.addRequest(request), clock);
   const random = new Random(options.seed).fork('count-calls');
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   cleanup.use(followMovedPorts(addresses.movedPorts));
   refuseEarlyConnections(addresses.movedPorts);
   const drivers: Drivers = await connectDrivers({

@@ -1,7 +1,6 @@
 // Runs one iteration of each load, and prints every request and response. Nothing is measured or saved, so everything runs on
 // this thread.
 
-import { rm } from 'node:fs/promises';
 import { sleep } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { Random } from '../../runtime/random.ts';
@@ -31,6 +30,7 @@ import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
 import type { LoadEvidence } from '../scenario/verify.ts';
 import { plural } from '../../runtime/numbers.ts';
+import { createCleanup, discardFolder } from '../../runtime/clean-up.ts';
 import { showOperation, theLoad } from '../result/shown-names.ts';
 
 export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' | 'signal' | 'onStep'> {
@@ -45,9 +45,9 @@ export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' |
 export async function runOnce(scenario: ValidScenario, options: OnceOptions): Promise<boolean> {
   const { clock, seed, signal, print } = options;
   rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const folder = makeTemporaryFolder('once');
-  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+  cleanup.defer(() => discardFolder(folder));
   const ofRun = { ...options, folder, onProgress: () => {} };
   const members = new RunMembers(scenario, ofRun);
   cleanup.defer(() => members.close());

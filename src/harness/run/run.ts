@@ -1,12 +1,13 @@
 // Runs one scenario from start to result: starts the system, applies load and faults, stops it, and checks the history.
 
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { sleep } from '../../runtime/clock.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { Random } from '../../runtime/random.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { createCleanup, discardFolder } from '../../runtime/clean-up.ts';
 import { checkHistories, checkInvariants, uncheckedHistories } from '../check/check-histories.ts';
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
@@ -100,7 +101,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const pointFiles = scenario.script && options.print ? openPointFiles(scenario.script, options.print) : [];
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
@@ -324,7 +325,7 @@ export async function startSystem(
 ): Promise<StartedSystem> {
   const { clock, seed, environment, program } = options;
   const dataFolder = makeTemporaryFolder('data');
-  cleanup.defer(() => rm(dataFolder, { recursive: true, force: true }));
+  cleanup.defer(() => discardFolder(dataFolder));
   const { name, module, faults, nemesis } = scenario;
   const isNeeded = (part: Part): boolean =>
     [...faults, ...(nemesis?.mix ?? [])].some(({ kind }) => faultKind(kind).needs.includes(part));

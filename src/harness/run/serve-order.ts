@@ -1,11 +1,12 @@
 // The child's side of child-run.ts.
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { discardFolderSync } from '../../runtime/clean-up.ts';
 import { CHILD_FILES } from './child-run.ts';
 
 export interface ReceivedOrder {
@@ -23,7 +24,7 @@ export function receiveOrder(): ReceivedOrder {
   const order: unknown = deserialize(readFileSync(join(folder, CHILD_FILES.order)));
   process.stdin.resume().once('end', () => {
     // Remove the temporary folder here, because the parent is gone and cannot remove it.
-    process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+    process.once('exit', () => discardFolderSync(folder));
     process.kill(process.pid, 'SIGINT');
   });
   return { order, folder };

@@ -3,6 +3,7 @@
 import { known } from '../../runtime/assert.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { abortable } from '../../runtime/wait.ts';
+import { createCleanup } from '../../runtime/clean-up.ts';
 import { connectDrivers } from '../load/generators/connect.ts';
 import { followMovedPorts } from '../load/generators/moved-ports.ts';
 import { planOf } from '../load/users/plan.ts';
@@ -48,7 +49,7 @@ type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'on
 /** @throws LaunchError */
 export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions): Promise<TrialSystem> {
   rememberSecrets(scenario);
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
   const members = cleanup.adopt(new RunMembers(scenario, runOptions), (each) => each.close());
   const direct = { ...scenario, readCalls: false };

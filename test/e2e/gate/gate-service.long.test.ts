@@ -18,7 +18,7 @@ interface Shop {
 // A token is valid only on the side that issued it, and the script asks for its cookie only once.
 const SCRIPT = `import http from 'k6/http';
 import { sleep } from 'k6';
-export const options = { noCookiesReset: true, stages: [{ duration: '1m', target: 3 }] };
+export const options = { noCookiesReset: true, stages: [{ duration: '1m', target: 3 }], thresholds: { http_req_duration: ['avg<999999'] } };
 const get = (path, token = '') => http.get('http://localhost:3000' + path, { headers: { token } });
 export const setup = () => get('/login').body;
 export const teardown = (token) => get('/teardown', token);
@@ -73,6 +73,7 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
   const gate = gateSchema.parse(JSON.parse(running.out()));
   return {
     ...gate,
+    stderr: running.err(),
     find: (name: string) => gate.subjects.find(({ id }) => id === `shop default: GET ${name}`),
     events: readFileSync(join(folder, '.git/events'), 'utf8').trim(),
     files: readdirSync(join(folder, 'out', gate.id)),
@@ -81,8 +82,12 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
 
 const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
 
-test('--counts-only names a loop of calls and a larger response', { timeout: 120_000 }, async () => {
-  const { subjects, scenarios, find } = await gateShop({ items: 20, bytes: 40_000 }, 94, '--counts-only');
+test('--counts-only names a loop of calls and a larger response, although its clean-up fails', { timeout: 120_000 }, async () => {
+  // git refuses to remove a locked worktree.
+  const flags = ['--counts-only', '--prepare=git worktree lock .'];
+  const { subjects, scenarios, find, stderr, files } = await gateShop({ items: 20, bytes: 40_000 }, 94, ...flags);
+  expect(stderr).toContain('could not clean up');
+  expect(files).toContain('gate.json');
   expect(subjects.map(({ verdict }) => verdict)).toEqual(['slower', 'slower']);
   expect(find('/orders calls')).toMatchObject({
     base: 1,
@@ -96,11 +101,12 @@ test('--counts-only names a loop of calls and a larger response', { timeout: 120
 });
 
 test('a slower route names its call, and each side starts once', { timeout: 300_000 }, async () => {
-  const { find, events, scenarios } = await gateShop({ priceMs: 300 }, 94, '--window=300ms');
+  const { find, events, scenarios, subjects } = await gateShop({ priceMs: 300 }, 94, '--window=300ms');
   expect(find('/orders p50')).toMatchObject({
     verdict: 'slower',
     causes: [{ name: 'GET /prices', service: 'store', unit: 'ms' }],
   });
+  expect(subjects.find(({ id }) => id === 'shop http_req_duration avg')?.verdict).toBe('slower');
   expect(scenarios).toMatchObject([{ turnMs: 300 }]);
   expect(events).toBe('start start teardown teardown');
 });

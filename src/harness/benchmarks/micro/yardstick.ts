@@ -1,13 +1,14 @@
 // The yardstick: measures this machine's current speed with a few fixed pieces of work (kernels). Like benchmarks, the kernels
 // take longer on a slower or busier machine, so results from different times and machines can be corrected and compared.
 
-import { closeSync, fdatasyncSync, fstatSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { once } from 'node:events';
 import { listen } from '../../../runtime/listen.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { discardFolderSync } from '../../../runtime/clean-up.ts';
 import type { Speed, Yardstick } from '../../result/schema.ts';
 
 /** Increase this when any kernel below changes: only results with equal versions are compared. */
@@ -146,7 +147,7 @@ export class MachineSpeed {
 
   [Symbol.dispose](): void {
     if (this.#file !== undefined) closeSync(this.#file);
-    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true });
+    if (this.#folder !== undefined) discardFolderSync(this.#folder);
   }
 }
 

@@ -1,9 +1,10 @@
 // Runs one try of a hunt: writes its scenario file, runs the file, and keeps the try's folder if the try has a finding.
 
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
 import { runScenarioFile } from '../../run/run-file.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { brokenOutcome, type Outcome, outcomeOf } from './outcome.ts';
@@ -35,7 +36,7 @@ export async function play(plan: Plan, number: number, options: PlayerOptions): 
   const run = await runScenarioFile(file, { seed: plan.seed, folder, timeoutMs, clock, signal });
   const outcome = run.problem === undefined ? outcomeOf(run.result, members) : brokenOutcome(run.problem);
   if (outcome.findings.length > 0) return { ...outcome, folder: name };
-  await rm(folder, { recursive: true, force: true });
+  await discardFolder(folder);
   const hung = `it was stopped, because it took ${formatDuration(MAX_OVERRUN_MS)} longer than its load`;
   return run.timedOut ? { ...outcome, doubts: [hung, ...outcome.doubts] } : outcome;
 }

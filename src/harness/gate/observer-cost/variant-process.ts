@@ -1,9 +1,9 @@
 // The child process of one variant. Runs the load with one way of tracing, on a cluster of its own.
 
 import { once } from 'node:events';
-import { rm } from 'node:fs/promises';
 import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { runScenario } from '../../run/run.ts';
 import type { TraceOptions } from '../../run/run-traces.ts';
@@ -40,7 +40,7 @@ await serveOrder(async (order: VariantOrder, signal): Promise<ScenarioResult> =>
     if (result.status !== 'complete') throw new Error(result.statusReason ?? result.status);
     return result;
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await discardFolder(folder);
   }
 });
 

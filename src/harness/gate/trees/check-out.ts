@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isAbandoned } from '../../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
 import { runInTree, TreeError, type TreeProgramOptions } from './run-in-tree.ts';
 
 export interface CheckOut {
@@ -50,7 +51,7 @@ export async function checkOut(what: CheckOut, cleanup: AsyncDisposableStack): P
 async function removeTree(repository: string, tree: string): Promise<void> {
   const remove = () => runInTree('git', ['worktree', 'remove', '--force', tree], { cwd: repository });
   await remove().catch(async () => {
-    await rm(tree, { recursive: true, force: true });
+    await discardFolder(tree);
     await remove();
   });
 }

@@ -7,6 +7,7 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { inLanes } from '../../../runtime/lanes.ts';
 import { Random } from '../../../runtime/random.ts';
+import { createCleanup } from '../../../runtime/clean-up.ts';
 import { countingLanes, countInstructions, requireValgrind } from '../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../benchmarks/micro/instructions/protocol.ts';
 import { captureEnvironment } from '../../result/environment.ts';
@@ -46,7 +47,7 @@ export async function validateInstructions(options: InstructionsValidationOption
     seed,
     tries: [],
   };
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const folder = await makeGateFolder(cleanup);
   const random = new Random(seed);
   /** Writes a tree, and returns a function that counts its instructions. Counts are cached by seed. */

@@ -9,6 +9,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { sourcePath } from '../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../runtime/program.ts';
 import { Random } from '../../../runtime/random.ts';
+import { createCleanup } from '../../../runtime/clean-up.ts';
 import { RULE } from '../../benchmarks/compare/gate-validation.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { captureEnvironment } from '../../result/environment.ts';
@@ -66,7 +67,7 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
   const { clock, signal, seed, onStep } = options;
   const startedAt = new Date(clock.wallTime()).toISOString();
   const endMs = clock.now() + options.budgetMs;
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const folder = await makeGateFolder(cleanup);
   const trees = await prepareTrees({ ...options, base: 'HEAD', head: 'HEAD', prepare: undefined, folder }, cleanup);
   const projects = { base: trees.base.project, head: trees.head.project, checkout: trees.checkout };
@@ -130,7 +131,7 @@ async function recordGate(
   { clock, signal, filter }: ValidationOptions,
 ): Promise<ValidationGate> {
   const startedAt = new Date(clock.wallTime()).toISOString();
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const cores = pinnableCores();
   if (condition.neighbour) {
     const neighbour = startNeighbour(cores[0]);

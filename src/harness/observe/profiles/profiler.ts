@@ -1,12 +1,12 @@
 // Takes the CPU profiles of a run's members.
 
 import { chmodSync, mkdirSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
 import { profileGo } from './go-profile.ts';
 import { NodeProfile } from './node-profile.ts';
@@ -90,7 +90,7 @@ export class Profiler {
   async close(): Promise<void> {
     this.#ended.abort();
     this.#closed.abort();
-    await rm(this.#temporary, { recursive: true, force: true });
+    await discardFolder(this.#temporary);
   }
 
   #stemOf(member: string): string {

@@ -3,6 +3,7 @@
 import { basename } from 'node:path';
 import { systemClock } from '../../../runtime/clock.ts';
 import { shortPath } from '../../../runtime/folders.ts';
+import { createCleanup } from '../../../runtime/clean-up.ts';
 import { RequestLog } from '../../load/statistics/request-log.ts';
 import { serveMetrics } from '../../observe/metrics/metrics-server.ts';
 import { LiveUi } from '../display/live-ui.ts';
@@ -34,7 +35,7 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
   const tools = await OutsideTools.connect(wanted);
   const traces = tools.tracesOf(await readyForTraces(plan.traces), plan.scenarios);
   const ui = plan.uiPort === undefined ? undefined : await LiveUi.open(plan.uiPort, relay?.listen);
-  await using cleanup = new AsyncDisposableStack();
+  await using cleanup = createCleanup();
   const metrics = plan.metricsAddress && (await serveMetrics(plan.metricsAddress, relay?.listen));
   if (metrics) cleanup.defer(() => metrics.close());
   const requests = plan.requests === undefined ? undefined : new RequestLog(plan.requests);

@@ -1,11 +1,12 @@
 // Tests whether a simulated disk works on this machine, and reports what is missing.
 
 import { closeSync, openSync } from 'node:fs';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 
 export interface DiskProblem {
@@ -45,7 +46,7 @@ export async function probeDisk(): Promise<DiskProblem | undefined> {
     return { problem, remedy };
   } finally {
     await disk?.unmount();
-    await rm(folder, { recursive: true, force: true });
+    await discardFolder(folder);
   }
 }
 

@@ -1,12 +1,13 @@
 // Lets the runs of one command use the same images, so that only its first run builds them. The command owns and removes them.
 
 import { randomBytes } from 'node:crypto';
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { discardFolderSync } from '../../../runtime/clean-up.ts';
 import { Guard } from '../members/guard.ts';
 import type { SharedBuilds } from '../system-kind.ts';
 import { dockerEngine, labelsOf, madeFor, thisHarness } from './docker-engine.ts';
@@ -39,7 +40,7 @@ export async function shareImages(): Promise<SharedBuilds> {
   return {
     spentMs: () => sum(readFileSync(timesFile, 'utf8').split('\n'), Number),
     async [Symbol.asyncDispose]() {
-      rmSync(dirname(timesFile), { recursive: true, force: true });
+      discardFolderSync(dirname(timesFile));
       delete process.env[VARIABLE];
       // The runs have reported an engine that does not respond.
       const images = await dockerEngine().then(

@@ -1,8 +1,9 @@
 // Adds host names that only the run and its members see, by mounting over /etc/hosts in the run's mount namespace.
 
-import { readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { discardFolderSync } from '../../../runtime/clean-up.ts';
 import { isInside, tool } from './namespaces.ts';
 import { runTool } from './run-tool.ts';
 
@@ -24,7 +25,7 @@ export async function addHosts(hosts: readonly Host[]): Promise<() => Promise<vo
   try {
     await runTool(['/bin/sh', '-ec', MOUNT, 'sh', folder, HOSTS], withHosts(readFileSync(HOSTS, 'utf8'), hosts));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    discardFolderSync(folder);
   }
   return async () => void (await runTool([tool('umount'), '-n', '--lazy', HOSTS]));
 }

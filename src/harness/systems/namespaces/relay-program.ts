@@ -2,11 +2,11 @@
 // run's behalf, and exits with the run.
 
 import { createSocket } from 'node:dgram';
-import { rmSync } from 'node:fs';
 import { connect, createServer, isIPv6, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { every, systemClock } from '../../../runtime/clock.ts';
 import { listen } from '../../../runtime/listen.ts';
+import { discardFolderSync } from '../../../runtime/clean-up.ts';
 import { type Outside, readLine, RELAY_SOCKET, type RelayRequest, socketsIn, splice, writeLine } from './relay-wire.ts';
 
 const POLL_INTERVAL_MS = 100;
@@ -24,7 +24,7 @@ const stopPolling = every(systemClock, POLL_INTERVAL_MS, () => {
   if (process.ppid === Number(run)) return;
   stopPolling();
   server.close();
-  rmSync(folder, { recursive: true, force: true });
+  discardFolderSync(folder);
   systemClock.scheduleBackground(DRAIN_MS, () => process.exit());
 });
 

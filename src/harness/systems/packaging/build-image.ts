@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock } from '../../../runtime/clock.ts';
@@ -10,6 +9,7 @@ import { PACKAGE_ROOT } from '../../../runtime/package-files.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { poll } from '../../../runtime/wait.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
 import type { ImageBuilder } from './image-builder.ts';
 import { APP, type ImageContent, imageContent, type WantedPackage } from './image-content.ts';
 import { PackagingError } from './installed-packages.ts';
@@ -75,7 +75,7 @@ export async function buildImage(builder: ImageBuilder, options: ImageOptions = 
     signal.throwIfAborted();
     throw new PackagingError(`the image ${name} could not be built${await whyNot(builder, base, log)}`);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await discardFolder(folder);
   }
 }
 

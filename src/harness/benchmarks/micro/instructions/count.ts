@@ -1,6 +1,6 @@
 // Counts the instructions of a synchronous benchmark, in a fresh process under valgrind's callgrind.
 
-import { readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -8,6 +8,7 @@ import { ExpectedError } from '../../../../runtime/exit-code.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, runProgram, startProgram } from '../../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../../../runtime/clean-up.ts';
 import { NODE_FLAGS } from '../load.ts';
 import {
   ANSWER_FILE,
@@ -67,7 +68,7 @@ export async function countInstructions(
   signal.throwIfAborted();
   await using cleanup = new AsyncDisposableStack();
   const folder = makeTemporaryFolder('count');
-  cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+  cleanup.defer(() => discardFolder(folder));
   const valgrind = startProgram(['valgrind', ...valgrindArgs({ ...benchmark, folder }, seed)], {
     cwd: benchmark.project,
     signal,

@@ -6,7 +6,7 @@
 
 import childProcess, { type ForkOptions } from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { createServer, type Socket } from 'node:net';
 import { join, sep } from 'node:path';
@@ -15,6 +15,7 @@ import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
+import { discardFolderSync } from '../../../../runtime/clean-up.ts';
 import { exportsPlugin } from './vitest-exports-plugin.ts';
 import { entryOf } from './vitest-project.ts';
 import { type Failure, type FromServer, receive, RUNNER, send, type ToServer, type Wanted } from './vitest-protocol.ts';
@@ -78,7 +79,7 @@ const wanted = JSON.parse(known(process.argv[2], 'what is wanted is the first ar
 const socketPath = known(process.argv[3], 'the path of the socket is the second argument');
 const folder = makeTemporaryFolder('vitest');
 const exit = process.exit.bind(process);
-process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+process.on('exit', () => discardFolderSync(folder));
 
 /** A client in the role of vitest's worker. */
 class Worker extends EventEmitter {

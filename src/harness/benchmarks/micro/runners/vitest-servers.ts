@@ -4,13 +4,14 @@
 // A client gets the socket path of its server, and connects to it. The client's socket cannot be passed to the server instead:
 // Node keeps reading a socket that it has sent to a child until the child confirms, and discards the data.
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sourcePath } from '../../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../../runtime/program.ts';
 import { pathForTree } from '../../../../runtime/tree-path.ts';
+import { discardFolderSync } from '../../../../runtime/clean-up.ts';
 import { describeUntested } from './vitest-project.ts';
 import { type FromServer, type Granted, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
 
@@ -54,7 +55,7 @@ export function serveVitest(): AsyncDisposable {
     .on('error', () => {})
     .listen(process.env[ADDRESS])
     .unref();
-  const remove = () => rmSync(folder, { recursive: true, force: true });
+  const remove = () => discardFolderSync(folder);
   process.once('exit', remove);
   return {
     async [Symbol.asyncDispose]() {

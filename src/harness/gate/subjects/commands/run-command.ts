@@ -1,7 +1,7 @@
 // Runs the command of another benchmark runner in one tree, and reads its figures.
 
 import { realpathSync } from 'node:fs';
-import { mkdtemp, rm, stat } from 'node:fs/promises';
+import { mkdtemp, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../../../runtime/attempt.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
@@ -9,6 +9,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { describeEnd, startProgram } from '../../../../runtime/program.ts';
 import { readSavedText } from '../../../../runtime/saved-text.ts';
 import { environmentForTree } from '../../../../runtime/tree-path.ts';
+import { discardFolder } from '../../../../runtime/clean-up.ts';
 import {
   type Figures,
   findPrintedFailure,
@@ -86,7 +87,7 @@ export async function runCommand(command: string, options: CommandOptions): Prom
     if (error instanceof ResultError) throw new ExperimentError(error.message, { cause: error });
     throw error;
   } finally {
-    await rm(scratch, { recursive: true, force: true });
+    await discardFolder(scratch);
   }
 }
 

@@ -11,11 +11,12 @@
 // Without turns, a round runs the whole scenario on a fresh system of each side. The order then alternates (ABBA), so that drift in the
 // machine's speed favours neither side.
 
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
+import { cleanUp, createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../benchmarks/compare/grown-parts.ts';
 import type { Acceptance, GatedScenario } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
@@ -257,7 +258,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const session = this.#session;
     this.#session = undefined;
-    await session?.cleanup.disposeAsync();
+    await cleanUp(() => session?.cleanup.disposeAsync());
   }
 
   get #hasTurns(): boolean {
@@ -306,7 +307,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** Starts both systems. Resolves with undefined if the second does not start beside the first. */
   async #startSession(surroundings: Surroundings): Promise<Session | undefined> {
-    await using cleanup = new AsyncDisposableStack();
+    await using cleanup = createCleanup();
     const sides = new Map<Side, RunningSide>();
     const isFirst = this.#starts === 0;
     for (const side of this.#nextOrder()) {
@@ -355,7 +356,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   ): Promise<SideRound> {
     const { run = runWhereNeeded } = this.#options;
     const { system } = this.#options.sides[side];
-    await using cleanup = new AsyncDisposableStack();
+    await using cleanup = createCleanup();
     const counter = cleanup.use(new CallCounter());
     const memberTracing =
       factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
@@ -368,7 +369,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const { sides, headEnvironment } = this.#options;
     const { system: _, ...where } = sides[side];
     const folder = await mkdtemp(join(this.#options.folder, `${this.id}-${side}-`));
-    cleanup.defer(() => rm(folder, { recursive: true, force: true }));
+    cleanup.defer(() => discardFolder(folder));
     return {
       folder,
       seed: random.seed,

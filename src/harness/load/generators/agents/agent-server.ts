@@ -1,7 +1,7 @@
 // An agent generates load for runs on other machines. Each run is one stream, and the run ends when the stream ends.
 
 import { createReadStream } from 'node:fs';
-import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { availableParallelism, hostname } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
@@ -10,6 +10,7 @@ import { type Cancel, type Clock, machineTimeMs } from '../../../../runtime/cloc
 import { SOURCE_FOLDER } from '../../../../runtime/package-files.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { mayCall, serverCredentials, type ServerTls } from '../../../../runtime/grpc-access.ts';
+import { discardFolder } from '../../../../runtime/clean-up.ts';
 import { forgetDataFiles, shareDataFiles } from './agent-data.ts';
 import { agentService, type AgentFacts, type FromAgent, KEEPALIVE, MAX_MESSAGE_BYTES, type ToAgent } from './agent-protocol.ts';
 import { located } from './agent-files.ts';
@@ -197,7 +198,7 @@ class AgentRun {
     this.#isClosed = true;
     await Promise.all([...this.#generators.values()].map((generator) => generator.terminate()));
     forgetDataFiles(this.#folder);
-    await rm(this.#folder, { recursive: true, force: true });
+    await discardFolder(this.#folder);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { known } from '../../../../../runtime/assert.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
+import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { Surroundings } from '../../../rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
@@ -42,7 +43,7 @@ export async function playPassApart(
   surroundings: Surroundings,
 ): Promise<PassReadings> {
   const play = async (side: Side, limit: PassLimit) => {
-    await using cleanup = new AsyncDisposableStack();
+    await using cleanup = createCleanup();
     const running = await start(side, cleanup);
     using pass = await blaming(side, surroundings, running.beginPass());
     const rounds = await blaming(
