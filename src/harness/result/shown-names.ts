@@ -1,6 +1,7 @@
 // Names loads and operations in sentences, without the internal names that a user never wrote.
 
 import type { ScenarioResult } from './schema.ts';
+import { withoutSecrets } from './storage/secrets.ts';
 
 /** The name of the only load of a k6 script without `scenarios`. */
 const UNNAMED_LOAD = 'default';
@@ -29,6 +30,30 @@ export function showRow(
   if (name === 'function') return kind === 'request' ? 'iterations without requests' : 'iterations';
   if (kind === 'request') return name;
   return subjects.some((each) => each.kind === 'iteration' && each.name === name) ? `iterations of ${name}` : `operation ${name}`;
+}
+
+type StoredLoads = Readonly<Record<string, { readonly workload?: Readonly<Record<string, unknown>> } | null>>;
+
+/**
+ * Returns a name such as 'GET /orders' for each load that always sends one HTTP request. Results store such a request under its
+ * method alone. The query is left out, so the load is added where two have the same path.
+ */
+export function showFixedRequests({ configuration }: Pick<ScenarioResult, 'configuration'>): Map<string, string> {
+  const names = Object.entries((configuration['loads'] ?? {}) as StoredLoads).flatMap(([load, options]) => {
+    const { kind, method, url, isMade } = options?.workload ?? {};
+    if (kind !== 'http' || isMade === true || typeof method !== 'string' || typeof url !== 'string') return [];
+    const path = String(withoutSecrets({ url })['url'])
+      .replace(/^\w+:\/\/[^/?#]*/, '')
+      .replace(/[?#].*/s, '');
+    return { load, name: `${method} ${path || '/'}` };
+  });
+  const isShared = (name: string): boolean => names.filter((each) => each.name === name).length > 1;
+  return new Map(names.map(({ load, name }) => [load, isShared(name) ? `${load}: ${name}` : name]));
+}
+
+/** Names the row of a load. The loads of --url are numbered, so their requests name them better. */
+export function showLoadRow(load: string, scenario: Pick<ScenarioResult, 'configuration'>): string {
+  return (/^url\d+$/.test(load) ? showFixedRequests(scenario).get(load) : undefined) ?? `load ${load}`;
 }
 
 /** Returns the word for a figure of a request. Ids keep the word 'statements' of earlier releases. */

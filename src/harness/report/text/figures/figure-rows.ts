@@ -2,7 +2,7 @@
 
 import { type RequestFigures, rowsByName } from '../../../result/parts/requests.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { showRow } from '../../../result/shown-names.ts';
+import { showLoadRow, showRow } from '../../../result/shown-names.ts';
 import { type FigureRow, FLOW_NAME, hasFlows, subjectNoun } from './figure-row.ts';
 import { olderRows } from './older-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
@@ -30,7 +30,9 @@ export function figureRows(scenario: ScenarioResult): FigureRow[] {
     ...rowsByName(iterations).map((row) =>
       toRow(row, 'iteration', showRow('iteration', row.name, scenario), row.name === FLOW_NAME ? droppedOf(row.load, true) : 0),
     ),
-    ...(ofLoads.length > 1 ? ofLoads : []).map((row) => toRow(row, 'load', `load ${row.load}`, droppedOf(row.load, false))),
+    ...(ofLoads.length > 1 ? ofLoads : []).map((row) =>
+      toRow(row, 'load', showLoadRow(row.load ?? '', scenario), droppedOf(row.load, false)),
+    ),
     ...(named.length > 1 || hasFlows(scenario) ? shown : []).map((row) =>
       toRow(row, 'request', showRow('request', row.name as string, scenario)),
     ),
