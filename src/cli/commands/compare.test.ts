@@ -46,10 +46,10 @@ describe('exit codes', () => {
     expect(out).toContain('! up to 104 times slower; times are not gated (exit code 0)');
   });
 
-  test('1 for a run that was killed, which proves nothing', async () => {
+  test('96 for a run that was killed, which proves nothing', async () => {
     const killed = await result('killed', (run) => Object.assign(run, { status: 'interrupted', unfinished: true }));
     const { code, out, err } = await windtunnelHere('compare', base, killed);
-    expect([code, out, err]).toEqual([1, '', expect.stringContaining('is unfinished')]);
+    expect([code, out, err]).toEqual([96, expect.stringContaining('is unfinished'), '']);
   });
 
   test('94 when a deterministic count rose', async () => {
@@ -106,13 +106,14 @@ describe('a commit with several results', () => {
       await result(id, (run) => {
         Object.assign(run, {
           id,
+          command: id === bench ? ['bench'] : ['run', 'shop'],
           microbenchmarks: [],
           scenarios: [{ ...run.scenarios[0], name: id === bench ? 'steady' : 'shop' }],
         });
       });
   });
 
-  test('stands for the newest one that has a scenario of the other side', async () => {
+  test('finds each scenario in the result that has it', async () => {
     expect(await compare('aaaaaaa', 'latest')).toMatch(new RegExp(`BASE +${shop}[^]*✓ nothing gated got worse`));
     expect(await compare('latest', 'aaaaaaa')).toContain(`HEAD  ${shop}`);
   });
@@ -142,8 +143,15 @@ describe('a commit with several results', () => {
     expect(await compare('bbbbbbb', 'ddddddd')).toContain('(exit code 95)');
   });
 
+  test('ends with the violation of an earlier result, also beside a HEAD with nothing in common', async () => {
+    await result('20240101T000001Z-eeeeeee', (run) => (run.scenarios[0].verdicts.correct = 'violated'));
+    await result('20240101T000002Z-eeeeeee', (run) => (run.scenarios = []));
+    const codeOf = async (...heads: string[]) => (await windtunnelHere('compare', base, ...heads, '--results', folder)).code;
+    expect([await codeOf('eeeeeee'), await codeOf('bbbbbbb'), await codeOf('eeeeeee', 'bbbbbbb')]).toEqual([95, 96, 95]);
+  });
+
   test('warns if nothing, or a result with itself, was compared', async () => {
-    expect(await compare(bench, 'latest')).toContain('? nothing was compared');
+    expect(await compare(bench, 'latest')).toContain('? nothing was compared (exit code 96)');
     expect((await windtunnelHere('compare', 'bbbbbbb', 'latest', '--results', folder)).err).toContain(
       'BASE and HEAD are the same result',
     );

@@ -2,21 +2,22 @@
 
 import { join, resolve } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
-import { chooseResults } from '../../harness/benchmarks/compare/choose-results.ts';
+import { type ComparedSide, pairScenarios } from '../../harness/benchmarks/compare/choose-results.ts';
 import { compareRuns } from '../../harness/benchmarks/compare/compare.ts';
 import { compareRecordings } from '../../harness/benchmarks/compare/recordings.ts';
-import type { Recording } from '../../harness/benchmarks/formats/recording.ts';
-import { withCurrentIds } from '../../harness/benchmarks/micro/former-ids.ts';
+import type { ComparisonScope } from '../../harness/benchmarks/compare/scope.ts';
+import { readRecorded, type Recording } from '../../harness/benchmarks/formats/recording.ts';
 import { renderComparisonPage } from '../../harness/report/page/comparison-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
 import { renderComparisonMarkdown } from '../../harness/report/formats/comparison-markdown.ts';
 import { renderComparison } from '../../harness/report/text/comparison/comparison-text.ts';
-import { renderSideBySide } from '../../harness/report/text/comparison/comparison-side-by-side.ts';
 import type { Comparison } from '../../harness/result/documents/comparison.ts';
-import { findRuns } from '../../harness/result/storage/find.ts';
+import { findRuns, type FoundRuns } from '../../harness/result/storage/find.ts';
 import type { Run } from '../../harness/result/schema.ts';
-import { choice, type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
+import { judgeQuestions } from '../../harness/verdict/questions.ts';
+import { choice, type CommandDefinition, flag, type OptionSpecs, text, list, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
+import { readEach, SKIP_OPTION, unifyIds } from '../recorded-results.ts';
 import { asksForResilience, compareMatrices, RESILIENCE_OPTION } from '../resilience/compare.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
@@ -30,6 +31,8 @@ const OPTIONS = {
     defaultText: 'text',
   },
   all: { short: 'a', description: 'list what did not change, too' },
+  filter: { placeholder: 'PATTERN', description: 'only scenarios and benchmarks whose name contains this text' },
+  skip: SKIP_OPTION,
   html: {
     placeholder: 'PATH',
     valueIfMatches: /\.html?$/i,
@@ -42,19 +45,20 @@ const OPTIONS = {
 
 export const compare: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `BASE and HEAD are each a path, a commit or ref (its newest result that the other can be compared with), 'latest' or 'baseline'. They may also be files of other benchmark runners,
+  notes: `BASE and HEAD are each a path, a commit or ref (all its results), 'latest' or 'baseline'. They may also be files of other benchmark runners,
 in the formats of gate --command.
 
 Each request has the row of the run's page: its times, failures, response bytes and calls. None of these changes the exit code.
-Times of two recordings are reported, never gated. Every run times a yardstick, a few fixed pieces of work, beside what it measures: "corrected" is
-the ratio after allowing for the speed of the machine. For a scenario that may only weaken a change, and a fixed rate is not corrected. The verdicts:
-  slower, faster  the whole interval of the ratio lies beyond a factor of 2.5, with and without correction; the factor is 3 without a yardstick or on another CPU
-  same            the corrected interval lies within a factor of 1.25
+Times of two recordings are reported, never gated. Each ratio is that of the two measured figures, and its interval has at least 90 %
+confidence. Every run also measures the speed of the machine, which can put a change in doubt. The verdicts:
+  slower, faster  the whole interval lies beyond a factor of 2.5, also after allowing for that speed; the factor is 3 if it is unknown, or on another CPU
+  same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for that speed
   inconclusive    neither
-  incomparable    the loads differ, or a run failed; the report names the reason
+  incomparable    the loads differ, only one run went through links, or a run failed; the report names the reason
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
 
-The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when HEAD violates correctness, 94 when a deterministic count rose.
+The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when HEAD violates correctness, 94 when a deterministic count rose,
+96 when the results have nothing in common, one is unfinished, or HEAD lacks a count or a verdict on correctness.
 
 Examples:
   windtunnel compare baseline latest
@@ -70,49 +74,69 @@ Examples:
       throw new UsageError(`compare takes two results or more, not '${invocation.positionals.join(' ')}'`);
     const format = choice(invocation, 'format', FORMATS, 'text');
     const root = text(invocation, 'results') ?? resultsFolder();
-    if (asksForResilience(invocation)) return compareMatrices(invocation, root, format);
-    const sides: [string, ...string[]][] = [];
-    for (const spec of [base, ...heads]) sides.push(await findRuns(spec, root, { clock: systemClock }));
-    const stored = await chooseResults(sides);
-    for (const run of stored)
-      if (run.schema !== 'foreign' && run.unfinished === true)
-        throw new UsageError(`${run.id} is unfinished, so it cannot be compared: it was killed, or still runs`);
-    if (format === 'text' && new Set(sides.map(([path]) => resolve(path))).size === 1)
+    const scope = { filter: text(invocation, 'filter'), skip: list(invocation, 'skip') };
+    if (asksForResilience(invocation)) {
+      if (scope.filter !== undefined || scope.skip.length > 0)
+        throw new UsageError('--filter and --skip do not apply to results of windtunnel resilience');
+      return compareMatrices(invocation, root, format);
+    }
+    const found: FoundRuns[] = [];
+    for (const spec of [base, ...heads]) found.push(await findRuns(spec, root, { clock: systemClock }));
+    const [first, ...others] = (await readSides(found)) as [AnySide, ...AnySide[]];
+    if (format === 'text' && new Set(found.map(({ paths }) => resolve(paths[0]))).size === 1)
       process.stderr.write('windtunnel: BASE and HEAD are the same result; run the other commit too\n');
-    const all = withCurrentIds(stored, (note) => process.stderr.write(`windtunnel: ${note}\n`));
-    const [first, ...others] = all as [Run | Recording, ...(Run | Recording)[]];
-    const comparisons = others.map((head) => compareAny(first, head));
-    const [comparison] = comparisons as [Comparison, ...Comparison[]];
-    const isOne = comparisons.length === 1;
-    const code = Math.max(...comparisons.map(({ exit }) => exit.code));
+    const comparisons = others.map((head) => compareAny(first, head, scope));
+    const shown = comparisons.length === 1 ? (comparisons[0] as Comparison) : comparisons;
+    const { code } = judgeQuestions(comparisons.flatMap(({ questions = [] }) => questions));
     const out = process.stdout;
     const html = text(invocation, 'html');
     if (html !== undefined) {
       const page = html || join(root, COMPARISON_PAGE);
-      await writePageFile(
-        page,
-        renderComparisonPage(
-          comparisons,
-          all.filter((each) => each.schema !== 'foreign'),
-        ),
-      );
+      await writePageFile(page, renderComparisonPage(comparisons, listScenarios(first, others, scope)));
       out.write(`${shortPath(page)}\n`);
       return code;
     }
     const options = { colour: wantsColour(out), width: widthOf(out), all: flag(invocation, 'all') };
-    if (format === 'json') out.write(`${JSON.stringify(isOne ? comparison : comparisons, null, 2)}\n`);
-    else if (format === 'markdown') out.write(comparisons.map(renderComparisonMarkdown).join('\n'));
-    else out.write(isOne ? renderComparison(comparison, options) : renderSideBySide(comparisons, options));
+    if (format === 'json') out.write(`${JSON.stringify(shown, null, 2)}\n`);
+    else if (format === 'markdown') out.write(renderComparisonMarkdown(shown));
+    else out.write(renderComparison(shown, options));
     return code;
   },
 };
+
+type AnySide = ComparedSide | Recording;
+
+/** @throws ResultError if the newest result of a side cannot be read */
+async function readSides(found: readonly FoundRuns[]): Promise<AnySide[]> {
+  const sides = [];
+  for (const { paths, isCommit = false } of found) {
+    const newest = await readRecorded(paths[0]);
+    const { runs, refused } = await readEach(paths.slice(1), readRecorded);
+    sides.push({ results: [newest, ...runs], unreadable: refused, isCommit });
+  }
+  const all = await unifyIds(sides.flatMap(({ results }) => results));
+  return sides.map(({ results, ...side }) => {
+    const [newest, ...older] = all.splice(0, results.length) as [Run | Recording, ...Run[]];
+    return newest.schema === 'foreign' ? newest : { ...side, runs: [newest, ...older] };
+  });
+}
+
+/** Returns the compared scenarios of each side, for the charts. */
+function listScenarios(base: AnySide, heads: readonly AnySide[], { filter = '' }: ComparisonScope): Pick<Run, 'scenarios'>[] {
+  const pairs = heads.map((head) => ('runs' in base && 'runs' in head ? pairScenarios(base, head) : []));
+  return [
+    { scenarios: (pairs.at(-1) ?? []).filter(({ name }) => name.includes(filter)).flatMap((each) => each.base ?? []) },
+    ...pairs.map((own) => ({ scenarios: own.flatMap((each) => each.head ?? []) })),
+  ];
+}
 
 /**
  * Compares two results of the same kind.
  * @throws UsageError if only one of them comes from another benchmark runner
  */
-function compareAny(base: Run | Recording, head: Run | Recording): Comparison {
-  if (base.schema === 'foreign' && head.schema === 'foreign') return compareRecordings(base, head);
-  if (base.schema !== 'foreign' && head.schema !== 'foreign') return compareRuns(base, head);
-  throw new UsageError(`${base.id} and ${head.id} cannot be compared: only one of them is a result of Windtunnel`);
+function compareAny(base: AnySide, head: AnySide, scope: ComparisonScope): Comparison {
+  if ('figures' in base && 'figures' in head) return compareRecordings(base, head, scope.filter);
+  if ('runs' in base && 'runs' in head) return compareRuns(base, head, scope);
+  const ids = [base, head].map((side) => ('runs' in side ? side.runs[0] : side).id);
+  throw new UsageError(`${ids.join(' and ')} cannot be compared: only one of them is a result of Windtunnel`);
 }

@@ -43,7 +43,9 @@ test('a line for each series, where its level changed, what was not read, and ho
   expect([code, err]).toEqual([0, '']);
   expect(out).toContain('── 13 results of one machine ');
   expect(out).toMatch(/actor\/ask median +[▁-█]{7}┊[▁-█]{6} .* changed\?\n/);
-  expect(out).toMatch(/actor\/ask median: x1\.5\d from 20260107T000000Z-abcdef0 \(commit \w{7}\) on, p = 0\.00\d/);
+  expect(out).toMatch(
+    /actor\/ask median: \S+ → \S+ \(x1\.5\d\) from 20260107T000000Z-abcdef0 \(commit \w{7}\)\s+on,\s+p\s+=\s+0\.00\d/,
+  );
   expect(out).toMatch(/actor\/ask heap +▁{13} .* within\n/);
   expect(out).toMatch(/actor\/tell-batch median +[▁-█]+ .* within\n/);
   for (const reason of ['at most 1% show one', 'has schema version 0', 'has schema version 2', 'is cut off after 1000 bytes'])

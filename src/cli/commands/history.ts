@@ -2,22 +2,20 @@
 
 import { join } from 'node:path';
 import { listCommitsSince, readCommitGraph } from '../../harness/benchmarks/compare/commit-graph.ts';
-import { findRegressions } from '../../harness/benchmarks/compare/regressions.ts';
-import type { Trends } from '../../harness/result/documents/trends.ts';
 import { commitOf, type Recorded, trendsOf } from '../../harness/benchmarks/compare/trends.ts';
-import { withCurrentIds } from '../../harness/benchmarks/micro/former-ids.ts';
 import { readRecorded } from '../../harness/benchmarks/formats/recording.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
 import { renderTrendsPage } from '../../harness/report/page/trends-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { judgeQuestions } from '../../harness/verdict/questions.ts';
 import { renderSince, renderTrends } from '../../harness/report/text/comparison/trends-text.ts';
 import { ResultError } from '../../harness/result/storage/error.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { listRuns } from '../../harness/result/storage/find.ts';
-import { choice, type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, type OptionSpecs, text, list, UsageError } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
+import { type LoadedResults, readEach, SKIP_OPTION, unifyIds } from '../recorded-results.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const HISTORY_PAGE = 'history.html';
@@ -31,6 +29,7 @@ const OPTIONS = {
     defaultText: 'all',
   },
   since: { placeholder: 'COMMIT', description: 'end with exit code 94 if a series changed for the worse after this commit' },
+  skip: SKIP_OPTION,
   machine: {
     placeholder: 'NAME',
     description: 'treat the results that name no machine as results of this one',
@@ -49,12 +48,13 @@ const OPTIONS = {
 
 export const history: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `Results are those of runs and of gates. Medians are corrected by the yardstick of the run, for how fast the machine was. Results of
+  notes: `Results are those of runs and of gates. Only the medians of microbenchmarks are scaled by the machine's speed. Results of
 different machines, branches and configurations of a scenario are different series. A patch of the kernel or of Node is only marked.
 Points follow the ancestry of their commits in the repository of the current folder. Change points are found by E-divisive with a permutation
 test: at most 1 % of series that are pure noise show one. The exit code is 0, unless --since finds a time, rate or size that got more than
 10 % worse, a benchmark's count that rose, or a large rise in the failures or counts of a request.
-That takes 10 results, of which 3 come after the change.
+That takes 10 results, of which 3 come after the change. A shorter series passes. --since ends with 96 if the recent runs of a longer one
+failed or are missing.
 With FILEs, it shows those instead: results, or files of other benchmark runners in the formats of gate --command. Such a file has the date that it
 states, else the one in its name (20261122T160259Z-eb14d2c.txt, 2026-11-22.txt), else that of its last change.
 The schema of the JSON is results/history.schema.json.
@@ -70,18 +70,19 @@ Examples:
     const root = text(invocation, 'results') ?? resultsFolder();
     const { runs, refused } = await (invocation.positionals.length > 0 ? readNamed(invocation.positionals) : readAll(root));
     const metric = text(invocation, 'metric');
-    const current = withCurrentIds(runs, (note) => process.stderr.write(`windtunnel: ${note}\n`));
+    const current = await unifyIds(runs);
     const graph = await readCommitGraph(
       process.cwd(),
       current.flatMap((run) => commitOf(run) ?? []),
     );
     const machine = text(invocation, 'machine') || undefined;
-    const trends = trendsOf(current, { refused, graph, machine, ...(metric !== undefined && { metric }) });
+    const [ref, skip] = [text(invocation, 'since'), list(invocation, 'skip')];
+    if (ref === undefined && skip.length > 0) throw new UsageError('--skip requires --since');
+    const since = ref === undefined ? undefined : { ref, commits: await listCommitsSince(process.cwd(), ref) };
+    const trends = trendsOf(current, { refused, graph, machine, since, skip, ...(metric !== undefined && { metric }) });
     if (trends.series.length === 0 && metric !== undefined)
       throw new UsageError(`none of the ${runs.length} results has a metric with '${metric}' in its name`);
-    const ref = text(invocation, 'since');
-    if (ref !== undefined) trends.since = await judgeSince(trends, ref, graph.hashes);
-    const code = trends.since?.regressions.length ? EXIT.regression : EXIT.passed;
+    const { code } = judgeQuestions(trends.questions ?? []);
     const out = process.stdout;
     const html = text(invocation, 'html');
     if (html !== undefined || flag(invocation, 'open')) {
@@ -98,25 +99,6 @@ Examples:
   },
 };
 
-async function judgeSince(
-  { results, series }: Trends,
-  ref: string,
-  hashes: ReadonlyMap<string, string>,
-): Promise<NonNullable<Trends['since']>> {
-  const recent = await listCommitsSince(process.cwd(), ref);
-  const isRecent = (commit = '') => recent.has(hashes.get(commit) ?? '');
-  const judged = new Set(series.flatMap(({ changes, points }) => (changes === undefined ? [] : points.map(({ id }) => id))));
-  const since = results.filter(({ commit }) => isRecent(commit));
-  return {
-    ref,
-    results: since.length,
-    unjudged: since.filter(({ id }) => !judged.has(id)).length,
-    regressions: findRegressions(series, isRecent),
-  };
-}
-
-type LoadedResults = { runs: Recorded[]; refused: { path: string; reason: string }[] };
-
 /** @throws ResultError if no file can be read */
 async function readNamed(paths: readonly string[]): Promise<LoadedResults> {
   const read = await readEach(paths, readRecorded);
@@ -127,20 +109,5 @@ async function readNamed(paths: readonly string[]): Promise<LoadedResults> {
 async function readAll(root: string): Promise<LoadedResults> {
   const [ofRuns, ofGates] = [await listRuns(root), await listGates(root)];
   if (ofRuns.length + ofGates.length === 0) throw new ResultError('missing', `no results in ${root} yet`);
-  return readEach([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
-}
-
-/** Reads all results. Unreadable ones, such as those of another schema version, are returned in `refused`. */
-async function readEach(paths: readonly string[], read: (path: string) => Promise<Recorded>): Promise<LoadedResults> {
-  const runs: Recorded[] = [];
-  const refused: { path: string; reason: string }[] = [];
-  for (const path of paths) {
-    try {
-      runs.push(await read(path));
-    } catch (error) {
-      if (!(error instanceof ResultError)) throw error;
-      refused.push({ path, reason: error.message });
-    }
-  }
-  return { runs, refused };
+  return readEach<Recorded>([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
 }

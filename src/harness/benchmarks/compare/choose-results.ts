@@ -1,67 +1,105 @@
-// Chooses the results to compare. A commit may have several, such as one of `bench` and one of the team's application.
+// Pairs the scenarios and benchmarks of two sides. A commit may have several results, such as one of `run` and one of `micro`.
 
-import { isAboutFailures } from '../../result/evidence.ts';
-import type { Run } from '../../result/schema.ts';
-import { readRecorded, type Recording } from '../formats/recording.ts';
+import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import { configurationDifferences, loadOf } from './configurations.ts';
+import { findFlaw } from './scenarios.ts';
 
-type Result = Run | Recording;
-
-/** How well a result serves as the base of another one. */
-const FIT = { nothingShared: 0, otherLoad: 1, tooManyFailures: 2, comparable: 3 } as const;
-
-/**
- * Returns one result for each side. The last side gets its first result that shares anything with the others, even if it failed.
- * The other sides get the results that fit it best.
- * @param sides the paths that each side may mean, the preferred one first
- * @throws ResultError if a preferred result cannot be read
- */
-export async function chooseResults(sides: readonly (readonly [string, ...string[]])[]): Promise<Result[]> {
-  const preferred: Result[] = [];
-  for (const [path] of sides) preferred.push(await readRecorded(path));
-  const [base, ...heads] = preferred;
-  if (heads.some(decidesExitCode) || heads.every((head) => fitOf(base, head) === FIT.comparable)) return preferred;
-
-  const candidates: Result[][] = [];
-  for (const paths of sides) candidates.push(await readFinished(paths));
-  for (const last of candidates.pop() ?? []) {
-    const others = candidates.flatMap((own) =>
-      own
-        .filter((each) => fitOf(each, last) > FIT.nothingShared)
-        .sort((a, b) => fitOf(b, last) - fitOf(a, last))
-        .slice(0, 1),
-    );
-    if (others.length === candidates.length) return [...others, last];
-  }
-  return preferred;
+export interface ComparedSide {
+  /** The newest first. */
+  readonly runs: readonly [Run, ...Run[]];
+  /** Whether the user named a commit, and not one result. */
+  readonly isCommit?: boolean;
+  readonly unreadable?: readonly { readonly path: string; readonly reason: string }[];
 }
 
-/** Such a result fails the comparison whatever its base is, so an older one must not replace it. */
-function decidesExitCode(head: Result): boolean {
-  return (
-    head.schema !== 'foreign' &&
-    (head.unfinished === true || head.scenarios.some(({ verdicts }) => verdicts.correct === 'violated'))
+/** A scenario or a benchmark, with the result that it is from. */
+export type FromRun<T> = T & { readonly run: Run };
+
+export interface Paired<T> {
+  readonly name: string;
+  readonly base: FromRun<T> | undefined;
+  readonly head: FromRun<T> | undefined;
+}
+
+export function isViolated({ verdicts }: ScenarioResult): boolean {
+  return verdicts.correct === 'violated' || verdicts.nodes === 'violated';
+}
+
+/** BASE contributes the run that fits HEAD's best: one with the same set-up, and then one with sound times. */
+export function pairScenarios(base: ComparedSide, head: ComparedSide): Paired<ScenarioResult>[] {
+  const list = ({ scenarios }: Run): Map<string, ScenarioResult> => byName(scenarios, ({ name }) => name);
+  return collect(base, head, list).map(({ name, before, after }) => {
+    const chosen = chooseHead(before, after);
+    const alike = before.filter((each) => chosen !== undefined && hasSameSetUp(each, chosen));
+    const candidates = alike.length > 0 ? alike : before;
+    return { name, base: candidates.find(isSound) ?? candidates[0], head: chosen };
+  });
+}
+
+/** A later run of the same code does not undo a violation, and an earlier run does not replace one that failed. */
+function chooseHead<T extends FromRun<ScenarioResult>>(before: readonly T[], after: readonly T[]): T | undefined {
+  const [newest] = after;
+  // Runs with uncommitted changes may each have run other code.
+  if (newest === undefined || newest.run.environment.git?.dirty === true) return newest;
+  const fitting = isSound(newest) ? after.find((each) => before.some((other) => hasSameSetUp(other, each))) : undefined;
+  return after.find(isViolated) ?? fitting ?? newest;
+}
+
+function isSound(scenario: ScenarioResult): boolean {
+  return scenario.verdicts.correct !== 'unknown' && findFlaw(scenario, 'BASE') === undefined;
+}
+
+function hasSameSetUp(base: ScenarioResult, head: ScenarioResult): boolean {
+  return configurationDifferences(loadOf(base), loadOf(head)).length === 0;
+}
+
+/** Takes the newest run of each benchmark. One with counted instructions is preferred, because it has all other figures too. */
+export function pairMicrobenchmarks(base: ComparedSide, head: ComparedSide): Paired<Microbenchmark>[] {
+  const list = ({ microbenchmarks }: Run): Map<string, Microbenchmark> => byName(microbenchmarks, ({ id }) => id);
+  const isCounted = ({ instructions, run }: FromRun<Microbenchmark>): boolean =>
+    instructions !== undefined && run.environment.git?.dirty !== true;
+  return collect(base, head, list).map(({ name, before, after }) => ({
+    name,
+    base: before.find(isCounted) ?? before.find(({ status }) => status === 'ok') ?? before[0],
+    head: after.find(isCounted) ?? after[0],
+  }));
+}
+
+function collect<T>(
+  base: ComparedSide,
+  head: ComparedSide,
+  list: (run: Run) => Map<string, T>,
+): { name: string; before: FromRun<T>[]; after: FromRun<T>[] }[] {
+  const listAll = ({ runs }: ComparedSide, isBase: boolean) =>
+    runs.flatMap((run) => [...list(run)].map(([name, item]) => ({ name, isBase, item: { ...item, run } })));
+  return [...Map.groupBy([...listAll(base, true), ...listAll(head, false)], ({ name }) => name)].map(([name, all]) => ({
+    name,
+    before: all.filter(({ isBase }) => isBase).map(({ item }) => item),
+    after: all.filter(({ isBase }) => !isBase).map(({ item }) => item),
+  }));
+}
+
+/** Repeated names are numbered, so that they are paired in order. */
+export function byName<T>(all: readonly T[], nameOf: (each: T) => string): Map<string, T> {
+  const seen = new Map<string, number>();
+  return new Map(
+    all.map((each) => {
+      const name = nameOf(each);
+      const number = (seen.get(name) ?? 0) + 1;
+      seen.set(name, number);
+      return [number === 1 ? name : `${name} (${number})`, each];
+    }),
   );
 }
 
-async function readFinished(paths: readonly string[]): Promise<Run[]> {
-  const runs: Run[] = [];
-  for (const path of paths) {
-    const run = await readRecorded(path).catch(() => undefined);
-    if (run !== undefined && run.schema !== 'foreign' && run.unfinished !== true) runs.push(run);
-  }
-  return runs;
-}
-
-function fitOf(base: Result | undefined, head: Result): number {
-  if (base === undefined || base.schema === 'foreign' || head.schema === 'foreign') return FIT.comparable;
-  if (base.microbenchmarks.length > 0 && head.microbenchmarks.length > 0) return FIT.comparable;
-  const fits = base.scenarios.map((own): number => {
-    const other = head.scenarios.find(({ name }) => name === own.name);
-    if (other === undefined) return FIT.nothingShared;
-    if (configurationDifferences(loadOf(own), loadOf(other)).length > 0) return FIT.otherLoad;
-    const hasFailed = own.status !== 'complete' || own.thresholds.some((each) => !each.passed && isAboutFailures(each));
-    return hasFailed ? FIT.tooManyFailures : FIT.comparable;
-  });
-  return Math.max(FIT.nothingShared, ...fits);
+export function splitPairs<T>(pairs: readonly { name: string; base: T | undefined; head: T | undefined }[]): {
+  both: (readonly [T, T])[];
+  onlyInBase: string[];
+  onlyInHead: string[];
+} {
+  return {
+    both: pairs.flatMap(({ base, head }) => (base === undefined || head === undefined ? [] : [[base, head] as const])),
+    onlyInBase: pairs.flatMap(({ name, head }) => (head === undefined ? name : [])),
+    onlyInHead: pairs.flatMap(({ name, base }) => (base === undefined ? name : [])),
+  };
 }

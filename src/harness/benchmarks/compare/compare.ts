@@ -4,13 +4,29 @@ import {
   COMPARISON_VERSION,
   type Comparison,
   type CorrectnessComparison,
-  type CountComparison,
-  perOperation,
+  type Measurement,
 } from '../../result/documents/comparison.ts';
-import type { Run, ScenarioResult } from '../../result/schema.ts';
+import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
+import {
+  type ComparedSide,
+  type FromRun,
+  type Paired,
+  pairMicrobenchmarks,
+  pairScenarios,
+  splitPairs,
+} from './choose-results.ts';
+import {
+  askAboutBenchmark,
+  askAboutFiltered,
+  askAboutResults,
+  askAboutScenario,
+  combineVerdicts,
+  concludeComparison,
+  explainVerdict,
+} from './comparison-questions.ts';
 import { environmentDifferences } from './environments.ts';
 import { growthOf } from './grown-parts.ts';
-import { CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutChange } from './judge.ts';
+import { CLEARLY, CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutChange } from './judge.ts';
 import { machineRatio, speedRatio } from './machine-speed.ts';
 import {
   compareAllocations,
@@ -21,10 +37,11 @@ import {
   mayBeNeighbours,
 } from './microbenchmarks.ts';
 import { compareScenario, moreFailuresOf } from './scenarios.ts';
-import { EXIT } from '../../../runtime/exit-code.ts';
+import { acceptSkipped, type ComparisonScope } from './scope.ts';
 
-export const ON_TIMES =
-  'Times are reported, never gated: the same code, recorded minutes apart, differs. Slower and faster is only what lies beyond a factor of 2.5, or of 3 without a yardstick.';
+export function describeNoise(factor: number): string {
+  return `Times are reported, never gated. These runs were recorded separately, so differences below a factor of ${factor} may be noise.`;
+}
 
 /**
  * If response times grew by at least this factor, the comparison lists the parts of a request that got slower. Two runs of the
@@ -32,49 +49,88 @@ export const ON_TIMES =
  */
 const MIN_GROWTH = 1.5;
 
-/** Compares two runs. Both must come from `readRun`, which refuses other schemas. */
-export function compareRuns(base: Run, head: Run): Comparison {
-  const differences = environmentDifferences(base.environment, head.environment);
-  const micro = pair(base.microbenchmarks, head.microbenchmarks, ({ id }) => id);
-  const scenarios = pair(base.scenarios, head.scenarios, ({ name }) => name);
-  const machine = machineRatio(base, head);
-  const whole: MachineSpeed | undefined = machine === undefined ? undefined : { ratio: machine, by: 'yardstick' };
-  const clearly =
-    machine === undefined || differences.some(({ matters }) => matters === 'much') ? CLEARLY_WITHOUT_YARDSTICK : undefined;
-  const related = micro.both.map((both) => ({ both, measurements: compareMicrobenchmark(both) }));
-  const drift = driftOf(related.flatMap(({ measurements }) => measurements));
-  const ofBenchmarks = related.flatMap(({ both: [one, other], measurements }) => {
-    const speed: MachineSpeed | undefined =
-      machine === undefined
-        ? drift && { ratio: drift.ratio, by: 'benchmarks' }
-        : { ratio: speedRatio(one.speed, other.speed) ?? machine, by: 'yardstick' };
-    const isDoubtful = mayBeNeighbours([one, other]);
-    return measurements.map((each) => judge(each, speed, clearly)).map((each) => (isDoubtful ? withoutChange(each) : each));
+/** Compares two runs, or all runs of two commits. They must come from `readRun`, which refuses other schemas. */
+export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSide, scope: ComparisonScope = {}): Comparison {
+  const [base, head] = [toSide(before), toSide(after)];
+  const [scenarios, benchmarks] = [pairScenarios(base, head), pairMicrobenchmarks(base, head)];
+  const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(scope.filter ?? '');
+  const questions = [
+    ...[base, head].flatMap(askAboutResults),
+    ...scenarios.map((each) => (isChosen(each) ? askAboutScenario(each, head) : askAboutFiltered(each.name))),
+    ...benchmarks.flatMap((each) => (isChosen(each) ? askAboutBenchmark(each, head) : askAboutFiltered(each.name))),
+  ];
+  const chosen = [...scenarios, ...benchmarks].filter(isChosen);
+  const common = chosen.filter((each) => each.base !== undefined && each.head !== undefined);
+  const [baseRun = base.runs[0], ...moreOfBase] = new Set(common.flatMap((each) => each.base?.run ?? []));
+  const [headRun = head.runs[0], ...moreOfHead] = new Set([...common, ...chosen].flatMap((each) => each.head?.run ?? []));
+  const machine = machineRatio(baseRun, headRun);
+  return concludeComparison(
+    {
+      schema: 'windtunnel-comparison',
+      schemaVersion: COMPARISON_VERSION,
+      base: sideOf(baseRun, moreOfBase),
+      head: sideOf(headRun, moreOfHead),
+      differences: environmentDifferences(baseRun.environment, headRun.environment),
+      onTimes: describeNoise(chooseFactor(baseRun, headRun)),
+      ...(machine !== undefined && { machine }),
+      ...compareFigures(scenarios.filter(isChosen), benchmarks.filter(isChosen)),
+    },
+    acceptSkipped(questions, scope.skip),
+  );
+}
+
+function toSide(side: Run | ComparedSide): ComparedSide {
+  return 'runs' in side ? side : { runs: [side] };
+}
+
+/** Returns the factor that a change must exceed to be called slower or faster. */
+function chooseFactor(base: Run, head: Run): number {
+  const isOtherMachine = environmentDifferences(base.environment, head.environment).some(({ matters }) => matters === 'much');
+  return isOtherMachine || machineRatio(base, head) === undefined ? CLEARLY_WITHOUT_YARDSTICK : CLEARLY;
+}
+
+function judgeBenchmark(
+  both: readonly [FromRun<Microbenchmark>, FromRun<Microbenchmark>],
+  drift: Comparison['drift'],
+): Measurement[] {
+  const [base, head] = both;
+  const machine = machineRatio(base.run, head.run);
+  const speed: MachineSpeed | undefined =
+    machine === undefined
+      ? drift && { ratio: drift.ratio, by: 'benchmarks' }
+      : { ratio: speedRatio(base.speed, head.speed) ?? machine, by: 'yardstick' };
+  const judged = compareMicrobenchmark(both).map((each) => judge(each, speed, chooseFactor(base.run, head.run)));
+  return mayBeNeighbours(both) ? judged.map(withoutChange) : judged;
+}
+
+type ComparedFigures = Omit<Comparison, 'schema' | 'schemaVersion' | 'base' | 'head' | 'differences' | 'onTimes' | 'exit'>;
+
+function compareFigures(
+  ofScenarios: readonly Paired<ScenarioResult>[],
+  ofMicro: readonly Paired<Microbenchmark>[],
+): ComparedFigures {
+  const [scenarios, micro] = [splitPairs(ofScenarios), splitPairs(ofMicro)];
+  const drift = driftOf(micro.both.flatMap(compareMicrobenchmark));
+  const ofBenchmarks = micro.both.flatMap((both) => judgeBenchmark(both, drift));
+  const compared = scenarios.both.map(([one, other]) => {
+    const ratio = machineRatio(one.run, other.run);
+    return compareScenario(
+      one,
+      other,
+      ratio === undefined ? undefined : { ratio, by: 'yardstick' },
+      chooseFactor(one.run, other.run),
+    );
   });
-  const compared = scenarios.both.map(([one, other]) => compareScenario(one, other, whole, clearly));
-  const counts = micro.both.flatMap((both) => [
-    ...compareCounts(both),
-    ...compareInstructions(both, [base.environment, head.environment]),
+  const counts = micro.both.flatMap(([one, other]) => [
+    ...compareCounts([one, other]),
+    ...compareInstructions([one, other], [one.run.environment, other.run.environment]),
   ]);
   const correctness = scenarios.both.flatMap(compareCorrectness);
-  const unpaired = head.scenarios.filter((each) => !scenarios.both.some(([, other]) => other === each));
-  const lost = [
-    ...correctness.filter(({ head: verdict }) => verdict === 'violated').map(lossOf),
-    ...unpaired.flatMap(({ name, verdicts }) => (verdicts.correct === 'violated' ? [`${name}: correctness is violated`] : [])),
-  ];
-  const reasons = [...lost, ...counts.filter(({ verdict }) => verdict === 'more').map(riseOf)];
   const growth = scenarios.both.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
   const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
   const newFindings = scenarios.both.flatMap(newFindingsOf);
   return {
-    schema: 'windtunnel-comparison',
-    schemaVersion: COMPARISON_VERSION,
-    base: sideOf(base),
-    head: sideOf(head),
-    differences,
-    onTimes: ON_TIMES,
-    ...(machine !== undefined && { machine }),
     ...(drift !== undefined && { drift }),
     correctness,
     measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],
@@ -97,15 +153,14 @@ export function compareRuns(base: Run, head: Run): Comparison {
       ...scenarios.onlyInHead,
       ...compared.flatMap((each) => each.onlyInHead),
     ],
-    exit: { code: lost.length > 0 ? EXIT.violated : reasons.length > 0 ? EXIT.regression : EXIT.passed, reasons },
   };
 }
 
 function compareCorrectness([base, head]: readonly [ScenarioResult, ScenarioResult]): CorrectnessComparison[] {
-  const [before, after] = [base.verdicts.correct, head.verdicts.correct];
+  const [before, after] = [combineVerdicts(base), combineVerdicts(head)];
   if (before === after && after !== 'violated') return [];
-  const reasons = head.checks.flatMap(({ verdict, reason }) => (verdict === after && reason !== undefined ? [reason] : []));
-  return [{ scenario: head.name, base: before, head: after, ...(reasons.length > 0 && { reason: reasons.join('; ') }) }];
+  const reason = explainVerdict(head);
+  return [{ scenario: head.name, base: before, head: after, ...(reason !== undefined && { reason }) }];
 }
 
 /** Returns the findings that only HEAD has. Empty if BASE was recorded by a version without findings. */
@@ -116,36 +171,11 @@ function newFindingsOf([base, head]: readonly [ScenarioResult, ScenarioResult]):
     .map(({ kind, sentence }) => ({ scenario: head.name, kind, sentence }));
 }
 
-function lossOf({ scenario, base, head, reason }: CorrectnessComparison): string {
-  const verdicts = base === head ? `is ${head} in both results` : `was ${base} and is ${head}`;
-  return `${scenario}: correctness ${verdicts}${reason === undefined ? '' : `: ${reason}`}`;
-}
-
-function riseOf({ benchmark, count, base, head }: CountComparison): string {
-  return `${benchmark}: ${perOperation(base)} ${count} an operation became ${perOperation(head)}`;
-}
-
-function sideOf({ id, startedAt, environment: { git } }: Run): Comparison['base'] {
-  return { id, startedAt, ...(git !== undefined && { commit: git.commit, dirty: git.dirty }) };
-}
-
-/** Pairs items by name, in BASE's order. Repeated names are numbered and paired in order. */
-export function pair<T>(base: readonly T[], head: readonly T[], nameOf: (each: T) => string) {
-  const named = (all: readonly T[]) => {
-    const seen = new Map<string, number>();
-    return new Map(
-      all.map((each) => {
-        const name = nameOf(each);
-        const number = (seen.get(name) ?? 0) + 1;
-        seen.set(name, number);
-        return [number === 1 ? name : `${name} (${number})`, each];
-      }),
-    );
-  };
-  const [before, after] = [named(base), named(head)];
+function sideOf({ id, startedAt, environment: { git } }: Run, others: readonly Run[]): Comparison['base'] {
   return {
-    both: [...before].flatMap(([name, each]) => (after.has(name) ? [[each, after.get(name) as T] as const] : [])),
-    onlyInBase: [...before.keys()].filter((name) => !after.has(name)),
-    onlyInHead: [...after.keys()].filter((name) => !before.has(name)),
+    id,
+    startedAt,
+    ...(git !== undefined && { commit: git.commit, dirty: git.dirty }),
+    ...(others.length > 0 && { others: others.map((each) => each.id) }),
   };
 }

@@ -89,12 +89,20 @@ test('a scenario that cannot be compared is named, also beside one that can', ()
     responseTime: { ...each.responseTime, histogram: few.encode() },
   }));
   for (const [more, reason, opening] of [
-    [{ invalid: ['late'] }, 'INVALID in HEAD: late', 'nothing gated got worse, but not every scenario can be compared'],
-    [{ statistics }, 'too few samples in HEAD', 'up to 200 times slower, which two recordings cannot prove'],
+    [
+      { invalid: ['late'] },
+      'INVALID in HEAD: late',
+      'nothing gated got worse, but not every scenario can be compared (exit code 0)',
+    ],
+    [
+      { statistics },
+      'too few samples in HEAD',
+      'up to 200 times slower, which two recordings cannot prove (exit code 0)\n    `steady cas` p50: 10.0ms → 2.0s (x200)',
+    ],
   ] satisfies [Partial<ScenarioResult>, string, string][]) {
     const comparison = compareRuns(beside(BASE), beside(runOf({ 'shop: SELECT ?': [10] }, more)));
     expect(renderComparison(comparison, { colour: false, width: 140 })).toContain(
-      `? ${opening} (exit code 0)\n    - \`steady\` cannot be compared: ${reason}\n`,
+      `? ${opening}\n    - \`steady\` cannot be compared: ${reason}\n`,
     );
   }
 });

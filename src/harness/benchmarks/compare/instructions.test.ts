@@ -66,6 +66,6 @@ describe('recorded counts', () => {
     ]);
     const text = renderTrends(trends, TEXT);
     expect(text).toContain('4 results with counted instructions');
-    expect(text).toContain(`a/b instructions: x1.006 from ${runs[2]?.id}`);
+    expect(text).toContain(`a/b instructions: 1000 → 1006 (x1.006) from ${runs[2]?.id}`);
   });
 });

@@ -7,7 +7,7 @@ import { medianOf } from '../../../runtime/median.ts';
 import type { Measurement, Quantity, VerdictWord } from '../../result/documents/comparison.ts';
 
 /** The verdicts 'slower' and 'faster' need the whole confidence interval of HEAD / BASE beyond this factor. */
-const CLEARLY = 2.5;
+export const CLEARLY = 2.5;
 
 /**
  * Replaces `CLEARLY` for results that did not measure the machine's speed (yardstick.ts). Two such runs of one commit differed by
@@ -16,7 +16,7 @@ const CLEARLY = 2.5;
 export const CLEARLY_WITHOUT_YARDSTICK = 3;
 
 /** The verdict 'same' needs the whole confidence interval of HEAD / BASE within this factor. */
-const CLOSELY = 1.25;
+export const CLOSELY = 1.25;
 
 /**
  * A change in the machine's speed (drift) can be estimated from the median ratio of the benchmarks. That needs at least this many
@@ -63,7 +63,10 @@ export interface MachineSpeed {
   readonly by: 'yardstick' | 'benchmarks';
 }
 
-/** Sets the verdict. A change must show both with and without the correction for the machine's speed. */
+/**
+ * Sets the verdict. A change must show both with and without the correction for the machine's speed. That speed never
+ * makes a scenario's change 'same'.
+ */
 export function judge(measurement: Measurement, machine: MachineSpeed | undefined, clearly = CLEARLY): Measurement {
   const { kind, ratio, ratioInterval, better, verdict } = measurement;
   // Where higher is better, a slow machine lowers the value.
@@ -79,7 +82,10 @@ export function judge(measurement: Measurement, machine: MachineSpeed | undefine
   if (Math.max(high, high / correction) < 1 / clearly) return { ...judged, verdict: wordFor('less', better) };
   const known = machine?.by === 'yardstick' ? correction : 1;
   const isCloseTo = (expected: number): boolean => low / expected > 1 / CLOSELY && high / expected < CLOSELY;
-  return isCloseTo(known) || (mayWait && isCloseTo(1)) ? { ...judged, verdict: 'same' } : judged;
+  if (isCloseTo(1) && (mayWait || isCloseTo(known))) return { ...judged, verdict: 'same' };
+  const reason = "the machine's speed differed, which may explain the change";
+  if (isCloseTo(known)) return { ...judged, verdict: mayWait ? 'inconclusive' : 'same', reason };
+  return low > clearly || high < 1 / clearly ? { ...judged, reason } : judged;
 }
 
 /** Divides `ratio` by the correction for the machine's speed, but moves it only towards 1, and not past 1. */

@@ -89,7 +89,7 @@ export function compareCounts([base, head]: readonly [Counted, Counted]): CountC
 export function compareInstructions([base, head]: Pair, environments: readonly [Environment, Environment]): CountComparison[] {
   const [before, after] = [base.instructions, head.instructions];
   if (before === undefined || after === undefined) return [];
-  const [one, other] = environments.map((each) => Object.values(countingFingerprintOf(each)).join(' with Node '));
+  const [one, other] = environments.map(describeCounter);
   const { verdict, reason } =
     one === other
       ? judgeInstructions(before, after)
@@ -101,10 +101,16 @@ export function compareInstructions([base, head]: Pair, environments: readonly [
 
 /** Lists the counts that `one` has and `other` lacks, such as 'raft/read-index-round messages'. They cannot be compared. */
 export function countsMissing(one: Microbenchmark, other: Microbenchmark): string[] {
-  const names = Object.keys(one.counts?.counted ?? {});
-  const missing = names.filter((name) => other.counts?.counted[name] === undefined);
-  if (one.instructions !== undefined && other.instructions === undefined) missing.push('instructions');
-  return missing.map((name) => `${one.id} ${name}`);
+  return listCounts(one).flatMap((name) => (listCounts(other).includes(name) ? [] : `${one.id} ${name}`));
+}
+
+export function listCounts({ counts, instructions }: Microbenchmark): string[] {
+  return [...Object.keys(counts?.counted ?? {}), ...(instructions === undefined ? [] : ['instructions'])];
+}
+
+/** Names what a count of instructions depends on, such as 'x64 with Node v26.1.0'. */
+export function describeCounter(environment: Environment): string {
+  return Object.values(countingFingerprintOf(environment)).join(' with Node ');
 }
 
 export function compareAllocations([base, head]: Pair): Allocation[] {

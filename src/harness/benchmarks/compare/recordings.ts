@@ -1,25 +1,32 @@
 // Compares two result files of other benchmark runners. Such files have no measurement of the machine's speed, and no exact
 // counts.
 
-import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Figure } from '../formats/figures.ts';
 import { makeCommonNames } from '../formats/names.ts';
 import type { Recording } from '../formats/recording.ts';
 import { COMPARISON_VERSION, type Comparison, type Measurement, type Quantity } from '../../result/documents/comparison.ts';
-import { ON_TIMES, pair } from './compare.ts';
+import { byName, splitPairs } from './choose-results.ts';
+import { describeNoise } from './compare.ts';
+import { askAboutFiltered, askAboutTimes, concludeComparison } from './comparison-questions.ts';
 import { CLEARLY_WITHOUT_YARDSTICK, judge, relate } from './judge.ts';
 
-export function compareRecordings(base: Recording, head: Recording): Comparison {
+export function compareRecordings(base: Recording, head: Recording, filter = ''): Comparison {
   const rename = makeCommonNames([...base.figures, ...head.figures]);
-  const { both, onlyInBase, onlyInHead } = pair(base.figures.map(rename), head.figures.map(rename), ({ id }) => id);
+  const list = ({ figures }: Recording): Map<string, Figure> => byName(figures.map(rename), ({ id }) => id);
+  const [before, after] = [list(base), list(head)];
+  const names = [...new Set([...before.keys(), ...after.keys()])];
+  const questions = names.map((name) => (name.includes(filter) ? askAboutTimes(name) : askAboutFiltered(name)));
+  const { both, onlyInBase, onlyInHead } = splitPairs(
+    names.filter((name) => name.includes(filter)).map((name) => ({ name, base: before.get(name), head: after.get(name) })),
+  );
   const isOtherCpu = base.cpu !== undefined && head.cpu !== undefined && base.cpu !== head.cpu;
-  return {
+  const figures: Omit<Comparison, 'exit'> = {
     schema: 'windtunnel-comparison',
     schemaVersion: COMPARISON_VERSION,
     base: sideOf(base),
     head: sideOf(head),
     differences: isOtherCpu ? [{ what: 'CPU', base: base.cpu, head: head.cpu, matters: 'much' }] : [],
-    onTimes: ON_TIMES,
+    onTimes: describeNoise(CLEARLY_WITHOUT_YARDSTICK),
     correctness: [],
     measurements: [...both.flatMap(measurementOf), ...head.skipped.map(unjudged)],
     counts: [],
@@ -28,8 +35,8 @@ export function compareRecordings(base: Recording, head: Recording): Comparison 
     ),
     onlyInBase,
     onlyInHead,
-    exit: { code: EXIT.passed, reasons: [] },
   };
+  return concludeComparison(figures, questions);
 }
 
 function measurementOf([base, head]: readonly [Figure, Figure]): Measurement[] {

@@ -33,9 +33,11 @@ export function judgeStep(trend: Trend, change: number): 'worse' | 'better' | 's
   return worsening > limit ? 'worse' : worsening < 1 / limit ? 'better' : 'small';
 }
 
-/** Returns the medians before and after a change, as far as the neighbouring changes. */
-export function levelsAround({ points, changes = [] }: Trend, change: number): [before: number, after: number] {
-  const level = (stretch: number): number =>
-    medianOf(points.slice(changes[stretch - 1]?.at, changes[stretch]?.at).map(({ value }) => value));
+/** Returns the medians before and after a change, as far as the neighbouring changes. An exact level is its first point. */
+export function levelsAround({ points, changes = [], exact }: Trend, change: number): [before: number, after: number] {
+  const level = (stretch: number): number => {
+    const values = points.slice(changes[stretch - 1]?.at, changes[stretch]?.at).map(({ value }) => value);
+    return medianOf(exact === true ? values.slice(0, 1) : values);
+  };
   return [level(change), level(change + 1)];
 }

@@ -2,7 +2,7 @@
 
 import type { RequestComparison, RequestQuantity } from '../../result/documents/comparison.ts';
 import { countLimit, findCountCauses } from './count-rule.ts';
-import { countsOfRow, type IdentifiedRow } from './row-figures.ts';
+import { countsOfRow, type IdentifiedRow, nameRow } from './row-figures.ts';
 
 /** Failures rose much if their share doubled and rose by `SOME_MORE` percentage points, or if it rose by `MUCH_MORE`. */
 const SOME_MORE = 1;
@@ -29,7 +29,7 @@ export function compareRequestCounts(scenario: string, before: IdentifiedRow, af
       quantity === 'failures' || verdict === 'same' || before.route === undefined || after.route === undefined
         ? []
         : findCountCauses(before.route, after.route, quantity, Math.sign(head - base));
-    return [{ scenario, row: after.label, quantity, base, head, verdict, ...(causes.length > 0 && { causes }) }];
+    return [{ scenario, ...nameRow(after), quantity, base, head, verdict, ...(causes.length > 0 && { causes }) }];
   });
 }
 

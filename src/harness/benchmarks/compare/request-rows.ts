@@ -6,7 +6,7 @@ import type { PerRequest, RouteCalls } from '../../result/parts/calls.ts';
 import { percentilesMs } from '../../result/parts/latency.ts';
 import type { RequestFigures, RequestTimes } from '../../result/parts/requests.ts';
 import type { ScenarioResult, Statistic } from '../../result/schema.ts';
-import { showRow } from '../../result/shown-names.ts';
+import { showFixedRequests, showRow } from '../../result/shown-names.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 
 interface RowFigures extends Pick<RequestFigures, 'load' | 'name' | 'count' | 'failed' | 'timed'> {
@@ -19,6 +19,8 @@ interface RowFigures extends Pick<RequestFigures, 'load' | 'name' | 'count' | 'f
 export interface RequestRow extends RowFigures {
   /** The name on the run's page, such as 'GET /orders'. The load precedes it only if several loads have that name. */
   readonly label: string;
+  /** Replaces `label` in reports if the row is stored under its method alone, as those of --url are. */
+  readonly labelWithPath?: string | undefined;
   /** The stored histograms that the row covers. */
   readonly cells: readonly Statistic[];
   /** The calls of one such request, if links counted them. With `requests: 0`, they are means over the whole load. */
@@ -36,6 +38,12 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
   const single = all.filter(({ load, name }) => load !== undefined && name !== undefined);
   const countParts = (row: RowFigures): number => single.filter((each) => each.kind === row.kind && covers(row, each)).length;
   const hasOneLoad = new Set(single.flatMap(({ kind, load }) => (kind === 'request' ? [load] : []))).size < 2;
+  const fixed = showFixedRequests(scenario);
+  const addPath = ({ load, name }: RowName): string | undefined => {
+    if (name === undefined) return undefined;
+    if (load !== undefined) return fixed.get(load);
+    return single.some((each) => each.name === name && fixed.has(each.load ?? '')) ? `all ${name}` : undefined;
+  };
   return all
     .filter((row) => row.name !== undefined || (countParts(row) > 1 && (row.load === undefined || !hasOneLoad)))
     .map((row) => {
@@ -51,6 +59,7 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
         timed,
         responseTime,
         label: `${isShared ? `${load}: ` : ''}${labelRow(row, scenario, single.length)}`,
+        labelWithPath: addPath(row),
         cells: cells[kind].filter((cell) => covers(row, { load: cell.load, name: cell.operation })),
         route,
         responseBytes: kind === 'request' ? (meanResponseBytes(row, scenario) ?? route?.responseBytes?.median) : undefined,

@@ -39,6 +39,7 @@ export function identifyRows(scenario: ScenarioResult): IdentifiedRow[] {
           ...row,
           id: `${id} ${phase}`,
           label: `${label} ${PHASE_LABELS[phase]}`,
+          labelWithPath: row.labelWithPath && `${row.labelWithPath} ${PHASE_LABELS[phase]}`,
           phase,
           cells: [cell],
           timed,
@@ -47,6 +48,11 @@ export function identifyRows(scenario: ScenarioResult): IdentifiedRow[] {
       });
     return [{ ...row, id }, ...phases];
   });
+}
+
+/** Programs find a row of a comparison by `row`, so the path goes into a field of its own. */
+export function nameRow({ label, labelWithPath }: RequestRow): { row: string; label?: string } {
+  return { row: label, ...(labelWithPath !== undefined && { label: labelWithPath }) };
 }
 
 /** Returns the percentage of a row that failed, and what one of its requests costs, as far as the result has that. */

@@ -10,7 +10,7 @@ import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 import { compareRequestCounts, isMuchMore } from './request-counts.ts';
 import { mergeTimes } from './request-rows.ts';
-import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows } from './row-figures.ts';
+import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from './row-figures.ts';
 
 /** Maximum number of configuration differences that are listed in the message about two incomparable runs. */
 const MAX_DIFFERENCES = 3;
@@ -54,7 +54,7 @@ export function compareScenario(
   const onlyIn = (one: typeof before, other: typeof before): string[] =>
     [...one.values()]
       .filter(({ id, load, name }) => load !== undefined && name !== undefined && !other.has(id))
-      .map(({ label }) => `${base.name} ${label}`);
+      .map(({ label, labelWithPath = label }) => `${base.name} ${labelWithPath}`);
   return {
     measurements: [...times, ...singles(base, head).map(judgeOne)],
     requests,
@@ -97,23 +97,25 @@ export function hasTooManyFailures(scenario: ScenarioResult): boolean {
   return scenario.thresholds.some((each) => !each.passed && isAboutFailures(each)) || findFailedSubject(scenario) !== undefined;
 }
 
+/** Returns why the times of a run cannot be compared with any other. */
+export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
+  const { status, invalid, thresholds, casualties } = scenario;
+  if (status !== 'complete') return `${status} in ${side}`;
+  const [casualty] = unexcusedMemberFailures({ casualties });
+  if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
+  if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
+  if (scenario.lateness !== undefined) return `unreliable times in ${side}: ${scenario.lateness[0]}`;
+  // Only successes are timed, so a system that rejects much of its load would look fast.
+  const failures = thresholds.find((each) => !each.passed && isAboutFailures(each));
+  if (failures !== undefined) return `too many failures in ${side}: ${failures.metric} ${failures.threshold} did not hold`;
+  if (findFailedSubject(scenario) !== undefined) return `too many failures of one operation in ${side}`;
+  return undefined;
+}
+
 /** Why the results cannot be compared, whatever machines they come from. */
 function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefined {
-  for (const [side, scenario] of [
-    ['BASE', base],
-    ['HEAD', head],
-  ] as const) {
-    const { status, invalid, thresholds, casualties } = scenario;
-    if (status !== 'complete') return `${status} in ${side}`;
-    const [casualty] = unexcusedMemberFailures({ casualties });
-    if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
-    if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
-    if (scenario.lateness !== undefined) return `unreliable times in ${side}: ${scenario.lateness[0]}`;
-    // Only successes are timed, so a system that rejects much of its load would look fast.
-    const failures = thresholds.find((each) => !each.passed && isAboutFailures(each));
-    if (failures !== undefined) return `too many failures in ${side}: ${failures.metric} ${failures.threshold} did not hold`;
-    if (findFailedSubject(scenario) !== undefined) return `too many failures of one operation in ${side}`;
-  }
+  const flaw = findFlaw(base, 'BASE') ?? findFlaw(head, 'HEAD');
+  if (flaw !== undefined) return flaw;
   // A system that returns wrong responses can look fast too.
   const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');
   if (before && after) return 'responses were wrong in both';
@@ -133,7 +135,7 @@ function responseTimes(name: string, base: IdentifiedRow, head: IdentifiedRow): 
   return COMPARED_PERCENTILES.flatMap((word, at): Compared[] => {
     const both = sides(before[at], after[at]);
     if (both.base === undefined && both.head === undefined) return [];
-    return [{ kind: 'scenario', name, metric: `${head.id} ${word}`, row: head.label, unit: 'ms', better: 'lower', ...both }];
+    return [{ kind: 'scenario', name, metric: `${head.id} ${word}`, ...nameRow(head), unit: 'ms', better: 'lower', ...both }];
   });
 }
 

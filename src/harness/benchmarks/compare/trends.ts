@@ -1,7 +1,6 @@
 // Turns results into one time series for each metric, with its usual range and its change points.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { Random } from '../../../runtime/random.ts';
 import { makeCommonNames } from '../formats/names.ts';
 import type { Recording } from '../formats/recording.ts';
 import type { Gate } from '../../result/documents/gate.ts';
@@ -21,29 +20,21 @@ import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
 import { type CommitGraph, NO_COMMITS } from './commit-graph.ts';
 import { describeMachineChanges, type MachineFacts, MachineList } from './machines.ts';
-import { changePoints, FALSE_RATE, MIN_POINTS } from './change-points.ts';
+import { FALSE_RATE, MIN_POINTS } from './change-points.ts';
 import { loadOf } from './configurations.ts';
 import { countingFingerprintOf, fingerprintOf } from './environments.ts';
-import { judgeInstructions } from './instructions.ts';
 import { speedRatio } from './machine-speed.ts';
 import { COMPARED_PERCENTILES, countsOfRow, identifyRows } from './row-figures.ts';
 import { faultTimes, hasTooManyFailures } from './scenarios.ts';
-
-/** Minimum number of points for computing a series' usual range (its band). Fewer give no useful deviation. */
-const MIN_FOR_BAND = 5;
-
-/** Standard deviation / median absolute deviation, for a normal distribution. */
-const MAD_TO_DEVIATION = 1.4826;
-const DEVIATIONS = 3;
-
-/** The seed is fixed, so that the same results always have the same changes. */
-const SEED = 1;
-
-/** Only the latest points are kept: older ones say little, and the search for change points takes quadratic time. */
-const MAX_POINTS = 200;
+import { acceptSkipped, listSelection } from './scope.ts';
+import type { MeasuredResult } from './trend-gaps.ts';
+import { findLevels, type GrowingTrend } from './trend-levels.ts';
+import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
 
 interface TrendReading extends Pick<Trend, 'label' | 'quantity'> {
   readonly metric: string;
+  /** The label without the request's path, by which --metric also finds the series. */
+  readonly formerLabel?: string;
   readonly unit: TrendUnit;
   readonly better: Trend['better'];
   readonly value: number;
@@ -53,12 +44,6 @@ interface TrendReading extends Pick<Trend, 'label' | 'quantity'> {
   readonly counts?: readonly number[];
 }
 
-type Growing = Omit<Trend, 'band' | 'changes' | 'points'> & {
-  readonly points: TrendPoint[];
-  /** The instruction counts of each point. Empty unless the series is of instructions. */
-  readonly counts: (readonly number[])[];
-};
-
 export interface TrendOptions {
   readonly refused: Trends['refused'];
   /** Text that the metric's name must contain, in any case. */
@@ -67,16 +52,29 @@ export interface TrendOptions {
   readonly graph?: CommitGraph;
   /** Name of the machine for results that name none. */
   readonly machine?: string | undefined;
+  /** The commits whose changes are judged. Default: changes are only reported. */
+  readonly since?: CommitRange | undefined;
+  /** Open questions whose name contains one of these texts are accepted. */
+  readonly skip?: readonly string[];
 }
 
 export type Recorded = Run | Gate | Recording;
 
 export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Trends {
+  const { since: range, skip, metric, graph: { hashes } = NO_COMMITS } = options;
+  const { trends, measured } = collectSeries(runs, options);
+  if (range === undefined) return { ...trends, questions: askWithoutRange(trends) };
+  const { since, questions } = judgeRange(trends, { ...range, hashes, measured, isFiltered: metric !== undefined });
+  return { ...trends, since, questions: acceptSkipped(questions, skip) };
+}
+
+function collectSeries(runs: readonly Recorded[], options: TrendOptions): { trends: Trends; measured: MeasuredResult[] } {
   const { refused, metric = '', graph = NO_COMMITS } = options;
   const machines = new MachineList();
   const origins = distinct(runs).map((run) => ({ ...(run.schema !== 'foreign' && run.environment.git), ...nameOf(run), run }));
   const results: Trends['results'] = [];
-  const series = new Map<string, Growing>();
+  const measured: MeasuredResult[] = [];
+  const series = new Map<string, GrowingTrend>();
   const latestFacts = new Map<string, MachineFacts>();
   // Reference speed of each machine: the first one that was measured on it (see yardstick.ts).
   const speeds = new Map<number, Speed>();
@@ -91,9 +89,15 @@ export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Tren
     const yardstick = 'yardstick' in run ? run.yardstick : undefined;
     if (yardstick !== undefined && !speeds.has(own)) speeds.set(own, yardstick);
     const readings = readingsOf(run.schema === 'foreign' ? { ...run, figures: run.figures.map(rename) } : run, speeds.get(own));
-    for (const { value, condition = '', counts, ...what } of readings) {
+    if (run.schema !== 'windtunnel-gate')
+      measured.push({ ...nameOf(run), ...describeAttempt(run), branch, metrics: new Set(readings.map((each) => each.metric)) });
+    for (const { value, condition = '', counts, formerLabel = '', ...what } of readings) {
       const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
-      if (![what.metric, formerMetric, what.label ?? ''].some((each) => each.toLowerCase().includes(metric.toLowerCase())))
+      if (
+        ![what.metric, formerMetric, formerLabel, what.label ?? ''].some((each) =>
+          each.toLowerCase().includes(metric.toLowerCase()),
+        )
+      )
         continue;
       const machine =
         counts === undefined || run.schema === 'foreign' ? own : machines.addCounting(countingFingerprintOf(run.environment));
@@ -112,7 +116,7 @@ export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Tren
   }
   const commits = new Set(results.flatMap(({ commit }) => commit ?? []));
   const unknownCommits = [...commits].filter((commit) => !graph.hashes.has(commit)).length;
-  return {
+  const trends: Trends = {
     schema: 'windtunnel-history',
     schemaVersion: TRENDS_VERSION,
     machines: machines.all,
@@ -124,8 +128,21 @@ export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Tren
     // Most requests never fail, and many make no calls.
     series: [...series.values()]
       .filter(({ quantity, points }) => quantity === undefined || points.some(({ value }) => value > 0))
-      .map(finish),
+      .map(findLevels),
   };
+  return { trends, measured };
+}
+
+function describeAttempt(run: Run | Recording): Pick<MeasuredResult, 'selection' | 'subjects'> {
+  const subjects = new Map<string, 'sound' | 'failed'>();
+  if (run.schema === 'foreign') return { selection: '', subjects };
+  for (const { id, status } of run.microbenchmarks) subjects.set(id, status === 'failed' ? 'failed' : 'sound');
+  for (const each of run.scenarios)
+    subjects.set(
+      each.name,
+      each.status === 'complete' && hasReliableTimes(each) && !hasTooManyFailures(each) ? 'sound' : 'failed',
+    );
+  return { selection: listSelection(run).join(' '), subjects };
 }
 
 function describeMachine(run: Recorded, defaultName: string | undefined): MachineFacts {
@@ -228,13 +245,16 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
     return value === undefined ? [] : [{ metric: `${name} ${metric}`, unit, better, value, condition, ...more }];
   };
   const ofRows = identifyRows(scenario).flatMap((row) => {
-    const label = (figure: string): string => `${name} ${row.label} ${showFigure(figure)}`;
+    const label = (figure: string): Partial<TrendReading> => ({
+      label: `${name} ${row.labelWithPath ?? row.label} ${showFigure(figure)}`,
+      formerLabel: `${name} ${row.label} ${showFigure(figure)}`,
+    });
     const hasTimes = isTimed && (!isFailing || (row.kind === 'request' && row.failed === 0));
     const percentiles = COMPARED_PERCENTILES.filter((word) => hasTimes && !restsOnFewSamples(row.timed, word));
     return [
-      ...percentiles.flatMap((word) => read(`${row.id} ${word}`, 'ms', row.responseTime?.[word], { label: label(word) })),
+      ...percentiles.flatMap((word) => read(`${row.id} ${word}`, 'ms', row.responseTime?.[word], label(word))),
       ...[...countsOfRow(row)].flatMap(([quantity, value]) =>
-        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { label: label(quantity), quantity }),
+        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { ...label(quantity), quantity }),
       ),
     ];
   });
@@ -247,58 +267,4 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
     ...read('successes', 'per second', isRateInflated ? undefined : totals.okPerSecond),
     ...read('knee', 'per second', saturation?.knee),
   ];
-}
-
-/**
- * Finds the changes in a series of instruction counts. Compares each point with the first point since the last change, so that
- * small steps add up to a change.
- */
-function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend['changes']> {
-  let [level = []] = counts;
-  return counts.flatMap((each, at) => {
-    const { verdict, change } = judgeInstructions(level, each);
-    if (verdict !== 'more' && verdict !== 'fewer') return [];
-    level = each;
-    return [{ at, ratio: Math.exp(change), p: 0 }];
-  });
-}
-
-function finish({ points: all, counts, ...series }: Growing): Trend {
-  const points = all.slice(-MAX_POINTS);
-  if (counts.length > 0) return { ...series, exact: true, points, changes: exactChanges(counts.slice(-MAX_POINTS)) };
-  // Noise is proportional to the value, so use logarithms, unless the series contains a 0.
-  const hasLogarithm = points.every(({ value }) => value > 0);
-  const scaled = points.map(({ value }) => (hasLogarithm ? Math.log(value) : value));
-  const unscaled = (value: number) => (hasLogarithm ? Math.exp(value) : Math.max(0, value));
-  const found = changePoints(scaled, new Random(SEED).fork(`${series.metric} ${series.machine} ${series.variant}`));
-  const ends = [0, ...found.map(({ at }) => at), points.length];
-  const level = (stretch: number) => medianOf(scaled.slice(ends[stretch], ends[stretch + 1]));
-  const last = scaled.slice(ends.at(-2));
-  const band = bandOf(last);
-  return {
-    ...series,
-    points,
-    ...(band !== undefined && {
-      band: { low: unscaled(band.low), median: unscaled(band.middle), high: unscaled(band.high), points: last.length },
-    }),
-    ...(points.length >= MIN_POINTS && {
-      changes: found.map(({ at, p }, stretch) => ({
-        at,
-        p,
-        ratio: ratioOf(unscaled(level(stretch + 1)), unscaled(level(stretch))),
-      })),
-    }),
-  };
-}
-
-/** Replaces 0 with a tiny number, so that the ratio is finite and positive. */
-function ratioOf(after: number, before: number): number {
-  return Math.max(after, Number.EPSILON) / Math.max(before, Number.EPSILON);
-}
-
-function bandOf(values: readonly number[]): { low: number; middle: number; high: number } | undefined {
-  if (values.length < MIN_FOR_BAND) return undefined;
-  const middle = medianOf(values);
-  const deviation = MAD_TO_DEVIATION * medianOf(values.map((value) => Math.abs(value - middle)));
-  return { low: middle - DEVIATIONS * deviation, middle, high: middle + DEVIATIONS * deviation };
 }

@@ -135,7 +135,10 @@ export function withCurrentIds<T extends Result | { readonly schema: 'foreign' }
   return updated;
 }
 
-function renameIn(result: Result, ids: ReadonlyMap<string, string>): Pick<Run, 'microbenchmarks'> | Pick<Gate, 'subjects'> {
+export function renameIn(
+  result: Result,
+  ids: ReadonlyMap<string, string>,
+): Pick<Run, 'microbenchmarks'> | Pick<Gate, 'subjects'> {
   const rename = <T extends { readonly id: string }>(each: T): T => {
     const [id, suffix] = splitMetricId(each.id);
     const current = ids.get(id) ?? id;

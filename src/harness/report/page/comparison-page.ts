@@ -1,17 +1,18 @@
 // comparison.html: the verdict, the changes, and each scenario's results laid over each other.
 
-import { comparisonChanges, describeCount, isAboutCount } from '../text/comparison/comparison-changes.ts';
-import { asRequests } from '../text/figures/request-view.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
 import {
-  causePhrases,
-  correctnessTexts,
-  countsText,
-  openingOf,
-  ratioText,
-  sideText,
-  speedText,
-  verdictCounts,
-} from '../text/comparison/comparison-format.ts';
+  describeLead,
+  labelSides,
+  listCaveats,
+  listReasons,
+  mergeQuestions,
+  sideBySideTable,
+} from '../text/comparison/comparison-side-by-side.ts';
+import { comparisonChanges, describeCount } from '../text/comparison/comparison-changes.ts';
+import { asRequests } from '../text/figures/request-view.ts';
+import { countsText, openingOf, ratioText, sideText, verdictCounts } from '../text/comparison/comparison-format.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import type { Comparison } from '../../result/documents/comparison.ts';
 import type { Run } from '../../result/schema.ts';
@@ -20,87 +21,87 @@ import { overlays, type Side } from './charts/comparison-charts.ts';
 import { renderDocument } from './html/document.ts';
 import { KEY_FIGURES, leadingFigures, wholeOf } from './parts/key-figures.ts';
 import { type Markup, markup } from './html/markup.ts';
-import { changeSummary } from './parts/change-parts.ts';
-import { figures } from './html/tables.ts';
+import { changeSummary, phraseMarkup } from './parts/change-parts.ts';
+import { blockTable } from './html/block-table.ts';
 
 /**
  * Renders the comparison page. All text from results is escaped.
  * @param runs the base run, then the head run of each comparison; empty if files of other benchmark runners were compared
  */
-export function renderComparisonPage(originals: readonly Comparison[], runs: readonly Run[] = []): string {
+export function renderComparisonPage(originals: readonly Comparison[], runs: readonly Pick<Run, 'scenarios'>[] = []): string {
   const comparisons = originals.map((each) => plainDeep(each));
-  const labelOf = (number: number): string => (number === 0 ? 'base' : comparisons.length === 1 ? 'head' : `head ${number}`);
+  const labels = labelSides(comparisons);
   const charts = new ChartPlaces();
   const scenarios = (runs[0]?.scenarios ?? []).map(({ name }) => {
     const sides = runs.flatMap((run, number) => {
       const scenario = run.scenarios.find((each) => each.name === name);
-      return scenario === undefined ? [] : [{ label: labelOf(number), number, scenario: plainDeep(scenario) }];
+      return scenario === undefined ? [] : [{ label: labels[number] ?? '', number, scenario: plainDeep(scenario) }];
     });
-    return sides.length > 1 && scenarioSection(sides, comparisons, charts);
+    return sides.length > 1 && scenarioSection(sides, charts);
   });
   const body = markup`<header class="page"><h1><span>Windtunnel</span> Comparison</h1></header>
-<main id="comparison">${comparisons.map((each, at) => board(each, labelOf(at + 1)))}
+<main id="comparison">${board(comparisons, labels)}${comparisons.length > 1 && tableSection(comparisons)}
 ${scenarios}
-${comparisons.map((each, at) => methodSection(each, labelOf(at + 1)))}</main>`.text;
+${notesSection(comparisons)}</main>`.text;
   return renderDocument(
     { title: 'Comparison · Windtunnel', body, data: charts.data },
     { skipTo: { id: 'comparison', name: 'the comparison' } },
   );
 }
 
-/**
- * Shows the outcome of one comparison. Times never change a comparison's exit code, but a clear slowdown is still highlighted.
- */
-function board(comparison: Comparison, label: string): Markup {
-  const { base, head, measurements, counts, exit } = comparison;
-  const { symbol, words } = openingOf(comparison);
-  const mood = exit.code !== 0 ? 'bad' : symbol === '✓' ? 'good' : 'doubtful';
-  const reasons = [
-    ...exit.reasons.filter((reason) => !isAboutCount(reason, counts)),
-    ...correctnessTexts(comparison),
-    ...causePhrases(comparison),
-  ];
-  const facts = [
-    ['base', sideText(base)],
-    [label, sideText(head)],
-    ['times', verdictCounts(measurements).join(', ') || 'none in both'],
-    ...(counts.length === 0 ? [] : [['counts', countsText(counts)] as const]),
-  ] as const;
-  const changes = [...comparisonChanges(comparison), ...counts.map(describeCount)];
-  return changeSummary({ mood, words, exitCode: exit.code, changes, reasons, facts, sides: ['base', label] });
+/** Shows the outcome. Times never change the exit code, but a clear slowdown is still highlighted. */
+function board(comparisons: readonly Comparison[], labels: readonly string[]): Markup {
+  const [first, second] = comparisons as [Comparison, ...Comparison[]];
+  const { symbol, words, exitCode } = openingOf(comparisons);
+  const mood = symbol === '✗' ? 'bad' : symbol === '✓' ? 'good' : 'doubtful';
+  const facts = [first.base, ...comparisons.map(({ head }) => head)].map((side, at): [string, string] => [
+    labels[at] ?? '',
+    sideText(side),
+  ]);
+  const summary = { mood, words, exitCode, lead: describeLead(comparisons), reasons: listReasons(comparisons), facts } as const;
+  if (second !== undefined) return changeSummary({ ...summary, changes: [], sides: ['', ''] });
+  facts.push(['times', verdictCounts(first.measurements).join(', ') || 'none in both']);
+  if (first.counts.length > 0) facts.push(['counts', countsText(first.counts)]);
+  // The reasons above the table say why a scenario cannot be compared.
+  const measurements = first.measurements.map((each) =>
+    each.kind === 'scenario' && each.verdict === 'incomparable' ? { ...each, reason: undefined } : each,
+  );
+  const changes = [...comparisonChanges({ ...first, measurements }), ...first.counts.map(describeCount)];
+  return changeSummary({ ...summary, changes, sides: ['base', 'head'] });
 }
 
-function scenarioSection(sides: readonly Side[], comparisons: readonly Comparison[], charts: ChartPlaces): Markup {
-  const [base, ...heads] = sides as [Side, ...Side[]];
+function tableSection(comparisons: readonly Comparison[]): Markup {
+  const table = sideBySideTable(comparisons);
+  const { shown = [], folded = [] } = Object.groupBy(table.rows, ({ foldedUnder }) => (foldedUnder ? 'folded' : 'shown'));
+  const rest = blockTable('Other figures', { ...table, rows: folded });
+  return markup`<section class="card changes"><h2>Changes <span class="note">${table.caption}</span></h2>
+${blockTable('Changes', { ...table, rows: shown })}
+${shown.length > 0 && folded.length > 0 ? markup`<details><summary>${plural(folded.length, 'other figure')}</summary>${rest}</details>` : rest}</section>`;
+}
+
+function scenarioSection(sides: readonly Side[], charts: ChartPlaces): Markup {
+  const [base, head] = sides as [Side, Side, ...Side[]];
   const { name, description } = base.scenario;
-  const obstacles = comparisons
-    .flatMap(({ measurements }) => measurements)
-    .filter((each) => each.kind === 'scenario' && each.name === name && each.verdict === 'incomparable');
-  const reasons = [...new Set(obstacles.flatMap(({ reason }) => reason ?? []))];
   // Results of older versions have charts and key figures only for whole iterations.
   const haveRequests = sides.every(({ scenario }) => scenario.requests !== undefined);
   const haveTimelines = sides.every(({ scenario }) => scenario.requestTimeline !== undefined);
   const drawn = haveTimelines ? sides.map((side) => ({ ...side, scenario: asRequests(side.scenario) })) : sides;
   return markup`<section class="scenario"><div class="title"><h2>${name}</h2><p class="description">${description}</p></div>
-${reasons.length > 0 && markup`<div class="alarm doubtful" role="note"><p><strong>incomparable</strong> ${reasons.join('; ')}</p></div>`}
-${heads.map((head) => tiles(base, head, heads.length > 1, haveRequests ? leadingFigures : wholeOf))}
+${sides.length === 2 && tiles(base, head, haveRequests ? leadingFigures : wholeOf)}
 ${overlays(drawn, charts)}</section>`;
 }
 
-function tiles(base: Side, head: Side, isNamed: boolean, select: typeof wholeOf): Markup {
+function tiles(base: Side, head: Side, select: typeof wholeOf): Markup {
   const [before, after] = [select(base.scenario), select(head.scenario)];
   return markup`<dl class="tiles">${KEY_FIGURES.map(({ name, value, text }) => {
     const [from = 0, to = 0] = [value(before), value(after)];
     const ratio = from > 0 && to > 0 && markup`<span class="ratio">${ratioText(to / from)}</span>`;
-    return markup`<div class="tile"><dt>${name}${isNamed && ` of ${head.label}`}</dt><dd><strong>${text(after)}</strong>${ratio}<span class="note">${text(before)} in the base</span></dd></div>`;
+    return markup`<div class="tile"><dt>${name}${head.label !== 'head' && ` of ${head.label}`}</dt><dd><strong>${text(after)}</strong>${ratio}<span class="note">${text(before)} in the base</span></dd></div>`;
   })}</dl>`;
 }
 
-function methodSection(comparison: Comparison, label: string): Markup {
-  const { differences, onlyInBase, onlyInHead, onTimes } = comparison;
-  const only = (side: string, names: readonly string[]) =>
-    names.length > 0 && markup`<p><strong>only in ${side}:</strong> ${names.join(', ')}</p>`;
-  return markup`<section class="card changes"><h2>Notes on ${label}</h2>${only('base', onlyInBase)}${only(label, onlyInHead)}
-${figures(differences.map(({ what, base, head, matters }) => [what, `${base}, and ${head} (matters ${matters})`] as const))}
-<p class="note">${speedText(comparison) ?? ''} ${onTimes}</p></section>`;
+function notesSection(comparisons: readonly Comparison[]): Markup {
+  return markup`<section class="card changes"><h2>Notes</h2>
+${listCaveats(comparisons).map((caveat) => markup`<p class="note">${phraseMarkup(caveat)}</p>`)}
+<p>${describeCoverage(mergeQuestions(comparisons))}</p></section>`;
 }

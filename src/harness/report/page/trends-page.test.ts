@@ -47,7 +47,7 @@ test('what may have changed is plotted first, with its levels and the band of th
   expect((level?.[6] as number) / (level?.[5] as number)).toBeCloseTo(2, 1);
   expect(from?.slice(0, 7)).toEqual([null, null, null, null, null, null, expect.closeTo(from?.[11] as number, 6)]);
   expect(to?.[11]).toBeGreaterThan(from?.[11] as number);
-  expect(body(text)).toMatch(/x2\.0\d from 2026-01-07 eb14d2c on, p = 0\.00\d/);
+  expect(body(text)).toMatch(/1\.44us → 2\.90us \(x2\.01\) from 2026-01-07 eb14d2c on, p = 0\.00\d/);
   expect(body(text)).toContain('old/run.json has schema version 0');
   expect(body(text)).toContain('at most 1% show one');
 });

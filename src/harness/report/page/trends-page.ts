@@ -2,11 +2,13 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
+import { describeGaps, listRemedies } from '../text/comparison/answers.ts';
 import { stepText } from '../text/comparison/comparison-format.ts';
 import { trendChanges, trendsOutcome } from '../text/comparison/trend-changes.ts';
 import { plainDeep } from '../text/layout/text.ts';
-import { orderWarning, trendName, trendValueText } from '../text/comparison/trend-format.ts';
-import type { Trend, TrendPoint, Trends } from '../../result/documents/trends.ts';
+import { orderWarning, scalingNote, trendValueText } from '../text/comparison/trend-format.ts';
+import { type Trend, trendName, type TrendPoint, type Trends } from '../../result/documents/trends.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';
 import { renderDocument } from './html/document.ts';
@@ -27,19 +29,20 @@ export function renderTrendsPage(original: Trends): string {
   const warning = orderWarning(trends);
   const plotted = new Set(byInterest(trends.series).slice(0, MAX_CHARTS));
   const changes = trendChanges(trends);
+  const reasons = [...describeGaps(trends.questions), ...listRemedies(trends.questions)];
   const facts = [
     ['first', trends.results[0]?.id ?? '–'],
     ['latest', trends.results.at(-1)?.id ?? '–'],
   ] as const;
   const body = markup`<header class="page"><h1><span>Windtunnel</span> History</h1>
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
-<main id="history">${changeSummary({ ...trendsOutcome(trends, changes), changes, reasons: [], facts, sides: ['before', 'after'] })}
+<main id="history">${changeSummary({ ...trendsOutcome(trends), changes, reasons, facts, sides: ['before', 'after'] })}
 <noscript><p class="alarm">The charts need scripts, which this browser does not run. The tables are here.</p></noscript>
-<section><h2>How to read it</h2><p class="note">The points are the results in the order of their commits. The dashed line is the median of each level, the thin lines are the noise band of the last one: three robust standard deviations. A level is suspected to have changed where a permutation test says so; among series without a real change, at most ${formatPercent(trends.falseRate)} show one, and a machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are not tested.</p>
+<section><h2>How to read it</h2><p class="note">The points are the results in the order of their commits. The dashed line is the median of each level, the thin lines are the noise band of the last one: three robust standard deviations. A level is suspected to have changed where a permutation test says so; among series without a real change, at most ${formatPercent(trends.falseRate)} show one, and a machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are not tested. ${scalingNote(trends)}</p>
 ${warning !== undefined && markup`<p class="note">${warning}</p>`}</section>
 ${trends.machines.map((_, machine) => machinePart(trends, machine, plotted, charts))}
 ${refusedPart(trends)}
-</main>`.text;
+<p>${describeCoverage(trends.questions)}</p></main>`.text;
   return renderDocument(
     { title: 'History · Windtunnel', body, data: charts.data },
     { skipTo: { id: 'history', name: 'the history' } },

@@ -1,6 +1,7 @@
 // Schema of the JSON of `windtunnel compare`, from which its text and markdown are made.
 
 import { z } from 'zod';
+import { questions } from '../parts/questions.ts';
 import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { growth } from './growth.ts';
 
@@ -16,6 +17,7 @@ const side = z.strictObject({
   startedAt: z.string(),
   commit: z.string().optional(),
   dirty: z.boolean().optional(),
+  others: z.array(z.string()).optional().describe('The other results of the commit from which figures or verdicts were taken'),
 });
 
 const difference = z.strictObject({
@@ -36,6 +38,8 @@ const quantity = z.strictObject({
 });
 export type Quantity = z.infer<typeof quantity>;
 
+const label = z.string().optional().describe('The name that reports show, if `row` lacks the path of its request');
+
 const measurement = z.strictObject({
   kind: z.enum(['microbenchmark', 'scenario']),
   name: z.string().describe('Name of the microbenchmark or the scenario'),
@@ -44,6 +48,7 @@ const measurement = z.strictObject({
     .string()
     .optional()
     .describe("For a percentile of a scenario, the name of its row on the run's page, such as GET /orders"),
+  label,
   unit: z.enum(['ns', 'ms', 'per second', 'per operation']),
   better: z.enum(['lower', 'higher']),
   base: quantity.optional().describe('Absent when it was not measured'),
@@ -54,7 +59,7 @@ const measurement = z.strictObject({
     .positive()
     .optional()
     .describe(
-      'The ratio corrected for the speed of the machine, if that is known. For a scenario it lies between 1 and the ratio, and a fixed rate has none',
+      'The ratio corrected for the speed of the machine, if that is known. For a scenario it lies between 1 and the ratio, and a fixed rate has none. Reports do not show it',
     ),
   ratioInterval: interval
     .optional()
@@ -72,6 +77,7 @@ export type RequestQuantity = z.infer<typeof requestQuantity>;
 const requestComparison = z.strictObject({
   scenario: z.string(),
   row: z.string().describe("The name of the row on the run's page"),
+  label,
   quantity: requestQuantity.describe('Failures are in percent. The others are for one successful request'),
   base: z.number().min(0),
   head: z.number().min(0),
@@ -148,8 +154,9 @@ export const comparisonSchema = z.strictObject({
   allocations: z.array(allocation).describe('Measured, therefore reported and not gated'),
   onlyInBase: z.array(z.string()),
   onlyInHead: z.array(z.string()),
+  questions,
   exit: z.strictObject({
-    code: z.int().describe('0; 94: a deterministic count rose; 95: correctness was violated'),
+    code: z.int().describe('0; 94: a deterministic count rose; 95: correctness was violated; 96: a question was not answered'),
     reasons: z.array(z.string()),
   }),
 });

@@ -1,6 +1,7 @@
 // Schema of the JSON of `windtunnel history`, from which text and page are made.
 
 import { z } from 'zod';
+import { questions } from '../parts/questions.ts';
 import { type RequestQuantity, requestQuantity } from './comparison.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -61,6 +62,11 @@ const series = z.strictObject({
 });
 export type Trend = z.infer<typeof series>;
 
+export function trendName({ metric, label = metric, variant, branch }: Trend): string {
+  const details = [...(branch === undefined ? [] : [`branch ${branch}`]), ...(variant === 1 ? [] : [`configuration ${variant}`])];
+  return details.length === 0 ? label : `${label} (${details.join(', ')})`;
+}
+
 export const trendsSchema = z.strictObject({
   schema: z.literal('windtunnel-history'),
   schemaVersion: z.literal(TRENDS_VERSION),
@@ -94,5 +100,6 @@ export const trendsSchema = z.strictObject({
     .describe('At most this share of series without a change shows one, as long as their points come in random order'),
   leastPoints: z.int().describe('Minimum number of points for a series to be tested for changes'),
   series: z.array(series),
+  questions,
 });
 export type Trends = z.infer<typeof trendsSchema>;

@@ -40,31 +40,34 @@ export interface FindOptions {
  * @throws ResultError 'missing' or 'ambiguous'. Reading the file shows whether it is valid.
  */
 export async function findRun(spec: string, root: string, options: FindOptions): Promise<string> {
-  return (await findRuns(spec, root, options))[0];
+  return (await findRuns(spec, root, options)).paths[0];
+}
+
+export interface FoundRuns {
+  readonly paths: readonly [string, ...string[]];
+  readonly isCommit?: true;
 }
 
 /** Like `findRun`, but a commit's other results follow the preferred one. */
-export async function findRuns(spec: string, root: string, options: FindOptions): Promise<[string, ...string[]]> {
+export async function findRuns(spec: string, root: string, options: FindOptions): Promise<FoundRuns> {
   const { file = RUN_FILE } = options;
-  if (spec === 'baseline')
-    return [
-      await required(
-        join(root, 'baseline'),
-        file,
-        `no baseline: there is no ${join(root, 'baseline', file)}; copy the folder of a result to ${join(root, 'baseline')}`,
-      ),
-    ];
+  if (spec === 'baseline') {
+    const folder = join(root, 'baseline');
+    const message = `no baseline: there is no ${join(folder, file)}; copy the folder of a result to ${folder}`;
+    return { paths: [await required(folder, file, message)] };
+  }
   const results = await listResults(root, file);
   if (spec === 'latest') {
     const newest = results[0];
     if (newest === undefined) throw new ResultError('missing', `no results in ${root} yet`);
-    return [join(root, newest.name, file)];
+    return { paths: [join(root, newest.name, file)] };
   }
-  if (results.some(({ name }) => name === spec)) return [join(root, spec, file)];
+  if (results.some(({ name }) => name === spec)) return { paths: [join(root, spec, file)] };
   if ((await stat(spec).catch(() => undefined)) !== undefined)
-    return [await required(spec, file, `no ${file} in the folder ${spec}`)];
+    return { paths: [await required(spec, file, `no ${file} in the folder ${spec}`)] };
   if (basename(spec) === 'latest') return findRuns('latest', dirname(spec) === '.' ? root : dirname(spec), options);
-  return (await ofCommit(spec, root, results, options)).map(({ name }) => join(root, name, file)) as [string, ...string[]];
+  const paths = (await ofCommit(spec, root, results, options)).map(({ name }) => join(root, name, file));
+  return { paths: paths as [string, ...string[]], isCommit: true };
 }
 
 async function ofCommit(spec: string, root: string, results: readonly Found[], options: FindOptions): Promise<Found[]> {

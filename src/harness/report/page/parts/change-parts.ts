@@ -23,6 +23,8 @@ export interface ChangeSummary {
   readonly words: string;
   readonly exitCode: number;
   readonly changes: readonly Change[];
+  /** The sentence below the verdict. Default: the largest of `changes`. */
+  readonly lead?: Phrase | undefined;
   /** Reasons and warnings that no row shows. */
   readonly reasons: readonly Phrase[];
   readonly facts: readonly (readonly [name: string, text: string])[];
@@ -30,10 +32,11 @@ export interface ChangeSummary {
   readonly sides: readonly [string, string];
 }
 
-export function changeSummary({ mood, words, exitCode, changes, reasons, facts, sides }: ChangeSummary): Markup {
+export function changeSummary({ mood, words, exitCode, changes, lead, reasons, facts, sides }: ChangeSummary): Markup {
   const largest = findLargest(changes);
+  const sentence = lead ?? (largest && changeSentence(largest));
   const below = [
-    largest !== undefined && markup`<p class="largest">${phraseMarkup(changeSentence(largest))}</p>`,
+    sentence !== undefined && markup`<p class="largest">${phraseMarkup(sentence)}</p>`,
     reasons.length > 0 && markup`<ul>${reasons.map((reason) => markup`<li>${phraseMarkup(reason)}</li>`)}</ul>`,
   ];
   const { shown = [], folded = [] } = Object.groupBy(byImportance(changes), ({ isFolded }) => (isFolded ? 'folded' : 'shown'));

@@ -2,6 +2,9 @@
 
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import type { Allocation, Comparison, Measurement } from '../../../result/documents/comparison.ts';
+import { COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
+import { describeCoverage } from '../../../verdict/questions.ts';
+import { describeGaps, listFailures, listRemedies, outcomeBlock } from '../comparison/answers.ts';
 import {
   byEffect,
   causePhrases,
@@ -18,8 +21,8 @@ import {
   speedText,
   verdictCounts,
 } from '../comparison/comparison-format.ts';
-import { type Change, changeSentence, changesTable, findLargest } from '../comparison/change.ts';
-import { comparisonChanges, describeCount, isAboutCount } from '../comparison/comparison-changes.ts';
+import { type Change, changeSentence, changesTable } from '../comparison/change.ts';
+import { comparisonChanges, describeCount, findLeadingChange } from '../comparison/comparison-changes.ts';
 import { plainDeep } from '../layout/text.ts';
 import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from './block.ts';
 import { countsTable } from './counts.ts';
@@ -29,7 +32,7 @@ import { type Phrase, phrase, quote, series } from './phrase.ts';
 const ALLOCATION_NOISE = 0.05;
 
 /** Width in characters that a table of times needs besides its labels, if the table shows the confidence interval. */
-const NUMBERS_WIDTH = 69;
+const NUMBERS_WIDTH = 58;
 
 /** Maximum number of names in the lists 'only in BASE' and 'only in HEAD', unless `all` is set. */
 const MAX_MISSING = 20;
@@ -39,14 +42,13 @@ const MAX_UNCLEAR = 10;
 const MIN_UNCLEAR_EFFECT = Math.log(1.25);
 
 const TONES = { slower: 'bad', faster: 'good', same: 'faint', inconclusive: 'faint', incomparable: 'doubtful' } as const;
-const EMOJIS = { '✓': '✅', '✗': '❌', '!': '⚠️', '?': '⚠️' } as const;
 
 /** Returns the report of a comparison. With `all`, it also lists the times and counts that did not change. */
 export function comparisonBlocks(original: Comparison, { all }: { readonly all: boolean }): Block[] {
   const comparison = plainDeep(original);
   const changes = comparisonChanges(comparison);
   const counts = comparison.counts.map(describeCount);
-  const largest = findLargest(comparison.exit.code === 0 ? [...changes, ...counts] : counts);
+  const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
   const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
   const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
   return [
@@ -62,31 +64,37 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     GAP,
     namesOnlyIn('BASE', comparison.onlyInBase, all),
     namesOnlyIn('HEAD', comparison.onlyInHead, all),
+    paragraph(describeCoverage(comparison.questions), { place: 'footer' }),
   ];
 }
 
 function summary(comparison: Comparison, largest: Change | undefined, ofRequests: readonly Change[]): Block[] {
-  const { measurements, counts, exit, onTimes } = comparison;
-  const { symbol, mood, words } = openingOf(comparison);
+  const { measurements, counts, questions, onTimes } = comparison;
   const hasRisen = counts.some(({ verdict }) => verdict === 'more');
   const explained = ofRequests.filter((each) => each !== largest && each.direction === 'worse' && each.causes !== undefined);
-  const { ofCounts = [], others = [] } = Object.groupBy(exit.reasons, (each) =>
-    isAboutCount(each, counts) ? 'ofCounts' : 'others',
+  const { ofCounts = [], others = [] } = Object.groupBy(listFailures(questions), ({ topic }) =>
+    topic === COUNT_TOPIC ? 'ofCounts' : 'others',
   );
+  const reasons = [...others.map(({ reason }) => quote(reason)), ...describeGaps(questions), ...listRemedies(questions)];
   const toItems = (texts: readonly Phrase[]) => texts.map((text) => ({ text }));
   return [
-    { kind: 'outcome', symbol, emoji: EMOJIS[symbol], tone: mood, words, exitCode: exit.code },
+    outcomeBlock(openingOf([comparison])),
     paragraph(largest === undefined ? '' : changeSentence(largest), {
       place: 'title',
       indent: 4,
       only: hasRisen ? 'markdown' : undefined,
     }),
-    { kind: 'list', marker: '-', only: 'terminal', items: toItems([...ofCounts, ...explained.map(changeSentence)]) },
-    { kind: 'list', marker: '-', items: toItems([...others.map(quote), ...causePhrases(comparison)]) },
+    {
+      kind: 'list',
+      marker: '-',
+      only: 'terminal',
+      items: toItems([...ofCounts.map(({ reason }) => reason), ...explained.map(changeSentence)]),
+    },
+    { kind: 'list', marker: '-', items: toItems([...reasons, ...causePhrases(comparison)]) },
     ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
     paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { only: 'terminal' }),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal', tone: hasRisen ? 'bad' : undefined }),
-    paragraph(speedText(comparison) ?? '', { place: 'footer', tone: 'faint' }),
+    paragraph(speedText([comparison]) ?? '', { place: 'footer', tone: 'faint' }),
     ...environments(comparison),
     paragraph(onTimes, { place: 'footer', tone: 'faint' }),
   ];
@@ -141,7 +149,6 @@ function largestOtherTimes(others: readonly Measurement[]): Block[] {
 }
 
 function timesTable(title: Phrase, measurements: readonly Measurement[]): Table {
-  const isCorrected = measurements.some(({ corrected }) => corrected !== undefined);
   const longestLabel = Math.max(0, ...measurements.map((each) => measurementLabel(each).length));
   return {
     kind: 'table',
@@ -149,7 +156,7 @@ function timesTable(title: Phrase, measurements: readonly Measurement[]): Table 
     keepsNames: true,
     columns: [
       textColumn(),
-      ...['BASE', 'HEAD', 'ratio', ...(isCorrected ? ['corrected'] : [])].map(numberColumn),
+      ...['BASE', 'HEAD', 'ratio'].map(numberColumn),
       { ...numberColumn('interval'), minScreenWidth: longestLabel + NUMBERS_WIDTH },
       textColumn(),
     ],
@@ -159,7 +166,6 @@ function timesTable(title: Phrase, measurements: readonly Measurement[]): Table 
         quantityText(each, each.base?.value),
         quantityText(each, each.head?.value),
         ratioText(each.ratio),
-        ...(isCorrected ? [ratioText(each.corrected)] : []),
         ratioIntervalText(each.ratioInterval),
         { text: each.verdict, tone: TONES[each.verdict] },
       ],

@@ -8,8 +8,8 @@ import {
   type RequestComparison,
 } from '../../../result/documents/comparison.ts';
 import { unitOfQuantity } from '../../../result/documents/trends.ts';
-import { type Change, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
-import { looksMuchSlower, quantityText, ratioIntervalText, ratioText } from './comparison-format.ts';
+import { byImportance, type Change, findLargest, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
+import { looksDifferent, looksMuchSlower, quantityText, ratioIntervalText } from './comparison-format.ts';
 import { trendValueText } from './trend-format.ts';
 
 const DIRECTIONS = {
@@ -24,54 +24,71 @@ const DIRECTIONS = {
   undecided: 'open',
 } as const;
 
-const TOTAL = /^(all$|requests$|iterations|load |step )/;
+const TOTAL = /^(all( [A-Z]+)?$|requests$|iterations|load |step )/;
 
 /** Returns the counts and the times of requests and benchmarks. A request has its scenario's name only if there are several. */
-export function comparisonChanges({ measurements, requests = [] }: Comparison): Change[] {
-  const isAlone = new Set([...measurements.map(({ name }) => name), ...requests.map(({ scenario }) => scenario)]).size === 1;
+export function comparisonChanges(comparison: Comparison, among: readonly Comparison[] = [comparison]): Change[] {
+  const { measurements, requests = [] } = comparison;
+  const names = among.flatMap((each) => [
+    ...each.measurements.map(({ name }) => name),
+    ...(each.requests ?? []).map(({ scenario }) => scenario),
+  ]);
+  const isAlone = new Set(names).size === 1;
   const nameRow = (scenario: string, row?: string): string =>
     row === undefined ? scenario : isAlone ? row : `${scenario} ${row}`;
-  const times = measurements.map((each) => describeTime(each, nameRow(each.name, each.row)));
+  const times = measurements.map((each) => describeTime(each, nameRow(each.name, each.label ?? each.row)));
   // The tail of a request is no news if a lower percentile has the same verdict.
   const isRepeated = ({ name, word }: Change, at: number): boolean =>
     measurements[at]?.row !== undefined &&
     times.findIndex((each) => !each.isFolded && each.name === name && each.word === word) < at;
   return [
-    ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.row))),
+    ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.label ?? each.row))),
     ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),
   ];
 }
 
+/** Returns the change that a comparison begins with: a count that rose, or else the largest, even if it is inconclusive. */
+export function findLeadingChange<Each extends Change>(changes: readonly Each[], counts: readonly Each[]): Each | undefined {
+  return (
+    findLargest(counts.filter(({ direction }) => direction === 'worse')) ??
+    findLargest([...changes, ...counts]) ??
+    byImportance(changes).find(({ isFolded, word }) => !isFolded && word === 'inconclusive')
+  );
+}
+
 function describeTime(measurement: Measurement, name: string): Change {
-  const { row, metric, base, head, ratio, corrected, ratioInterval, verdict, reason } = measurement;
+  const { row, label = row, metric, base, head, ratio, ratioInterval, verdict, reason } = measurement;
   const show = (value: number | undefined) => ({ value, text: quantityText(measurement, value) });
-  const isShown = verdict === 'slower' || verdict === 'faster' || (verdict !== 'same' && looksMuchSlower(measurement));
+  const isShown =
+    verdict === 'slower' ||
+    verdict === 'faster' ||
+    (verdict !== 'same' && (looksMuchSlower(measurement) || looksDifferent(measurement)));
   return {
     name,
     figure: row === undefined ? metric.replace(/^median$/, '') : metric.slice(metric.lastIndexOf(' ') + 1),
-    isTotal: TOTAL.test(row ?? ''),
+    isTotal: TOTAL.test(label ?? ''),
     base: show(base?.value),
     head: show(head?.value),
     ratio,
     direction: isShown ? DIRECTIONS[verdict] : 'none',
     word: verdict,
-    statistics: {
-      ...(corrected !== undefined && { corrected: ratioText(corrected) }),
-      interval: ratioIntervalText(ratioInterval),
-    },
+    statistics: { interval: ratioIntervalText(ratioInterval) },
     note: reason,
     isFolded: !isShown,
   };
 }
 
-function describeRequestCount({ row, quantity, base, head, verdict, causes }: RequestComparison, name: string): Change {
+function describeRequestCount(
+  { row, label = row, quantity, base, head, verdict, causes }: RequestComparison,
+  name: string,
+): Change {
   const { figure, worse, better } = QUANTITY_WORDS[quantity];
   const show = (value: number) => ({ value, text: trendValueText(unitOfQuantity(quantity), value) });
   return {
     name,
     figure,
     quantity,
-    isTotal: TOTAL.test(row),
+    isTotal: TOTAL.test(label),
     base: show(base),
     head: show(head),
     ratio: base === 0 ? undefined : head / base,

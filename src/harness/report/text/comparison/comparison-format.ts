@@ -1,11 +1,12 @@
 // Formats the numbers and sentences of a comparison, for its blocks and its page.
 
-import { EXIT } from '../../../../runtime/exit-code.ts';
+import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
 import { levelsAround } from '../../../benchmarks/compare/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
 import { QUANTITY_WORDS } from './change.ts';
+import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
 import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
@@ -32,15 +33,14 @@ export function ratioText(ratio: number | undefined): string {
   return ratio === undefined ? '–' : `x${digits(ratio)}`;
 }
 
-/** Formats a change of a series, such as 'x1.42 from eb14d2c on, p = 0.001'. */
+/** Formats a change of a series, such as '500ns → 710ns (x1.42) from eb14d2c on, p = 0.001'. */
 export function stepText(trend: Trend, change: NonNullable<Trend['changes']>[number], where: string): string {
-  const { exact, quantity, unit, changes = [] } = trend;
-  const { ratio, p } = change;
-  if (quantity !== undefined) {
-    const levels = levelsAround(trend, changes.indexOf(change)).map((value) => trendValueText(unit, value));
-    return `${levels.join(' → ')} from ${where} on, p = ${p}`;
-  }
-  return exact === true ? `x${ratio.toFixed(3)} from ${where} on` : `${ratioText(ratio)} from ${where} on, p = ${p}`;
+  const { exact, quantity, unit, metric, changes = [] } = trend;
+  const [before, after] = levelsAround(trend, changes.indexOf(change));
+  const levels = [before, after].map((value) => trendValueText(unit, value, metric)).join(' → ');
+  if (exact === true) return `${levels} (x${(after / before).toFixed(3)}) from ${where} on`;
+  const ratio = quantity === undefined && before > 0 ? ` (${ratioText(after / before)})` : '';
+  return `${levels}${ratio} from ${where} on, p = ${change.p}`;
 }
 
 /** Formats an interval, such as '1.21 to 1.66'. */
@@ -59,8 +59,8 @@ export function byEffect(measurements: readonly Measurement[]): Measurement[] {
 }
 
 /** Returns the absolute logarithm of the ratio, so that x2 and x0.5 have the same effect. */
-export function effectOf({ corrected, ratio = 1 }: Measurement): number {
-  return Math.abs(Math.log(corrected ?? ratio));
+export function effectOf({ ratio = 1 }: Measurement): number {
+  return Math.abs(Math.log(ratio));
 }
 
 /** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
@@ -75,16 +75,20 @@ export function verdictCounts(measurements: Comparison['measurements']): string[
  * Returns the first line of a comparison. Times and failures never change the exit code. Still, the line gets no ✓ if there is a
  * large slowdown or many more failures.
  */
-export function openingOf({ exit, measurements, counts, moreFailures = [], requests = [] }: Comparison): {
-  readonly symbol: '✓' | '!' | '?' | '✗';
-  readonly mood: 'good' | 'doubtful' | 'bad';
-  readonly words: string;
-} {
-  const isWrong = exit.code === EXIT.violated;
-  if (exit.code !== 0) return { symbol: '✗', mood: 'bad', words: isWrong ? 'correctness violated' : 'regression' };
+export function openingOf(comparisons: readonly Comparison[]): Opening {
+  return openWithVerdict(
+    comparisons.flatMap(({ questions = [] }) => questions),
+    describePass(comparisons),
+  );
+}
+
+function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCode'> {
+  const measurements = comparisons.flatMap((each) => each.measurements);
+  const requests = comparisons.flatMap((each) => each.requests ?? []);
+  const moreFailures = comparisons.flatMap((each) => each.moreFailures ?? []);
   const byWorsening = measurements.toSorted((a, b) => worseningOf(b) - worseningOf(a));
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
-  const suspect = byWorsening.find(looksMuchSlower);
+  const suspect = byWorsening.find((each) => looksMuchSlower(each) || (looksDifferent(each) && worseningOf(each) > 1));
   if (moreFailures.length > 0) {
     const and = slower === undefined ? 'failures are not gated' : `${timesSlower(slower)}; neither is gated`;
     return { symbol: '!', mood: 'bad', words: `many more requests fail; ${and}` };
@@ -97,8 +101,6 @@ export function openingOf({ exit, measurements, counts, moreFailures = [], reque
     return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))
     return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
-  if (measurements.length + counts.length + requests.length === 0)
-    return { symbol: '?', mood: 'doubtful', words: 'nothing was compared: the results have no figure in common' };
   if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
   const why = suspect.verdict === 'incomparable' ? 'but the two cannot be compared' : 'which two recordings cannot prove';
   return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
@@ -125,17 +127,22 @@ function worseningOf({ base, head, better }: Measurement): number {
 }
 
 /**
- * Whether HEAD is at least twice as slow, for no harmless reason. Harmless reasons are a slower machine, the scatter of samples,
- * and one unlucky leader election.
+ * Whether HEAD is at least twice as slow, for no harmless reason. Harmless reasons are the scatter of samples, one unlucky leader
+ * election, and for a microbenchmark a slower machine.
  */
 export function looksMuchSlower(measurement: Measurement): boolean {
-  const { ratio = 1, corrected = ratio, ratioInterval, base, better, metric } = measurement;
+  const { kind, ratio = 1, corrected = ratio, ratioInterval, base, better, metric } = measurement;
   const machine = better === 'lower' ? ratio / corrected : corrected / ratio;
-  if (worseningOf(measurement) / Math.max(1, machine) < 2) return false;
+  if (worseningOf(measurement) / (kind === 'scenario' ? 1 : Math.max(1, machine)) < 2) return false;
   return (
     better === 'higher' ||
     ((base?.interval95 !== undefined || metric.endsWith(' p50')) && (ratioInterval?.[0] ?? Infinity) >= 1.25)
   );
+}
+
+/** Whether a scenario's time differs by more than its samples scatter, though too little for a verdict. */
+export function looksDifferent({ kind, ratioInterval: [low, high] = [1, 1] }: Measurement): boolean {
+  return kind === 'scenario' && (low > CLOSELY || high < 1 / CLOSELY);
 }
 
 const MAX_CAUSES = 6;
@@ -170,12 +177,12 @@ export function causePhrases({
 }
 
 /**
- * Returns texts such as 'orders: correctness was violated and is valid'. Violations in HEAD are left out, because the reasons for the
- * exit code name them.
+ * Returns texts such as 'orders: correctness was violated and is valid'. Other verdicts of HEAD are left out, because the
+ * questions name them.
  */
 export function correctnessTexts({ correctness }: Comparison): string[] {
   return correctness
-    .filter(({ head }) => head !== 'violated')
+    .filter(({ head }) => head === 'valid')
     .map(({ scenario, base, head }) => `${scenario}: correctness was ${base} and is ${head}`);
 }
 
@@ -187,26 +194,32 @@ export function countsText(counts: Comparison['counts']): string {
   return `${total}: ${[`${of('more')} rose`, `${of('fewer')} fell`, `${of('same')} the same`, ...(of('undecided') > 0 ? [`${of('undecided')} undecided`] : [])].join(', ')}`;
 }
 
-/**
- * Explains how the times were corrected for the machine's speed. Undefined if that speed is unknown, or the same in both results.
- */
-export function speedText({ machine, drift, measurements }: Comparison): string | undefined {
-  const limit = measurements.some(({ kind }) => kind === 'scenario')
-    ? ' For scenarios, the correction can only make a change smaller.'
-    : '';
-  if (machine !== undefined)
-    return `A fixed test of the machine's speed (the yardstick) took ${ratioText(machine)} as long for HEAD as for BASE; "corrected" removes that factor.${limit}`;
-  if (drift === undefined || Math.abs(Math.log(drift.ratio)) < 0.03) return undefined;
-  return `The ${drift.measurements} ratios of microbenchmarks have the median ${ratioText(drift.ratio)}: a change in all of them probably comes from the machine, not the code. "corrected" removes that factor.`;
+/** A smaller difference in the machine's speed is not mentioned. */
+const MIN_SPEED_CHANGE = Math.log(1.03);
+
+/** Says how the machine's speed differed. Undefined if that speed is unknown, or the same in all results. */
+export function speedText(
+  comparisons: readonly Comparison[],
+  [base, ...heads]: readonly string[] = ['BASE', 'HEAD'],
+): string | undefined {
+  const isMeasured = comparisons.some(({ machine }) => machine !== undefined);
+  const parts = comparisons.flatMap(({ machine, drift }, at) => {
+    const ratio = (isMeasured ? machine : drift?.ratio) ?? 1;
+    return Math.abs(Math.log(ratio)) < MIN_SPEED_CHANGE ? [] : `${digits(ratio)} times as long for ${heads[at]}`;
+  });
+  if (parts.length === 0) return undefined;
+  const subject = isMeasured ? "A fixed test of the machine's speed" : 'The median microbenchmark';
+  return `${subject} took ${parts.join(' and ')} as for ${base}. The figures are as measured, so they include any effect of the machine.`;
 }
 
 /** Label of a result, such as '20261122T160259Z-eb14d2c · commit eb14d2c with changes'. */
-export function sideText({ id, commit, dirty }: Comparison['base']): string {
-  return commit === undefined ? id : `${id} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
+export function sideText({ id, others = [], commit, dirty }: Comparison['base']): string {
+  const ids = [id, ...others].join(', ');
+  return commit === undefined ? ids : `${ids} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
 }
 
 /** Names a time, such as 'shop GET /orders p50'. */
-export function measurementLabel({ name, metric, row }: Measurement): string {
-  if (row !== undefined) return `${name} ${row}${metric.slice(metric.lastIndexOf(' '))}`;
+export function measurementLabel({ name, metric, row, label = row }: Measurement): string {
+  if (label !== undefined) return `${name} ${label}${metric.slice(metric.lastIndexOf(' '))}`;
   return metric === 'median' ? name : `${name} ${metric}`;
 }

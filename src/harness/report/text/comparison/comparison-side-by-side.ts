@@ -1,69 +1,153 @@
-// Renders three or more results for the terminal: the first in its units, the others as ratios.
+// Makes one report of several comparisons with the same BASE: one verdict, and one table with a column for each side.
 
-import type { Comparison, Measurement } from '../../../result/documents/comparison.ts';
-import type { ComparisonTextOptions } from './comparison-text.ts';
-import { measurementLabel, quantityText, ratioText, sideText } from './comparison-format.ts';
-import { plainText } from '../blocks/phrase.ts';
-import { changeSentence } from './change.ts';
-import { comparisonChanges } from './comparison-changes.ts';
-import { nameTable } from '../layout/name-table.ts';
-import { type Cell, hang, layoutOf, plainDeep, rule } from '../layout/text.ts';
+import { plural } from '../../../../runtime/numbers.ts';
+import { COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
+import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
+import type { Comparison } from '../../../result/documents/comparison.ts';
+import type { Question } from '../../../result/parts/questions.ts';
+import { describeCoverage } from '../../../verdict/questions.ts';
+import { type Block, GAP, type MarkedCell, numberColumn, paragraph, type Table, textColumn } from '../blocks/block.ts';
+import { type Phrase, phrase, plainText, quote } from '../blocks/phrase.ts';
+import { plainDeep } from '../layout/text.ts';
+import { describeGaps, listFailures, listRemedies, outcomeBlock } from './answers.ts';
+import { byImportance, type Change, CHANGE_MARKS, changeSentence } from './change.ts';
+import { comparisonChanges, describeCount, findLeadingChange } from './comparison-changes.ts';
+import { causePhrases, correctnessTexts, openingOf, ratioText, sideText, speedText } from './comparison-format.ts';
 
-/** Results that differ by less than a factor of 1.25 are shown only with --all. Stored as a logarithm. */
-const CLOSELY = Math.log(1.25);
+interface ColumnChange extends Change {
+  /** The index of its comparison. */
+  readonly column: number;
+}
 
-/** Renders several comparisons in one table. All of them must have the same BASE. */
-export function renderSideBySide(comparisons: readonly Comparison[], options: ComparisonTextOptions): string {
-  const all = comparisons.map((each) => plainDeep(each));
-  const { style, width } = layoutOf(options);
-  const rows = rowsOf(all);
-  const shown = options.all === true ? rows : rows.filter(({ effect }) => effect > CLOSELY);
-  const cells = shown.map(({ label, others }): (Cell | string)[] => [
-    label,
-    quantityText(others.find((each) => each !== undefined) as Measurement, others.find((each) => each?.base)?.base?.value),
-    ...others.map((each): Cell | string => {
-      const text = ratioText(each?.corrected ?? each?.ratio);
-      if (each?.verdict === 'slower') return { text, paint: style.bad };
-      return each?.verdict === 'faster' ? { text, paint: style.good } : text;
+/** With `all`, the table also has the rows that did not change. */
+export function sideBySideBlocks(originals: readonly Comparison[], { all }: { readonly all: boolean }): Block[] {
+  const comparisons = originals.map((each) => plainDeep(each));
+  const labels = labelSides(comparisons);
+  const table = sideBySideTable(comparisons);
+  const rows = table.rows.filter(({ foldedUnder }) => all || foldedUnder === undefined);
+  const hidden = table.rows.length - rows.length;
+  return [
+    GAP,
+    ...listSides(comparisons).map((side, at) => paragraph(phrase`${labels[at] ?? ''}: ${quote(sideText(side))}`)),
+    GAP,
+    outcomeBlock(openingOf(comparisons)),
+    paragraph(describeLead(comparisons) ?? '', { place: 'title', indent: 4 }),
+    { kind: 'list', marker: '-', items: listReasons(comparisons).map((text) => ({ text })) },
+    { ...table, rows },
+    paragraph(hidden === 0 ? '' : `${plural(hidden, 'other figure')}: --all lists them`, { tone: 'faint' }),
+    GAP,
+    ...listCaveats(comparisons).map((text) => paragraph(text, { place: 'footer', tone: 'faint' })),
+    paragraph(describeCoverage(mergeQuestions(comparisons)), { place: 'footer' }),
+  ];
+}
+
+function listSides(comparisons: readonly Comparison[]): Comparison['base'][] {
+  return comparisons.flatMap(({ base, head }, at) => (at === 0 ? [base, head] : [head]));
+}
+
+/** Names BASE and each HEAD. Several are named by their commits, if those tell them apart. */
+export function labelSides(comparisons: readonly Comparison[]): string[] {
+  if (comparisons.length === 1) return ['base', 'head'];
+  const commits = listSides(comparisons).map(({ commit = '' }) => /^[0-9a-f]{7}/.exec(commit)?.[0] ?? '');
+  const isDistinct = !commits.includes('') && new Set(commits).size === commits.length;
+  return isDistinct ? commits : commits.map((_, at) => (at === 0 ? 'base' : `head ${at}`));
+}
+
+export function mergeQuestions(comparisons: readonly Comparison[]): Question[] {
+  return comparisons.flatMap(({ questions = [] }) => questions);
+}
+
+function listChanges(comparisons: readonly Comparison[]): [changes: ColumnChange[], counts: ColumnChange[]] {
+  const collect = (list: (comparison: Comparison) => Change[]): ColumnChange[] =>
+    comparisons.flatMap((each, column) => list(each).map((change) => ({ ...change, column })));
+  return [collect((each) => comparisonChanges(each, comparisons)), collect(({ counts }) => counts.map(describeCount))];
+}
+
+export function describeLead(comparisons: readonly Comparison[]): Phrase | undefined {
+  const lead = findLeadingChange(...listChanges(comparisons));
+  if (lead === undefined || comparisons.length === 1) return lead && changeSentence(lead);
+  return phrase`${labelSides(comparisons)[lead.column + 1] ?? ''}: ${changeSentence(lead)}`;
+}
+
+export function sideBySideTable(comparisons: readonly Comparison[]): Table {
+  const labels = labelSides(comparisons);
+  // Each HEAD may be compared with another run of BASE. That makes two rows, so that each ratio is that of its own figures.
+  const keyOf = ({ name, figure, base }: Change): string => JSON.stringify([name, figure, base.value]);
+  const groups = [...Map.groupBy(byImportance(listChanges(comparisons).flat()), keyOf).values()];
+  const isShown = ({ isFolded, quantity, ratio = 1 }: Change): boolean =>
+    !isFolded || (quantity === undefined && Math.max(ratio, 1 / ratio) > CLOSELY);
+  return {
+    kind: 'table',
+    title: 'changes',
+    caption: `the worst first, with ratios to ${labels[0]}`,
+    keepsNames: true,
+    columns: [textColumn(), ...labels.map(numberColumn)],
+    rows: groups.map((own) => {
+      const { name, figure, base } = own[0] as ColumnChange;
+      const heads = comparisons.map((_, at) => toCell(own.find(({ column }) => column === at)));
+      return {
+        cells: [quote(`${name} ${figure}`.trim()), base.text, ...heads],
+        foldedUnder: own.some(isShown) ? undefined : 'Other figures',
+      };
     }),
-  ]);
-  const heads = ['', '1', ...all.map((_, at) => String(at + 2))].map((text) => ({ text, paint: style.faint }));
-  const folded = rows.length - shown.length;
-  return `\n${[
-    ...hang('1  ', sideText((all[0] as Comparison).base), width),
-    ...all.flatMap(({ head, machine }, at) =>
-      hang(`${at + 2}  `, `${sideText(head)}${machine === undefined ? '' : ` · machine ${ratioText(machine)}`}`, width),
-    ),
-    '',
-    rule('times, as ratios to 1, corrected for the machine', style, width),
-    ...nameTable([heads, ...cells], { align: `lr${'r'.repeat(all.length)}`, indent: 2, width }).flat(),
-    ...(folded === 0 ? [] : [style.faint(`  ${folded} within a factor of 1.25: --all lists them`)]),
-    ...all.flatMap((comparison, at) =>
-      comparisonChanges(comparison)
-        .filter(({ quantity, direction }) => quantity !== undefined && direction === 'worse')
-        .flatMap((change) => hang('  ! ', `${at + 2}: ${plainText(changeSentence(change))}`, width).map(style.bad)),
-    ),
-    ...all.flatMap(({ exit }, at) =>
-      exit.reasons.flatMap((reason) => hang('  ✗ ', `${at + 2}: ${reason}`, width).map(style.bad)),
-    ),
-  ].join('\n')}\n`;
+  };
 }
 
-interface Row {
-  readonly label: string;
-  /** One measurement per comparison. Undefined where nothing was measured. */
-  readonly others: readonly (Measurement | undefined)[];
-  readonly effect: number;
+function toCell(change: Change | undefined): MarkedCell {
+  if (change === undefined) return { text: '–' };
+  const { head, ratio, quantity, direction, word } = change;
+  const size = ratio === undefined || quantity === 'failures' ? '' : ` (${ratioText(ratio)})`;
+  if (word === 'incomparable') return { text: `${head.text} (${word})`, tone: 'faint' };
+  return { text: head.text + size, ...(direction !== 'open' && direction !== 'none' && CHANGE_MARKS[direction]) };
 }
 
-function rowsOf(comparisons: readonly Comparison[]): Row[] {
-  const byLabel = comparisons.map(({ measurements }) => new Map(measurements.map((each) => [measurementLabel(each), each])));
-  const labels = [...new Set(byLabel.flatMap((each) => [...each.keys()]))];
-  return labels
-    .map((label) => {
-      const others = byLabel.map((each) => each.get(label));
-      const effects = others.map((each) => Math.abs(Math.log(each?.corrected ?? each?.ratio ?? 1)));
-      return { label, others, effect: Math.max(...effects) };
-    })
-    .sort((a, b) => b.effect - a.effect);
+/** Lists the reasons and warnings that no row shows. */
+export function listReasons(comparisons: readonly Comparison[]): Phrase[] {
+  // The table of a single comparison has verdicts and causes, for which that of several has no room.
+  const isSingle = comparisons.length === 1;
+  const [changes, counts] = listChanges(comparisons);
+  const lead = findLeadingChange(changes, counts);
+  const explained = changes.filter((each) => !isSingle && each !== lead && each.direction === 'worse' && each.causes);
+  return [
+    ...sayOnce(comparisons, ({ questions }) => [
+      ...listFailures(questions)
+        .filter(({ topic }) => !isSingle || topic !== COUNT_TOPIC)
+        .map(({ reason }) => quote(reason)),
+      ...describeGaps(questions),
+    ]),
+    ...listRemedies(mergeQuestions(comparisons)),
+    ...sayOnce(comparisons, (each, at) => [
+      ...explained.filter(({ column }) => column === at).map(changeSentence),
+      ...correctnessTexts(each).map(quote),
+      ...causePhrases(each),
+    ]),
+  ];
+}
+
+export function listCaveats(comparisons: readonly Comparison[]): Phrase[] {
+  const listNames = (label: string, names: readonly string[]): Phrase[] =>
+    names.length === 0 ? [] : [phrase`${label}: ${quote(names.join(', '))}.`];
+  const speed = speedText(comparisons, labelSides(comparisons));
+  return [
+    ...sayOnce(comparisons, ({ onlyInBase, onlyInHead, differences }) => [
+      ...listNames('Only in the base', onlyInBase),
+      ...listNames('Not in the base', onlyInHead),
+      ...differences.map(
+        ({ what, base, head, matters }) =>
+          phrase`Another environment, which matters ${matters}: ${quote(`${what} ${base}, and ${head}`)}.`,
+      ),
+    ]),
+    ...(speed === undefined ? [] : [speed]),
+    ...new Set(comparisons.map(({ onTimes }) => onTimes)),
+  ];
+}
+
+/** Merges the sentences of all comparisons. With several, each sentence begins with the sides that it is about. */
+function sayOnce(comparisons: readonly Comparison[], list: (comparison: Comparison, at: number) => Phrase[]): Phrase[] {
+  const labels = labelSides(comparisons);
+  const all = comparisons.flatMap((each, at) => list(each, at).map((text) => ({ text, label: labels[at + 1] })));
+  return [...Map.groupBy(all, ({ text }) => plainText(text)).values()].map((same) => {
+    const text = same[0]?.text ?? '';
+    return comparisons.length === 1 ? text : phrase`${same.map(({ label }) => label).join(', ')}: ${text}`;
+  });
 }

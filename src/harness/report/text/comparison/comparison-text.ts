@@ -2,6 +2,7 @@
 
 import type { Comparison } from '../../../result/documents/comparison.ts';
 import { comparisonBlocks } from '../blocks/comparison.ts';
+import { sideBySideBlocks } from './comparison-side-by-side.ts';
 import { renderForTerminal } from '../layout/terminal-renderer.ts';
 import type { TextOptions } from '../layout/text.ts';
 
@@ -11,6 +12,12 @@ export interface ComparisonTextOptions extends TextOptions {
 }
 
 /** Returns text that ends in a newline. Text from results cannot contain terminal escapes. */
-export function renderComparison(comparison: Comparison, { all = false, ...options }: ComparisonTextOptions): string {
-  return renderForTerminal(comparisonBlocks(comparison, { all }), options);
+export function renderComparison(
+  compared: Comparison | Comparison[],
+  { all = false, ...options }: ComparisonTextOptions,
+): string {
+  return renderForTerminal(
+    Array.isArray(compared) ? sideBySideBlocks(compared, { all }) : comparisonBlocks(compared, { all }),
+    options,
+  );
 }

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
+import { concludeComparison, COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
 import { COMPARISON_VERSION, type Comparison, type Measurement } from '../../../result/documents/comparison.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
-import { renderSideBySide } from './comparison-side-by-side.ts';
 import { renderComparison } from './comparison-text.ts';
 
 const time = (name: string, verdict: Measurement['verdict'], ratio: number, more: Partial<Measurement> = {}): Measurement => ({
@@ -90,6 +90,17 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
     ],
     onlyInBase: ['store/apply'],
     onlyInHead: ['leader-crash'],
+    questions: [
+      {
+        topic: COUNT_TOPIC,
+        name: 'raft/propose messages',
+        answer: 'failed',
+        exitCode: 94,
+        summary: 'regression',
+        reason: 'raft/propose: 4 messages an operation became 4.01',
+      },
+      { topic: COUNT_TOPIC, name: 'node/append-64 fsyncs', answer: 'held' },
+    ],
     exit: { code: 94, reasons: ['raft/propose: 4 messages an operation became 4.01'] },
     ...more,
   };
@@ -138,9 +149,9 @@ describe('the text', () => {
 
   test('several results stand side by side, as ratios to the first', () => {
     const other = comparison({ measurements: [time('actor/ask', 'same', 1.01), time('raft/new', 'slower', 5)] });
-    const text = renderSideBySide([comparison(), other], { colour: false, width: 100 });
-    expect(text).toMatch(/actor\/ask +1\.42us +x2\.40 +x1\.01\n/);
-    expect(text).toMatch(/raft\/new +1\.42us +– +x5\.00\n/);
+    const text = renderComparison([comparison(), other], { colour: false, width: 100 });
+    expect(text).toMatch(/actor\/ask +1\.42us +3\.41us \(x2\.40\) +1\.43us \(x1\.01\)\n/);
+    expect(text).toMatch(/raft\/new +1\.42us +– +7\.10us \(x5\.00\)\n/);
     expect(text).not.toContain('breaker/execute');
   });
 
@@ -150,6 +161,9 @@ describe('the text', () => {
       correctness: [
         { scenario: 'orders', base: 'valid', head: 'violated', reason: '3 lost writes' },
         { scenario: 'carts', base: 'violated', head: 'valid' },
+      ],
+      questions: [
+        { topic: 'checked scenario', name: 'orders', answer: 'failed', exitCode: 95, summary: 'correctness violated', reason },
       ],
       exit: { code: 95, reasons: [reason] },
     });
@@ -163,11 +177,11 @@ describe('the text', () => {
   });
 
   test('results without anything in common say so', () => {
-    const nothing = comparison({ measurements: [], counts: [], allocations: [], exit: { code: 0, reasons: [] } });
+    const nothing = concludeComparison(comparison({ measurements: [], counts: [], allocations: [] }), []);
     const text = renderComparison(nothing, { colour: false, width: 80 });
     expect(text).toContain('times: no times in both');
     expect(text).not.toContain('deterministic count');
-    expect(text).toContain('? nothing was compared');
+    expect(text).toContain('? nothing was compared (exit code 96)');
   });
 
   test('no text of a result steers the terminal', () => {

@@ -1,7 +1,7 @@
-// Formats names and values of trends.
+// Formats the values of trends.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import type { Trend, Trends, TrendUnit } from '../../../result/documents/trends.ts';
+import type { Trends, TrendUnit } from '../../../result/documents/trends.ts';
 import { formatBytes, formatNanoseconds, formatRate, formatShare, plural } from '../../../../runtime/numbers.ts';
 
 /** @param metric the name of the quantity. A rate whose name has 'B/s' is shown in multiples of bytes. */
@@ -29,9 +29,10 @@ function byteRateText(perSecond: number): string {
   return `${Number((rounded / 1_000 ** power).toPrecision(3))} ${['', 'k', 'M', 'G', 'T'][power]}B/s`;
 }
 
-export function trendName({ metric, label = metric, variant, branch }: Trend): string {
-  const details = [...(branch === undefined ? [] : [`branch ${branch}`]), ...(variant === 1 ? [] : [`configuration ${variant}`])];
-  return details.length === 0 ? label : `${label} (${details.join(', ')})`;
+/** Names the only figures of a history that are not as measured. */
+export function scalingNote({ series }: Trends): string | undefined {
+  if (!series.some(({ unit, metric }) => unit === 'ns' && metric.endsWith(' median'))) return undefined;
+  return "The medians of microbenchmarks are scaled to the machine's speed in its first result. All other figures are as measured.";
 }
 
 /** Warns that some points may be in the wrong order. */

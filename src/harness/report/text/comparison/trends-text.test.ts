@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
+import { askWithoutRange } from '../../../benchmarks/compare/trend-questions.ts';
 import { type Trend, type Trends, TRENDS_VERSION } from '../../../result/documents/trends.ts';
 import { renderTrends } from './trends-text.ts';
 
@@ -21,7 +22,7 @@ const series = (metric: string, values: readonly number[], more: Partial<Trend> 
 
 function trends(more: Partial<Trends> = {}): Trends {
   const level = [500, 510, 505, 700, 710, 705, 700];
-  return {
+  const all: Trends = {
     schema: 'windtunnel-history',
     schemaVersion: TRENDS_VERSION,
     machines: [
@@ -57,6 +58,7 @@ function trends(more: Partial<Trends> = {}): Trends {
     ],
     ...more,
   };
+  return { ...all, questions: askWithoutRange(all) };
 }
 
 test.each([72, 110])('in %d columns', async (width) => {

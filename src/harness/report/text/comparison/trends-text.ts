@@ -2,13 +2,16 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { plural, formatPercent } from '../../../../runtime/numbers.ts';
-import type { Trend, Trends } from '../../../result/documents/trends.ts';
+import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
+import { describeCoverage } from '../../../verdict/questions.ts';
+import { plainText } from '../blocks/phrase.ts';
+import { describeGaps, listRemedies } from './answers.ts';
 import { bar } from '../layout/bars.ts';
 import { stepText } from './comparison-format.ts';
-import { findLatestJump } from './trend-changes.ts';
+import { findLatestJump, trendsOutcome } from './trend-changes.ts';
 import { nameTable } from '../layout/name-table.ts';
 import { type Cell, hang, joinSections, layoutOf, plainDeep, rule, type Style, type TextOptions } from '../layout/text.ts';
-import { orderWarning, trendName, trendValueText } from './trend-format.ts';
+import { orderWarning, scalingNote, trendValueText } from './trend-format.ts';
 
 /** Maximum number of points in a sparkline. Shows the latest. */
 const MAX_BARS = 24;
@@ -25,29 +28,26 @@ export function renderTrends(original: Trends, options: TextOptions): string {
     ...trends.machines.map((_, machine) => ofMachine(trends, machine, style, width)),
     refusals(trends, style, width),
     howToRead(trends, style, width),
-    sinceLines(trends, style, width),
+    outcomeLines(trends, style, width),
   ]);
 }
 
 /** Returns only the outcome of --since. Empty without that flag. */
 export function renderSince(trends: Trends, options: TextOptions): string {
   const { style, width } = layoutOf(options);
-  return trends.since === undefined ? '' : joinSections([sinceLines(plainDeep(trends), style, width)]);
+  return trends.since === undefined ? '' : joinSections([outcomeLines(plainDeep(trends), style, width)]);
 }
 
-function sinceLines({ since, series }: Trends, style: Style, width: number): string[] {
-  if (since === undefined) return [];
-  const { ref, results, regressions, unjudged = 0 } = since;
-  const say = (symbol: string, text: string) => hang(`  ${symbol} `, text, width);
-  if (regressions.length > 0)
-    return [
-      ...say('✗', `${plural(regressions.length, 'change')} for the worse since ${ref} (exit code 94)`).map(style.bad),
-      ...regressions.flatMap(({ series: index, change }) => changeLines(series[index] as Trend, change, width)),
-    ];
-  if (results === 0) return say('?', `no result is of a commit between ${ref} and HEAD`).map(style.doubtful);
-  if (unjudged === results) return say('?', `too few results to find a change since ${ref}`).map(style.doubtful);
-  const rest = unjudged === 0 ? '' : `; ${unjudged} of them cannot be judged, because their series are too short`;
-  return say('✓', `no change for the worse in ${plural(results, 'result')} since ${ref}${rest}`).map(style.good);
+function outcomeLines(trends: Trends, style: Style, width: number): string[] {
+  const { since, series, questions } = trends;
+  const { symbol, mood, words, exitCode } = trendsOutcome(trends);
+  const hint = since === undefined ? ' Only --since judges changes.' : '';
+  return [
+    ...hang(`  ${symbol} `, `${words} (exit code ${exitCode})`, width).map(style[mood]),
+    ...(since?.regressions ?? []).flatMap(({ series: index, change }) => changeLines(series[index] as Trend, change, width)),
+    ...[...describeGaps(questions), ...listRemedies(questions)].flatMap((text) => hang('    - ', plainText(text), width)),
+    ...hang('  ', `${describeCoverage(questions)}${hint}`.trim(), width),
+  ];
 }
 
 function ofMachine({ machines, results, series: all }: Trends, machine: number, style: Style, width: number): string[] {
@@ -127,7 +127,6 @@ function refusals({ refused }: Trends, style: Style, width: number): string[] {
 /** Explains how reliable the marks for changes in the sparklines are. */
 function howToRead(trends: Trends, style: Style, width: number): string[] {
   const { series: all, falseRate, leastPoints } = trends;
-  const warning = orderWarning(trends);
   const series = all.filter(({ exact }) => exact !== true);
   const looked = series.filter(({ changes }) => changes !== undefined).length;
   const changed = series.filter(({ changes = [] }) => changes.length > 0).length;
@@ -137,7 +136,7 @@ function howToRead(trends: Trends, style: Style, width: number): string[] {
       ? `No series has the ${least} that it takes to look for changes.`
       : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Among series without a real change, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while causes more false alarms.`;
   return [
-    ...(warning === undefined ? [] : hang('  ', warning, width)),
+    ...[orderWarning(trends), scalingNote(trends)].flatMap((note) => (note === undefined ? [] : hang('  ', note, width))),
     ...hang('  ', found, width),
     ...hang(
       '  ',
