@@ -151,7 +151,9 @@ describe.each(RELEASES)('the release %s', (release) => {
 
   test('its validations of the gate are judged again', async () => {
     // The later releases have none, because they write them as the earlier ones do.
-    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(['8624b903', 'ff6fdde2'].includes(release) ? 0 : 1);
+    expect(globSync(join(results, '*-validation', '*'))).toHaveLength(
+      ['8624b903', 'ff6fdde2', 'f7d9c935'].includes(release) ? 0 : 1,
+    );
     for (const path of globSync(join(results, 'gate-validation', '*'))) {
       expect(await readValidations(path)).toEqual(readJson(path));
       expect(await windtunnelHere('gate', '--validate', '--from', path)).toMatchObject({ code: 0 });
@@ -181,9 +183,20 @@ test.each([
   expect(await printed('report', path)).toContain(verdict);
 });
 
+test.each([
+  ['counted-calls', 'GET /prices/{id}'],
+  ['read-calls-off', 'passed (exit code 0)'],
+  ['links-off', 'passed (exit code 0)'],
+])('the run %s of f7d9c935 opens whole', async (name, text) => {
+  const path = join(ROOT, 'releases', 'f7d9c935', 'links', `${name}.json`);
+  expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
+  expect(await printed('report', path)).toContain(text);
+});
+
 describe.each([
   ['8624b903', 'stock', 'api--store--restart'],
   ['ff6fdde2', 'checkout', 'throttled'],
+  ['f7d9c935', 'catalogue', 'api--prices--restart'],
 ])('the matrices of %s', (release, scenario, row) => {
   const kept = join(ROOT, 'releases', release);
   const results = join(kept, 'results');
