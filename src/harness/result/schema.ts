@@ -44,7 +44,7 @@ export {
   type ScenarioTraces,
 } from './parts/traces.ts';
 import { scenarioCalls } from './parts/calls.ts';
-import { linkResult } from './parts/links.ts';
+import { linkResult, linkUse } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -60,6 +60,9 @@ const scenarioResult = z.strictObject({
     .enum(['links', 'private'])
     .optional()
     .describe('What carried the traffic of programs: proxies on loopback, or a private network; absent for other systems'),
+  linkUse: linkUse
+    .optional()
+    .describe('Whether the times went through links, and at what cost; absent in results of older versions'),
   status: z.enum(['complete', 'interrupted', 'aborted', 'failed']),
   statusReason: z.string().optional().describe('Why, when it is not complete'),
   failedTeardown: z.string().optional().describe('The error of `teardown`, if it failed after a load that ran to its end'),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { count } from '../fields.ts';
+import { count, ms } from '../fields.ts';
 
 export const linkResult = z.strictObject({
   from: z.string().describe("The calling member, or 'client' for the load"),
@@ -18,3 +18,22 @@ export const linkResult = z.strictObject({
   ),
 });
 export type LinkResult = z.infer<typeof linkResult>;
+
+const linkCost = z.strictObject({
+  meanMs: ms.describe('Mean service time of the requests'),
+  cpuMs: ms.describe('CPU time of the links for one request, without what they use while there is no load'),
+  cores: z.number().min(0).describe('The cores that this CPU time kept busy'),
+  lowMs: ms.describe('Low estimate of the part of `meanMs` that links added'),
+  highMs: ms.describe('High estimate of it. The two differ if requests overlap'),
+});
+export type LinkCost = z.infer<typeof linkCost>;
+
+export const linkUse = z.strictObject({
+  used: z.boolean().describe('Whether the load or the calls between members went through links'),
+  keptFor: z
+    .enum(['faults', 'recordDetails', 'network'])
+    .optional()
+    .describe('The option of the scenario that keeps the links even with --read-calls off'),
+  cost: linkCost.optional().describe('Measured in the baseline of processes, containers and compose files'),
+});
+export type LinkUse = z.infer<typeof linkUse>;
