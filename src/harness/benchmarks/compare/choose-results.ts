@@ -1,7 +1,7 @@
 // Pairs the scenarios and benchmarks of two sides. A commit may have several results, such as one of `run` and one of `micro`.
 
 import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
-import { configurationDifferences, loadOf } from './configurations.ts';
+import { configurationDifferences, findLinkedSide, loadOf } from './configurations.ts';
 import { findFlaw } from './scenarios.ts';
 
 export interface ComparedSide {
@@ -50,7 +50,7 @@ function isSound(scenario: ScenarioResult): boolean {
 }
 
 function hasSameSetUp(base: ScenarioResult, head: ScenarioResult): boolean {
-  return configurationDifferences(loadOf(base), loadOf(head)).length === 0;
+  return findLinkedSide(base, head) === undefined && configurationDifferences(loadOf(base), loadOf(head)).length === 0;
 }
 
 /** Takes the newest run of each benchmark. One with counted instructions is preferred, because it has all other figures too. */

@@ -24,6 +24,7 @@ import {
   concludeComparison,
   explainVerdict,
 } from './comparison-questions.ts';
+import { findLinkedSide } from './configurations.ts';
 import { environmentDifferences } from './environments.ts';
 import { growthOf } from './grown-parts.ts';
 import { CLEARLY, CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutChange } from './judge.ts';
@@ -126,10 +127,12 @@ function compareFigures(
     ...compareInstructions([one, other], [one.run.environment, other.run.environment]),
   ]);
   const correctness = scenarios.both.flatMap(compareCorrectness);
-  const growth = scenarios.both.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
+  // Links add time and reveal calls. Neither is a change of the code.
+  const alike = scenarios.both.filter(([one, other]) => findLinkedSide(one, other) === undefined);
+  const growth = alike.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
   const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
-  const newFindings = scenarios.both.flatMap(newFindingsOf);
+  const newFindings = alike.flatMap(newFindingsOf);
   return {
     ...(drift !== undefined && { drift }),
     correctness,

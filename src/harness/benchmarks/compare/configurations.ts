@@ -1,10 +1,11 @@
 // Checks whether two runs of a scenario had the same load. The same name does not guarantee that.
 
+import { wentThroughLinks } from '../../result/link-use.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 
-/** Configuration keys that do not affect the measurements. */
-const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks', 'countCalls']);
+/** Configuration keys that do not affect the measurements. `readCalls` matters only if it adds links. */
+const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks', 'countCalls', 'readCalls']);
 
 /** Default values that only some releases wrote into a result's configuration. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };
@@ -39,10 +40,17 @@ function alike(value: unknown, isFault = false): unknown {
   return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Older results have `reads` and `links` in `cluster`, not in `system`. */
+/** Older results have `reads` in `cluster`, not in `system`. */
 function howReached(cluster: unknown): Record<string, unknown> {
-  const { reads, links } = (cluster ?? {}) as Record<string, unknown>;
-  return { reads, links };
+  const { reads } = (cluster ?? {}) as Record<string, unknown>;
+  return { reads };
+}
+
+/** Returns the only side whose times went through links. Undefined if both did, neither did, or an older result does not tell. */
+export function findLinkedSide(base: ScenarioResult, head: ScenarioResult): 'BASE' | 'HEAD' | undefined {
+  const [before, after] = [base, head].map(wentThroughLinks);
+  if (before === undefined || after === undefined || before === after) return undefined;
+  return before ? 'BASE' : 'HEAD';
 }
 
 /** A text for each difference, such as 'loads.registers.rate: 200, and 400'. */

@@ -5,7 +5,7 @@ import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.
 import { PERCENTILES } from '../../result/parts/latency.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
-import { configurationDifferences, loadOf } from './configurations.ts';
+import { configurationDifferences, findLinkedSide, loadOf } from './configurations.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 import { compareRequestCounts, isMuchMore } from './request-counts.ts';
@@ -121,7 +121,12 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   if (before && after) return 'responses were wrong in both';
   if (before !== after) return `responses were wrong in ${after ? 'HEAD' : 'BASE'}`;
   const differences = configurationDifferences(loadOf(base), loadOf(head));
-  if (differences.length === 0) return undefined;
+  const linked = findLinkedSide(base, head);
+  if (differences.length === 0)
+    return (
+      linked &&
+      `only the times of ${linked} went through links, which slow each call; record both with the same --read-calls and --links`
+    );
   const more = differences.length - MAX_DIFFERENCES;
   return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }

@@ -5,6 +5,7 @@ import { makeCommonNames } from '../formats/names.ts';
 import type { Recording } from '../formats/recording.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { unexcusedMemberFailures } from '../../result/evidence.ts';
+import { wentThroughLinks } from '../../result/link-use.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
 import {
@@ -238,7 +239,8 @@ function hasReliableTimes(scenario: ScenarioResult): boolean {
 /** Failures can make a run look fast. If it has too many, only the requests that never failed keep their times. */
 function ofScenario(scenario: ScenarioResult): TrendReading[] {
   const { name, totals, saturation, faults } = scenario;
-  const condition = JSON.stringify(loadOf(scenario));
+  // A result that does not tell had faults on its network, and those use links unless they act on packets.
+  const condition = JSON.stringify([loadOf(scenario), wentThroughLinks(scenario) ?? true]);
   const [isTimed, isFailing] = [hasReliableTimes(scenario), hasTooManyFailures(scenario)];
   const read = (metric: string, unit: TrendUnit, value: number | undefined, more?: Partial<TrendReading>): TrendReading[] => {
     const better = unit === 'per second' ? 'higher' : 'lower';
