@@ -40,10 +40,10 @@ type StoredLoads = Readonly<Record<string, { readonly workload?: Readonly<Record
  */
 export function showFixedRequests({ configuration }: Pick<ScenarioResult, 'configuration'>): Map<string, string> {
   const names = Object.entries((configuration['loads'] ?? {}) as StoredLoads).flatMap(([load, options]) => {
-    const { kind, method, url, isMade } = options?.workload ?? {};
-    if (kind !== 'http' || isMade === true || typeof method !== 'string' || typeof url !== 'string') return [];
-    const path = String(withoutSecrets({ url })['url'])
-      .replace(/^\w+:\/\/[^/?#]*/, '')
+    const { method, url, isMade } = options?.workload ?? {};
+    if (isMade === true || typeof method !== 'string' || typeof url !== 'string') return [];
+    const path = withoutSecrets({ url })
+      .url.replace(/^\w+:\/\/[^/?#]*/, '')
       .replace(/[?#].*/s, '');
     return { load, name: `${method} ${path || '/'}` };
   });

@@ -125,7 +125,7 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   if (differences.length === 0)
     return (
       linked &&
-      `only the times of ${linked} went through links, which slow each call; record both with the same --read-calls and --links`
+      `only the times of ${linked} went through links, which slow each call; record ${linked} with --read-calls off, or both again in the same way`
     );
   const more = differences.length - MAX_DIFFERENCES;
   return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;

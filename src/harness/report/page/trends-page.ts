@@ -42,7 +42,7 @@ export function renderTrendsPage(original: Trends): string {
 ${warning !== undefined && markup`<p class="note">${warning}</p>`}</section>
 ${trends.machines.map((_, machine) => machinePart(trends, machine, plotted, charts))}
 ${refusedPart(trends)}
-<p>${describeCoverage(trends.questions)}</p></main>`.text;
+<section><p>${describeCoverage(trends.questions)}</p></section></main>`.text;
   return renderDocument(
     { title: 'History · Windtunnel', body, data: charts.data },
     { skipTo: { id: 'history', name: 'the history' } },

@@ -1,5 +1,6 @@
 // Describes the rows of a comparison as changes.
 
+import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
 import {
   type Comparison,
   type CountComparison,
@@ -37,10 +38,11 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
   const nameRow = (scenario: string, row?: string): string =>
     row === undefined ? scenario : isAlone ? row : `${scenario} ${row}`;
   const times = measurements.map((each) => describeTime(each, nameRow(each.name, each.label ?? each.row)));
-  // The tail of a request is no news if a lower percentile has the same verdict.
-  const isRepeated = ({ name, word }: Change, at: number): boolean =>
+  // The tail of a request is no news if a lower percentile has the same verdict, and rose about as much.
+  const isRepeated = ({ name, word, ratio = 1 }: Change, at: number): boolean =>
     measurements[at]?.row !== undefined &&
-    times.findIndex((each) => !each.isFolded && each.name === name && each.word === word) < at;
+    times.findIndex((each) => !each.isFolded && each.name === name && each.word === word && ratio < CLOSELY * (each.ratio ?? 1)) <
+      at;
   return [
     ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.label ?? each.row))),
     ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),

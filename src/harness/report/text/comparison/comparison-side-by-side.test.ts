@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { compareRuns } from '../../../benchmarks/compare/compare.ts';
 import { emptyRun, sample } from '../../../benchmarks/compare/testing/recordings.ts';
 import { trendsOf } from '../../../benchmarks/compare/trends.ts';
+import type { Measurement } from '../../../result/documents/comparison.ts';
 import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { showLoadRow } from '../../../result/shown-names.ts';
@@ -46,6 +47,18 @@ test('a slower machine puts a longer wait in doubt, and does not make it the sam
   const text = renderComparison(compareRuns(RUNS[0], RUNS[1]), TERMINAL);
   expect(text).toMatch(/200ms +290ms +x1\.45 +1\.45 to 1\.45 +inconclusive\n.*the machine's speed differed/);
   expect(text).not.toContain('✓');
+});
+
+test('a tail that grew much more than the median leads', () => {
+  const comparison = compareRuns(RUNS[0], RUNS[1]);
+  const tail = {
+    ...(comparison.measurements[0] as Measurement),
+    metric: 'url1 GET baseline p99',
+    head: { value: 460 },
+    ratio: 2.3,
+  };
+  comparison.measurements.push(tail);
+  expect(renderComparison(comparison, TERMINAL)).toContain('(exit code 0)\n    `GET /orders` p99: 200ms → 460ms (x2.3)');
 });
 
 test('a row of --url shows its path, and keeps its ids', () => {
