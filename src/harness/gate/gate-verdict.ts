@@ -10,7 +10,7 @@ import {
   type MeasuredGate,
 } from '../report/text/gate/gate-questions.ts';
 import type { Acceptance, Gate, GateSubject } from '../result/documents/gate.ts';
-import { type Question, questionKey } from '../result/parts/questions.ts';
+import { nameQuestion, type Question, questionKey } from '../result/parts/questions.ts';
 import { isBlocking } from '../verdict/questions.ts';
 import { accept, type AcceptedGap } from './lists/accepted.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
@@ -41,26 +41,30 @@ function withExit(gate: MeasuredGate): Gate {
 }
 
 /** Returns the ids of the figures that keep the gate from passing. Empty if it fails anyway, because rounds cannot change that. */
-export function findOpenFigures(
-  judged: readonly GateSubject[],
-  { acceptances = [], gaps, minChange, strict }: GateRules,
-): string[] {
+export function findOpenFigures(judged: readonly GateSubject[], rules: GateRules): string[] {
+  if (hasFailed(judged, rules)) return [];
+  const open = new Set(findBlocking(judged, rules).map(questionKey));
+  return judged.flatMap((each) => (open.has(questionKey(askAbout(each))) ? each.id : []));
+}
+
+export function hasFailed(judged: readonly GateSubject[], rules: GateRules): boolean {
+  return findBlocking(judged, rules).some(({ answer }) => answer === 'failed');
+}
+
+function findBlocking(judged: readonly GateSubject[], { acceptances = [], gaps, minChange, strict }: GateRules): Question[] {
   const { subjects } = ignoreSmallChanges({ subjects: judged.map((each) => accept(each, acceptances)), counts: [] }, minChange);
   const answers = subjects.map((each) => answerSubject(each, strict));
-  const blocking = acceptGaps(answers, subjects, gaps).filter(isBlocking);
-  if (blocking.some(({ answer }) => answer === 'failed')) return [];
-  const open = new Set(blocking.map(questionKey));
-  return subjects.flatMap((each) => (open.has(questionKey(askAbout(each))) ? each.id : []));
+  return acceptGaps(answers, subjects, gaps).filter(isBlocking);
 }
 
 /** An entry excuses a lack of evidence. It does not excuse a figure whose rounds point to a regression. */
 function acceptGaps(questions: readonly Question[], subjects: readonly GateSubject[], gaps: GateRules['gaps'] = []): Question[] {
   const rows = new Map(subjects.map((each) => [questionKey(askAbout(each)), each]));
   return questions.map((question) => {
-    const { name, figure, answer } = question;
+    const { name, answer } = question;
     const row = rows.get(questionKey(question));
     if (answer !== 'not answered' || row?.suspected === true) return question;
-    const ids = [name, figure && `${name} ${figure}`, row?.id].filter((id) => id !== undefined);
+    const ids = [name, nameQuestion(question), row?.id ?? name];
     const gap = gaps.find((entry) => ids.some((id) => matchesThreshold(id, entry)));
     return gap === undefined ? question : { ...question, accepted: gap.reason };
   });

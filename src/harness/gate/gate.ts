@@ -14,7 +14,7 @@ import { resultId } from '../result/storage/files.ts';
 import { askAbout } from '../report/text/gate/gate-questions.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
-import { concludeGate, findOpenFigures, type GateRules } from './gate-verdict.ts';
+import { concludeGate, findOpenFigures, type GateRules, hasFailed } from './gate-verdict.ts';
 import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
 import type { GateLists } from './lists/listed-ids.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
@@ -148,6 +148,8 @@ async function measure(
     findOpen: (soFar) => findOpenFigures([...counted, ...subjectsOf(soFar, 'the budget')], rules),
   });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
+  if (!signal.aborted && !hasFailed([...counted, ...judged], rules))
+    for (const group of groups) counted.push(...((await group.countRest?.(endMs - clock.now())) ?? []));
   let subjects: readonly GateSubject[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));

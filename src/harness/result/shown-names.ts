@@ -1,5 +1,7 @@
 // Names loads and operations in sentences, without the internal names that a user never wrote.
 
+import type { GateSubject } from './documents/gate.ts';
+import { nameQuestion } from './parts/questions.ts';
 import type { ScenarioResult } from './schema.ts';
 import { withoutSecrets } from './storage/secrets.ts';
 
@@ -70,6 +72,11 @@ export function nameCount(quantity: string, service = ''): string {
 /** Returns the id of a gate's figure without the name of a load that has none. */
 export function showId(id: string): string {
   return id.replace(new RegExp(`^(\\S+) ${UNNAMED_LOAD}: `), '$1 ');
+}
+
+/** Returns the id of a gate's figure with the path of its route. The id of a fixed request's time has only its method. */
+export function idWithPath({ id, question }: Pick<GateSubject, 'id' | 'question'>): string {
+  return question?.topic === 'route' ? nameQuestion(question) : id;
 }
 
 /** Returns the id of a scenario's figure, and the shorter names under which the gate may print it. Its lists accept them all. */

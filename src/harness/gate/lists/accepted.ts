@@ -10,7 +10,7 @@ import { readChecked } from '../../result/storage/checked-json.ts';
 import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/documents/gate.ts';
-import { spellingsOf } from '../../result/shown-names.ts';
+import { idWithPath, spellingsOf } from '../../result/shown-names.ts';
 import type { Tree } from '../trees/trees.ts';
 
 /** The gate cannot determine whether an accepted slowdown applies. */
@@ -93,7 +93,8 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   const acceptance =
     acceptances.find(
-      ({ benchmark, ratio }) => spellingsOf(id).includes(benchmark) && slowdown <= slowdownOf(ratio, better) + margin,
+      ({ benchmark, ratio }) =>
+        [id, idWithPath(subject)].flatMap(spellingsOf).includes(benchmark) && slowdown <= slowdownOf(ratio, better) + margin,
     ) ?? acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }

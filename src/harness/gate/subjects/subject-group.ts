@@ -53,6 +53,8 @@ export interface SubjectGroup {
   readonly cost: { readonly roundMs?: number; readonly totalMs?: number };
   /** Judges what needs no rounds. An experiment that has the id of such a subject is not timed. */
   count?(budgetMs: number): Promise<GateSubject[]>;
+  /** Counts what only the rounds have brought to light. */
+  countRest?(budgetMs: number): Promise<GateSubject[]>;
   /** Adds what only this kind knows, before accepted.json applies. Returns the subjects of other kinds unchanged. */
   annotate?(subject: GateSubject): GateSubject;
   /** Adds causes to this kind's subjects that got slower. Changes no verdict. */

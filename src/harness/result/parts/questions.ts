@@ -43,6 +43,11 @@ export const plannedQuestion = z.strictObject(asked);
 /** A question before anything is measured. */
 export type PlannedQuestion = z.infer<typeof plannedQuestion>;
 
+/** Returns a name such as 'GET /orders p50'. */
+export function nameQuestion({ name, figure }: PlannedQuestion): string {
+  return figure === undefined ? name : `${name} ${figure}`;
+}
+
 export function questionKey({ topic, name, figure }: PlannedQuestion): string {
   return JSON.stringify([topic, name, figure]);
 }

@@ -59,12 +59,14 @@ export async function explainSlower(
     const growth = await search(`tracing ${scenario.id}`, () => scenario.growth(context));
     if (growth.length > 0) found.set(slower[0], { ...found.get(slower[0]), growth });
   }
+  const hasWorseCount = ({ question }: GateSubject): boolean =>
+    subjects.some((each) => each.counted !== undefined && each.verdict === 'slower' && each.question?.name === question?.name);
   if (context.profile) {
     const functions = await search(`profiling ${scenario.id}`, () => compareProfiles(scenario, context));
     const [worst = slower[0]] = unexplained.toSorted((a, b) => (b.first.ratio ?? 0) - (a.first.ratio ?? 0));
     if (functions.length > 0)
       found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
-  } else if (found.size === 0 && unexplained.length > 0 && !signal.aborted)
+  } else if (found.size === 0 && !unexplained.every(hasWorseCount) && !signal.aborted)
     scenario.notes.add('No statement or call explains the slowdown. --cpu-profile looks for a function that does.');
   return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
 }

@@ -5,6 +5,7 @@ import { askAbout, judgeGate } from '../../../report/text/gate/gate-questions.ts
 import { renderGate } from '../../../report/text/gate/gate-text.ts';
 import { gateSchema } from '../../../result/documents/gate.ts';
 import { concludeGate } from '../../gate-verdict.ts';
+import { accept } from '../../lists/accepted.ts';
 import { subjectsOf } from '../../rounds/judge-series.ts';
 import { isPrimary } from '../../rounds/play-rounds.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
@@ -46,6 +47,17 @@ test('a route that the counts have seen is asked for, and a login is not', () =>
   metrics.expectOnce(login, 5);
   metrics.expect([rare, login]);
   expect(metrics.metrics.filter(isPrimary).map(({ id }) => id)).toEqual(['shop web: GET /rare p50']);
+});
+
+test('the time of a fixed request is shown and listed with its path, and keeps its id', async () => {
+  const metrics = new ScenarioMetrics('shop', [], [{ benchmark: 'GET /items p50', change: '50%' }]);
+  metrics.expect([{ load: 'url1', name: 'GET /items', operation: 'GET' }]);
+  const [{ id, question, leastChange }] = metrics.metrics;
+  expect([id, leastChange]).toEqual(['shop url1: GET p50', Math.log(1.5)]);
+  const { gate } = await simulateGate({ seed: 1, head: { slowdown: 3 } });
+  const row = { ...gate.subjects.find((each) => each.id === ROUTE), id, question };
+  expect(gateChanges({ ...gate, subjects: [row] })).toMatchObject([{ name: 'GET /items', figure: 'p50' }]);
+  for (const benchmark of [id, 'GET /items p50']) expect(accept(row, [{ benchmark, ratio: 4 }]).verdict).toBe('accepted');
 });
 
 test('a percentile that a threshold names is compared', async () => {

@@ -18,12 +18,14 @@ import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { cleanUp, createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../benchmarks/compare/grown-parts.ts';
-import type { Acceptance, GatedScenario } from '../../../result/documents/gate.ts';
+import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { Question } from '../../../result/parts/questions.ts';
+import { executorOf } from '../../../workloads/executors/registry.ts';
+import type { FailingRequest } from '../../gate-options.ts';
 import { accept } from '../../lists/accepted.ts';
 import type { Threshold } from '../../lists/thresholds.ts';
 import {
@@ -41,6 +43,7 @@ import { CallCounter } from './call-counter.ts';
 import { costFigures } from './cost-figures.ts';
 import { type CountedRoute, isCompared, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
+import { countLateRoutes, leaveUncounted } from './counts/late-routes.ts';
 import { playPassApart, playPassTogether } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './request-figures.ts';
@@ -101,6 +104,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly #constant: ValidScenario;
   readonly #options: ScenarioExperimentOptions;
   readonly #turnMs: number;
+  /** Answers on routes that the first counts lack. */
+  readonly #furtherAnswers: Question[] = [];
   #metrics: ScenarioMetrics;
   #restartedBecause: string | undefined;
   #session: Session | undefined;
@@ -129,7 +134,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** The answers that belong to no metric. */
   get answers(): Question[] {
-    const answers = [...(this.#counts?.questions ?? [])];
+    const answers = [...(this.#counts?.questions ?? []), ...this.#furtherAnswers];
     if (this.#options.countsOnly === true) return answers;
     const { omitted } = this.#metrics;
     const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
@@ -171,15 +176,14 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async count(surroundings: Surroundings): Promise<JudgedCounts | undefined> {
     const countable = toCountable(this.#scenario);
     if (countable === undefined) return undefined;
-    const judge = (readings: PassReadings) => judgeCounts(this.id, readings, this.#options.thresholds ?? []);
     try {
       const session = await this.#sessionFor('first', surroundings);
       this.#options.onStep?.(`${this.id}, counting single requests`);
       const readings = await (session === undefined
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
-        : playPassTogether(session.sides, (soFar) => judge(soFar).needsMore, surroundings));
-      this.#counts = judge(readings);
-      this.#metrics.expect(this.#counts.routes);
+        : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
+      this.#counts = this.#judgeCounts(readings);
+      this.#expectRoutes(this.#counts.routes, readings);
       for (const { load, operation } of this.#counts.routes.filter(isMuchSlower))
         this.#metrics.suspect(`${load}: ${operation} p50`);
       return this.#counts;
@@ -187,6 +191,32 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       if (error instanceof ExperimentError) this.#failure = error;
       throw error;
     }
+  }
+
+  /** Counts the routes that only the rounds have reached. Resolves with the counts that changed. */
+  async countRest(budgetMs: number, surroundings: Surroundings): Promise<readonly GateSubject[]> {
+    const listed = this.#metrics.listUnexpected(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
+    // With restarts, every round has new users, whose logins the first counts have put outside the scope.
+    const late = listed.filter(({ name }) => this.#hasTurns || !this.answers.some((each) => each.name === name));
+    if (late.length > 0) this.#options.onStep?.(`${this.id}, counting rare routes`);
+    const counting = { scenario: this.id, sides: this.#session?.sides, judge: this.#judgeCounts, budgetMs };
+    const { changes, questions } = await countLateRoutes(late, counting, surroundings).catch((error: unknown) => {
+      if (!(error instanceof ExperimentError) && !surroundings.signal.aborted) throw error;
+      return { changes: [], questions: late.map(leaveUncounted) };
+    });
+    this.#furtherAnswers.push(...questions);
+    return changes;
+  }
+
+  /** Records a request that was dropped from a generated load. */
+  leaveOut({ operation, reason }: FailingRequest): void {
+    this.notes.add(hideSecrets(`${operation} is left out: ${reason}.`));
+    this.#furtherAnswers.push({
+      topic: 'route',
+      name: hideSecrets(`${this.id} ${operation}`),
+      answer: 'outside the scope',
+      reason,
+    });
   }
 
   /**
@@ -206,7 +236,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
     if (this.#failure !== undefined) throw this.#failure;
     const session = await this.#sessionFor(which, surroundings);
-    if (which !== this.#latestKind) this.#metrics.clearPools();
+    if (which !== this.#latestKind) this.#metrics.beginSession();
     this.#latestKind = which;
     const rounds = new Map<Side, SideRound>();
     const doubts: string[] = [];
@@ -268,6 +298,18 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** The scenario of a run that explains a slowdown. */
   get #explained(): ValidScenario {
     return this.#restartedBecause === undefined ? shortened(this.#constant, TRACED_MS) : this.#scenario;
+  }
+
+  readonly #judgeCounts = (readings: PassReadings): JudgedCounts =>
+    judgeCounts(this.id, readings, this.#options.thresholds ?? []);
+
+  #expectRoutes(routes: readonly CountedRoute[], { head }: PassReadings): void {
+    for (const route of head.warmUp) {
+      const load = this.#constant.loads[route.load];
+      const isRepeated = routes.some((each) => each.load === route.load && each.name === route.name);
+      if (load !== undefined && !isRepeated) this.#metrics.expectOnce(route, executorOf(load).demand(load).users);
+    }
+    this.#metrics.expect(routes);
   }
 
   #noteRestarts(): void {

@@ -5,9 +5,11 @@ import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { HUGE, type Leap } from '../../../benchmarks/compare/gate-rule.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import type { PlannedQuestion } from '../../../result/parts/questions.ts';
+import { idWithPath } from '../../../result/shown-names.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
 import { isClearSlowdown, type Metric, type Pair } from '../../rounds/experiment.ts';
 import { FIRST_LOOK } from '../../rounds/play-rounds.ts';
+import type { LateRoute } from './counts/late-routes.ts';
 import type { Figure } from './figure.ts';
 import { expectedMedian } from './request-figures.ts';
 import { SamplePool } from './sample-pool.ts';
@@ -45,6 +47,8 @@ export class ScenarioMetrics {
   readonly #routeNames = new Map<string, string>();
   /** The number of users of each route that only a user's first iteration sends. */
   readonly #openings = new Map<string, number>();
+  /** A rerun may have new users. */
+  #sessions = 1;
   #timedRounds = 0;
   #doubt: string | undefined;
   #metrics: readonly Metric[] = [];
@@ -96,12 +100,28 @@ export class ScenarioMetrics {
   }
 
   /** Records a route that each of so many users sends once, such as a login. No number of rounds could time it. */
-  expectOnce({ load, operation }: Pick<SentRequest, 'load' | 'operation'>, users: number): void {
-    this.#openings.set(`${load}: ${operation}`, users);
+  expectOnce({ load, name }: Pick<SentRequest, 'load' | 'name'>, users: number): void {
+    this.#openings.set(`${load}: ${name}`, users);
+  }
+
+  /** Returns the routes of some loads that rounds have timed, although `expect` did not name them. */
+  listUnexpected(loads: readonly string[]): LateRoute[] {
+    const routes = [...this.#entries.values()].filter(
+      ({ metric }) => metric.measure === 'time' && metric.question?.topic === 'route',
+    );
+    const most = Math.max(...routes.map(({ samples }) => samples.head));
+    return routes.flatMap((entry) => {
+      const { metric, figure, samples, worsenings } = entry;
+      const label = figure.about?.name ?? '';
+      const isNew = !this.#routeNames.has(label) && loads.some((load) => label.startsWith(`${load}: `));
+      const isTimed = worsenings.length > 0 && this.#describeSamples(entry).notRequired === undefined;
+      return isNew && isTimed ? { name: metric.question?.name ?? label, share: samples.head / most } : [];
+    });
   }
 
   /** Drops the samples that wait for a pair. A rerun must not use those of the rounds that it is to confirm. */
-  clearPools(): void {
+  beginSession(): void {
+    this.#sessions++;
     for (const { pool } of this.#entries.values()) pool.clear();
   }
 
@@ -141,8 +161,10 @@ export class ScenarioMetrics {
     // An entry for the whole scenario loosens its times and costs. It must not hide failures, or tighten a rule for memory.
     const ofScenario = rule.measure === 'failures' ? undefined : leastChangeFor(this.#scenario, this.#thresholds);
     const inherited = rule.measure === 'time' || (ofScenario ?? 0) > (rule.leastChange ?? 0) ? ofScenario : undefined;
-    const leastChange = leastChangeFor(id, this.#thresholds.filter(isForFigures)) ?? inherited ?? rule.leastChange;
-    const metric = { id, question: this.#ask(figure), ...rule, ...(leastChange !== undefined && { leastChange }) };
+    const [question, entries] = [this.#ask(figure), this.#thresholds.filter(isForFigures)];
+    const listed = leastChangeFor(id, entries) ?? leastChangeFor(idWithPath({ id, question }), entries);
+    const leastChange = listed ?? inherited ?? rule.leastChange;
+    const metric = { id, question, ...rule, ...(leastChange !== undefined && { leastChange }) };
     this.#entries.set(id, { metric, figure, pool: new SamplePool(), samples: { base: 0, head: 0 }, tried: 0, worsenings: [] });
     return id;
   }
@@ -172,9 +194,12 @@ export class ScenarioMetrics {
     if (figure.mayBeEmpty === true && more === 0 && this.#timedRounds >= FIRST_LOOK)
       return { notRequired: 'no sample has this metric and these tags, and k6 passes such a threshold' };
     const users = this.#openings.get(figure.about?.name ?? '');
-    if (users !== undefined && more <= users) return { notRequired: 'only the first iteration of a user sends it' };
+    if (users !== undefined && more <= users * this.#sessions)
+      return { notRequired: 'only the first iteration of a user sends it' };
     if (fewer === 0 && tried >= MIN_TRIES && figure.about?.topic === 'route')
-      return { doubt: `it never succeeded in ${more === 0 ? 'either commit' : samples.base === 0 ? 'BASE' : 'HEAD'}` };
+      return samples.head > 0
+        ? { notRequired: 'it works only in HEAD' }
+        : { doubt: `it never succeeded in ${more === 0 ? 'either commit' : 'HEAD'}` };
     if (fewer >= (figure.samples?.needed ?? 0) * this.#timedRounds) return { doubt: this.#doubt };
     const leap = this.#suspected.has(metric.id) ? HUGE : (metric.leap ?? LEAP_OF_FEW_SAMPLES);
     return { fewSamples: `${formatCount(fewer)} in ${plural(this.#timedRounds, 'round')}`, leap };

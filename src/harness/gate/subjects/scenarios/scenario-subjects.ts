@@ -6,6 +6,7 @@ import type { GateSubject } from '../../../result/documents/gate.ts';
 import { showId } from '../../../result/shown-names.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { worseText } from '../../../report/text/gate/gate-questions.ts';
+import { isBlocking } from '../../../verdict/questions.ts';
 import type { FailingRequest } from '../../gate-options.ts';
 import { accept } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
@@ -48,7 +49,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   for (const scenario of scenarios) {
     const { experiment, subjects } = await countScenario(scenario, { ...context, onNote }, lists);
     experiments.push(experiment);
-    counted.push(...subjects.map((subject) => withQuestion(subject, scenario.name)));
+    counted.push(...subjects);
     if (countsOnly === true) await experiment[Symbol.asyncDispose]();
     // The times may take minutes, so a log shows the counts at once.
     else for (const each of subjects) if (accept(each, lists.acceptances).verdict === 'slower') onNote(showId(worseText(each)));
@@ -57,6 +58,12 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     experiments: countsOnly === true ? [] : experiments,
     cost: { roundMs: sum(scenarios, assumedRoundMs) },
     count: () => Promise.resolve(counted),
+    async countRest(budgetMs) {
+      const subjects: GateSubject[] = [];
+      const surroundings = { ...context, random: random.fork('rest'), core: undefined };
+      for (const each of experiments) subjects.push(...(await each.countRest(budgetMs / experiments.length, surroundings)));
+      return subjects;
+    },
     async explain(judged) {
       let subjects = judged;
       for (const experiment of experiments)
@@ -66,14 +73,6 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     answers: () => experiments.flatMap(({ answers }) => answers),
     describe: () => (experiments.length === 0 ? {} : { scenarios: experiments.map(({ summary }) => summary) }),
   };
-}
-
-/** A count answers a question on its route, with whose name its id begins. */
-function withQuestion(subject: GateSubject, scenario: string): GateSubject {
-  const { id, counted } = subject;
-  const route = counted && `: ${counted.route}`;
-  const name = route === undefined ? scenario : id.slice(0, id.indexOf(route) + route.length);
-  return { question: { topic: route === undefined ? 'scenario' : 'route', name, figure: id.slice(name.length + 1) }, ...subject };
 }
 
 /** @param leftOut the operations that earlier plans of the load have dropped */
@@ -86,7 +85,7 @@ async function countScenario(
   const { name } = scenario;
   const sides = await sidesOf(scenario, context.trees);
   const experiment = context.cleanup.use(new ScenarioExperiment(scenario, { ...context, ...lists, sides }));
-  for (const { operation, reason } of leftOut) experiment.notes.add(hideSecrets(`${operation} is left out: ${reason}.`));
+  for (const request of leftOut) experiment.leaveOut(request);
   // The rounds find failures themselves, so these subjects are needed only without them.
   const ifCountsOnly = (...subjects: GateSubject[]) => (context.countsOnly === true ? subjects : []);
   let counts: JudgedCounts | undefined;
@@ -104,7 +103,7 @@ async function countScenario(
     await experiment[Symbol.asyncDispose]();
     return countScenario(replanned, context, lists, [...leftOut, ...failing]);
   }
-  const isEmpty = counts.losses.length === 0 && !counts.routes.some(isCompared);
+  const isEmpty = counts.losses.length === 0 && !counts.questions.some(isBlocking) && !counts.routes.some(isCompared);
   const losses = isEmpty ? [withoutCounts(name, 'undecided', NONE_SUCCEEDED)] : counts.losses;
   return { experiment, subjects: [...counts.changes, ...ifCountsOnly(...losses)] };
 }

@@ -3,7 +3,8 @@
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds, formatPercent } from '../../../../runtime/numbers.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
-import { showId, spellingsOf } from '../../../result/shown-names.ts';
+import { nameQuestion } from '../../../result/parts/questions.ts';
+import { idWithPath, showId, spellingsOf } from '../../../result/shown-names.ts';
 import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
@@ -123,7 +124,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     ...broken.map(({ error }) => remark('not measured', quote(error))),
     ...gateQuestions(gate).flatMap((each) =>
       each.answer === 'not answered' && each.accepted !== undefined
-        ? [remark('accepted gap', quote(`${showId(`${each.name} ${each.figure ?? ''}`.trim())}: ${each.accepted}`))]
+        ? [remark('accepted gap', quote(`${showId(nameQuestion(each))}: ${each.accepted}`))]
         : [],
     ),
     paragraph(acceptancePhrase(gate), { label: 'if intended' }),
@@ -199,7 +200,7 @@ function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
 
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */
 function whyUnused(listed: string, subjects: readonly GateSubject[]): string {
-  const id = subjects.find((each) => spellingsOf(each.id).includes(listed))?.id ?? listed;
+  const id = subjects.find((each) => [each.id, idWithPath(each)].flatMap(spellingsOf).includes(listed))?.id ?? listed;
   // A mean or a memory metric is listed only if it seems to have changed. Otherwise its benchmark's verdict stands for it.
   const { verdict } = subjects.find((each) => each.id === id) ?? subjects.find((each) => id.startsWith(`${each.id} `)) ?? {};
   if (verdict === 'same' || verdict === 'faster') return 'is not slower: it can be removed';

@@ -116,8 +116,3 @@ export function describeCount({ benchmark, count, base, head, verdict, reason }:
     isFolded: verdict === 'same',
   };
 }
-
-/** Whether a reason for the exit code only repeats a row of the counts. */
-export function isAboutCount(reason: string, counts: readonly CountComparison[]): boolean {
-  return counts.some(({ benchmark, verdict }) => verdict === 'more' && reason.startsWith(`${benchmark}: `));
-}

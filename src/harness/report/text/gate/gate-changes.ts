@@ -2,7 +2,7 @@
 
 import { formatShare } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
-import { showFigure } from '../../../result/shown-names.ts';
+import { idWithPath, showFigure } from '../../../result/shown-names.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
@@ -79,7 +79,7 @@ const OF_REQUEST =
 
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
 function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'] = []) {
-  const metricOf = (subject: GateSubject): string => subject.id.slice(experimentOf(subject).length).trim();
+  const metricOf = (subject: GateSubject): string => idWithPath(subject).slice(experimentOf(subject).length).trim();
   const parse = (subject: GateSubject) => {
     // Calls that spans have counted begin with the name of a service, and not of a load.
     const isOfLoad = subject.kind === 'scenario' && (subject.counted !== undefined || subject.measure !== 'calls');

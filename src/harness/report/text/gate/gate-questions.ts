@@ -4,7 +4,7 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import { perOperation } from '../../../result/documents/comparison.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
-import type { PlannedQuestion, Question } from '../../../result/parts/questions.ts';
+import { nameQuestion, type PlannedQuestion, type Question } from '../../../result/parts/questions.ts';
 import { type CommandVerdict, completeAnswers, judgeQuestions } from '../../../verdict/questions.ts';
 import { passedText, regressionWords, shownValues } from './gate-format.ts';
 
@@ -36,8 +36,8 @@ export function answerGate(gate: MeasuredGate, { planned = [], answers = [], str
     ...askForAnyBenchmark(gate, isUnpaired),
     ...listOutsideScope(gate),
   ];
-  return completeAnswers(planned, all, ({ name, figure = '' }) => ({
-    reason: `${`${name} ${figure}`.trim()} was not measured`,
+  return completeAnswers(planned, all, (open) => ({
+    reason: `${nameQuestion(open)} was not measured`,
     remedy: 'Run the gate again.',
   }));
 }

@@ -11,6 +11,7 @@ import type { RunningSide } from '../running-side.ts';
 import { ScenarioMetrics } from '../scenario-metrics.ts';
 import { isMuchSlower, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
+import { countLateRoutes } from './late-routes.ts';
 import { playPassApart, playPassTogether } from './play-pass.ts';
 import { findSlowerCalls } from './slower-calls.ts';
 
@@ -323,4 +324,25 @@ test('both sides get equally many rounds, however slow one is', async () => {
     await playPassApart(async (side) => createSide(side === 'base' ? 6_000 : 60_000), surroundings),
   ];
   expect(passes.map(({ base, head }) => `${base.sent.length} ${head.sent.length}`)).toEqual(['30 30', '110 110', '3 3', '5 5']);
+});
+
+test.for([
+  ['is counted', 40, 1_000, ['slower'], 'held'],
+  ['stays open without time', 40, 0, [], 'not answered'],
+  ['is outside the scope if one user never sends it', Infinity, 1_000, [], 'outside the scope'],
+] as const)('a route that only the rounds have reached %s', async ([, every, budgetMs, verdicts, answer]) => {
+  const createSide = (behaviour: Behaviour, rounds = 0) => ({
+    beginPass: async () => ({
+      playRound: async () => void rounds++,
+      read: async () => ({ ...read(behaviour, Math.floor(rounds / every)), rounds }),
+      [Symbol.dispose]() {},
+    }),
+  });
+  const sides = new Map(Object.entries({ base: createSide({}), head: createSide({ items: 20 }) }));
+  const { changes, questions } = await countLateRoutes(
+    [{ name: 'shop web: GET /orders', share: 1 / 40 }],
+    { scenario: 'shop', sides, judge: (readings) => judgeCounts('shop', readings, []), budgetMs },
+    { clock: new VirtualClock(), signal: new AbortController().signal },
+  );
+  expect([changes.map(({ verdict }) => verdict), questions.map((each) => each.answer)]).toEqual([verdicts, [answer]]);
 });

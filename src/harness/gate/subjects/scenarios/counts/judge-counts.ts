@@ -95,7 +95,8 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
 
 /** Returns the subject of a scenario that has no counts, for a gate that measures nothing else. */
 export function withoutCounts(scenario: string, verdict: 'failed' | 'undecided', reason: string): GateSubject {
-  return { ...COUNT, id: `${scenario} counts`, verdict, reason: hideSecrets(reason) };
+  const question = { topic: 'scenario', name: scenario, figure: 'counts' };
+  return { ...COUNT, id: `${scenario} counts`, question, verdict, reason: hideSecrets(reason) };
 }
 
 function isLost({ base, head }: CountedRoute): boolean {
@@ -154,6 +155,7 @@ function judgeChange(route: CountedRoute, change: CountChange, context: CountCon
     {
       ...COUNT,
       id: `${name} ${nameCount(quantity, link?.to)}`,
+      question: { topic: 'route', name, figure: nameCount(quantity, link?.to) },
       ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
       ...(link !== undefined && verdict === 'slower' && { reason: describeUnreadLink(link, context.readings) }),

@@ -18,7 +18,7 @@ interface PassLimit {
 
 /** Thirty rounds reach a branch that a flow takes one time in ten, with a chance of 96 %. */
 const FIRST: PassLimit = { rounds: 30, ms: 10_000 };
-/** Rounds that are added while a doubt remains, at most `MAX_EXTENSIONS` times. */
+/** Rounds that are added while a doubt remains. */
 const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
 const MAX_EXTENSIONS = 4;
 
@@ -27,6 +27,7 @@ export async function playPassTogether(
   sides: ReadonlyMap<Side, RunningSide>,
   needsMore: (readings: PassReadings) => boolean,
   surroundings: Surroundings,
+  maxExtensions = MAX_EXTENSIONS,
 ): Promise<PassReadings> {
   using cleanup = new DisposableStack();
   const passes = await onBothSides(sides, surroundings, async (running) => cleanup.use(await running.beginPass()));
@@ -36,7 +37,7 @@ export async function playPassTogether(
     return { base: known(readings.get('base'), 'BASE runs'), head: known(readings.get('head'), 'HEAD runs') };
   };
   let readings = await play(FIRST);
-  for (let extensions = 0; extensions < MAX_EXTENSIONS && needsMore(readings); extensions++) readings = await play(FURTHER);
+  for (let extensions = 0; extensions < maxExtensions && needsMore(readings); extensions++) readings = await play(FURTHER);
   return readings;
 }
 
