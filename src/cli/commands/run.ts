@@ -61,7 +61,7 @@ const OPTIONS = groupsFirst(GROUPS, {
     },
     'read-calls': {
       placeholder: 'on|off',
-      description: 'whether links read the statements and requests between services',
+      description: 'whether links read the statements and requests between services; off also removes links that no fault needs',
       defaultText: "the scenario's, or on",
     },
   }),

@@ -36,6 +36,7 @@ import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../observe/m
 import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../result/schema.ts';
 import type { RunCalls } from './run-calls.ts';
 import { type Measured, provisionalResult } from './scenario-result.ts';
+import type { LinkMeter } from './link-meter.ts';
 import { readLinkResults } from './link-results.ts';
 import { MemberDetails } from './member-details.ts';
 import type { RunMembers } from './run-members.ts';
@@ -93,6 +94,7 @@ export interface MeasuredParts {
   readonly traces: RunTraces | undefined;
   readonly members: RunMembers;
   readonly calls?: RunCalls | undefined;
+  readonly linkMeter?: LinkMeter | undefined;
   readonly spanSources: readonly SpanSource[];
   readonly warmUp: WarmUp | undefined;
   readonly pointFiles?: readonly PointFile[];
@@ -178,6 +180,7 @@ class Measurement {
       this.#details,
       this.#memberDetails,
       parts.calls,
+      parts.linkMeter,
     ];
     this.#recorder = new Recorder(
       phaseAt,
@@ -229,6 +232,7 @@ class Measurement {
     } finally {
       disks?.stop();
       endReports();
+      this.#parts.linkMeter?.setBaseline(false);
       await this.#parts.calls?.endLoad();
       await this.#parts.members.end();
       await this.#metrics.stop();
@@ -281,9 +285,11 @@ class Measurement {
   #report(): void {
     const elapsedMs = this.#elapsedMs;
     const snapshot = this.#recorder.snapshot();
+    const phase = this.#tracker.phaseAt(elapsedMs);
+    this.#parts.linkMeter?.setBaseline(phase === 'baseline');
     this.#options.onProgress({
       elapsedMs,
-      phase: this.#tracker.phaseAt(elapsedMs),
+      phase,
       fault: [...this.#lasting.values()].at(-1),
       awaited: this.#parts.system.awaited,
       // Like the summary, the progress line shows the rate and the times of requests.

@@ -24,6 +24,8 @@ import { withDiagnosis } from '../observe/findings/diagnose.ts';
 import { SpanLog } from '../observe/findings/span-log.ts';
 import { checkClientSources } from './client-check.ts';
 import { countCalls } from './count-calls.ts';
+import { LinkMeter } from './link-meter.ts';
+import { findLinkNeed, recordLinkUse } from './link-need.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { unexcusedMemberFailures } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
@@ -70,6 +72,8 @@ export interface RunScenarioOptions extends MeasurementOptions {
   readonly systemId?: string;
   /** Where the members send their spans if the run itself traces nothing. Default: nowhere. */
   readonly memberTracing?: LaunchContext['tracing'];
+  /** Whether the caller reads the links' counters, so that `readCalls: false` must not remove them. Default false. */
+  readonly keepsLinks?: boolean;
   /** Whether to take CPU profiles of the members. Default false. */
   readonly profiles?: boolean | undefined;
   /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */
@@ -151,13 +155,16 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const spanSources = [...generators.spans.map(generatorSource), ...memberSpans.map(otlpSource)];
   const calls = system.calls && cleanup.use(new RunCalls(facts.members, scenario.loads, system.calls, clock));
   const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp, pointFiles };
-  const measured = await measure(scenario, options, parts);
+  // The members of a cluster replicate beside a request, so the work of their links does not tell its delay.
+  const linkMeter = facts.services.length > 0 ? system.readLinkCpuMs && new LinkMeter(system.readLinkCpuMs, clock) : undefined;
+  const measured = await measure(scenario, options, { ...parts, linkMeter });
 
   if (traces) onStep('collecting traces', 'collecting-traces');
   const notes: string[] = [];
   // Gather the traces now, while every process that holds spans is still running.
   const notKept = (error: unknown): undefined => void notes.push(`the traces could not be kept: ${errorMessage(error)}`);
-  await Promise.all([
+  const [linkCost] = await Promise.all([
+    linkMeter?.finish(signal),
     traces?.gather({ statistics: measured.recorder.statistics(), isAborted: signal.aborted }).catch(notKept),
     calls?.watchIdle(signal),
   ]);
@@ -218,7 +225,8 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
     teardownProblem,
     ruleChecks,
   });
-  return withDiagnosis(result, spanLog, options.folder, analysis);
+  const linkUse = recordLinkUse(scenario, system, result.calls, linkCost);
+  return withDiagnosis({ ...result, linkUse }, spanLog, options.folder, analysis);
 }
 
 /** Runs the scenario's `verify`, when the system has had its time to recover from the last fault. */
@@ -340,6 +348,7 @@ export async function startSystem(
     needsLinks: isNeeded('proxies') || isNeeded('requests'),
     callReading: callReading.includesLoad || callReading.keepsCalls ? callReading : undefined,
     observesCalls: scenario.readCalls !== false,
+    omitsLinks: scenario.readCalls === false && options.keepsLinks !== true && findLinkNeed(scenario) === undefined,
     prefersLinks: scenario.preferLinks === true,
     dataFolder,
     logFolder: folder,

@@ -39,7 +39,13 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   await mkdir(folder, { recursive: true });
   await using starting = new AsyncDisposableStack();
   const atStart = starting.adopt(new RunMembers(scenario, options), (members) => members.close());
-  const launched = await startSystem(scenario, folder, options, { traces: undefined, members: atStart }, starting);
+  const launched = await startSystem(
+    scenario,
+    folder,
+    { ...options, keepsLinks: true },
+    { traces: undefined, members: atStart },
+    starting,
+  );
   const { system, metrics, watch } = launched;
   const generators = await startGenerators(
     { ...scenario, countCalls: true },

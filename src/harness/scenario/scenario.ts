@@ -195,8 +195,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    */
   readonly preferLinks?: boolean;
   /**
-   * Whether links read the statements and requests that services send to each other. With false, the services of a compose file
-   * connect directly, unless a fault needs links. Default true.
+   * Whether links read the statements and requests that services send to each other. With false, services and the load
+   * connect directly, unless a fault, `recordDetails` or `network: 'links'` needs links. Default true.
    */
   readonly readCalls?: boolean;
 }

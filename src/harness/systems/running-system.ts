@@ -103,6 +103,8 @@ export interface RunningSystem extends Parts {
   readonly awaited?: string | undefined;
   /** Present if links read the calls between the system's services. Take its last report before `stop`. */
   readonly calls?: CallSource | undefined;
+  /** Present if the system has links. Resolves with the CPU time of each of their processes, always in the same order. */
+  readonly readLinkCpuMs?: (() => Promise<readonly number[]>) | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */

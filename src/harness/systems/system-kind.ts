@@ -144,6 +144,8 @@ export interface LaunchContext {
   readonly observesCalls?: boolean | undefined;
   /** Whether containers get links in place of the switch, unless their system asks for packets. Default false. */
   readonly prefersLinks?: boolean;
+  /** Whether nothing needs links, so that processes and containers connect directly. Default false. */
+  readonly omitsLinks?: boolean;
   /** Returns extra environment variables for a Windtunnel node. Used to start deliberately faulty variants. */
   readonly environment?: ((member: string) => Readonly<Record<string, string>>) | undefined;
   /** Path of the bin/windtunnel.js that starts nodes as processes. Default: that of this installation. */

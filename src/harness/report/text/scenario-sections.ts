@@ -19,6 +19,7 @@ import { loadsTable, noSuccessWords } from './figures/loads-table.ts';
 import { latencyTable } from './figures/latency-table.ts';
 import { formatCount, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
 import { hottestLines, logLines, resourceTable } from './causes/member-sections.ts';
+import { describeLinkCost } from './figures/link-cost.ts';
 import { networkTable } from './figures/network-table.ts';
 import { ownMetricSection } from './figures/own-metric-lines.ts';
 import { pathTable } from './causes/path-table.ts';
@@ -45,6 +46,7 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     checks(scenario, style, width, folder),
     ownMetricSection(scenario, style, width),
     requests(scenario, style, width),
+    describeLinkCost(scenario).flatMap((sentence) => hang('  ! ', sentence, width)),
     totals(scenario, style, width),
     terminalLines([loadsTable(scenario)], style, width),
     saturationTable(scenario, style, width),

@@ -17,6 +17,7 @@ export interface LinkCommands extends NetworkCommands {
   readonly calls: { readonly ask: object; readonly answer: RecordedCalls };
   readonly observeCalls: { readonly ask: ObservationPlan; readonly answer: null };
   readonly takeReport: { readonly ask: object; readonly answer: PackedReport };
+  readonly cpuMs: { readonly ask: object; readonly answer: number };
 }
 
 /**

@@ -123,6 +123,10 @@ export class RemoteLinks extends RemoteNetwork<LinkCommands> {
     return createCallSource(clock, [() => this.ask('takeReport', {})]);
   }
 
+  async readCpuMs(): Promise<number[]> {
+    return [await this.ask('cpuMs', {})];
+  }
+
   /** Tells the links to a member what happens to it. Resolves when they accept or refuse connections as the member does. */
   async follow(member: string, change: MemberChange): Promise<void> {
     await this.ask('follow', { member, change });

@@ -68,6 +68,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   proxies: true | undefined;
   requests: CallWitness | undefined;
   calls: CallSource | undefined;
+  readLinkCpuMs: (() => Promise<readonly number[]>) | undefined;
   sockets: Sockets | undefined;
   processes: ProcessControl = {
     crash: (member) => {
@@ -128,6 +129,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     });
     this.network = this.#links.control;
     this.proxies = true;
+    this.readLinkCpuMs = () => known(this.#links, 'it was started').control.readCpuMs();
     if (callReading !== undefined) {
       await this.#links.control.readCalls(callReading);
       this.requests = this.#links.control;

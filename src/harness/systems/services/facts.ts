@@ -49,7 +49,7 @@ export function commonOptions({ links }: ValidSystem, context: LaunchContext) {
     callReading,
     observesCalls: observesCalls === true && links !== false,
     random: new Random(freshSeed()),
-    links: links === false ? undefined : { seed },
+    links: links === false || context.omitsLinks === true ? undefined : { seed },
   };
 }
 

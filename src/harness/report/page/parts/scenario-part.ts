@@ -47,6 +47,7 @@ import type { ScenarioContext } from './scenario-context.ts';
 import { figures } from '../html/tables.ts';
 import { pathPart, type ShownTraces, shownTraces, tracePart } from '../traces/trace-part.ts';
 import { violationPart } from './violation-part.ts';
+import { describeLinkCost } from '../../text/figures/link-cost.ts';
 
 /** A scenario's HTML, and the sections that it has. */
 export interface ScenarioPart {
@@ -160,6 +161,9 @@ function alarms(scenario: ScenarioResult): Part {
     ),
     notes.length > 0 &&
       markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> on what was not seen or kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
+    describeLinkCost(scenario).map(
+      (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>overhead</strong> ${sentence}</p></div>`,
+    ),
     redirectedLoads(scenario).map(
       (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>redirected</strong> ${sentence}</p></div>`,
     ),

@@ -17,6 +17,7 @@ import { ownFigureList } from '../figures/own-metric-lines.ts';
 import { describeWarnings } from '../verdict/reason-sentences.ts';
 import { briefReasonsOf, faultDoubts } from '../verdict/reasons.ts';
 import { redirectedLoads } from '../figures/redirects.ts';
+import { describeLinkCost } from '../figures/link-cost.ts';
 import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts';
 import { saturationTable } from '../figures/saturation-table.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
@@ -44,6 +45,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     ...alarm(scenario),
     OPTIONAL_GAP,
     ...figures(scenario),
+    { ...sentences('!', describeLinkCost(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     OPTIONAL_GAP,
     ...thresholds(scenario),
     verdicts(scenario),

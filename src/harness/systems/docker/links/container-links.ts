@@ -124,6 +124,10 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     return mergeCalls(askedMs, await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {}))));
   }
 
+  readCpuMs(): Promise<number[]> {
+    return Promise.all([...this.#linked.values()].map(({ container }) => container.send('cpuMs', {})));
+  }
+
   async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
     const [container] = known(this.#split([direction])[0], 'one end is a member');
     return container.probe(direction, messages, timeoutMs);

@@ -32,7 +32,10 @@ export interface MemberPlace extends Listeners {
   readonly address?: string | undefined;
 }
 
-export interface LinkContainerCommands extends Pick<LinkCommands, 'readCalls' | 'calls' | 'observeCalls' | 'takeReport'> {
+export interface LinkContainerCommands extends Pick<
+  LinkCommands,
+  'readCalls' | 'calls' | 'observeCalls' | 'takeReport' | 'cpuMs'
+> {
   readonly start: { readonly ask: MemberLinksPlan; readonly answer: null };
   /** Names the member that has each IP address now. */
   readonly callers: { readonly ask: { readonly byAddress: Readonly<Record<string, string>> }; readonly answer: null };

@@ -100,7 +100,7 @@ export class CallObserver {
 }
 
 /** Leaves out the threads of the compiler and the garbage collector, which carry no traffic. */
-function readCpuMs(): number {
+export function readCpuMs(): number {
   const { user, system } = process.threadCpuUsage();
   return (user + system) / 1_000;
 }

@@ -1,0 +1,33 @@
+// Says how much of the measured times is due to links, and how to measure without them.
+
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { formatPercent } from '../../../../runtime/numbers.ts';
+import type { LinkCost, LinkUse } from '../../../result/parts/links.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+
+/** A smaller share of the mean time is not mentioned. */
+const MIN_SHARE = 0.05;
+/** Links that use this much of a core compete with the system, so the high estimate counts. */
+const COMPETING_CORES = 0.2;
+
+const FIRST_STEPS: Readonly<Record<NonNullable<LinkUse['keptFor']>, string>> = {
+  faults: 'leave out the faults and ',
+  recordDetails: 'leave out recordDetails and ',
+  network: "leave out network: 'links' and ",
+};
+
+/** Returns one remark, or none if links added little. */
+export function describeLinkCost({ linkUse }: Pick<ScenarioResult, 'linkUse'>): string[] {
+  const { cost, keptFor } = linkUse ?? {};
+  if (cost === undefined || (cost.cores < COMPETING_CORES ? cost.lowMs : cost.highMs) <= MIN_SHARE * cost.meanMs) return [];
+  const firstStep = keptFor === undefined ? '' : FIRST_STEPS[keptFor];
+  return [`links (Windtunnel's proxies) ${describeAddedTime(cost)}. To measure without them, ${firstStep}use --read-calls off`];
+}
+
+function describeAddedTime({ meanMs, cpuMs, lowMs, highMs }: LinkCost): string {
+  // The links then also worked for jobs that outlasted their requests, or on several cores at once.
+  if (lowMs >= meanMs) return `used ${formatDuration(cpuMs)} of CPU time for each request`;
+  const range = (format: (ms: number) => string): string => [...new Set([lowMs, highMs].map((ms) => format(ms)))].join(' to ');
+  const share = range((ms) => formatPercent(ms / meanMs));
+  return `added about ${range(formatDuration)} to a request, which is ${share} of the mean time`;
+}

@@ -1,0 +1,60 @@
+// Checks the recorded use of links against the peers that a server sees.
+
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { Project } from '../../../src/harness/benchmarks/micro/testing/project.ts';
+import { whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
+
+const node = (source) => ['node', '-e', `process.on('SIGTERM', () => process.exit()); ${source}`];
+// The API sends the address of its own socket, which the store compares with that of its peer.
+const STORE = node(`http.createServer(({ headers, socket }, response) => {
+  console.log(headers.from === socket.remoteAddress + ':' + socket.remotePort ? 'peer is the API' : 'peer is a link');
+  response.end();
+}).listen(process.env.PORT ?? 80, process.env.HOST ?? '0.0.0.0')`);
+const API = node(`http.createServer((_, response) => {
+  const call = http.request('http://' + process.env.STORE, { agent: false }, (reply) => reply.pipe(response));
+  call.on('socket', (socket) => socket.on('connect', () => call.setHeader('from', socket.localAddress + ':' + socket.localPort).end()));
+}).listen(process.env.PORT ?? 80, process.env.HOST ?? '0.0.0.0')`);
+
+const services = (common: string, host: string): string => `{
+  store: { ${common} command: ${JSON.stringify(STORE)}, env: { HOST: '${host}' } },
+  api: { ${common} command: ${JSON.stringify(API)}, env: ({ address }) => ({ HOST: '${host}', STORE: address('store') }) },
+}`;
+
+async function expectLinksOnlyForReading(system: string, files: Record<string, string> = {}): Promise<void> {
+  using project = new Project({
+    ...files,
+    'peers.ts': `import { compose, containers, defineScenario, processes } from '@windtunnel/harness/scenario';
+export default defineScenario({ name: 'peers', description: 'An API calls a store.', system: ${system}, warmup: '0s', operationTimeout: '1m',
+  loads: { users: { executor: 'shared-iterations', vus: 1, iterations: 50, workload: { kind: 'http', url: '/' } } } });`,
+  });
+  for (const [reading, peer, linkUse] of [
+    ['on', 'peer is a link', { used: true, cost: expect.objectContaining({ cpuMs: expect.any(Number) }) }],
+    ['off', 'peer is the API', { used: false }],
+  ] as const) {
+    const running = start(['run', 'peers.ts', '--read-calls', reading, '--results', reading], { cwd: project.folder });
+    expect((await running.ended).code, running.out() + running.err()).toBe(0);
+    const [path = ''] = globSync(join(project.folder, reading, '*/run.json'));
+    expect([...new Set(readFileSync(join(dirname(path), 'peers/store.log'), 'utf8').match(/peer is [\w ]+$/gm))]).toEqual([peer]);
+    expect(JSON.parse(readFileSync(path, 'utf8')).scenarios[0].linkUse).toEqual(linkUse);
+  }
+}
+
+test('--read-calls off removes the links of processes', () =>
+  expectLinksOnlyForReading(`processes(${services('', '127.0.0.1')})`));
+
+test(
+  '--read-calls off removes the links of containers and of a compose file',
+  { tags: 'nightly', timeout: 240_000 },
+  async ({ skip }) => {
+    const { name: image, problem = whyNoCompose() } = await baseImage();
+    skip(problem !== undefined, problem);
+    await expectLinksOnlyForReading(`containers(${services(`image: '${image}', port: 80,`, '0.0.0.0')})`);
+    const store = { image, command: STORE, expose: [80] };
+    const api = { image, command: API, ports: ['80'], environment: { STORE: 'store:80' }, depends_on: ['store'] };
+    await expectLinksOnlyForReading('compose()', { 'compose.yaml': JSON.stringify({ services: { store, api } }) });
+  },
+);
