@@ -24,27 +24,32 @@ const services = (common: string, host: string): string => `{
   api: { ${common} command: ${JSON.stringify(API)}, env: ({ address }) => ({ HOST: '${host}', STORE: address('store') }) },
 }`;
 
-async function expectLinksOnlyForReading(system: string, files: Record<string, string> = {}): Promise<void> {
+const EXPECTED = {
+  on: { peers: ['peer is a link'], used: true, cost: expect.objectContaining({ cpuMs: expect.any(Number) }) },
+  off: { peers: ['peer is the API'], used: false },
+};
+
+async function runBothWays(system: string, files: Record<string, string> = {}): Promise<object> {
   using project = new Project({
     ...files,
     'peers.ts': `import { compose, containers, defineScenario, processes } from '@windtunnel/harness/scenario';
 export default defineScenario({ name: 'peers', description: 'An API calls a store.', system: ${system}, warmup: '0s', operationTimeout: '1m',
   loads: { users: { executor: 'shared-iterations', vus: 1, iterations: 50, workload: { kind: 'http', url: '/' } } } });`,
   });
-  for (const [reading, peer, linkUse] of [
-    ['on', 'peer is a link', { used: true, cost: expect.objectContaining({ cpuMs: expect.any(Number) }) }],
-    ['off', 'peer is the API', { used: false }],
-  ] as const) {
+  const seen = {};
+  for (const reading of ['on', 'off']) {
     const running = start(['run', 'peers.ts', '--read-calls', reading, '--results', reading], { cwd: project.folder });
     expect((await running.ended).code, running.out() + running.err()).toBe(0);
     const [path = ''] = globSync(join(project.folder, reading, '*/run.json'));
-    expect([...new Set(readFileSync(join(dirname(path), 'peers/store.log'), 'utf8').match(/peer is [\w ]+$/gm))]).toEqual([peer]);
-    expect(JSON.parse(readFileSync(path, 'utf8')).scenarios[0].linkUse).toEqual(linkUse);
+    const peers = [...new Set(readFileSync(join(dirname(path), 'peers/store.log'), 'utf8').match(/peer is [\w ]+$/gm))];
+    seen[reading] = { peers, ...JSON.parse(readFileSync(path, 'utf8')).scenarios[0].linkUse };
   }
+  return seen;
 }
 
-test('--read-calls off removes the links of processes', () =>
-  expectLinksOnlyForReading(`processes(${services('', '127.0.0.1')})`));
+test('--read-calls off removes the links of processes', async () => {
+  expect(await runBothWays(`processes(${services('', '127.0.0.1')})`)).toEqual(EXPECTED);
+});
 
 test(
   '--read-calls off removes the links of containers and of a compose file',
@@ -52,9 +57,9 @@ test(
   async ({ skip }) => {
     const { name: image, problem = whyNoCompose() } = await baseImage();
     skip(problem !== undefined, problem);
-    await expectLinksOnlyForReading(`containers(${services(`image: '${image}', port: 80,`, '0.0.0.0')})`);
+    expect(await runBothWays(`containers(${services(`image: '${image}', port: 80,`, '0.0.0.0')})`)).toEqual(EXPECTED);
     const store = { image, command: STORE, expose: [80] };
     const api = { image, command: API, ports: ['80'], environment: { STORE: 'store:80' }, depends_on: ['store'] };
-    await expectLinksOnlyForReading('compose()', { 'compose.yaml': JSON.stringify({ services: { store, api } }) });
+    expect(await runBothWays('compose()', { 'compose.yaml': JSON.stringify({ services: { store, api } }) })).toEqual(EXPECTED);
   },
 );
