@@ -27,6 +27,17 @@ test.each([
   ['DELETE FROM t WHERE a IN ($1, $2, $', 'DELETE FROM t WHERE a IN (?)'],
   ['RELEASE SAVEPOINT "s1402_x17"', 'RELEASE SAVEPOINT ?'],
   ['SET LOCAL app.tenant TO acme', 'SET LOCAL app.tenant TO ?'],
+  ['SET search_path TO acme, "a;b", public', 'SET search_path TO ?'],
+  [
+    'BEGIN; set local role acme; SET application_name=ada; UPDATE t SET a = b',
+    'BEGIN; set local role ?; SET application_name=?; UPDATE t SET a = b',
+  ],
+  ['SET SESSION AUTHORIZATION ada', 'SET SESSION AUTHORIZATION ?'],
+  ['SET sql_mode = ANSI, SESSION time_zone = UTC', 'SET sql_mode = ?, SESSION time_zone = ?'],
+  ['SET STATEMENT sql_mode = ANSI FOR SELECT a FROM t WHERE b = c', 'SET STATEMENT sql_mode = ? FOR SELECT a FROM t WHERE b = c'],
+  ['SET TRANSACTION ISOLATION LEVEL SERIALIZABLE', 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE'],
+  ['LISTEN"inbox of ada"; UNLISTEN ada; UNLISTEN *', 'LISTEN ?; UNLISTEN ?; UNLISTEN *'],
+  ["NOTIFY ada, 'hello'", 'NOTIFY ?'],
 ])('SQL: %s', (text, bare) => expect(sqlWithoutLiterals(text)).toBe(bare));
 
 test('MySQL has texts in double quotes, and escapes', () => {
@@ -56,6 +67,7 @@ test.each([
 test.each([
   ['/v2/orders/17/items?key=1', '/v2/orders/{id}/items'],
   ['/oauth2/users/a@b.example/f47ac10b-58cc-4372-a567-0e02b2c3d479', '/oauth2/users/{id}/{id}'],
+  ['/getUserById/kXqPzRwvNbTjHsLmYcDfG', '/getUserById/{id}'],
   ['/skus/sku-7', '/skus/{id}'],
 ])('path: %s', (text, bare) => expect(pathWithoutLiterals(text)).toBe(bare));
 

@@ -1,5 +1,6 @@
 // Removes the values from statements, paths and names, so that calls of one kind share a name. Spans and links both use it.
 
+import { looksRandom } from './random-text.ts';
 import { maskSqlValues, UUID } from './sql-values.ts';
 
 /** Longest name of a part, without its service. */
@@ -12,11 +13,15 @@ const ITEM = String.raw`(?:-?\?(?:::\w+)?|null|default)`;
 /** A list may lack its end, because long statements are truncated. */
 const LIST = new RegExp(String.raw`(?<=[([]) ?${ITEM}(?: ?, ?${ITEM})*(?: ?(?=[)\]])|[ ,$]*$)`, 'gi');
 const REPEATED_ROW = /(\((?:[^()]|\([^()]*\))*\))(?: ?, ?\1)+(?:,? ?(?:\([^)]*)?$)?/g;
-/** Drivers number their savepoints, cursors and prepared statements, and programs their channels. */
+/** Drivers number their savepoints, cursors and prepared statements. */
 const NUMBERED_NAME =
-  /(?<=^(?:(?:release |rollback to )?savepoint|release|rollback to|deallocate(?: prepare)?|declare|close|(?:un)?listen|notify|(?:fetch|move) .{0,20}(?:from|in)) )[^ ,;\d]*\d[^ ,;]*/i;
-/** The value of a custom setting, such as a tenant, needs no quotes. */
-const CUSTOM_SETTING = /(\bset (?:local |session )?\w+\.\w+(?: ?= ?| to ))[^;]+/gi;
+  /(?<=^(?:(?:release |rollback to )?savepoint|release|rollback to|deallocate(?: prepare)?|declare|close|(?:fetch|move) .{0,20}(?:from|in)) )[^ ,;\d]*\d[^ ,;]*/i;
+const QUOTED_NAME = '"[^"]*"?|`[^`]*`?';
+const STATEMENT = new RegExp(`(?:${QUOTED_NAME}|[^;])+`, 'g');
+/** A value may be a list. It ends at the next assignment. */
+const ASSIGNED_VALUE = new RegExp(String.raw`(= ?| to\b ?)(?:${QUOTED_NAME}|(?!, ?(?:\w+ )?[\w.@?]+ ?:?=).)+`, 'gi');
+const NAMED_VALUE =
+  /^( ?(?:(?:un)?listen|notify|set (?:local |session |default )?(?:role|session authorization|schema|time zone|names|charset|character set|password for)))(?=[ "`])(?! \*).*/i;
 
 /**
  * Removes the literals of an SQL statement: 'SELECT * FROM items WHERE id IN (?)'.
@@ -38,12 +43,20 @@ export function nameMaskedSql(masked: string): string {
     .trim()
     .replace(/\(\?$/, '(?)')
     .replace(NUMBERED_NAME, '?')
-    .replace(/^set .*/i, (all) => all.replaceAll(CUSTOM_SETTING, '$1?'));
+    .replaceAll(STATEMENT, maskUnquotedValues);
   return shortened(
     bare.replace(/^(select )(.*?)( from )/i, (all, select: string, columns: string, from: string) =>
       columns.length > MAX_COLUMN_CHARACTERS && !/\bselect\b/i.test(columns) ? `${select}...${from}` : all,
     ),
   );
+}
+
+/** Channels, roles and the values of settings need no quotes, and often name a tenant or a user. */
+function maskUnquotedValues(statement: string): string {
+  if (!/^ ?(?:set|listen|unlisten|notify)\b/i.test(statement)) return statement;
+  // MariaDB's SET STATEMENT ... FOR is followed by an ordinary statement.
+  const [, own = statement, rest = ''] = /^( ?set statement .*?)( for .*)/i.exec(statement) ?? [];
+  return own.replaceAll(ASSIGNED_VALUE, '$1?').replace(NAMED_VALUE, '$1 ?') + rest;
 }
 
 const HAS_SUBCOMMAND =
@@ -72,6 +85,11 @@ const VALUE_SEGMENT = /^\d|^.{41}|\d\d|[-_:.]\d|[@%=]|\d.*[a-z].*\d/i;
 
 /** Replaces the values in a path, as in '/orders/{id}/items'. Leaves out the query. */
 export function pathWithoutLiterals(path: string): string {
+  return pathWithoutIds(path).replaceAll(/[^/]+/g, (segment) => (looksRandom(segment) ? '{id}' : segment));
+}
+
+/** Like `pathWithoutLiterals`, but keeps tokens of letters, for a caller that finds them by comparing paths. */
+export function pathWithoutIds(path: string): string {
   const segments = path.replace(/[?#].*/s, '').split('/');
   return shortened(segments.map((segment) => (VALUE_SEGMENT.test(segment) ? '{id}' : segment)).join('/'));
 }
