@@ -46,6 +46,7 @@ import { phaseOfOperation, PhaseTracker } from '../scenario/phases.ts';
 import { rateStepsOf } from '../scenario/rate-steps.ts';
 import { impossibleOn } from '../scenario/system-consistency.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { RouteNames } from '../systems/links/route-names.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
@@ -227,8 +228,9 @@ class Measurement {
     try {
       const [load, outcome] = await this.#together(this.#generate(), this.#disturb());
       const simulatedDisks = await disks?.finish(this.#recorder.writes.count);
-      await this.#details?.write(this.#parts.folder, this.#memberDetails?.finish(this.#startedWallMs));
-      return { ...this.#measured(load, outcome), simulatedDisks, links: await readLinkResults(this.#parts.system) };
+      const routeNames = this.#parts.calls?.routeNames ?? new RouteNames();
+      await this.#details?.write(this.#parts.folder, this.#memberDetails?.finish(this.#startedWallMs), routeNames);
+      return { ...this.#measured(load, outcome), simulatedDisks, links: await readLinkResults(this.#parts.system, routeNames) };
     } finally {
       disks?.stop();
       endReports();

@@ -11,6 +11,8 @@ import { type CallAnalysis, analyseCalls } from '../observe/calls/call-analysis.
 import { CallSums } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { TrafficLog } from '../observe/calls/traffic-log.ts';
+import { LiveRoutes, nameTraffic } from '../observe/calls/call-names.ts';
+import { RouteNames } from '../systems/links/route-names.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
 import { requestLine } from '../scenario/request-line.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
@@ -25,6 +27,8 @@ const MAX_BUSY_SHARE = 0.8;
 const MIN_BUSY_REPORTS = 2;
 
 export class RunCalls implements Listener {
+  readonly routeNames: RouteNames;
+  readonly #liveRoutes: LiveRoutes;
   readonly #source: CallSource;
   readonly #clock: Clock;
   readonly #serviceOf: (member: string) => string;
@@ -49,7 +53,9 @@ export class RunCalls implements Listener {
     this.#source = source;
     this.#clock = clock;
     this.#serviceOf = (member) => services.get(member) ?? member;
-    this.#sums = new CallSums(this.#serviceOf);
+    this.routeNames = new RouteNames(this.#serviceOf);
+    this.#liveRoutes = new LiveRoutes(this.routeNames);
+    this.#sums = new CallSums(this.#serviceOf, this.routeNames);
     this.#startedWallMs = clock.wallTime();
   }
 
@@ -119,21 +125,24 @@ export class RunCalls implements Listener {
       status: exchange?.status,
       responseBytes: exchange?.bytesReceived,
     };
+    this.routeNames.document(request.name);
     this.#active?.addRequest(request);
     if (outcome === 'ok') this.#routes.set(routeKey(request), request);
   }
 
   /** Returns the totals of the load so far. */
   totals(): CallFigures[] {
-    return this.#sums.byName();
+    return this.#sums.byName().filter((each) => !this.#isLoading || this.#liveRoutes.isShown(each));
   }
 
   /** @param minRequests the number of single requests from which a route is reported */
   analyse(minRequests?: number): CallAnalysis {
+    // The pass comes first, so that the names of the load reflect what both have shown.
+    const [pass, load] = [this.#pass, this.#load].map((log) => log && nameTraffic(log.traffic(), this.routeNames));
     return analyseCalls({
       sums: this.#sums,
-      load: this.#load?.traffic(),
-      pass: this.#pass?.traffic(),
+      load,
+      pass,
       routes: [...this.#routes.values()],
       originWallMs: this.#originWallMs,
       minRequests,
@@ -173,5 +182,6 @@ export class RunCalls implements Listener {
     if (!this.#isLoading) return this.#sums.addUnread(report.edges);
     this.#sums.add(report);
     if (report.busyShare >= MAX_BUSY_SHARE) this.#busyReports++;
+    this.#liveRoutes.update(this.#sums.byName());
   }
 }

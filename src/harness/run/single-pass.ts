@@ -27,6 +27,7 @@ export interface SinglePass extends Disposable {
   playRound(): Promise<void>;
   /** Evaluates all rounds so far. */
   read(): Promise<PassReading>;
+  readonly routeNames?: RunCalls['routeNames'];
 }
 
 /** Without links, a pass still shows the sizes of the responses. */
@@ -44,6 +45,7 @@ export async function beginSinglePass(
   const calls = new RunCalls(factsOf(scenario.system).members, scenario.loads, source ?? NO_CALLS, clock);
   const originMs = (await calls.beginPass()) + sharedTimeOffsetMs();
   return {
+    routeNames: calls.routeNames,
     async playRound() {
       for (const each of await send()) calls.addRequest({ ...each, sentMs: each.sentMs - originMs, atMs: each.atMs - originMs });
       await calls.read();

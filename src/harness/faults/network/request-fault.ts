@@ -12,6 +12,8 @@ import type { BegunFault, FaultContext } from '../fault-kind.ts';
 import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
 import { type DirectionReading, disturb, withRule } from './disturbance.ts';
 import { countStatements, riseByStatement } from './statement-fault.ts';
+import { settleRoutes } from '../../systems/links/requests/settle-routes.ts';
+import { RouteNames } from '../../systems/links/route-names.ts';
 
 const ROUTE = "a method, a path or both, such as 'POST', '/orders/*' or 'POST /orders/{id}/pay', without a query";
 const MAX_NAMED_ROUTES = 5;
@@ -129,11 +131,16 @@ function describeUnreadLinks(readings: readonly DirectionReading[]): string[] {
 /** Returns how much a counter grew during the fault, for each route where it did. */
 function riseByRoute(readings: readonly DirectionReading[], counter: Exclude<keyof RouteCounters, 'route'>): Map<string, number> {
   const rises = new Map<string, number>();
+  const rename = settleRoutes(
+    readings.map(({ last }) => last),
+    new RouteNames(),
+  );
   for (const { before, last } of readings)
     for (const counters of last.calls?.routes ?? []) {
       const earlier = before.calls?.routes.find((each) => each.route === counters.route);
       const rise = counters[counter] - (earlier?.[counter] ?? 0);
-      if (rise > 0) rises.set(counters.route, (rises.get(counters.route) ?? 0) + rise);
+      const route = rename(last.to, counters.route);
+      if (rise > 0) rises.set(route, (rises.get(route) ?? 0) + rise);
     }
   return rises;
 }

@@ -9,6 +9,7 @@ import type { CallWitness, NetworkControl } from '../../systems/parts.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 import type { Sample } from './sample-recorder.ts';
+import { RouteNames } from '../../systems/links/route-names.ts';
 
 /** Limit for calls, for checks and for traffic readings, each. */
 const MAX_ENTRIES = 200_000;
@@ -67,21 +68,31 @@ export class DetailLog implements Listener {
   }
 
   /** Takes a last reading, and writes the file. */
-  async write(folder: string, members: Pick<Details, 'exits' | 'readiness'> = {}): Promise<void> {
+  async write(
+    folder: string,
+    members: Pick<Details, 'exits' | 'readiness'> = {},
+    routeNames: RouteNames = new RouteNames(),
+  ): Promise<void> {
     // A network that has failed makes the run invalid elsewhere.
     await this.readTraffic().catch(() => {});
     const traffic = this.#traffic.toSorted((a, b) => a.atMs - b.atMs);
-    const ofLinks = await this.#readLinkCalls().catch(() => undefined);
+    const ofLinks = await this.#readLinkCalls(routeNames).catch(() => undefined);
     const details: Details = { calls: this.#calls, traffic, ...ofLinks, checks: this.#checks, ...members, isCut: this.#isCut };
     await writeFile(join(folder, DETAILS_FILE), JSON.stringify(details));
   }
 
-  async #readLinkCalls(): Promise<Pick<Details, 'linkCalls' | 'statements'>> {
+  async #readLinkCalls(routeNames: RouteNames): Promise<Pick<Details, 'linkCalls' | 'statements'>> {
     // The links read their clock as soon as they are asked, while a long response takes its time.
     const askedMs = this.#elapsedMs();
     const recorded = await this.#witness?.calls();
     if (recorded === undefined) return {};
-    const { calls, statements = [], nowMs } = recorded;
+    const { statements = [], nowMs } = recorded;
+    const rename = routeNames.settle(
+      recorded.calls.filter(({ protocol }) => protocol !== 'grpc').map(({ to, route }) => [to, route]),
+    );
+    const calls = recorded.calls.map((call) =>
+      call.protocol === 'grpc' ? call : { ...call, route: rename(call.to, call.route) },
+    );
     const round = (ms: number): number => Number(ms.toFixed(1));
     const shift = (startMs: number, endMs: number | undefined) => ({
       startMs: round(askedMs + startMs - nowMs),

@@ -4,6 +4,7 @@ import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { type CallFigures, callKey, type Dependency } from '../../result/parts/calls.ts';
 import type { CallReport, CallTotals, Edge, EdgeTotals } from '../../systems/links/call-report.ts';
+import { RouteNames } from '../../systems/links/route-names.ts';
 
 const MAX_NAMES = 1_000;
 export const OTHER_CALLS = '(other)';
@@ -27,9 +28,11 @@ export class CallSums {
   readonly #serviceOf: (member: string) => string;
   readonly #byName = new Map<string, CallFigures>();
   readonly #edges = new Map<string, EdgeSums>();
+  readonly #routeNames: RouteNames;
   #reports = 0;
 
-  constructor(serviceOf: (member: string) => string) {
+  constructor(serviceOf: (member: string) => string, routeNames: RouteNames = new RouteNames(serviceOf)) {
+    this.#routeNames = routeNames;
     this.#serviceOf = serviceOf;
   }
 
@@ -50,9 +53,10 @@ export class CallSums {
   /** Returns the totals of each name, the largest total time first. Calls that wait for an event come last. */
   byName(): CallFigures[] {
     const weight = ({ role, totalMs }: CallFigures): number => (role === 'wait' ? -1 : totalMs);
-    return [...this.#byName.values()]
-      .map((each) => ({ ...each, name: hideSecrets(each.name) }))
-      .sort((a, b) => weight(b) - weight(a));
+    const rename = this.#routeNames.settle([...this.#byName.values()].map(({ to, name }) => [to, name]));
+    const renamed = new Map<string, CallFigures>();
+    for (const each of this.#byName.values()) addFigures(renamed, { ...each, name: rename(each.to, each.name) });
+    return [...renamed.values()].map((each) => ({ ...each, name: hideSecrets(each.name) })).sort((a, b) => weight(b) - weight(a));
   }
 
   dependencies(): Dependency[] {
@@ -94,27 +98,32 @@ export class CallSums {
   #addTotals(totals: CallTotals): void {
     if (totals.calls === 0) return;
     const { from, to } = this.#edgeOf(totals);
-    const hasRoom = this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name: totals.name }));
-    const { protocol, kind, name, role } = hasRoom ? totals : { ...totals, name: OTHER_CALLS, role: undefined };
-    const key = callKey({ from, to, name });
-    const before = this.#byName.get(key);
-    const added = (field: 'calls' | 'errors' | 'totalMs' | 'rows' | 'requestBytes' | 'responseBytes'): number =>
-      (before?.[field] ?? 0) + (totals[field] ?? 0);
-    this.#byName.set(key, {
-      from,
-      to,
-      protocol,
-      kind,
-      name,
-      ...(role !== undefined && { role }),
-      calls: added('calls'),
-      errors: added('errors'),
-      totalMs: added('totalMs'),
-      minMs: Math.min(before?.minMs ?? Infinity, totals.minMs),
-      maxMs: Math.max(before?.maxMs ?? 0, totals.maxMs),
-      ...((totals.rows ?? before?.rows) !== undefined && { rows: added('rows') }),
-      requestBytes: added('requestBytes'),
-      responseBytes: added('responseBytes'),
-    });
+    const name = this.#routeNames.limit(to, totals.name);
+    const hasRoom = this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name }));
+    addFigures(this.#byName, { ...totals, from, to, name, ...(!hasRoom && { name: OTHER_CALLS, role: undefined }) });
   }
+}
+
+function addFigures(byName: Map<string, CallFigures>, totals: CallTotals): void {
+  const { from, to, protocol, kind, name, role } = totals;
+  const key = callKey({ from, to, name });
+  const before = byName.get(key);
+  const added = (field: 'calls' | 'errors' | 'totalMs' | 'rows' | 'requestBytes' | 'responseBytes'): number =>
+    (before?.[field] ?? 0) + (totals[field] ?? 0);
+  byName.set(key, {
+    from,
+    to,
+    protocol,
+    kind,
+    name,
+    ...(role !== undefined && { role }),
+    calls: added('calls'),
+    errors: added('errors'),
+    totalMs: added('totalMs'),
+    minMs: Math.min(before?.minMs ?? Infinity, totals.minMs),
+    maxMs: Math.max(before?.maxMs ?? 0, totals.maxMs),
+    ...((totals.rows ?? before?.rows) !== undefined && { rows: added('rows') }),
+    requestBytes: added('requestBytes'),
+    responseBytes: added('responseBytes'),
+  });
 }

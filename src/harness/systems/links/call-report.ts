@@ -13,7 +13,7 @@ export interface CallName extends Edge {
   readonly protocol: string;
   /** A statement or command of a database, or a request to a service. */
   readonly kind: 'statement' | 'call';
-  /** The normalised text: 'SELECT * FROM items WHERE id = ?', 'GET user:?' or 'POST /orders/{id}/pay'. */
+  /** The normalised text: 'SELECT * FROM items WHERE id = ?', 'GET user:?' or 'POST /orders/{id}/pay'. See `RouteNames` before storing a path. */
   readonly name: string;
   /**
    * `control` only manages a session or a transaction, as BEGIN, AUTH and PING do. `wait` waits for an event by design, as BLPOP

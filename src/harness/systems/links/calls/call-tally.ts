@@ -2,10 +2,11 @@
 
 import type { CallTotals, Edge, EdgeTotals, ObservedConnection } from '../call-report.ts';
 import type { CallLabel, PendingCall, UnreadReason } from '../protocols/wire-protocol.ts';
+import { RouteNames } from '../route-names.ts';
 import { directionKey } from '../rule.ts';
 import { CallPacker, type PackedReport } from './packed-report.ts';
 
-/** Limit for the names of one edge in one report. */
+/** Limit for the names of one edge in one report. From half of it on, paths lose their values, to leave room for other routes. */
 export const MAX_NAMES = 500;
 const MAX_SINGLE_CONNECTIONS = 2_000;
 const OTHER = '(other)';
@@ -31,6 +32,7 @@ export class CallTally {
   readonly #edges = new Map<string, EdgeState>();
   readonly #totals: Mutable<CallTotals>[] = [];
   readonly #connections: ObservedConnection[] = [];
+  readonly #routeNames = new RouteNames();
   readonly #packer = new CallPacker();
   #truncatedFromMs: number | undefined;
 
@@ -67,7 +69,9 @@ export class CallTally {
   }
 
   addCall({ edge, number }: TalliedConnection, call: PendingCall, endMs: number): void {
-    const position = this.#findTotals(edge, call.label, call.label.name);
+    const { name } = call.label;
+    const isCrowded = edge.positions.size >= MAX_NAMES / 2;
+    const position = this.#findTotals(edge, call.label, isCrowded ? this.#routeNames.name(edge.to, name) : name);
     const totals = this.#totals[position] as Mutable<CallTotals>;
     const durationMs = endMs - call.startMs;
     totals.calls++;

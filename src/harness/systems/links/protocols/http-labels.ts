@@ -1,12 +1,12 @@
 // Names HTTP requests, and judges their responses, for both versions of HTTP.
 
-import { pathWithoutLiterals } from '../../../../telemetry/literals.ts';
+import { pathWithoutIds } from '../../../../telemetry/literals.ts';
 import { type CallLabel, parseTrace, type PendingCall } from './wire-protocol.ts';
 
 /** @param target the path and query, or the whole URL of a request to a proxy */
 export function labelRequest(method: string, target: string, traceparent: string | undefined): CallLabel {
   const path = target.startsWith('/') ? target : target.replace(/^(?:\w+:\/\/)?[^/?]*/, '');
-  const name = `${method} ${pathWithoutLiterals(path) || '/'}`;
+  const name = `${method} ${pathWithoutIds(path) || '/'}`;
   return { protocol: 'http', kind: 'call', name, role: undefined, trace: parseTrace(traceparent) };
 }
 

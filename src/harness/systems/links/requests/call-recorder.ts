@@ -3,6 +3,7 @@
 import type { Hash } from 'node:crypto';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Random } from '../../../../runtime/random.ts';
+import { RouteNames } from '../route-names.ts';
 import { StatementRecorder, type StatementRecorderOptions } from '../statements/statement-recorder.ts';
 import { type CallLog, finishHash } from './call-log.ts';
 import type { CallCounters, LinkProtocol, RecordedCall, RouteCounters } from './calls.ts';
@@ -29,6 +30,7 @@ export class CallRecorder {
   readonly #options: CallRecorderOptions;
   readonly #protocols = new Set<LinkProtocol>();
   readonly #routes = new Map<string, MutableRouteCounters>();
+  readonly #routeNames = new RouteNames();
   /** For each digest, when a call with it last ended. The most recently used digest is last. */
   readonly #lastEnds = new Map<string, number | undefined>();
   /** When each rule first acted. */
@@ -76,7 +78,9 @@ export class CallRecorder {
   begin(head: RequestHead): OpenCall {
     const { direction, log, keepsCalls, clock } = this.#options;
     const record: RecordedCall = { ...direction, protocol: head.protocol, route: describeRoute(head), startMs: clock.now() };
-    const counters = this.#countersFor(record.route);
+    const counters = this.#countersFor(
+      head.protocol === 'grpc' ? record.route : this.#routeNames.limit(direction.to, record.route),
+    );
     counters.calls++;
     this.noteProtocol(head.protocol);
     if (keepsCalls) log.add(record);

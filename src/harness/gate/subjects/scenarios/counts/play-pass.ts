@@ -3,6 +3,7 @@
 import { known } from '../../../../../runtime/assert.ts';
 import type { Clock } from '../../../../../runtime/clock.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
 import type { Surroundings } from '../../../rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
@@ -30,7 +31,8 @@ export async function playPassTogether(
   const play = async (limit: PassLimit): Promise<PassReadings> => {
     await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings.clock);
     const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
-    return { base: known(readings.get('base'), 'BASE runs'), head: known(readings.get('head'), 'HEAD runs') };
+    const names = [...passes.values()].map(({ routeNames }) => routeNames);
+    return shareRouteNames(known(readings.get('base'), 'BASE runs'), known(readings.get('head'), 'HEAD runs'), names);
   };
   const first = await play(FIRST);
   return needsMore(first) ? await play(FURTHER) : first;
@@ -50,12 +52,12 @@ export async function playPassApart(
       surroundings,
       repeat(() => pass.playRound(), limit, surroundings.clock),
     );
-    return { rounds, reading: await pass.read() };
+    return { rounds, reading: await pass.read(), names: pass.routeNames };
   };
   // BASE has stopped when a doubt shows, so it gets more rounds from the start.
   const base = await play('base', FURTHER);
   const head = await play('head', { rounds: base.rounds, ms: Infinity });
-  return { base: base.reading, head: head.reading };
+  return shareRouteNames(base.reading, head.reading, [base.names, head.names]);
 }
 
 /** Resolves with the number of rounds. */

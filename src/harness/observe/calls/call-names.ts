@@ -1,0 +1,88 @@
+// Replaces the values in the names of collected calls, before anything shows or stores them.
+
+import { looksUnusual } from '../../../telemetry/random-text.ts';
+import { type CallFigures, callKey } from '../../result/parts/calls.ts';
+import { isRoute, type RouteNames } from '../../systems/links/route-names.ts';
+import type { SingleRequest } from './attribution.ts';
+import type { Call, Traffic } from './call.ts';
+
+/** A route is shown during the load after this many reports without a new route beside it. */
+const STEADY_REPORTS = 2;
+
+export function nameTraffic(traffic: Traffic, names: RouteNames): Traffic {
+  const rename = names.settle(traffic.calls.filter(({ name }) => isRoute(name)).map(({ to, name }) => [to, name]));
+  return { ...traffic, calls: traffic.calls.map((call) => renameCall(call, rename)) };
+}
+
+interface NamedRequests {
+  readonly single: readonly SingleRequest[];
+}
+
+type Rename = (to: string, route: string) => string;
+
+/** Gives the calls of two systems the same names: a value that either one has shown is a value in both. */
+export function shareRouteNames<Reading extends NamedRequests>(
+  base: Reading,
+  head: Reading,
+  learned: readonly (RouteNames | undefined)[],
+): Record<'base' | 'head', Reading> {
+  let sides = { base, head };
+  const apply = (rename: Rename): void => {
+    sides = { base: renameCalls(sides.base, rename), head: renameCalls(sides.head, rename) };
+  };
+  for (const names of learned) if (names !== undefined) apply(names.settle([sides.base, sides.head].flatMap(listRoutes)));
+  apply(maskOwnTokens(sides.base, sides.head));
+  return sides;
+}
+
+/** A token that a system draws once, as for its session, varies only between the two systems. */
+function maskOwnTokens(base: NamedRequests, head: NamedRequests): Rename {
+  const mask = (route: string): string =>
+    route.replaceAll(/(?<=\/)[^/]+/g, (segment) => (looksUnusual(segment) ? '{id}' : segment));
+  const keysOf = (side: NamedRequests): Set<string> => new Set(listRoutes(side).map((each) => each.join(' ')));
+  const [inBase, inHead] = [keysOf(base), keysOf(head)];
+  const maskOwn = (own: Set<string>, other: Set<string>): Set<string> =>
+    new Set([...own].filter((key) => !other.has(key)).map(mask));
+  const ofSides = [maskOwn(inBase, inHead), maskOwn(inHead, inBase)];
+  return (to, route) => (ofSides.every((own) => own.has(`${to} ${mask(route)}`)) ? mask(route) : route);
+}
+
+function listRoutes({ single }: NamedRequests): [to: string, route: string][] {
+  return single.flatMap(({ calls }) => calls.filter(({ name }) => isRoute(name))).map(({ to, name }) => [to, name]);
+}
+
+function renameCalls<Reading extends NamedRequests>(reading: Reading, rename: Rename): Reading {
+  return {
+    ...reading,
+    single: reading.single.map((each) => ({ ...each, calls: each.calls.map((call) => renameCall(call, rename)) })),
+  };
+}
+
+function renameCall(call: Call, rename: Rename): Call {
+  return isRoute(call.name) ? { ...call, name: rename(call.to, call.name) } : call;
+}
+
+/** Chooses the totals that metrics show during the load. A label cannot be taken back, so a route that may hold a value must wait. */
+export class LiveRoutes {
+  readonly #names: RouteNames;
+  readonly #states = new Map<string, { readonly alternatives: number; readonly calls: number; readonly steady: number }>();
+
+  constructor(names: RouteNames) {
+    this.#names = names;
+  }
+
+  /** Call this after each report. Only reports in which a route was called again count for it. */
+  update(totals: readonly CallFigures[]): void {
+    for (const each of totals) {
+      const before = this.#states.get(callKey(each));
+      if (this.isShown(each) || before?.calls === each.calls || each.name.split('/').slice(1).some(looksUnusual)) continue;
+      const alternatives = this.#names.countAlternatives(each.to, each.name);
+      const steady = before?.alternatives === alternatives ? before.steady + 1 : 0;
+      this.#states.set(callKey(each), { alternatives, calls: each.calls, steady });
+    }
+  }
+
+  isShown(figures: CallFigures): boolean {
+    return !isRoute(figures.name) || (this.#states.get(callKey(figures))?.steady ?? 0) >= STEADY_REPORTS;
+  }
+}
