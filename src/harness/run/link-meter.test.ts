@@ -4,10 +4,13 @@ import { describeLinkCost } from '../report/text/figures/link-cost.ts';
 import { LinkMeter } from './link-meter.ts';
 
 /** Plays a baseline of 10 s between a costly warm-up and a costly fault. */
-async function measure({ requests = 500, meanMs = 4, cpuMs = 2, backgroundCores = 0, hasEnded = false }) {
+async function measure({ requests = 500, meanMs = 4, cpuMs = 2, backgroundCores = 0, waitFactor = 0, hasEnded = false }) {
   const clock = new VirtualClock();
   let usedMs = 0;
-  const read = () => (hasEnded ? Promise.reject(new Error('ended')) : Promise.resolve([usedMs + backgroundCores * clock.now()]));
+  const read = () =>
+    hasEnded
+      ? Promise.reject(new Error('ended'))
+      : Promise.resolve([{ cpuMs: usedMs + backgroundCores * clock.now(), waitMs: waitFactor * usedMs }]);
   const meter = new LinkMeter(read, clock);
   for (const factor of [3, 1, 5]) {
     meter.setBaseline(factor === 1);
@@ -24,6 +27,7 @@ test.each([
   ['requests that are alone', {}, 'added about 2.00ms to a request, which is 50% of the mean time'],
   ['the same beside a worker', { backgroundCores: 0.3 }, 'added about 2.00ms to'],
   ['100 users at the limit', { requests: 10_000, meanMs: 100, cpuMs: 0.5 }, 'added about 1.00ms to 50.0ms to'],
+  ['on a busy machine', { requests: 1_500, meanMs: 100, cpuMs: 1, waitFactor: 3 }, 'to 60% of the mean time'],
   ['jobs that outlast their requests', { cpuMs: 8 }, 'used 8.00ms of CPU time for each request'],
 ])('says what links cost %s', async (_, load, text) => {
   expect(describeLinkCost({ linkUse: { used: true, cost: await measure(load) } })).toEqual([expect.stringContaining(text)]);

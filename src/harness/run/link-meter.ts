@@ -6,6 +6,7 @@ import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
 import { RequestFilter } from '../load/statistics/request-filter.ts';
 import type { LinkCost } from '../result/parts/links.ts';
+import type { LinkTimes } from '../systems/links/link-times.ts';
 
 /** Time after the load in which the traffic of timers and workers shows. */
 const IDLE_MS = 200;
@@ -17,12 +18,11 @@ interface WorkReading {
   readonly timeMs: number;
   readonly requests: number;
   readonly serviceMs: number;
-  /** The CPU time of each process of links. */
-  readonly processes: readonly number[];
+  readonly processes: readonly LinkTimes[];
 }
 
 export class LinkMeter implements Listener {
-  readonly #readCpuMs: () => Promise<readonly number[]>;
+  readonly #readTimes: () => Promise<readonly LinkTimes[]>;
   readonly #clock: Clock;
   readonly #filter = new RequestFilter();
   #requests = 0;
@@ -30,8 +30,8 @@ export class LinkMeter implements Listener {
   #start: Promise<WorkReading | undefined> | undefined;
   #end: Promise<WorkReading | undefined> | undefined;
 
-  constructor(readCpuMs: () => Promise<readonly number[]>, clock: Clock) {
-    this.#readCpuMs = readCpuMs;
+  constructor(readTimes: () => Promise<readonly LinkTimes[]>, clock: Clock) {
+    this.#readTimes = readTimes;
     this.#clock = clock;
   }
 
@@ -70,7 +70,7 @@ export class LinkMeter implements Listener {
   async #read(): Promise<WorkReading | undefined> {
     const own = { timeMs: this.#clock.now(), requests: this.#requests, serviceMs: this.#serviceMs };
     // Links that have failed make the run invalid elsewhere.
-    const processes = await this.#readCpuMs().catch(() => undefined);
+    const processes = await this.#readTimes().catch(() => undefined);
     return processes && { ...own, processes };
   }
 }
@@ -81,19 +81,23 @@ function subtract(later: WorkReading | undefined, earlier: WorkReading | undefin
     timeMs: later.timeMs - earlier.timeMs,
     requests: later.requests - earlier.requests,
     serviceMs: later.serviceMs - earlier.serviceMs,
-    processes: later.processes.map((cpuMs, at) => cpuMs - (earlier.processes[at] ?? 0)),
+    processes: later.processes.map(({ cpuMs, waitMs }, at) => ({
+      cpuMs: cpuMs - (earlier.processes[at]?.cpuMs ?? 0),
+      waitMs: waitMs - (earlier.processes[at]?.waitMs ?? 0),
+    })),
   };
 }
 
 /**
  * A request that is alone waits for the CPU time that links spend on it. Among others, it also waits for theirs. The low estimate
  * takes a link for a queue with a core of its own, where work takes 1 / (1 - utilisation) times as long. In the high estimate, all
- * requests in flight wait whenever a link works, as they do if they compete with it for the CPU.
+ * requests in flight wait whenever a link works or waits for a core, as they do if they compete with it for the CPU.
  */
 function estimateCost({ timeMs, requests, serviceMs, processes }: WorkReading, idle: WorkReading): LinkCost {
   const inFlight = Math.max(1, serviceMs / timeMs);
-  const parts = processes.map((totalMs, at) => ({
-    ownMs: Math.max(0, totalMs - ((idle.processes[at] ?? 0) * timeMs) / idle.timeMs) / requests,
+  const parts = processes.map(({ cpuMs: totalMs, waitMs }, at) => ({
+    ownMs: Math.max(0, totalMs - ((idle.processes[at]?.cpuMs ?? 0) * timeMs) / idle.timeMs) / requests,
+    slowdown: totalMs > 0 ? 1 + waitMs / totalMs : 1,
     stretch: Math.min(inFlight, timeMs / Math.max(0, timeMs - totalMs)),
   }));
   const [meanMs, cpuMs] = [serviceMs / requests, sum(parts, ({ ownMs }) => ownMs)];
@@ -103,6 +107,6 @@ function estimateCost({ timeMs, requests, serviceMs, processes }: WorkReading, i
     cpuMs,
     cores: (cpuMs * requests) / timeMs,
     lowMs: Math.min(meanMs, lowMs),
-    highMs: Math.min(meanMs, cpuMs * inFlight),
+    highMs: Math.min(meanMs, inFlight * sum(parts, ({ ownMs, slowdown }) => ownMs * slowdown)),
   };
 }

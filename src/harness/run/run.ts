@@ -156,7 +156,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const calls = system.calls && cleanup.use(new RunCalls(facts.members, scenario.loads, system.calls, clock));
   const parts = { system, metrics, folder, watch, generators, random, traces, members, calls, spanSources, warmUp, pointFiles };
   // The members of a cluster replicate beside a request, so the work of their links does not tell its delay.
-  const linkMeter = facts.services.length > 0 ? system.readLinkCpuMs && new LinkMeter(system.readLinkCpuMs, clock) : undefined;
+  const linkMeter = facts.services.length > 0 ? system.readLinkTimes && new LinkMeter(system.readLinkTimes, clock) : undefined;
   const measured = await measure(scenario, options, { ...parts, linkMeter });
 
   if (traces) onStep('collecting traces', 'collecting-traces');

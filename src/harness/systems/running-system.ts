@@ -5,6 +5,7 @@ import type { TraceCounts } from '../../telemetry/tracing.ts';
 import type { CallSource } from './links/call-report.ts';
 import type { SeenMember } from './members/seen-member.ts';
 import type { Part, Parts } from './parts.ts';
+import type { LinkTimes } from './links/link-times.ts';
 
 /** One instance of a service, as it is known before the system runs. */
 export interface Member {
@@ -99,12 +100,12 @@ export interface RunningSystem extends Parts {
   readonly seen?: readonly SeenMember[] | undefined;
   /** Notes on other observations, and on what could not be observed. Complete after `stop`. */
   readonly notes?: readonly string[] | undefined;
+  /** Present if the system has links. Resolves with the times of each of their processes, always in the same order. */
+  readonly readLinkTimes?: (() => Promise<readonly LinkTimes[]>) | undefined;
   /** The member that a fault is waiting for now, such as 'api-1 (CrashLoopBackOff)'. */
   readonly awaited?: string | undefined;
   /** Present if links read the calls between the system's services. Take its last report before `stop`. */
   readonly calls?: CallSource | undefined;
-  /** Present if the system has links. Resolves with the CPU time of each of their processes, always in the same order. */
-  readonly readLinkCpuMs?: (() => Promise<readonly number[]>) | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */

@@ -24,7 +24,7 @@ const linkCost = z.strictObject({
   cpuMs: ms.describe('CPU time of the links for one request, without what they use while there is no load'),
   cores: z.number().min(0).describe('The cores that this CPU time kept busy'),
   lowMs: ms.describe('Low estimate of the part of `meanMs` that links added'),
-  highMs: ms.describe('High estimate of it. The two differ if requests overlap'),
+  highMs: ms.describe('High estimate of it. The two differ if requests overlap, or if links wait for a core'),
 });
 export type LinkCost = z.infer<typeof linkCost>;
 

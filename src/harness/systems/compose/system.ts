@@ -287,7 +287,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     if (links === undefined) return;
     await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
     this.calls = links.observed;
-    this.readLinkCpuMs = () => links.readCpuMs();
+    this.readLinkTimes = () => links.readTimes();
     if (this.#options.observed !== undefined) return;
     this.network = links;
     this.proxies = true;

@@ -124,7 +124,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     if (carrier instanceof ContainerLinks) {
       this.proxies = true;
       this.calls = carrier.observed;
-      this.readLinkCpuMs = () => carrier.readCpuMs();
+      this.readLinkTimes = () => carrier.readTimes();
       if (this.#options.callReading !== undefined) this.requests = carrier;
     } else this.noteUnreadCalls(SWITCH_READS_NO_CALLS);
     this.sockets = this.#switch?.sockets;

@@ -6,6 +6,7 @@ import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
 import type { CallReading, RecordedCalls } from './requests/calls.ts';
 import type { DirectedRule, Direction, DirectionCounters } from './rule.ts';
+import type { LinkTimes } from './link-times.ts';
 
 /** Request and response types, by command. */
 export type Commands<All> = { readonly [name in keyof All]: { readonly ask: object; readonly answer: unknown } };
@@ -17,7 +18,7 @@ export interface LinkCommands extends NetworkCommands {
   readonly calls: { readonly ask: object; readonly answer: RecordedCalls };
   readonly observeCalls: { readonly ask: ObservationPlan; readonly answer: null };
   readonly takeReport: { readonly ask: object; readonly answer: PackedReport };
-  readonly cpuMs: { readonly ask: object; readonly answer: number };
+  readonly times: { readonly ask: object; readonly answer: LinkTimes };
 }
 
 /**

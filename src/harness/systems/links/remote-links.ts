@@ -9,6 +9,7 @@ import type { MemberChange } from './member-port.ts';
 import type { Commands, LinkCommands, LinkResponse, NetworkCommands } from './protocol.ts';
 import type { CallReading, RecordedCalls } from './requests/calls.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './rule.ts';
+import type { LinkTimes } from './link-times.ts';
 
 interface Pending {
   readonly resolve: (answer: never) => void;
@@ -123,8 +124,8 @@ export class RemoteLinks extends RemoteNetwork<LinkCommands> {
     return createCallSource(clock, [() => this.ask('takeReport', {})]);
   }
 
-  async readCpuMs(): Promise<number[]> {
-    return [await this.ask('cpuMs', {})];
+  async readTimes(): Promise<LinkTimes[]> {
+    return [await this.ask('times', {})];
   }
 
   /** Tells the links to a member what happens to it. Resolves when they accept or refuse connections as the member does. */

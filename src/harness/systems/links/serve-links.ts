@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { unreachable } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { readCpuMs } from './calls/call-observer.ts';
+import { readLinkTimes } from './link-times.ts';
 import type { LinkTable } from './link-table.ts';
 import type { Commands, LinkCommands, LinkResponse, RequestOf } from './protocol.ts';
 
@@ -53,8 +53,8 @@ export function carryOut(table: LinkTable, request: RequestOf<LinkCommands>): un
       return null;
     case 'takeReport':
       return table.takeReport();
-    case 'cpuMs':
-      return readCpuMs();
+    case 'times':
+      return readLinkTimes();
     case 'apply':
       table.apply(request.name, request.rules);
       return null;

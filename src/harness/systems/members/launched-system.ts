@@ -20,6 +20,7 @@ import { LinkProcess } from './link-process.ts';
 import type { SeenMember } from './seen-member.ts';
 import { type ProcessHandle, spawnWindtunnel } from './process-handle.ts';
 import type { ServerProcess } from './server-process.ts';
+import type { LinkTimes } from '../links/link-times.ts';
 
 export interface LocalSystemOptions {
   readonly systemId: string;
@@ -68,7 +69,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   proxies: true | undefined;
   requests: CallWitness | undefined;
   calls: CallSource | undefined;
-  readLinkCpuMs: (() => Promise<readonly number[]>) | undefined;
+  readLinkTimes: (() => Promise<readonly LinkTimes[]>) | undefined;
   sockets: Sockets | undefined;
   processes: ProcessControl = {
     crash: (member) => {
@@ -129,7 +130,7 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
     });
     this.network = this.#links.control;
     this.proxies = true;
-    this.readLinkCpuMs = () => known(this.#links, 'it was started').control.readCpuMs();
+    this.readLinkTimes = () => known(this.#links, 'it was started').control.readTimes();
     if (callReading !== undefined) {
       await this.#links.control.readCalls(callReading);
       this.requests = this.#links.control;

@@ -7,8 +7,8 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 
 /** A smaller share of the mean time is not mentioned. */
 const MIN_SHARE = 0.05;
-/** Links that use this much of a core compete with the system, so the high estimate counts. */
-const COMPETING_CORES = 0.2;
+/** The high estimate is far too high for a service that mostly waits. So it counts only from this share, and for busy links. */
+const HIGH = { share: 0.25, cores: 0.05 };
 
 const FIRST_STEPS: Readonly<Record<NonNullable<LinkUse['keptFor']>, string>> = {
   faults: 'leave out the faults and ',
@@ -19,9 +19,13 @@ const FIRST_STEPS: Readonly<Record<NonNullable<LinkUse['keptFor']>, string>> = {
 /** Returns one remark, or none if links added little. */
 export function describeLinkCost({ linkUse }: Pick<ScenarioResult, 'linkUse'>): string[] {
   const { cost, keptFor } = linkUse ?? {};
-  if (cost === undefined || (cost.cores < COMPETING_CORES ? cost.lowMs : cost.highMs) <= MIN_SHARE * cost.meanMs) return [];
+  if (cost === undefined || !isNoticeable(cost)) return [];
   const firstStep = keptFor === undefined ? '' : FIRST_STEPS[keptFor];
   return [`links (Windtunnel's proxies) ${describeAddedTime(cost)}. To measure without them, ${firstStep}use --read-calls off`];
+}
+
+function isNoticeable({ meanMs, cores, lowMs, highMs }: LinkCost): boolean {
+  return lowMs > MIN_SHARE * meanMs || (highMs > HIGH.share * meanMs && cores > HIGH.cores);
 }
 
 function describeAddedTime({ meanMs, cpuMs, lowMs, highMs }: LinkCost): string {

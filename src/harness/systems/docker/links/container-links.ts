@@ -23,6 +23,7 @@ import { isPodman } from '../docker-engine.ts';
 import { LinkContainer, type LinkNetwork, type LinkSetting, prepareLinkSetting } from './link-container.ts';
 import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
 import { mergeCalls, mergeCounters } from './merged-readings.ts';
+import type { LinkTimes } from '../../links/link-times.ts';
 
 export interface LinkedMember {
   readonly id: string;
@@ -124,8 +125,8 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     return mergeCalls(askedMs, await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {}))));
   }
 
-  readCpuMs(): Promise<number[]> {
-    return Promise.all([...this.#linked.values()].map(({ container }) => container.send('cpuMs', {})));
+  readTimes(): Promise<LinkTimes[]> {
+    return Promise.all([...this.#linked.values()].map(({ container }) => container.send('times', {})));
   }
 
   async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {

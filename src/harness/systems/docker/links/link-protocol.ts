@@ -34,7 +34,7 @@ export interface MemberPlace extends Listeners {
 
 export interface LinkContainerCommands extends Pick<
   LinkCommands,
-  'readCalls' | 'calls' | 'observeCalls' | 'takeReport' | 'cpuMs'
+  'readCalls' | 'calls' | 'observeCalls' | 'takeReport' | 'times'
 > {
   readonly start: { readonly ask: MemberLinksPlan; readonly answer: null };
   /** Names the member that has each IP address now. */
