@@ -36,6 +36,7 @@ import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../observe/m
 import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../result/schema.ts';
 import type { RunCalls } from './run-calls.ts';
 import { type Measured, provisionalResult } from './scenario-result.ts';
+import type { LinkMeter } from './link-meter.ts';
 import { readLinkResults } from './link-results.ts';
 import { MemberDetails } from './member-details.ts';
 import type { RunMembers } from './run-members.ts';
@@ -45,6 +46,7 @@ import { phaseOfOperation, PhaseTracker } from '../scenario/phases.ts';
 import { rateStepsOf } from '../scenario/rate-steps.ts';
 import { impossibleOn } from '../scenario/system-consistency.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { RouteNames } from '../systems/links/route-names.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';
@@ -93,6 +95,7 @@ export interface MeasuredParts {
   readonly traces: RunTraces | undefined;
   readonly members: RunMembers;
   readonly calls?: RunCalls | undefined;
+  readonly linkMeter?: LinkMeter | undefined;
   readonly spanSources: readonly SpanSource[];
   readonly warmUp: WarmUp | undefined;
   readonly pointFiles?: readonly PointFile[];
@@ -178,6 +181,7 @@ class Measurement {
       this.#details,
       this.#memberDetails,
       parts.calls,
+      parts.linkMeter,
     ];
     this.#recorder = new Recorder(
       phaseAt,
@@ -224,11 +228,13 @@ class Measurement {
     try {
       const [load, outcome] = await this.#together(this.#generate(), this.#disturb());
       const simulatedDisks = await disks?.finish(this.#recorder.writes.count);
-      await this.#details?.write(this.#parts.folder, this.#memberDetails?.finish(this.#startedWallMs));
-      return { ...this.#measured(load, outcome), simulatedDisks, links: await readLinkResults(this.#parts.system) };
+      const routeNames = this.#parts.calls?.routeNames ?? new RouteNames();
+      await this.#details?.write(this.#parts.folder, this.#memberDetails?.finish(this.#startedWallMs), routeNames);
+      return { ...this.#measured(load, outcome), simulatedDisks, links: await readLinkResults(this.#parts.system, routeNames) };
     } finally {
       disks?.stop();
       endReports();
+      this.#parts.linkMeter?.setBaseline(false);
       await this.#parts.calls?.endLoad();
       await this.#parts.members.end();
       await this.#metrics.stop();
@@ -281,9 +287,11 @@ class Measurement {
   #report(): void {
     const elapsedMs = this.#elapsedMs;
     const snapshot = this.#recorder.snapshot();
+    const phase = this.#tracker.phaseAt(elapsedMs);
+    this.#parts.linkMeter?.setBaseline(phase === 'baseline');
     this.#options.onProgress({
       elapsedMs,
-      phase: this.#tracker.phaseAt(elapsedMs),
+      phase,
       fault: [...this.#lasting.values()].at(-1),
       awaited: this.#parts.system.awaited,
       // Like the summary, the progress line shows the rate and the times of requests.

@@ -36,6 +36,7 @@ export interface SinglePass extends Disposable {
   playRound(): Promise<void>;
   /** Evaluates all rounds so far. */
   read(): Promise<PassReading>;
+  readonly routeNames?: RunCalls['routeNames'];
 }
 
 /** Without links, a pass still shows the sizes of the responses. */
@@ -55,6 +56,7 @@ export async function beginSinglePass(
   const gaps = source === undefined && linkGaps.length === 0 ? explainNoLinks(scenario) : linkGaps;
   let rounds = 0;
   return {
+    routeNames: calls.routeNames,
     async playRound() {
       rounds++;
       for (const each of await send()) calls.addRequest({ ...each, sentMs: each.sentMs - originMs, atMs: each.atMs - originMs });

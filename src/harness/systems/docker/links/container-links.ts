@@ -23,6 +23,7 @@ import { isPodman } from '../docker-engine.ts';
 import { LinkContainer, type LinkNetwork, type LinkSetting, prepareLinkSetting } from './link-container.ts';
 import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
 import { mergeCalls, mergeCounters } from './merged-readings.ts';
+import type { LinkTimes } from '../../links/link-times.ts';
 
 export interface LinkedMember {
   readonly id: string;
@@ -122,6 +123,10 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     const { clock } = this.#options;
     const askedMs = clock.now();
     return mergeCalls(askedMs, await Promise.all([...this.#linked.values()].map(({ container }) => container.send('calls', {}))));
+  }
+
+  readTimes(): Promise<LinkTimes[]> {
+    return Promise.all([...this.#linked.values()].map(({ container }) => container.send('times', {})));
   }
 
   async probe(direction: Direction, messages: number, timeoutMs: number): Promise<readonly number[]> {
