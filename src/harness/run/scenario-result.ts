@@ -11,7 +11,8 @@ import type { LoadSummary } from '../load/users/running-load.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import { observeCalls } from '../observe/calls/call-threshold.ts';
 import type { SystemWatch } from '../systems/watch.ts';
-import { type FaultFigures, UNAVAILABLE_GAP_MS } from '../load/statistics/fault-figures.ts';
+import { UNAVAILABLE_GAP_MS } from '../load/statistics/availability.ts';
+import type { FaultFigures } from '../load/statistics/fault-figures.ts';
 import { headlineOf } from '../load/statistics/headline.ts';
 import { loadResults } from '../load/statistics/load-results.ts';
 import type { LoadTimes } from '../load/statistics/load-times.ts';
@@ -351,6 +352,7 @@ function windowOf(record: FaultRecord, { figures: all, recorder }: ResultParts):
     operations: span.operations,
     errors: span.errors,
     ...(figures.unavailable !== undefined && { unavailableMs: figures.unavailable.ms, unavailableGapMs: UNAVAILABLE_GAP_MS }),
+    longestOutageMs: recorder.availability.longestOutage(span.startMs, windowEndMs, UNAVAILABLE_GAP_MS),
     ...(recovery?.kind === 'recovered' && { recoveredMs: recovery.afterMs }),
     ...(recovery?.kind === 'not-recovered' && { notRecovered: true }),
     ...(recovery?.kind === 'unknown' && { recoveryUnknown: recovery.reason }),

@@ -10,6 +10,7 @@ import { runLoads } from '../users/run-loads.ts';
 import type { Answer } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';
 import { arrivals, closedLoop, scenarioOf } from '../users/testing/fake-server.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 /** Delay and kind of the answer to an operation that came at `nowMs`. */
 type Server = (nowMs: number) => { readonly delayMs: number; readonly answer?: Answer };
@@ -302,5 +303,29 @@ describe('what a fault cost', () => {
       unavailable: { ms: 2_900, isFinal: true },
     });
     expect(soFar).toMatchObject({ recovery: undefined, windowEndMs: 8_000 });
+  });
+});
+
+describe("beside the server's own log", () => {
+  const isBad = (nowMs: number) => (nowMs >= 4_000 && nowMs < 5_000) || (nowMs >= 7_000 && nowMs < 9_000);
+  const slow = (nowMs: number) => (nowMs >= 4_000 && nowMs < 10_000 ? 610 : 10);
+  let requests = 0;
+
+  test.for<[string, number, Server]>([
+    ['is slow', 1, (nowMs) => ({ delayMs: slow(nowMs) })],
+    ['has a slow and a quick route', 1, (nowMs) => ({ delayMs: requests++ % 2 === 0 ? slow(nowMs) : 10 })],
+    ['freezes twice', 2, (nowMs) => (nowMs < 6_000 ? frozen(4_000, 5_000) : frozen(7_000, 9_000))(nowMs)],
+    ['is slow, and fails twice', 3, (nowMs) => ({ delayMs: slow(nowMs), ...(isBad(nowMs) && { answer: REFUSED }) })],
+  ])('a server that %s is unavailable for its %i longest gaps', async ([, count, respond]) => {
+    const log: number[] = [];
+    const server: Server = (nowMs) => {
+      const response = respond(nowMs);
+      if (response.answer === undefined) log.push(nowMs + response.delayMs);
+      return response;
+    };
+    const { first, recorder } = await figuresOf({ load: closedLoop(1, '14s', WRITES), server, faults: [[4_000, 10_000]] });
+    const gaps = log.map((atMs, at) => atMs - (log[at - 1] ?? 0)).toSorted((a, b) => b - a);
+    expect(first.figures.unavailable?.ms).toBe(sum(gaps.slice(0, count)));
+    expect(recorder.availability.longestOutage(4_000, 13_000, 200)).toBe(gaps[0]);
   });
 });

@@ -6,9 +6,7 @@ import type { FaultSpan } from './fault-spans.ts';
 import type { RecoveryTime } from './p99-recovery.ts';
 import type { Recorder } from './recorder.ts';
 import type { Wait } from './success-times.ts';
-
-/** Shorter stretches without a success do not count as unavailability. */
-export const UNAVAILABLE_GAP_MS = 200;
+import { UNAVAILABLE_GAP_MS } from './availability.ts';
 
 /** A duration that measures a fault's impact, in milliseconds. While `isFinal` is false, it may still grow. */
 export interface Figure {

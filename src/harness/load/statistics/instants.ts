@@ -15,6 +15,11 @@ export class InstantSet {
     this.#bits[word] = (this.#bits[word] as number) | (1 << (slot & 31));
   }
 
+  /** Whether the set has the millisecond `slot`, a whole number >= 0. */
+  has(slot: number): boolean {
+    return ((this.#bits[slot >>> 5] ?? 0) & (1 << (slot & 31))) !== 0;
+  }
+
   /** Returns the first millisecond in the set that is at or after `slot`, a whole number >= 0. */
   next(slot: number): number | undefined {
     // In the slot's own 32-bit word, ignore the bits before the slot. In later words, all bits count.

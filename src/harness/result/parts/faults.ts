@@ -40,8 +40,9 @@ export const faultWindow = z.strictObject({
   unavailableMs: ms
     .optional()
     .describe(
-      'Milliseconds of the window in which operations were due and none succeeded: the sum of stretches beyond unavailableGapMs',
+      'Milliseconds of the window in which operations were due and none succeeded: the sum of stretches beyond unavailableGapMs. Of the stretches between the successes of a slow period, only the longest counts',
     ),
+  longestOutageMs: ms.optional().describe('The longest of those stretches; absent in results of older versions'),
   unavailableGapMs: ms.optional().describe('Gaps up to this long are not counted. Longer gaps are counted in full'),
   recoveredMs: ms
     .optional()

@@ -26,6 +26,14 @@ describe('in a few sentences', () => {
     expect(fault).toContain('no request succeeded for 2.8s in all, in several gaps');
   });
 
+  test.for([
+    [2_800, /no request succeeded for 2.8s, new/],
+    [900, /no request succeeded for 900ms at a time \(2.8s in all\)/],
+  ] as const)('the longest outage, %i ms, comes before the sum', ([longestOutageMs, expected]) => {
+    const [fault] = of(({ faults: [first] }) => Object.assign(first ?? {}, { unavailableMs: 2_800, longestOutageMs }));
+    expect(fault).toMatch(expected);
+  });
+
   test('the fault that cost most stands for all', () => {
     const [fault] = of(({ faults: [first], faults }) => {
       faults.push({

@@ -57,12 +57,16 @@ export function namesInShort(names: readonly string[]): string {
   return names.length <= 4 ? names.join(', ') : `${names.slice(0, 2).join(', ')} and ${formatCount(names.length - 2)} more`;
 }
 
-/**
- * Formats the time without successes. If that time is at least twice the longest gap between writes, it must be a sum of several
- * gaps, and the text says so.
- */
-export function unavailableWords(unavailableMs: number, { longestWriteGapMs = Infinity }: Partial<FaultWindow>): string {
-  return `${formatDuration(unavailableMs)}${unavailableMs >= 2 * longestWriteGapMs ? ' in all, in several gaps' : ''}`;
+/** Formats the longest time without a success, and the sum if there were several such times. */
+export function unavailableWords(unavailableMs: number, { longestOutageMs, longestWriteGapMs }: Partial<FaultWindow>): string {
+  const total = formatDuration(unavailableMs);
+  if (longestOutageMs !== undefined) {
+    const longest = formatDuration(longestOutageMs);
+    return longest === total ? total : `${longest} at a time (${total} in all)`;
+  }
+  // An older result has only the sum. The longest gap between writes may show that it has several parts.
+  if (longestWriteGapMs === undefined) return `${total} in all`;
+  return unavailableMs >= 2 * longestWriteGapMs ? `${total} in all, in several gaps` : total;
 }
 
 /** Describes the fault that caused the longest outage, or else the most errors. */
