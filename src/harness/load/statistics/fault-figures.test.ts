@@ -122,7 +122,7 @@ describe('what a fault cost', () => {
     test('responses that stay slow have not recovered', async () => {
       const slow: Server = (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 100 });
       const { first } = await figuresOf({ load, server: withPause(slow, 1_300), faults: [[5_000, 6_000]] });
-      expect(first.recovery).toEqual({ kind: 'not-recovered' });
+      expect(first.recovery?.kind).toBe('not-recovered');
     });
 
     test('an outage counts from the first operation that waits', async () => {
@@ -177,7 +177,7 @@ describe('what a fault cost', () => {
 
   test('response times that stay high: not recovered', async () => {
     const { first } = await figuresOf({ server: (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 13 }), faults: [[5_000, 6_000]] });
-    expect(first.recovery).toEqual({ kind: 'not-recovered' });
+    expect(first.recovery).toEqual({ kind: 'not-recovered', atLeastMs: 8_100 });
     expect(first.figures.recovered?.isFinal).toBe(false);
     // Within 20 % counts as recovered.
     const near = await figuresOf({ server: (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 11.9 }), faults: [[5_000, 6_000]] });
@@ -204,7 +204,7 @@ describe('what a fault cost', () => {
   test('failing fast is no recovery, whatever the response times', async () => {
     const refusing: Server = (nowMs) => (nowMs < 5_000 ? { delayMs: 10 } : { delayMs: 1, answer: REFUSED });
     const { first } = await figuresOf({ server: refusing, faults: [[5_000, 6_000]] });
-    expect(first.recovery).toEqual({ kind: 'not-recovered' });
+    expect(first.recovery).toEqual({ kind: 'not-recovered', atLeastMs: 8_100 });
     // No write succeeded again, so the first one took at least until the end.
     expect(first.figures.first_write?.isFinal).toBe(false);
     expect(first.figures.first_write?.ms).toBeGreaterThanOrEqual(9_990);
@@ -260,7 +260,7 @@ describe('what a fault cost', () => {
       ],
     });
     expect(figures.map(({ recovery }) => recovery)).toEqual([
-      { kind: 'not-recovered' },
+      { kind: 'not-recovered', atLeastMs: 2_100 },
       { kind: 'unknown', reason: 'the load went on for 800ms until the next fault or its end, less than 2.0s' },
       { kind: 'recovered', afterMs: 0 },
     ]);

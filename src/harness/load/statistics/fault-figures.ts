@@ -53,7 +53,7 @@ export function faultFigures(source: FigureSource, elections: readonly Election[
           write_gap: final(source.writes.longestGap(startMs, windowEndMs)),
         }),
         unavailable: final(source.availability.unavailable(startMs, windowEndMs, UNAVAILABLE_GAP_MS)),
-        ...recoveredFigure(span, recovery, untilMs),
+        ...recoveredFigure(recovery),
       },
     };
   });
@@ -107,9 +107,9 @@ function recoveryOf(
   return recovery.after(endMs, nextMs);
 }
 
-function recoveredFigure({ endMs }: FaultSpan, recovery: RecoveryTime | undefined, untilMs: number) {
-  if (endMs === undefined || recovery === undefined || recovery.kind === 'unknown') return {};
-  return { recovered: recovery.kind === 'recovered' ? final(recovery.afterMs) : { ms: untilMs - endMs, isFinal: false } };
+function recoveredFigure(recovery: RecoveryTime | undefined) {
+  if (recovery === undefined || recovery.kind === 'unknown') return {};
+  return { recovered: recovery.kind === 'recovered' ? final(recovery.afterMs) : { ms: recovery.atLeastMs, isFinal: false } };
 }
 
 function final(ms: number): Figure {

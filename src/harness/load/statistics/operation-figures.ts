@@ -32,7 +32,7 @@ export type MeasuredCells = Pick<Measurements, 'measured' | 'steps'>;
 
 /**
  * The observed value of a threshold. With `undecided`, the threshold has neither passed nor failed, and `note` says why.
- * Otherwise the threshold is judged by `observed`, and fails if `observed` is absent.
+ * Otherwise the threshold is judged by `observed`. Without `observed`, it fails if there are `untimed` operations.
  */
 export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided' | 'untimed' | 'fewSamples'>;
 

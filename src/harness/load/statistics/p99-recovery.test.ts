@@ -24,7 +24,7 @@ test('what was slow, dropped or never answered counts against a window, whatever
   }
   expect(recovery.limitMs).toBeCloseTo(24, 0);
   expect(recovery.after(4_000, 9_000)).toEqual({ kind: 'recovered', afterMs: 1_600 });
-  expect(recovery.after(4_000, 7_000)).toEqual({ kind: 'not-recovered' });
+  expect(recovery.after(4_000, 7_000)).toEqual({ kind: 'not-recovered', atLeastMs: 1_600 });
 });
 
 test('what was due before the first fault and answered in it is not the baseline', () => {

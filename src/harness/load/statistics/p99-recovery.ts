@@ -26,7 +26,8 @@ const FALSE_ALARMS = 1_000;
 export type RecoveryTime =
   /** `afterMs` is the time from the end of the fault to the first normal window, in steps of 100 ms. */
   | { readonly kind: 'recovered'; readonly afterMs: number }
-  | { readonly kind: 'not-recovered' }
+  /** `atLeastMs` is the lowest `afterMs` that a longer load could have shown. */
+  | { readonly kind: 'not-recovered'; readonly atLeastMs: number }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /** Measures the recovery of p99. All instants are milliseconds from the start of the scenario, >= 0. */
@@ -112,15 +113,17 @@ export class P99Recovery {
     }
     let normal = 0;
     let begin = first;
+    let lastSlow: number | undefined;
     for (let at = first; at + WINDOW_SLICES <= end; at++) {
       const state = this.#judgeWindow(at);
-      if (state === 'slow') normal = 0;
+      if (state === 'slow') [normal, lastSlow] = [0, at];
       if (state !== 'normal') continue;
       if (normal++ === 0) begin = at;
       if (normal > HOLD_SLICES - WINDOW_SLICES)
         return { kind: 'recovered', afterMs: begin === first ? 0 : begin * SLICE_MS - faultEndMs };
     }
-    return { kind: 'not-recovered' };
+    if (lastSlow === undefined) return { kind: 'unknown', reason: 'too few operations were due after the fault' };
+    return { kind: 'not-recovered', atLeastMs: (lastSlow + 1) * SLICE_MS - faultEndMs };
   }
 
   /**

@@ -67,8 +67,9 @@ export function applyScriptPolicy(
   }
   if (type === 'counter') return { ...base, observed: 0, passed: holds(0, expression) };
   // k6 judges an empty trend or gauge as 0, and skips an empty rate. One that passes gets a warning instead of the note.
-  const passed = test?.onlyThresholds === true && (type === 'rate' || holds(0, expression));
-  return { ...base, ...(!passed && { note: 'no sample has this metric and these tags' }), passed };
+  const passesInK6 = type === 'rate' || holds(0, expression);
+  if (passesInK6 && test?.onlyThresholds === true) return { ...base, passed: true };
+  return { ...base, note: 'no sample has this metric and these tags', ...(passesInK6 && { undecided: true }), passed: false };
 }
 
 /** Says why a series differs from the tables of the same run. */

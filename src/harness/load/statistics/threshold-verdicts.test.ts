@@ -111,9 +111,15 @@ describe('thresholds', () => {
     ['operations{phase:after}', 'count==0'],
     ['dropped_iterations{phase:after}', 'rate==0'],
     ['response_time{operation:cas,phase:baseline}', 'avg<500'],
-  ])('%s %s: nothing was measured, so it failed', (metric, threshold) => {
-    const { untimed: _, ...result } = observed(metric, threshold, recorder) ?? {};
-    expect(result).toEqual({ metric, threshold, passed: false, aborted: false });
+  ])('%s %s: nothing was measured, so it is undecided, unless its operations failed', (metric, threshold) => {
+    const { untimed, ...result } = observed(metric, threshold, recorder) ?? {};
+    expect(result).toEqual({
+      metric,
+      threshold,
+      passed: false,
+      aborted: false,
+      ...(untimed === undefined && { undecided: true }),
+    });
   });
 
   test('a threshold on times says how many of its operations have no time', () => {
@@ -226,9 +232,15 @@ describe('thresholds on errors', () => {
   );
 
   test.each(['errors{load:b}', 'errors{phase:after}', 'errors{code:x,phase:recovery}'])(
-    '%s: no operations, so it failed',
+    '%s: no operations, so it is undecided',
     (metric) =>
-      expect(observed(metric, 'count==0', recorder)).toEqual({ metric, threshold: 'count==0', passed: false, aborted: false }),
+      expect(observed(metric, 'count==0', recorder)).toEqual({
+        metric,
+        undecided: true,
+        threshold: 'count==0',
+        passed: false,
+        aborted: false,
+      }),
   );
 });
 
@@ -236,7 +248,7 @@ describe('thresholds on errors', () => {
 function fault(kind: string, figures: Partial<Record<FaultMetric, number | 'never'>>): FaultFigures {
   const figure = (ms: number | 'never') => (ms === 'never' ? { ms: 5_000, isFinal: false } : { ms, isFinal: true });
   return {
-    span: { kind, target: 'leader', startMs: 1_000, carriedOutMs: 1_000, endMs: 2_000, operations: 0, errors: 0 },
+    span: { kind, target: 'leader', startMs: 1_000, carriedOutMs: 1_000, endMs: 2_000, operations: 100, errors: 0 },
     windowEndMs: 3_000,
     overlaps: false,
     recovery: undefined,
@@ -283,8 +295,29 @@ describe('thresholds on what faults cost', () => {
     ['election{fault:pause}', 'max<10000'],
     ['operations_lost', 'count==0'],
   ])('%s %s: what is not known is no pass', (metric, threshold) =>
-    expect(result(metric, threshold)).toEqual({ metric, threshold, passed: false, aborted: false }),
+    expect(result(metric, threshold)).toMatchObject({ passed: false, undecided: true }),
   );
+
+  const LEADER_LOST = { errors: 100, threat: { successors: ['n2'], force: 2 } };
+
+  test.for([
+    ['recovered', 'max<4000', { recovered: 'never' }, {}, 'failed'],
+    ['recovered', 'max<4000', {}, {}, 'undecided'],
+    ['first_write', 'max<4000', { first_write: 'never' }, { errors: 100 }, 'failed'],
+    ['first_write', 'max<6000', { first_write: 'never' }, { errors: 100 }, 'undecided'],
+    ['first_write', 'max<4000', { first_write: 'never' }, {}, 'undecided'],
+    ['first_write', 'max<4000', {}, { errors: 100 }, 'undecided'],
+    ['write_gap', 'max<1000', { write_gap: 2_000 }, { operations: 0 }, 'undecided'],
+    ['unavailable', 'max<1000', { unavailable: 0 }, { operations: 0 }, 'undecided'],
+    ['unavailable', 'max<1000', { unavailable: 2_000 }, { operations: 0 }, 'failed'],
+    ['election', 'max<1000', { first_write: 'never' }, LEADER_LOST, 'failed'],
+    ['election', 'max<1000', { first_write: 100 }, LEADER_LOST, 'undecided'],
+  ] as const)('%s %s with the figures %j and %j is %s', ([metric, threshold, figures, span, expected]) => {
+    const crash = fault('crash', figures);
+    const findings = { faults: [{ ...crash, span: { ...crash.span, ...span } }] };
+    const [judged] = evaluateThresholds(parsed({ [metric]: [threshold] }, CRASH_AND_PAUSE), recorder, DURATIONS, findings);
+    expect([judged?.passed, judged?.undecided === true]).toEqual([false, expected === 'undecided']);
+  });
 
   test('operations lost are those that the checkers found', () => {
     expect(result('operations_lost', 'count==0', 0)).toMatchObject({ observed: 0, passed: true });

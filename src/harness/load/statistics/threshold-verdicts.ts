@@ -1,6 +1,5 @@
 // Judges measurements by the thresholds of a scenario and of its k6 script, at the end and during the run.
 
-import { sum } from '../../../runtime/sum.ts';
 import type { ThresholdResult } from '../../result/schema.ts';
 import type { ScriptThreshold } from '../../scenario/k6/valid-script.ts';
 import {
@@ -44,6 +43,7 @@ import {
   timesOf,
   untimedOperations,
 } from './operation-figures.ts';
+import { observeFaults } from './fault-threshold.ts';
 
 export type { Observation };
 
@@ -100,7 +100,7 @@ interface Evidence {
 
 /**
  * Evaluates the thresholds in order. A threshold on times judges only successes, unless it names an outcome. Without any
- * measurement, a threshold fails and `observed` is absent. script-policy.ts has what differs for the thresholds of a k6 script.
+ * measurement, it is undecided and `observed` is absent. script-policy.ts has what differs for the thresholds of a k6 script.
  * @param aborted thresholds that ended the run, from LiveThresholds
  */
 export function evaluateThresholds(
@@ -126,8 +126,11 @@ export function evaluateThresholds(
       passed && leavesOutWarmup(threshold)
         ? observe(threshold, { measurements, runningTime, findings, view: 'whole' })
         : undefined;
+    // If every selected operation failed, the system is to blame for the missing times.
+    const isUnmeasured = result.observed === undefined && result.untimed === undefined && !result.aborted;
     return {
       ...result,
+      ...(isUnmeasured && { undecided: true }),
       ...(whole?.observed !== undefined && !holds(whole.observed, threshold.expression) && { withWarmUp: whole.observed }),
       ...coveredBy(threshold, ofScenario, measurements),
     };
@@ -263,7 +266,12 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
   const { tags } = selector;
   const { measurements, runningTime, findings, view } = evidence;
   if (isResourceMetric(selector.name)) return findings.resources?.(selector.name, tags, expression);
-  if (isFaultMetric(selector.name)) return ofFaults(selector.name, tags, findings.faults, expression.aggregation);
+  if (isFaultMetric(selector.name))
+    return observeFaults(
+      selector.name,
+      findings.faults.filter((fault) => concerns(fault, tags)),
+      expression,
+    );
   switch (selector.name) {
     case 'response_time':
     case 'request_time':
@@ -315,30 +323,6 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
 function kneeFor(knee: Knee | undefined, { operator }: ThresholdExpression): number | undefined {
   if (knee === undefined) return undefined;
   return knee.exact || operator === '>' || operator === '>=' ? knee.rate : undefined;
-}
-
-/** Aggregates a figure over the faults. Undefined if any fault lacks a final figure, so that the threshold fails. */
-function ofFaults(
-  metric: FaultMetric,
-  tags: ThresholdTags,
-  faults: readonly FaultFigures[],
-  aggregation: Aggregation,
-): number | undefined {
-  const figures = faults.filter((fault) => concerns(fault, tags)).map((fault) => fault.figures[metric]);
-  // For `election`, skip faults without a value. Most faults cause no election, which is not a missing measurement.
-  const wanted = metric === 'election' ? figures.filter((figure) => figure !== undefined) : figures;
-  const values = wanted.flatMap((figure) => (figure?.isFinal === true ? [figure.ms] : [])).sort((a, b) => a - b);
-  if (values.length === 0 || values.length < wanted.length) return undefined;
-  switch (aggregation.kind) {
-    case 'min':
-      return values[0];
-    case 'avg':
-      return sum(values) / values.length;
-    case 'med':
-      return values[(values.length - 1) >> 1];
-    default:
-      return values.at(-1);
-  }
 }
 
 /** Returns the largest figure of any fault so far. A figure that is not final counts too, because it can only grow. */

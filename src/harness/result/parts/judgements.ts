@@ -47,7 +47,7 @@ export type CheckedOperations = z.infer<typeof checkedOperations>;
 export const thresholdResult = z.strictObject({
   metric: z.string().describe('Such as response_time{phase:recovery}'),
   threshold: z.string().describe('Such as p(99)<500'),
-  observed: z.number().optional().describe('Absent when nothing was measured; the threshold then failed'),
+  observed: z.number().optional().describe('Absent when nothing was measured; the threshold has then not passed'),
   isDefault: z.literal(true).optional().describe('A default threshold, which the scenario may replace'),
   onlyWarns: z.literal(true).optional().describe('A default threshold that does not count, because a k6 script judges the run'),
   script: metricKind

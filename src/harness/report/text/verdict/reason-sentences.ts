@@ -107,6 +107,8 @@ function describeThreshold(reason: ReasonOf<'threshold'>, scenario: ScenarioResu
   // If nothing was observed, show the threshold's note instead of the value, because only the note explains the result.
   const why = observed === undefined ? (note ?? observedText(result)) : observedText(result);
   if (reason.kind === 'threshold') return `threshold ${metric} ${threshold} did not hold: ${why}`;
+  if (observed === undefined && note === undefined)
+    return `threshold ${metric} ${threshold} could not be decided: ${why}. Check its tags, or let the load run for longer`;
   const doubt = observed === undefined || note === undefined ? why : `${why}, ${note}`;
   return `threshold ${metric} ${threshold} could not be decided: ${doubt}`;
 }
