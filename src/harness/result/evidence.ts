@@ -105,3 +105,12 @@ export function isAboutFailures({ metric, script }: Pick<ThresholdResult, 'metri
 export function describeUnproven({ kind, target, proof }: ScenarioResult['faults'][number]): string {
   return `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`;
 }
+
+export type InvalidKind = NonNullable<ScenarioResult['invalidKinds']>[number];
+
+/** Returns the kind of each entry of `invalid`. In an older result, only the sentences tell. */
+export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults }: ScenarioResult): InvalidKind[] {
+  if (invalidKinds !== undefined) return invalidKinds;
+  const unproven = faults.map(describeUnproven);
+  return invalid.map((text) => (lateness.includes(text) ? 'lateness' : unproven.includes(text) ? 'unproven-fault' : 'other'));
+}

@@ -198,6 +198,10 @@ const scenarioResult = z.strictObject({
   checks: z.array(checkResult).describe("Verdicts of the correctness checkers. A flow's named checks are in ownMetrics"),
   checked: checkedOperations.optional().describe('What the verdict on correctness rests on; absent in results of older versions'),
   invalid: z.array(z.string()).describe('Why the numbers of this run must not be used; empty when they may'),
+  invalidKinds: z
+    .array(z.enum(['lateness', 'unproven-fault', 'other']))
+    .optional()
+    .describe('The kind of each entry of `invalid`; absent without any, and in results of older versions'),
   lateness: z
     .array(z.string())
     .optional()

@@ -442,6 +442,7 @@ class Measurement {
         ...(onlyWarns ? [] : unfinished),
         ...this.#problems({ faults, skipped }),
       ],
+      unproven: faults.filter(({ proof }) => !proof.proven && !this.#stop.aborted).map(describeUnproven),
     };
   }
 
@@ -456,13 +457,8 @@ class Measurement {
   /** Returns the reasons why the measurement is invalid. Generators that fell behind their schedule are checked elsewhere. */
   #problems({ faults, skipped }: FaultsOutcome): string[] {
     const isAborted = this.#stop.aborted;
-    const unproven = faults.filter(({ proof }) => !proof.proven && !isAborted);
     const { others } = findMemberFailures(this.#parts.system.events, faults, this.#startedWallMs);
-    return [
-      ...skipProblems(this.#scenario, faults.length, skipped, isAborted),
-      ...unproven.map(describeUnproven),
-      ...new SystemWatch(others).surprises,
-    ];
+    return [...skipProblems(this.#scenario, faults.length, skipped, isAborted), ...new SystemWatch(others).surprises];
   }
 }
 

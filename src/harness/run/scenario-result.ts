@@ -26,7 +26,7 @@ import { memberMetrics } from '../observe/metrics/member-charts.ts';
 import { figuresOf, type MemberSeries } from '../observe/metrics/member-metrics.ts';
 import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
 import type { MemberResources } from '../result/parts/members.ts';
-import { isAboutFailures } from '../result/evidence.ts';
+import { type InvalidKind, isAboutFailures } from '../result/evidence.ts';
 import type {
   MemberFailure,
   CheckedOperations,
@@ -90,6 +90,8 @@ export interface Measured {
   readonly links?: ScenarioResult['links'];
   /** Reasons why the measurement is invalid. */
   readonly invalid: string[];
+  /** A further such reason for each fault without a proof. */
+  readonly unproven: readonly string[];
   /** How the generators were late. Whether that makes the run invalid depends on the thresholds. */
   readonly lateness?: Pick<LatenessInput, 'problems' | 'hasUnsent'> & { readonly wasDelayed?: boolean };
 }
@@ -129,7 +131,12 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     scenario.script?.onlyThresholds === true
       ? judgeGeneratorsOfScript(problems, wasDelayed ? spoiled : [])
       : judgeGenerators({ problems, hasUnsent, spoiled, seeksKnee: saturation !== undefined });
-  const invalid = [...late.invalid, ...parts.invalid, ...(saturation === undefined ? [] : saturationProblems(saturation, own))];
+  const { invalid, invalidKinds } = listInvalid([
+    ['lateness', late.invalid],
+    ['other', parts.invalid],
+    ['unproven-fault', parts.unproven],
+    ['other', saturation === undefined ? [] : saturationProblems(saturation, own)],
+  ]);
   const checked = checkedOperations(scenario, recorder);
   const nodes = nodesVerdict(checks);
   const variables = variablesOf(scenario);
@@ -172,6 +179,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     checks,
     checked,
     invalid,
+    ...(invalid.length > 0 && { invalidKinds }),
     ...(late.lateness.length > 0 && { lateness: late.lateness }),
     verdicts: {
       fast: invalid.length > 0 ? 'invalid' : speed(thresholds.filter(({ onlyWarns }) => onlyWarns !== true)),
@@ -183,6 +191,16 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     },
     historyFiles: [...parts.historyFiles],
     metricsFile: parts.metricsFile,
+  };
+}
+
+function listInvalid(groups: readonly (readonly [InvalidKind, readonly string[]])[]): {
+  invalid: string[];
+  invalidKinds: InvalidKind[];
+} {
+  return {
+    invalid: groups.flatMap(([, texts]) => texts),
+    invalidKinds: groups.flatMap(([kind, texts]) => texts.map(() => kind)),
   };
 }
 

@@ -1,7 +1,7 @@
 // Decides whether a scenario has passed. The exit code, every report and `hunt` are based on these reasons.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
+import { classifyInvalid, hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
@@ -86,8 +86,8 @@ function judgeChecks({ checks, verdicts }: ScenarioResult, verdict: 'violated' |
 }
 
 /** Warns of a late generator, unless it has made the run invalid. */
-function warnOfLateness({ lateness = [], invalid }: ScenarioResult): Reason[] {
-  const isWarned = lateness.length > 0 && !lateness.some((text) => invalid.includes(text));
+function warnOfLateness(scenario: ScenarioResult): Reason[] {
+  const isWarned = (scenario.lateness ?? []).length > 0 && !classifyInvalid(scenario).includes('lateness');
   return isWarned ? [{ kind: 'late-generator', exitCode: EXIT.passed }] : [];
 }
 

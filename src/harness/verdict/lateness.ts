@@ -7,6 +7,7 @@ import type { Reason } from '../result/parts/reasons.ts';
 import { isUnanswered, type Silence } from '../result/parts/subjects.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { parseExpression, parseMetric } from '../scenario/thresholds.ts';
+import { classifyInvalid } from '../result/evidence.ts';
 
 /** Metrics that are a rate whatever their aggregation. A flow's own trend counts too, because most trends are times. */
 const RATES: ReadonlySet<string> = new Set(['event_rate', 'knee', 'cpu', 'disk_read', 'disk_written', 'trend']);
@@ -121,6 +122,6 @@ function describeLoss(spoiled: readonly ThresholdResult[], hasUnsent: boolean, s
 }
 
 /** Whether a reason says that a late generator made the scenario invalid. */
-export function isLateness(reason: Reason, { invalid, lateness = [] }: Pick<ScenarioResult, 'invalid' | 'lateness'>): boolean {
-  return reason.kind === 'invalid' && lateness.includes(invalid[reason.invalid] ?? '');
+export function isLateness(reason: Reason, scenario: ScenarioResult): boolean {
+  return reason.kind === 'invalid' && classifyInvalid(scenario)[reason.invalid] === 'lateness';
 }

@@ -6,7 +6,7 @@ import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
 import { type Finding, type Hunt, HUNT_VERSION, type HuntFailure, type HuntTry } from '../../result/documents/hunt.ts';
 import { withoutIdle } from './choices.ts';
 import { drawPlan } from './draw.ts';
-import { CUT_SHORT, type Outcome } from './outcome.ts';
+import type { Outcome } from './outcome.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
 import { describeFault, describeLoadSizes } from './describe-plan.ts';
@@ -154,7 +154,8 @@ class Hunter {
       outcome: outcome.findings.length > 0 ? 'failed' : outcome.doubts.length > 0 ? 'invalid' : 'passed',
       ...outcome,
       // An interrupted try is invalid because of the interruption, so report only that reason.
-      ...(this.#options.signal.aborted && outcome.doubts.length > 0 && { doubts: [CUT_SHORT] }),
+      ...(this.#options.signal.aborted &&
+        outcome.doubts.length > 0 && { doubts: ['the hunt was interrupted during this try'], wasInterrupted: true }),
     };
     this.#tries.push(played);
     return played;

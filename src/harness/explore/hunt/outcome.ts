@@ -23,9 +23,6 @@ export interface Outcome extends Pick<HuntTry, 'findings' | 'doubts' | 'faults' 
   readonly missed?: readonly { readonly kind: string; readonly atMs: number; readonly why: 'skipped' | 'unproven' }[];
 }
 
-/** The reason why an interrupted try is invalid. Do not change the text: stored hunts contain it, and code matches it. */
-export const CUT_SHORT = 'the hunt was interrupted during this try';
-
 const FAILED_CHECK = 'a check of a flow fails';
 
 /** Returns a run's outcome. Correctness violations are listed first, and count even if the run is otherwise invalid. */

@@ -8,7 +8,6 @@ import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/documents/hunt.ts';
 import { type Announced, findMissingEvidence } from './hunt.ts';
-import { CUT_SHORT } from './outcome.ts';
 
 /** The paths of a failure's report and scenario, and the command that repeats it. */
 export interface Left {
@@ -145,8 +144,8 @@ function searchLines({ tries }: Hunt, style: Style, width: number): string[] {
   ];
 }
 
-function wasCutShort({ doubts }: HuntTry): boolean {
-  return doubts[0] === CUT_SHORT;
+function wasCutShort({ wasInterrupted }: HuntTry): boolean {
+  return wasInterrupted === true;
 }
 
 function doubtLines({ tries, status }: Hunt, width: number): string[] {

@@ -2,8 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
-import { NO_EARLIER_SUCCESS } from '../../faults/scheduling/begin-fault.ts';
-import { describeUnproven } from '../../result/evidence.ts';
+import { classifyInvalid, describeUnproven } from '../../result/evidence.ts';
 import { judgeCallerExit } from './caller-exits.ts';
 import { isFailedRestart } from './detectors/dies.ts';
 import type { RowEvidence } from './evidence.ts';
@@ -44,11 +43,11 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
 
 /** Returns why the run's figures are wrong, or undefined. Unproven faults keep a row from passing, but hide no weakness. */
 export function whyMismeasured({ result, giveUpMs }: RowEvidence): string | undefined {
-  const unproven = result.faults.map(describeUnproven);
+  const kinds = classifyInvalid(result);
   // Detectors judge times, so a late generator counts here even if it gave the run only a warning. Callers that give up
   // have a short timeout, which makes that warning too strict, so the premise of their rows judges the generator.
   return (
-    result.invalid.find((reason) => !unproven.includes(reason)) ?? (giveUpMs === undefined ? result.lateness?.[0] : undefined)
+    result.invalid.find((_, at) => kinds[at] !== 'unproven-fault') ?? (giveUpMs === undefined ? result.lateness?.[0] : undefined)
   );
 }
 
@@ -60,7 +59,7 @@ export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | 
   if (sick !== undefined) return `\`${sick.name}\` failed before the fault: ${describeFailures(sick.before)}`;
   if (operations.every(({ before }) => countCalls(before).succeeded === 0)) return 'no request succeeded before the fault';
   // The first iteration of a flow also logs in, so it takes longer than those of the survey.
-  if (fault.proof.observations.includes(NO_EARLIER_SUCCESS)) return 'no iteration had succeeded before the fault: raise --warmup';
+  if (fault.proof.beforeAnySuccess === true) return 'no iteration had succeeded before the fault: raise --warmup';
   const slow = operations.find(({ calls, before }) => {
     const early = calls.filter(({ startMs }) => startMs >= warmupMs && startMs < warmupMs + 1_000);
     return early.length >= MIN_EARLY_CALLS && before.length < early.length / 2;

@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { NO_EARLIER_SUCCESS } from '../../faults/scheduling/begin-fault.ts';
 import { ServiceTrace } from '../../observe/traces/testing/service-trace.ts';
 import type { KeptTrace } from '../../result/parts/traces.ts';
 import type { Resilience } from '../../result/documents/resilience.ts';
@@ -280,7 +279,7 @@ describe('a row is not tested, and the exit code is 96', () => {
     [
       'raise --warmup',
       'reset',
-      { result: (_, fault) => ({ faults: [{ ...fault, proof: { proven: false, observations: [NO_EARLIER_SUCCESS] } }] }) },
+      { result: (_, fault) => ({ faults: [{ ...fault, proof: { proven: false, observations: [], beforeAnySuccess: true } }] }) },
     ],
     ['failed before the fault', 'reset', { respond: (r) => r.run > 0 && FAILS }],
     ['api-1 ended', 'reset', { result: () => ({ casualties: [ended(100)] }) }],

@@ -17,6 +17,7 @@ interface FaultProof {
   readonly proven: boolean;
   /** Sentences that say what was observed. */
   readonly observations: readonly string[];
+  readonly beforeAnySuccess?: true;
 }
 
 export interface ActiveFault {
@@ -59,7 +60,11 @@ export async function beginFault(fault: UntimedFault, whole: FaultSurroundings):
     },
     async proof() {
       const all = [loadedBefore(succeeded), ...(await effectOf(begun))];
-      return { proven: all.every(({ holds }) => holds), observations: all.map(({ text }) => text) };
+      return {
+        proven: all.every(({ holds }) => holds),
+        observations: all.map(({ text }) => text),
+        ...(succeeded === 0 && { beforeAnySuccess: true }),
+      };
     },
   };
 }
@@ -82,7 +87,7 @@ async function effectOf(begun: BegunFault): Promise<readonly Evidence[]> {
   }
 }
 
-export const NO_EARLIER_SUCCESS = 'no operation had succeeded before, so nothing was disturbed';
+const NO_EARLIER_SUCCESS = 'no operation had succeeded before, so nothing was disturbed';
 
 function loadedBefore(operations: number): Evidence {
   return evidence(operations > 0, `${operations} operations had succeeded before`, NO_EARLIER_SUCCESS);

@@ -200,6 +200,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
     startMs,
     endMs,
     proof: {
+      ...proof,
       proven: proof.proven && problem === undefined,
       observations,
       ...(doubt !== undefined && { doubt, doubtKind: 'slow-start' }),

@@ -17,6 +17,7 @@ export const faultWindow = z.strictObject({
       .optional()
       .describe('The observation that limits what the fault shows: its target may have had no load, or it began slowly'),
     doubtKind: z.enum(['unseen-load', 'slow-start']).optional().describe('Which of the two; absent in results of older versions'),
+    beforeAnySuccess: z.literal(true).optional().describe('The fault began before any operation had succeeded'),
     cutShort: z.literal(true).optional().describe('The run was stopped while the fault lasted'),
   }),
   electionMs: ms.optional().describe('Milliseconds from the start of the fault to a new leader; absent when none came'),

@@ -5,7 +5,7 @@ import { mostFrequentFailure } from '../../text/figures/failures.ts';
 import { noSuccessWords } from '../../text/figures/loads-table.ts';
 import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
 import { describeWarnings } from '../../text/verdict/reason-sentences.ts';
-import { NO_CAUSE, reasonsOf } from '../../text/verdict/reasons.ts';
+import { reasonsOf } from '../../text/verdict/reasons.ts';
 import { boundOfLosses, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import { redirectedLoads } from '../../text/figures/redirects.ts';
 import { conditionWords } from '../../text/scenario-sections.ts';
@@ -135,7 +135,7 @@ function isEmpty(content: Part): boolean {
 /** Shows the effect of the faults, and which requests failed or were slow. */
 function storyPart(scenario: ScenarioResult): Part {
   // A run without trouble needs no sentence that the cause of its slowest requests is unknown.
-  const reasons = reasonsOf(scenario).filter((sentence) => hasTrouble(scenario) || !sentence.endsWith(NO_CAUSE));
+  const reasons = reasonsOf(scenario, hasTrouble(scenario) ? [] : ['unexplained slowness']);
   const phases = scenario.faults.length > 0 && headlinePart(scenario);
   if (reasons.length === 0 && isEmpty(phases)) return undefined;
   return markup`<h3>What happened</h3><ul class="story">${reasons.map((sentence) => markup`<li>${withNames(sentence)}</li>`)}</ul>${phases}`;

@@ -16,25 +16,24 @@ import { kneeWords } from '../figures/saturation-table.ts';
 /**
  * Returns at most one sentence on each of these topics: faults, fsyncs, an outage, failures, and speed. The sentence on speed
  * describes the slow requests, or the knee (the highest sustained rate) of a rising load.
+ * @param leftOut topics that the caller does not show
  */
-export function reasonsOf(scenario: ScenarioResult): string[] {
-  const { saturation } = scenario;
-  const speed = saturation === undefined ? slownessWords(scenario) : `knee: ${kneeWords(saturation)}`;
-  const isExplained =
-    speed?.endsWith(NO_CAUSE) === true && scenario.diagnosis?.findings.some(({ link }) => linkKind(link) === 'calls');
+export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures' | 'unexplained slowness')[] = []): string[] {
+  const { saturation, diagnosis } = scenario;
+  const isExplained = diagnosis?.findings.some(({ link }) => linkKind(link) === 'calls') === true;
+  const needsCause = isExplained || leftOut.includes('unexplained slowness');
   return [
     faultWords(scenario),
     neverSyncedWords(scenario),
     outageWords(scenario),
-    failureWords(scenario),
-    isExplained ? undefined : speed,
+    leftOut.includes('failures') ? undefined : failureWords(scenario),
+    saturation === undefined ? slownessWords(scenario, needsCause) : `knee: ${kneeWords(saturation)}`,
   ].filter((sentence) => sentence !== undefined);
 }
 
 /** Like `reasonsOf`, for the screen. Leaves out failures, which the screen lists itself, and slowness without a known cause. */
 export function briefReasonsOf(scenario: ScenarioResult): string[] {
-  const failures = failureWords(scenario);
-  return reasonsOf(scenario).filter((sentence) => sentence !== failures && !sentence.endsWith(NO_CAUSE));
+  return reasonsOf(scenario, ['failures', 'unexplained slowness']);
 }
 
 /**
@@ -44,7 +43,7 @@ export function faultDoubts({ faults }: ScenarioResult): string[] {
   return [...new Set(faults.flatMap(({ kind, proof }) => (proof.doubt === undefined ? [] : `${kind}: ${proof.doubt}`)))];
 }
 
-export const NO_CAUSE = 'cause unknown, because the system sends no spans';
+const NO_CAUSE = 'cause unknown, because the system sends no spans';
 
 /** Names the target of a fault and the members that it hit, such as 'leader (n2)'. */
 export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nodes'>): string {
@@ -125,7 +124,7 @@ function failureWords(scenario: ScenarioResult): string | undefined {
 }
 
 /** Explains where the slowest requests spent their time. Prefers the requests that ran during a fault. */
-function slownessWords(scenario: ScenarioResult): string | undefined {
+function slownessWords(scenario: ScenarioResult, needsCause: boolean): string | undefined {
   const { traces, headline = [], faults } = scenario;
   if (traces === undefined) return undefined;
   const paths = tailPaths(traces);
@@ -137,7 +136,7 @@ function slownessWords(scenario: ScenarioResult): string | undefined {
   const isFound = scenario.diagnosis?.findings.some(
     (each) => each.load === load && each.phase === phase && each.share !== undefined,
   );
-  if (isFound === true && isUnexplained(slowest)) return undefined;
+  if ((needsCause || isFound === true) && isUnexplained(slowest)) return undefined;
   const hasLoads = headline.some((entry) => entry.load !== undefined);
   const entryOf = (of: Headline['phase']) =>
     headline.find((entry) => entry.phase === of && entry.load === (hasLoads ? load : undefined));
