@@ -101,6 +101,11 @@ export function isAboutFailures({ metric, script }: Pick<ThresholdResult, 'metri
   return script === undefined ? countsFailures(metricNameOf(metric)) : /^\s*(http_req_failed|checks)\b/.test(metric);
 }
 
+/** Whether a threshold is undecided because it has no value at all. */
+export function isUnmeasured({ undecided, observed }: ThresholdResult): boolean {
+  return undecided === true && observed === undefined;
+}
+
 /** Returns the entry of `invalid` for a fault without a proof. */
 export function describeUnproven({ kind, target, proof }: ScenarioResult['faults'][number]): string {
   return `the fault '${kind} ${target}' is not proven: ${proof.observations.join('; ')}`;
@@ -109,7 +114,7 @@ export function describeUnproven({ kind, target, proof }: ScenarioResult['faults
 export type InvalidKind = NonNullable<ScenarioResult['invalidKinds']>[number];
 
 /** Returns the kind of each entry of `invalid`. In an older result, only the sentences tell. */
-export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults }: ScenarioResult): InvalidKind[] {
+export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults = [] }: ScenarioResult): InvalidKind[] {
   if (invalidKinds !== undefined) return invalidKinds;
   const unproven = faults.map(describeUnproven);
   return invalid.map((text) => (lateness.includes(text) ? 'lateness' : unproven.includes(text) ? 'unproven-fault' : 'other'));

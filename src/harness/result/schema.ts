@@ -46,6 +46,7 @@ export {
 import { scenarioCalls } from './parts/calls.ts';
 import { linkResult } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
+import { questions } from './parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;
@@ -260,6 +261,7 @@ export const runSchema = z.strictObject({
   microbenchmarks: z.array(microbenchmark),
   scenarios: z.array(scenarioResult),
   observerCost: observerCost.optional().describe('What tracing costs; only when it was asked for'),
+  questions,
   exit: z.strictObject({
     code: z
       .int()

@@ -11,17 +11,17 @@ const healthy = (thresholds = {}) => countedScenario({ tries: [{ kind: 'iteratio
 const exitCode = (scenario: ScenarioResult) => exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] }).code;
 const own = (name: string, kind = 'rate') => [{ kind, load: 'a', name, count: 20, passed: 20 } as OwnMetric];
 
-test('a threshold on a built-in metric that is named like an own one fails the run', () => {
+test('a threshold on a built-in metric that is named like an own one is not judged', () => {
   expect(decideInWords({ ...healthy({ errors: 'rate<0.1' }), ownMetrics: own('errors') })).toEqual([
-    "99 the threshold on errors is ambiguous: it selects the built-in metric, but the load a has its own rate 'errors'. Write 'rate{name:errors}' to judge that one, or rename it",
+    "96 the threshold on errors is ambiguous: it selects the built-in metric, but the load a has its own rate 'errors'. Write 'rate{name:errors}' to judge that one, or rename it",
   ]);
 });
 
 test.each([
-  [{ 'errors {load:a,phase:baseline}': 'rate<0.1' }, own('errors'), 99],
-  [{ iterations: 'count>1' }, own('iterations', 'counter'), 99],
-  [{ errors: 'rate<0.1', 'rate{name:other}': 'rate<0.1' }, own('errors'), 99],
-  [{ errors: 'rate<0.1', 'counter{name:errors}': 'count<1' }, own('errors'), 99],
+  [{ 'errors {load:a,phase:baseline}': 'rate<0.1' }, own('errors'), 96],
+  [{ iterations: 'count>1' }, own('iterations', 'counter'), 96],
+  [{ errors: 'rate<0.1', 'rate{name:other}': 'rate<0.1' }, own('errors'), 96],
+  [{ errors: 'rate<0.1', 'counter{name:errors}': 'count<1' }, own('errors'), 96],
   [{ errors: 'rate<0.1', 'rate{name:errors}': 'rate<0.1' }, own('errors'), 0],
   [{ 'errors{load:a,code:500}': 'rate<0.1' }, own('errors'), 0],
   [{ 'errors{load:b}': 'rate<0.1' }, own('errors'), 0],

@@ -1,7 +1,7 @@
 // Decides whether a scenario has passed. The exit code, every report and `hunt` are based on these reasons.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { classifyInvalid, hasNoSuccess, isAboutFailures, loadsWithoutSuccess } from '../result/evidence.ts';
+import { classifyInvalid, hasNoSuccess, isAboutFailures, isUnmeasured, loadsWithoutSuccess } from '../result/evidence.ts';
 import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation } from '../result/parts/subjects.ts';
@@ -60,20 +60,7 @@ function applyRules(scenario: ScenarioResult): Reason[] {
   const isTrusted = (result: ThresholdResult | undefined): boolean => !spoiled.some((each) => each === result);
   const certain = missed.filter((reason) => !('threshold' in reason) || isTrusted(scenario.thresholds[reason.threshold]));
   const doubts = [...(broken.length > 0 ? broken : unprovenFaults(scenario)), ...judgeChecks(scenario, 'unknown')];
-  const all = [...doubts, ...found, ...certain, ...judgeEnding(scenario, missed), ...late, ...warnOfLateness(scenario)];
-  const hasFailures =
-    found.some(({ exitCode }) => exitCode === EXIT.thresholds) || scenario.thresholds.filter(isTrusted).some(hasTooManyFailures);
-  return [...violations, ...(hasFailures ? failuresFirst(all) : all)];
-}
-
-/**
- * Puts failures before the reasons that make a run invalid, and gives the latter the exit code of the failures too. A late load
- * generator must not excuse failed operations.
- */
-function failuresFirst(reasons: readonly Reason[]): Reason[] {
-  const doubts = reasons.filter(({ exitCode }) => exitCode === EXIT.invalid);
-  const others = reasons.filter(({ exitCode }) => exitCode !== EXIT.invalid);
-  return [...others, ...doubts.map((reason) => ({ ...reason, exitCode: EXIT.thresholds }))];
+  return [...violations, ...doubts, ...found, ...certain, ...judgeEnding(scenario, missed), ...late, ...warnOfLateness(scenario)];
 }
 
 function judgeChecks({ checks, verdicts }: ScenarioResult, verdict: 'violated' | 'unknown'): Reason[] {
@@ -128,7 +115,9 @@ function judgeSubjects(scenario: ScenarioResult): Reason[] {
   const limits = findLimits(scenario.thresholds);
   const withoutSuccess = loadsWithoutSuccess(scenario).map(({ load }) => load);
   const subjects = scenario.subjects.filter(({ load }) => !withoutSuccess.includes(load));
-  const recovery = judgeRecovery(scenario, subjects, limits);
+  // Users who hang send nothing in the phase `after`. A threshold on it then has no value, and must not hide the hang.
+  const measured = scenario.thresholds.filter((result) => !isUnmeasured(result));
+  const recovery = judgeRecovery(scenario, subjects, findLimits(measured));
   const unrecovered = recovery.flatMap((reason) => ('subject' in reason ? (reason.subject ?? []) : []));
   const isKnown = scenario.thresholds.some(hasTooManyFailures);
   const own = subjects.flatMap((subject) => {

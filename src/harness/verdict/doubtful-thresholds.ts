@@ -45,6 +45,6 @@ function ambiguous(written: readonly Written[], ownMetrics: NonNullable<Scenario
     });
     return mistaken === undefined
       ? []
-      : [{ kind: 'ambiguous-threshold', exitCode: EXIT.thresholds, threshold: mistaken.at, ownMetric }];
+      : [{ kind: 'ambiguous-threshold', exitCode: EXIT.invalid, threshold: mistaken.at, ownMetric }];
   });
 }

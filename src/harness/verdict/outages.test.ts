@@ -3,6 +3,7 @@ import { describeReason } from '../report/text/verdict/reason-sentences.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { decide, findFailedSubject } from './decide.ts';
 import { countedScenario, CRASH, type Story, type Tries } from './testing/counted-scenario.ts';
+import { exitOf } from '../report/text/verdict/exit.ts';
 
 const HALF = { operations_failed: 'rate<0.5' };
 const WORKS: Tries = { in: [1, 10], ok: 2_000 };
@@ -96,7 +97,8 @@ test('comparisons and the gate see an outage of a whole load', () => {
 
 test('a hang outranks the arrivals that were dropped because of it', () => {
   const scenario = { ...countedScenario({ tries: [WORKS, HANGS] }), invalid: ['arrivals were never sent'] };
-  expect(verdictOf(scenario)).toEqual(['stopped-working 99', 'invalid 99']);
+  expect(verdictOf(scenario)).toEqual(['invalid 96', 'stopped-working 99']);
+  expect(exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] }).code).toBe(99);
 });
 
 test.each([

@@ -53,10 +53,14 @@ export function completeAnswers(
   answers: readonly Question[],
   explain: (open: PlannedQuestion) => { readonly reason: string; readonly remedy?: string },
 ): Question[] {
-  const keyOf = ({ topic, name, figure }: PlannedQuestion): string => JSON.stringify([topic, name, figure]);
-  const answered = new Set(answers.map(keyOf));
-  const open = planned.filter((each) => !answered.has(keyOf(each)));
+  const answered = new Set(answers.map(questionKey));
+  const open = planned.filter((each) => !answered.has(questionKey(each)));
   return [...answers, ...open.map((each): Question => ({ ...each, answer: 'not answered', ...explain(each) }))];
+}
+
+/** Returns a text that is the same for a planned question and its answers. */
+export function questionKey({ topic, name, figure }: PlannedQuestion): string {
+  return JSON.stringify([topic, name, figure]);
 }
 
 /** Whether a question prevents a pass. */

@@ -6,7 +6,7 @@ import { isDisturbed, type Period, type Subject, type SubjectId, type Tally, tal
 import { exceeds, hasRisen } from './chance.ts';
 import { DEFAULT_SHARE } from './limits.ts';
 
-export type Faulted = Pick<ScenarioResult, 'faults' | 'phases' | 'loads' | 'casualties' | 'status'>;
+export type Faulted = Pick<ScenarioResult, 'faults' | 'phases' | 'loads' | 'casualties' | 'status' | 'configuration'>;
 
 /** A subject (an operation, request or check), with the data that is needed to judge its recovery. */
 export interface Watched {

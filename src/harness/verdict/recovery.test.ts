@@ -265,3 +265,27 @@ test('an operation that worked only in the warm-up must work again, and one that
   expect(judge(orders({ ok: 25, failed: 25 }, { in: WARMUP, ok: 50 }))).toEqual([expect.stringContaining('did not recover')]);
   expect(judge([...price, { name: 'new', in: AFTER, failed: 3 }])).toEqual([expect.stringMatching(/^0 `new` never succeeded/)]);
 });
+
+describe('if the scenario plans time to see the recovery', () => {
+  const exitCodes = (tries: readonly Tries[], backAt: number, durationMs = 1_000) => {
+    const story = { tries, faults: [[5, backAt]], thresholds: { operations_failed: 'rate<1' } } as const;
+    const configuration = { recoveryMs: 2_000, faults: [{ atMs: 5_000, durationMs }] };
+    return decideInWords({ ...countedScenario(story), configuration }).map((text) => Number.parseInt(text));
+  };
+
+  test('a restart that outlasts the load leaves it open, unlike a fault that was planned so', () => {
+    const tries = [{ ok: 50 }, { in: [5, 20], failed: 150 }] as const;
+    expect([exitCodes(tries, 21), exitCodes(tries, 21, 15_000)]).toEqual([[96], [0]]);
+  });
+
+  test('fewer tries of a broken operation do not make it pass', () => {
+    expect([3, 1].map((failed) => exitCodes(orders({ failed }), 6))).toEqual([[99], [96]]);
+  });
+});
+
+test('a threshold that has no value because all users hang does not hide the hang', () => {
+  const scenario = scenarioOf([{ ok: 50 }, { in: RECOVERY, failed: 1, takesMs: 30_000, code: 'cut-off' }]);
+  const metric = 'operations_failed{phase:after}';
+  scenario.thresholds.push({ metric, threshold: 'rate<0.1', passed: false, undecided: true, aborted: false });
+  expect(decideInWords(scenario)[0]).toMatch(/^99 the load a did not recover/);
+});

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { AFTER, countedScenario, CRASH, type Story, type Tries, WARMUP } from './testing/counted-scenario.ts';
 import { decideInWords } from './testing/sentences.ts';
+import { exitOf } from '../report/text/verdict/exit.ts';
 
 const list = { name: 'list', ok: 5_000 };
 const flow = { kind: 'iteration', name: 'function', ok: 5_000 } as const;
@@ -106,7 +107,8 @@ describe('a subject that never succeeded', () => {
 
   test('keeps the exit code 99 beside a late generator, but a warning does not hide that', () => {
     const late = (tries: Tries[]) => decideInWords({ ...countedScenario({ tries }), invalid: ['late'] });
-    expect(late([list, buy]).at(-1)).toBe('99 invalid: late');
+    const scenario = { ...countedScenario({ tries: [list, buy] }), invalid: ['late'] };
+    expect(exitOf({ status: 'complete', microbenchmarks: [], scenarios: [scenario] }).code).toBe(99);
     expect(late([list, { ...buy, failed: 1 }])).toContain('96 invalid: late');
   });
 });

@@ -17,6 +17,8 @@ import {
   withoutConsequences,
 } from './recovery-evidence.ts';
 import { withoutUnfinished } from './subject-failures.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { MIN_WAIT_MS } from './not-recovered.ts';
 
 /**
  * With more failures than this after the last fault, there is enough evidence to judge recovery, so it is not reported as
@@ -27,7 +29,7 @@ const MAX_UNJUDGED_FAILURES = 10;
 /**
  * Reports the subjects (operations, requests and checks) that worked before the last fault, and were not seen to work after that
  * fault. Normally this is a warning. The run becomes invalid if a subject was still failing when the load ended, and no threshold
- * on the phase `recovery` allows those failures.
+ * on the phase `recovery` allows those failures. It is also undecided if the scenario planned to see a recovery that it missed.
  */
 export function unknownRecovery(scenario: Faulted, watched: readonly Watched[], onRecovery: readonly Limit[]): Reason[] {
   const { faults, status } = scenario;
@@ -46,9 +48,35 @@ export function unknownRecovery(scenario: Faulted, watched: readonly Watched[], 
     );
     return isWorseNow && tally(since).succeeded === 0 && canBeJudged(scenario, Infinity);
   });
-  const [some, exitCode] = failing.length > 0 ? [failing, EXIT.invalid] : [unknown, EXIT.passed];
-  const subjects = withoutConsequences(some).map(({ subject }) => identify(subject));
-  return subjects.length === 0 ? [] : [{ kind: 'recovery-unknown', exitCode, subjects, fault: faults.indexOf(last) }];
+  const report = (some: readonly Watched[], verdict: { exitCode: number; wasHardlyTried?: true }): Reason[] => {
+    const subjects = withoutConsequences(some).map(({ subject }) => identify(subject));
+    return subjects.length === 0 ? [] : [{ kind: 'recovery-unknown', ...verdict, subjects, fault: faults.indexOf(last) }];
+  };
+  if (failing.length > 0) return report(failing, { exitCode: EXIT.invalid });
+  const missed = unknown.filter((each) => plansRecovery(scenario, each, last) && wasLastSeenBroken(each, last));
+  return missed.length > 0 && canBeJudged(scenario, Infinity)
+    ? report(missed, { exitCode: EXIT.invalid, wasHardlyTried: true })
+    : report(unknown, { exitCode: EXIT.passed });
+}
+
+/** Whether the subject's load outlasts the faults and their recovery as the scenario plans them. A restart may take longer. */
+function plansRecovery({ configuration, loads = [] }: Faulted, { subject }: Watched, last: FaultWindow): boolean {
+  const { faults = [], nemesis, recoveryMs = Infinity } = configuration as Partial<ValidScenario>;
+  const plannedEnds = nemesis === undefined ? faults.map(({ atMs, durationMs }) => atMs + durationMs) : [last.endMs];
+  const { endMs = 0, ranUntilMs = endMs } = loads.find(({ load }) => load === subject.load) ?? {};
+  return Math.min(endMs, ranUntilMs) >= Math.max(last.startMs, ...plannedEnds) + recoveryMs + MIN_WAIT_MS;
+}
+
+/**
+ * Whether the subject failed in or after the fault, and nothing suggests that it works again. A rare request that was not sent
+ * again does not count while the rest of its load works.
+ */
+function wasLastSeenBroken({ periods, operations }: Watched, last: FaultWindow): boolean {
+  const failed = periods.map(withoutUnfinished).filter(({ failures }) => failures.length > 0);
+  if (latest(failed, 'lastFailureMs') < last.startMs || latest(periods, 'lastSuccessMs') > last.endMs) return false;
+  const wasFlawless = tallyBefore(periods.filter(({ startMs }) => startMs < last.startMs)).failed === 0;
+  const failedAfter = failed.some(({ phase, startMs }) => phase === 'after' && startMs >= last.endMs);
+  return (wasFlawless && failedAfter) || operations.every((each) => latest(each.periods, 'lastSuccessMs') <= last.endMs);
 }
 
 function isUnknown({ subject, periods }: Watched, last: FaultWindow): boolean {

@@ -16,6 +16,7 @@ import { scenarioSections } from './scenario-sections.ts';
 import { hang, joinSections, layoutOf, plainDeep, rule, type Style, table, type TextOptions, wrapFacts } from './layout/text.ts';
 import { fit } from '../../../runtime/plain-text.ts';
 import { verdictLines } from './verdict/verdict-lines.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
 
 export interface SummaryOptions extends TextOptions {
   /** Path of the result, as shown to the user. */
@@ -150,6 +151,7 @@ function ending(run: Run, { path, page, next = [] }: SummaryOptions, style: Styl
   return [
     `  ${outcome} ${style.faint(`(exit code ${run.exit.code})`)}`,
     ...reasons.flatMap((reason) => hang('    - ', reason, width)),
+    ...hang('  ', describeCoverage(run.questions), width).map(style.faint),
     '',
     `  ${style.faint('result')}  ${path}`,
     ...(page === undefined ? [] : [`  ${style.faint('page')}    ${page}`]),

@@ -55,8 +55,19 @@ export const reason = z.discriminatedUnion('kind', [
     })
     .describe('still-waiting: operations from before the end of `recovery` hung, and kept the load from beginning others'),
   z
-    .strictObject({ kind: z.literal('recovery-unknown'), exitCode, subjects: z.array(subjectId), fault: indexInto('faults') })
-    .describe('Too little was tried after the last fault. A warning, unless a subject has kept failing since'),
+    .strictObject({
+      kind: z.literal('recovery-unknown'),
+      exitCode,
+      subjects: z.array(subjectId),
+      fault: indexInto('faults'),
+      wasHardlyTried: z
+        .literal(true)
+        .optional()
+        .describe('The scenario planned time to see the recovery, but too little was tried in it'),
+    })
+    .describe(
+      'Too little was tried after the last fault. A warning, unless a subject has kept failing since, or with `wasHardlyTried`',
+    ),
   z
     .strictObject({
       kind: z.literal('no-progress'),

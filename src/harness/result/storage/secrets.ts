@@ -116,7 +116,10 @@ const QUOTING = new Set([
 /** Hides remembered secrets in all fields of a result that may quote outside text. */
 export function runWithoutSecrets(run: Run): Run {
   const scenarios = run.scenarios.map((scenario) => withoutTokens(scenario));
-  return mapTexts({ ...run, scenarios }, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
+  const questions = run.questions && {
+    questions: mapTexts(run.questions, (text, name) => (QUOTING.has(name) ? text : hideTokens(text))),
+  };
+  return mapTexts({ ...run, scenarios, ...questions }, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
 }
 
 /** Hides tokens also in the names of requests, checks and tags. The scenario's name and paths stay, because they lead to files. */

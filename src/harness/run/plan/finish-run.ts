@@ -15,6 +15,7 @@ import type { RunDisplay } from '../display/display.ts';
 import { isPrinted, makeReport, type Report, type ResultPaths } from '../display/make-report.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { RunRecord } from './run-record.ts';
+import { withUnsavedFile } from '../../report/text/verdict/exit.ts';
 
 const SAVE_PATIENCE_MS = 5_000;
 const NOT_SAVED = 'the result, a report or the log of requests could not be written';
@@ -69,9 +70,7 @@ async function saveAll(run: Run, { record, requests, reports, display }: RunOutp
 
 /** Makes a run that passed fail if one of its files was not written. */
 function withSaveFailure(run: Run, saved: SavedFiles | undefined): Run {
-  return saved?.isComplete === false && run.exit.code === EXIT.passed
-    ? { ...run, exit: { code: EXIT.error, reasons: [NOT_SAVED] } }
-    : run;
+  return saved?.isComplete === false && run.exit.code === EXIT.passed ? withUnsavedFile(run, NOT_SAVED) : run;
 }
 
 /** Closes the request log, and returns whether it was written completely. */

@@ -8,7 +8,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { secretsOfEnvironment } from '../../../runtime/hidden-values.ts';
 import { rememberSecrets } from '../../../runtime/secrets.ts';
 import type { Warn } from '../../../telemetry/otel-variables.ts';
-import { exitOf } from '../../report/text/verdict/exit.ts';
+import { answerRun, exitOf } from '../../report/text/verdict/exit.ts';
 import { html } from '../../report/formats/html.ts';
 import { captureEnvironment } from '../../result/environment.ts';
 import { createResultFolder, resultId, RUN_FILE, writeRun } from '../../result/storage/files.ts';
@@ -25,6 +25,9 @@ import { runWithoutSecrets } from '../../result/storage/secrets.ts';
 import { decide } from '../../verdict/decide.ts';
 import { attemptWrite } from '../display/attempt-write.ts';
 import { makeReport } from '../display/make-report.ts';
+import type { PlannedQuestion } from '../../result/parts/questions.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { planQuestions } from '../../verdict/planned-questions.ts';
 
 /** Tells which of the result's files were written successfully. */
 export interface Saved {
@@ -45,6 +48,7 @@ type Known = Pick<Run, 'id' | 'startedAt' | 'command' | 'profile' | 'environment
 
 interface RecordOptions {
   readonly results: string;
+  readonly scenarios: readonly ValidScenario[];
   readonly profile?: string | undefined;
   readonly command?: readonly string[];
 }
@@ -52,6 +56,7 @@ interface RecordOptions {
 export class RunRecord {
   readonly folder: string;
   readonly #known: Known;
+  readonly #planned: readonly PlannedQuestion[];
   readonly #clock: Clock;
   yardstick: Run['yardstick'];
   microbenchmarks: readonly Microbenchmark[] = [];
@@ -61,14 +66,15 @@ export class RunRecord {
   underWay: (() => ScenarioResult) | undefined;
   #dueMs = -Infinity;
 
-  private constructor(folder: string, known: Known, clock: Clock) {
+  private constructor(folder: string, known: Known, planned: readonly PlannedQuestion[], clock: Clock) {
     this.folder = folder;
     this.#known = known;
+    this.#planned = planned;
     this.#clock = clock;
   }
 
   /** Makes the result's folder in `results`. */
-  static async create({ results, profile, command = [] }: RecordOptions, clock: Clock): Promise<RunRecord> {
+  static async create({ results, scenarios, profile, command = [] }: RecordOptions, clock: Clock): Promise<RunRecord> {
     rememberSecrets(secretsOfEnvironment(process.env));
     const startedWallMs = clock.wallTime();
     const environment = await captureEnvironment(clock);
@@ -80,7 +86,7 @@ export class RunRecord {
       ...(profile !== undefined && { profile }),
       environment,
     };
-    return new RunRecord(folder, known, clock);
+    return new RunRecord(folder, known, scenarios.flatMap(planQuestions), clock);
   }
 
   /** Path of run.json. */
@@ -106,6 +112,7 @@ export class RunRecord {
     const { yardstick, observerCost } = this;
     const scenarios = this.scenarios.map((scenario) => ({ ...scenario, reasons: decide(scenario) }));
     const microbenchmarks = [...this.microbenchmarks];
+    const judged = { status, microbenchmarks, scenarios, observerCost };
     return runWithoutSecrets({
       schema: 'windtunnel-run',
       schemaVersion: SCHEMA_VERSION,
@@ -116,7 +123,8 @@ export class RunRecord {
       microbenchmarks,
       scenarios: [...scenarios, ...underWay],
       ...(observerCost && { observerCost }),
-      exit: exitOf({ status, microbenchmarks, scenarios, observerCost }),
+      questions: answerRun(judged, this.#planned),
+      exit: exitOf(judged, this.#planned),
     });
   }
 

@@ -13,6 +13,7 @@ import { KEY_FIGURES, leadingFigures } from './key-figures.ts';
 import { type RunningState, runningBoard } from './live-part.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { overloadNote } from './overload-note.ts';
+import { describeCoverage } from '../../../verdict/questions.ts';
 
 /** Shows the run's id, commit, time and machine. `isRunning` says whether the run is still in progress. */
 export function pageHeader({ id, profile, startedAt, finishedAt, environment: on }: Run, isRunning: boolean): Markup {
@@ -60,6 +61,7 @@ function outcome(run: Run): Markup {
   const { passed, words, reasons } = outcomeOf(run, scenarios.length === 1 ? 'invalid' : undefined);
   return outcomeBanner(passed ? 'good' : 'bad', words, exit.code, [
     reasonList(reasons),
+    run.questions !== undefined && markup`<p class="note">${describeCoverage(run.questions)}</p>`,
     run.unfinished === true && markup`<p>Unfinished: the run was killed, or is still running. This is what it had measured.</p>`,
     status === 'interrupted' &&
       exit.code !== EXIT.interrupted &&

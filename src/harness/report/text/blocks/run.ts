@@ -14,6 +14,7 @@ import { afterBench, benchLegend } from './bench.ts';
 import { type Block, drawing, GAP, type List, numberColumn, OPTIONAL_GAP, paragraph, textColumn } from './block.ts';
 import { phrase, quote } from './phrase.ts';
 import { scenarioBlocks } from './scenario.ts';
+import { coverageBlocks } from './coverage.ts';
 
 /** The files of a run, as shown to the user. */
 export interface RunFiles {
@@ -103,6 +104,7 @@ function verdict(run: Run): Block[] {
     // On the screen, the missed thresholds are right above the verdict, so leave them out of the verdict's reasons.
     { ...reasonList(outcomeOf(run, 'threshold').reasons), only: 'terminal' },
     { ...reasonList(reasons), only: 'markdown' },
+    ...coverageBlocks(run.questions),
   ];
 }
 

@@ -26,7 +26,8 @@ const MAX_NAMED = 3;
 export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioResult): string {
   if (reason.kind === 'recovery-unknown') {
     const names = listInShort(reason.subjects.map((subject) => nameSubject(subject, scenario)));
-    const state = reason.exitCode === EXIT.passed ? '' : ', and every try since the fault has failed';
+    const state =
+      reason.exitCode === EXIT.passed || reason.wasHardlyTried === true ? '' : ', and every try since the fault has failed';
     return `the load ended too soon to tell whether ${names} recovered after ${nameFault(reason.fault, scenario)}${state}: let it go on after the fault and its recovery`;
   }
   const { subject } = reason;
