@@ -14,7 +14,7 @@ import {
   type Wishes,
 } from '../harness/explore/hunt/choices.ts';
 import { createSearchSpace } from '../harness/explore/hunt/search-space.ts';
-import { exitCodeOf, hunt, type Hunted } from '../harness/explore/hunt/hunt.ts';
+import { hunt, type Hunted } from '../harness/explore/hunt/hunt.ts';
 import { onThisMachine } from '../harness/explore/hunt/machine.ts';
 import type { SearchSpace, Plan } from '../harness/explore/hunt/plan.ts';
 import { play } from '../harness/explore/hunt/player.ts';
@@ -47,6 +47,7 @@ import { asArgument, createFile } from './init/scenario-file.ts';
 import type { Inputs } from './inputs/inputs.ts';
 import { type LoadedInputs, loadInputs, printCoverage } from './inputs/load-inputs.ts';
 import { wantsColour, widthOf } from '../runtime/terminal.ts';
+import { judgeHunt } from '../harness/explore/hunt/questions.ts';
 
 export interface HuntOrder extends Wishes {
   readonly inputs: Inputs;
@@ -121,7 +122,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   await keep(target, hunted, folder);
   const left = await leave(target, hunted, folder, order.save);
   process.stdout.write(huntText(hunted.hunt, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
-  const code = exitCodeOf(hunted.hunt);
+  const { code } = judgeHunt(hunted.hunt);
   printCoverage(inputs, code);
   return code;
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { huntSchema } from '../../result/documents/hunt.ts';
-import { exitCodeOf } from './hunt.ts';
+import { type Hunt, huntSchema } from '../../result/documents/hunt.ts';
+import { type Removal, removeOne, withLessEvidence } from '../../verdict/testing/remove-evidence.ts';
+import { answerHunt, judgeHunt, planHunt } from './questions.ts';
 import { endOf, type Plan, type SearchSpace } from './plan.ts';
 import { failing, searchSpaceFor, huntModel, type Model, createHuntTarget } from './testing/model.ts';
 import { huntText } from './text.ts';
@@ -9,6 +10,7 @@ const real = searchSpaceFor(createHuntTarget());
 /** Validating thousands of plans would take seconds. draw.test.ts does it for some. */
 const space = { ...real, problem: () => undefined };
 const SEEDS = Array.from({ length: 20 }, (_, at) => at + 1);
+const exitCodeOf = (hunt: Hunt) => judgeHunt(hunt).code;
 const renderHunt = (hunt: Parameters<typeof huntText>[0]) => huntText(hunt, undefined, { colour: false, width: 140 });
 
 const pausesLeader = ({ faults, sizes }: Plan) =>
@@ -105,6 +107,8 @@ describe('a hunt that finds nothing', () => {
 
         4 tries found nothing, but were INVALID and do not count:
           4 like: late by 7ms: use more
+
+        Judged: 1 of 1 search, 1 of 1 fault kind.
       "
     `);
   });
@@ -127,6 +131,14 @@ describe('a hunt that finds nothing', () => {
     ['proven faults only in an invalid try', 96, space, provesOnlyIfInvalid, 'undecided: no fault had'],
   ])('with %s ends with %i', async ([, code, searched, model, words]) => {
     const { hunt } = await huntModel(searched, model, { budgetMs: 100_000 });
+    expect([exitCodeOf(hunt), renderHunt(hunt)]).toEqual([code, expect.stringContaining(words)]);
+  });
+
+  test.for([
+    [['usual', 'crash'], 0, 'nothing found'],
+    [['crash', 'pause'], 96, 'undecided: no pause had an observed effect'],
+  ] as const)('and proves only crashes ends for --faults %j with %i', async ([kinds, code, words]) => {
+    const { hunt } = await huntModel(space, () => ({ faults: crashes }), { budgetMs: 100_000, kinds });
     expect([exitCodeOf(hunt), renderHunt(hunt)]).toEqual([code, expect.stringContaining(words)]);
   });
 
@@ -184,4 +196,24 @@ test('the summary leaves out a fault that was skipped', async () => {
   const planned = hunt.tries[0]?.planned ?? [];
   expect(planned.map(({ missed }) => missed).slice(0, 2)).toEqual(['skipped', undefined]);
   expect(renderHunt(hunt).match(/^ +at \S+ for /gm)).toHaveLength(planned.length - 1);
+});
+
+const REMOVALS: Record<string, Removal<Hunt>> = {
+  'the failure': (hunt) => delete hunt.failure,
+  'a try that did not fail': (hunt, random) =>
+    (hunt.tries = hunt.tries.filter(({ outcome }) => outcome === 'failed' || random.chance(0.7))),
+  findings: ({ tries }, random) => tries.map(({ findings }) => removeOne(findings, random)),
+  faults: ({ tries }, random) => tries.map(({ faults }) => removeOne(faults, random)),
+  checks: ({ tries }) => tries.map((each) => (each.checked = 0)),
+};
+
+test.for<[string, number, Model, string[]]>([
+  ['found a bug', 95, (_plan, _random, number) => (number === 3 ? failing() : {}), []],
+  ['had no valid try', 96, () => ({ doubts: ['late'] }), []],
+  ['missed a named kind', 96, () => ({}), ['wipe']],
+])('a hunt that %s never passes with less evidence', async ([, code, model, kinds]) => {
+  const { hunt: whole } = await huntModel(space, model, { budgetMs: 200_000, shrinkMs: 0, repeats: 0, kinds });
+  expect(exitCodeOf(whole)).toBe(code);
+  for (const [hunt, removed] of withLessEvidence(whole, REMOVALS))
+    expect(exitCodeOf({ ...hunt, questions: answerHunt(hunt, planHunt(kinds)) }), removed).not.toBe(0);
 });

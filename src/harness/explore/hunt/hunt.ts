@@ -2,7 +2,7 @@
 // a try.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import { ConfigurationError, EXIT } from '../../../runtime/exit-code.ts';
+import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import { type Finding, type Hunt, HUNT_VERSION, type HuntFailure, type HuntTry } from '../../result/documents/hunt.ts';
 import { withoutIdle } from './choices.ts';
 import { drawPlan } from './draw.ts';
@@ -10,12 +10,16 @@ import type { Outcome } from './outcome.ts';
 import type { SearchSpace, Plan } from './plan.ts';
 import { Shrinker, type Sighting } from './shrink.ts';
 import { describeFault, describeLoadSizes } from './describe-plan.ts';
+import { answerHunt, planHunt } from './questions.ts';
+import type { PlannedQuestion } from '../../result/parts/questions.ts';
 
 /** The facts about a try (one run of the hunt) that are known before it runs. */
 export type Announced = Pick<HuntTry, 'number' | 'stage' | 'seed' | 'durationMs' | 'loads' | 'planned'>;
 
 export interface HuntOptions extends Pick<Hunt, 'scenario' | 'seed' | 'notDrawn'> {
   readonly space: SearchSpace;
+  /** The kinds of faults that the user has named. Default: none. */
+  readonly kinds?: readonly string[] | undefined;
   /** Time after which the search begins no further try. */
   readonly budgetMs: number;
   /** Time after which shrinking begins no further try, counted from the start of shrinking. */
@@ -48,6 +52,7 @@ export async function hunt(options: HuntOptions): Promise<Hunted> {
 class Hunter {
   readonly #options: HuntOptions;
   readonly #startMs: number;
+  readonly #planned: readonly PlannedQuestion[];
   readonly #tries: HuntTry[] = [];
   #broken = 0;
   #failure: HuntFailure | undefined;
@@ -55,6 +60,7 @@ class Hunter {
 
   constructor(options: HuntOptions) {
     this.#options = options;
+    this.#planned = planHunt(options.kinds);
     this.#startMs = options.clock.now();
   }
 
@@ -172,7 +178,7 @@ class Hunter {
       this.#tries.filter(({ stage }) => stage === 'search'),
     );
     const idle = space.choices.filter(({ kind }) => !lively.some((choice) => choice.kind === kind));
-    return {
+    const soFar: Hunt = {
       schema: 'windtunnel-hunt',
       schemaVersion: HUNT_VERSION,
       scenario,
@@ -183,6 +189,7 @@ class Hunter {
       tries: [...this.#tries],
       ...(this.#failure && { failure: structuredClone(this.#failure) }),
     };
+    return { ...soFar, questions: answerHunt(soFar, this.#planned) };
   }
 }
 
@@ -201,24 +208,4 @@ function withMissed(planned: HuntTry['planned'], missed: NonNullable<Outcome['mi
 function sightingOf({ findings, outcome }: HuntTry, kind: string): Sighting {
   const same = findings.find((finding) => finding.kind === kind);
   return same ? { outcome: 'same', atMs: same.atMs } : { outcome: outcome === 'invalid' ? 'invalid' : 'absent' };
-}
-
-/**
- * Says why a hunt that found nothing cannot pass, or returns undefined if it can. A proven fault is evidence by itself, because
- * the members had to survive it, and the operations to recover. Checks are enough only if no fault was planned.
- */
-export function findMissingEvidence(tries: readonly HuntTry[]): 'valid-try' | 'proven-fault' | 'check' | undefined {
-  const passed = tries.filter(({ outcome }) => outcome === 'passed');
-  if (passed.length === 0) return 'valid-try';
-  if (passed.some(({ faults }) => faults.some(({ proven }) => proven))) return undefined;
-  if (tries.some(({ planned }) => planned.length > 0)) return 'proven-fault';
-  return passed.some(({ checked }) => checked > 0) ? undefined : 'check';
-}
-
-export function exitCodeOf({ status, tries, failure }: Hunt): number {
-  const findings = tries.flatMap((each) => each.findings);
-  if (failure !== undefined) return findings.some(({ what }) => what === 'violation') ? EXIT.violated : EXIT.thresholds;
-  if (status === 'interrupted') return EXIT.interrupted;
-  if (status === 'broken') return EXIT.error;
-  return findMissingEvidence(tries) === undefined ? EXIT.passed : EXIT.invalid;
 }

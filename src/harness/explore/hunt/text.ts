@@ -7,7 +7,10 @@ import { hang, joinSections, layoutOf, plainDeep, type Style, table, type TextOp
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Hunt, HuntFailure, HuntTry } from '../../result/documents/hunt.ts';
-import { type Announced, findMissingEvidence } from './hunt.ts';
+import type { Announced } from './hunt.ts';
+import { judgeHunt } from './questions.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
+import { EXIT } from '../../../runtime/exit-code.ts';
 
 /** The paths of a failure's report and scenario, and the command that repeats it. */
 export interface Left {
@@ -19,13 +22,6 @@ export interface Left {
 const MAX_DOUBTS = 5;
 const LONGEST_LINE = 300;
 const DOING: Readonly<Record<HuntTry['stage'], string>> = { search: 'searching', shrink: 'shrinking', repeat: 'repeating' };
-const MISSING_EVIDENCE = {
-  'valid-try': 'no try counted',
-  'proven-fault':
-    'no fault had an observed effect in a try that counted. Raise --budget, choose other kinds with --faults, or use a load that reaches the members.',
-  check:
-    'no fault was injected, and no response was checked. Give the scenario a system that supports faults and a load that lasts long enough for one, or use a checked workload, check or verify.',
-} as const;
 
 export function beginningLine(announced: Announced, elapsedMs: number): string {
   const { number, stage, planned } = announced;
@@ -72,21 +68,24 @@ export function huntText(whole: Hunt, left: Left | undefined, options: TextOptio
     [...Map.groupBy(hunt.notDrawn, ({ reason }) => reason)].flatMap(([reason, all]) =>
       hang('  not drawn: ', `${all.map(({ kind }) => kind).join(', ')} (${reason})`, width),
     ),
+    hang('  ', describeCoverage(hunt.questions), width).map(style.faint),
     left === undefined ? [] : [`  report    ${left.report}`, `  scenario  ${left.scenario}`, `  repeat    ${left.command}`],
   ]);
 }
 
-function nothingLines({ status, tries }: Hunt, style: Style, width: number): string[] {
+function nothingLines(hunt: Hunt, style: Style, width: number): string[] {
+  const { status, tries } = hunt;
+  const { code, headline, reasons } = judgeHunt(hunt);
   if (status === 'broken') {
-    const [first = '', ...output] = tries.at(-1)?.doubts[0]?.split('\n').map(plain) ?? [];
-    return [...hang('  the scenario cannot be run: ', first, width).map(style.bad), ...output.map((line) => `  ${line}`)];
+    const [first = '', ...output] = reasons[0]?.split('\n').map(plain) ?? [];
+    return [...hang(`  ${headline}: `, first, width).map(style.bad), ...output.map((line) => `  ${line}`)];
   }
-  const missing = findMissingEvidence(tries);
-  if (missing !== undefined) return hang('  undecided: ', MISSING_EVIDENCE[missing], width).map(style.doubtful);
+  if (code === EXIT.interrupted) return [style.doubtful(`  ${headline}: nothing found so far`)];
+  if (code !== EXIT.passed) return reasons.flatMap((reason) => hang(`  ${headline}: `, plain(reason), width)).map(style.doubtful);
   const passed = tries.filter(({ outcome }) => outcome === 'passed');
   const isBlind = passed.every(({ checked }) => checked === 0);
   return [
-    style.good(`  nothing found in ${plural(passed.length, 'run')}`),
+    style.good(`  ${headline}`),
     ...(isBlind
       ? hang(
           '  ',
@@ -107,7 +106,7 @@ function failureLines(hunt: Hunt, failure: HuntFailure, style: Style, width: num
   );
   others.delete(failure.kind);
   return [
-    `  ${style.alarm(' FOUND ')} ${style.bad(failure.kind)}`,
+    `  ${style.alarm(' FOUND ')} ${style.bad(judgeHunt(hunt).headline)}`,
     ...hang('    ', reasonOf(hunt, failure), width),
     '',
     ...hang('  found in   ', `try ${first.number}: ${size(first)}`, width),

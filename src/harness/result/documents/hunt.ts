@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { count, ms } from '../fields.ts';
+import { questions } from '../parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const HUNT_VERSION = 1;
@@ -62,5 +63,6 @@ export const huntSchema = z.strictObject({
   notDrawn: z.array(z.strictObject({ kind: z.string(), reason: z.string() })).describe('Faults that the system could have'),
   tries: z.array(huntTry),
   failure: failure.optional(),
+  questions,
 });
 export type Hunt = z.infer<typeof huntSchema>;
