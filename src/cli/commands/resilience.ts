@@ -86,7 +86,7 @@ const OPTIONS = {
       multiple: true,
       placeholder: 'WEAKNESS',
       description:
-        "a known weakness, which then gives no exit code 99: hangs, hangs:db or 'hangs:db=GET /orders'; may be repeated",
+        "a known weakness, which then gives no exit code 99: hangs, hangs:db or 'hangs:db=GET /orders'; untested:db:reset allows a row to stay untested; may be repeated",
     },
   }),
   results: RESULTS_OPTION,

@@ -8,7 +8,7 @@ import { formatDuration } from '../../runtime/duration.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { durationText } from '../../harness/explore/hunt/loads.ts';
 import { watchMachine } from '../../harness/explore/resilience/scheduling/machine.ts';
-import { exitCodeOf, testResilience } from '../../harness/explore/resilience/resilience.ts';
+import { testResilience } from '../../harness/explore/resilience/resilience.ts';
 import type { Matrix, ResilienceSession } from '../../harness/explore/resilience/session.ts';
 import { rowId } from '../../harness/explore/resilience/rows.ts';
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
@@ -36,6 +36,7 @@ import { loadInputs } from '../inputs/load-inputs.ts';
 import { createPlayer } from './play.ts';
 import { DEFAULT_TIMEOUT_MS, loadTarget, type TargetOrder, DEFAULT_RECOVERY_MS } from './target.ts';
 import { finishReports, saveResult } from './write-reports.ts';
+import { exitCodeOf, withoutRows } from '../../harness/explore/resilience/questions.ts';
 
 export interface ResilienceOrder extends TargetOrder {
   /** An absolute path. */
@@ -77,13 +78,17 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     const { timeoutMs = DEFAULT_TIMEOUT_MS, recoveryMs = DEFAULT_RECOVERY_MS } = order;
     // The screen shortens a long problem, whose last lines say where the logs are.
     for (const line of error.message.split('\n')) say(line);
-    const matrix = {
+    const matrix = withoutRows({
       problem: error.message.replace(/^nothing was tested: /, ''),
-      operations: [],
-      rows: [],
       notes: [describeFiles(compose)],
+    });
+    const result = {
+      ...heading(nameScenario(compose), 'complete'),
+      timeoutMs,
+      recoveryMs,
+      ...matrix,
+      exitCode: exitCodeOf(matrix, false),
     };
-    const result = { ...heading(nameScenario(compose), 'complete'), timeoutMs, recoveryMs, ...matrix, exitCode: EXIT.invalid };
     return finishReports(result, folder, order.reports);
   };
   // With less than one iteration a second, a short failure would meet no request.

@@ -14,6 +14,7 @@ import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { factsOf } from '../../harness/systems/registry.ts';
 import type { Inputs } from '../inputs/inputs.ts';
+import { UNTESTED } from '../../harness/explore/resilience/questions.ts';
 
 export interface TargetOrder {
   readonly inputs: Inputs;
@@ -61,7 +62,7 @@ export async function loadTarget(
       `${origin}: resilience.rows.${taken} has the name of a service, or of a built-in row or run: choose another one`,
     ]);
   const rowWords = [...new Set([...takenWords, ...FAILURES.map(({ name }) => name), ...ownRows])];
-  const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind))];
+  const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind)), UNTESTED];
   const accept = [...(valid.resilience?.accept ?? []), ...order.accept].map((text) => {
     // The first word must be a kind, so that a row's name alone does not accept everything in it.
     parseSelector(text.replace(/[:=].*/s, ''), 'accept', kinds);

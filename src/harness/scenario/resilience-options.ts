@@ -9,7 +9,10 @@ import { matching, options, text } from '../options/options.ts';
 export interface ResilienceOptions<Kind extends string = never> {
   /** Dependencies without which operations must still succeed: 'cache' for all operations, or 'cache=GET /price' for one. */
   readonly optional?: readonly string[];
-  /** Known weaknesses that do not fail the command: 'hangs', 'hangs:db', 'hangs:api:db:silent' or 'hangs:db=GET /orders'. */
+  /**
+   * Known weaknesses that do not fail the command: 'hangs', 'hangs:db', 'hangs:api:db:silent' or 'hangs:db=GET /orders'.
+   * 'untested:db:reset' and 'untested=GET /orders' allow a row or an operation to stay untested.
+   */
   readonly accept?: readonly string[];
   /** Further rows by name, each with its faults. The command chooses when the first fault begins, and `at` spaces the others. */
   readonly rows?: Readonly<Record<string, readonly Fault<Kind>[]>>;

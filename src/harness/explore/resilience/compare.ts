@@ -1,23 +1,22 @@
 // Finds the cells that differ between two results. Times and counts are not compared, because they differ in every run.
 
-import { EXIT } from '../../../runtime/exit-code.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../result/documents/resilience.ts';
 import { FAILURES } from './failures/registry.ts';
+import { judgeQuestions } from '../../verdict/questions.ts';
+import { answerComparison, hasMissed } from './comparison-questions.ts';
 
 interface CellState {
   readonly text: string;
   readonly kinds: readonly string[];
-  readonly unaccepted: readonly string[];
   readonly fails: boolean;
   readonly isKnown: boolean;
 }
 
-/** The exit code is 99 if `head` has an unaccepted weakness in a cell that was tested and free of it in `base`. */
+/** The exit code is 99 for a new weakness that is not accepted, and 96 if one may have been missed. */
 export function compareResilience(base: Resilience, head: Resilience): ResilienceComparison {
   const ids = new Set([...head.rows, ...base.rows].map(({ id }) => id));
   const operations = [...new Set([...head.operations, ...base.operations]), undefined];
   const changes: CellChange[] = [];
-  let isWorse = false;
   for (const row of ids)
     for (const operation of operations) {
       const [a, b] = [base, head].map(({ rows }) =>
@@ -26,17 +25,19 @@ export function compareResilience(base: Resilience, head: Resilience): Resilienc
           operation,
         ),
       ) as [CellState, CellState];
-      const verdict = judgeChange(a, b);
+      const isNewlyWeak = !a.isKnown && b.kinds.length > 0 && !hasMissed(base, row, operation);
+      const verdict = isNewlyWeak ? 'worse' : judgeChange(a, b);
       if (verdict === undefined || (operation === undefined && a.kinds.length + b.kinds.length === 0)) continue;
       changes.push({ row, operation, base: a.text, head: b.text, verdict });
-      isWorse ||= verdict === 'worse' && b.unaccepted.some((kind) => !a.kinds.includes(kind));
     }
+  const questions = answerComparison(base, head);
   return {
     schema: 'windtunnel-resilience-comparison',
     base: base.id,
     head: head.id,
     changes,
-    exitCode: isWorse ? EXIT.thresholds : EXIT.passed,
+    questions,
+    exitCode: judgeQuestions(questions).code,
   };
 }
 
@@ -62,7 +63,6 @@ function stateOf(row: MatrixRow | undefined, operation: string | undefined): Cel
             ? ofMembers
             : (cell?.text ?? 'not sent'),
     kinds: weaknesses.map(({ kind }) => kind),
-    unaccepted: weaknesses.filter(({ isAccepted }) => !isAccepted).map(({ kind }) => kind),
     fails: cell?.state === 'fails' && !FAILURES.some(({ name, failsByChance }) => failsByChance && name === row?.failure),
     isKnown: isTested && (operation === undefined || (cell !== undefined && cell.state !== 'unknown')),
   };

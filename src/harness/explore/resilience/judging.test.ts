@@ -7,7 +7,7 @@ import type { FaultWindow } from '../../result/schema.ts';
 import { validateScenario } from '../../scenario/validate.ts';
 import { REASON_KINDS, withReason } from '../../verdict/testing/every-reason.ts';
 import { groupAssertions } from './operations.ts';
-import { exitCodeOf } from './resilience.ts';
+import { exitCodeOf } from './questions.ts';
 import { during, type Model, type ModelRequest, testModel } from './testing/model.ts';
 import { describeDeath } from './detectors/dies.ts';
 

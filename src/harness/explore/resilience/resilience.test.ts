@@ -6,9 +6,10 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { RESILIENCE_FORMATS } from '../../report/formats/resilience.ts';
 import { compareResilience } from './compare.ts';
 import { findLongCalls } from './long-calls.ts';
-import { exitCodeOf } from './resilience.ts';
+import { answerMatrix, exitCodeOf } from './questions.ts';
 import type { Matrix } from './session.ts';
 import { during, HANGS, type Model, type ModelRequest, testModel } from './testing/model.ts';
+import { type Removal, removeOne, withLessEvidence } from '../../verdict/testing/remove-evidence.ts';
 
 /** Returns the outcome, the weaknesses and the number of runs of one row. */
 async function judge(row: string, model: Model) {
@@ -451,6 +452,75 @@ describe('results', () => {
     expect(await render('screen', result, 80)).toMatch(
       /✗ GET \/orders: hangs: no response in 10.0s\n +✗ GET \/price: hangs, but does not use db/,
     );
+  });
+
+  const BOTH = ['silent', 'reset'];
+  const spoiling = (failure: string): Model => ({
+    onPlay: async (folder) => (folder.includes(failure) ? { problem: 'late' } : {}),
+  });
+
+  test.for([
+    [BOTH, [], 96, 'Judged: 1 of 2 rows.'],
+    [BOTH, ['untested:db:silent', 'hangs'], 96, 'untested:api:db:reset'],
+    [BOTH, ['untested:db:reset'], 0, 'Judged: 1 of 2 rows. Accepted without an answer: 1 row.'],
+    [['reset'], ['untested'], 96, 'nothing was tested'],
+  ] as const)('of the rows %j without reset, with accept %j, end with %i', async ([only, accept, code, words]) => {
+    const result = await resultOf(only, { ...spoiling('reset'), accept });
+    expect(result.exitCode).toBe(code);
+    for (const format of ['screen', 'markdown', 'html']) expect(await render(format, result)).toContain(words);
+    expect((await render('junit', result)).includes('<error')).toBe(code !== 0);
+  });
+
+  test('a default row that this machine cannot produce is outside the scope', async () => {
+    const { questions, exitCode } = await resultOf([], { skip: ['db'] });
+    expect([exitCode, questions.find(({ name }) => name.endsWith('surge'))?.answer]).toEqual([0, 'outside the scope']);
+  });
+
+  let played = '';
+  const HANGS_IF_SILENT: Model = {
+    onPlay: async (folder) => void (played = folder),
+    respond: (request) => played.includes('silent') && during('orders', HANGS).respond(request),
+  };
+  type Side = [only: string[], model: Model];
+
+  test.for<[string, number, Side, Side]>([
+    ['a new row that hangs', 99, [['reset'], {}], [BOTH, HANGS_IF_SILENT]],
+    ['a new row that is sound', 0, [['reset'], {}], [BOTH, {}]],
+    ['an old weakness', 0, [BOTH, HANGS_IF_SILENT], [BOTH, HANGS_IF_SILENT]],
+    ['a weakness in a row that BASE did not test', 96, [BOTH, spoiling('silent')], [BOTH, HANGS_IF_SILENT]],
+    ['a row that HEAD did not test', 96, [BOTH, {}], [BOTH, spoiling('silent')]],
+    ['a row that HEAD may leave untested', 0, [BOTH, {}], [BOTH, { ...spoiling('silent'), accept: ['untested:silent'] }]],
+    ['a row that the user left out', 0, [BOTH, {}], [BOTH, { skip: ['silent'] }]],
+    ['nothing in common', 96, [['reset'], {}], [['silent'], {}]],
+  ])('a comparison with %s ends with %i', async ([, code, before, now]) => {
+    const [base, head] = [await resultOf(...before), await resultOf(...now)];
+    expect(compareResilience(base, head).exitCode).toBe(code);
+    expect(compareResilience(base, { ...head, status: 'running' }).exitCode).toBe(code || 96);
+  });
+
+  const REMOVALS: Record<string, Removal<Resilience>> = {
+    'a row': ({ rows }, random) => removeOne(rows, random),
+    "a row's runs": ({ rows }, random) =>
+      Object.assign(random.pick([{}, ...rows]), { outcome: 'untested', cells: [], weaknesses: [] }),
+    weaknesses: ({ rows }, random) => rows.map(({ weaknesses }) => removeOne(weaknesses, random)),
+    cells: ({ rows }, random) => rows.map(({ cells }) => removeOne(cells, random)),
+    problems: ({ rows }) => rows.map((row) => delete row.problem),
+    'a column': ({ operations }, random) => removeOne(operations, random),
+  };
+
+  test.for([
+    [99, HANGS_IF_SILENT],
+    [96, spoiling('silent')],
+  ] as const)('a matrix or a comparison that ends with %i never passes with less evidence', async ([code, model]) => {
+    const [base, head] = [await resultOf(BOTH, {}), await resultOf(BOTH, model)];
+    const plan = { rows: head.rows.map(({ id }) => ({ name: id })) };
+    expect([head.exitCode, compareResilience(base, head).exitCode]).toEqual([code, code]);
+    for (const [less, removed] of withLessEvidence(head, REMOVALS)) {
+      expect(exitCodeOf({ ...less, questions: answerMatrix(less, plan) }, false), removed).not.toBe(0);
+      expect(compareResilience(base, less).exitCode, `HEAD ${removed}`).not.toBe(0);
+    }
+    for (const [less, removed] of withLessEvidence(base, REMOVALS))
+      expect(compareResilience(less, head).exitCode, `BASE ${removed}`).not.toBe(0);
   });
 
   test('a comparison lists the cells that changed, and fails only for a new weakness', async () => {

@@ -1,27 +1,26 @@
 // The course of `windtunnel resilience`: a survey, and then the rows, each on a fresh system.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { EXIT } from '../../../runtime/exit-code.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { MatrixRow } from '../../result/documents/resilience.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { type Surveyed, takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
-import { explainLeftOut, leaveOut } from './left-out.ts';
+import { explainLeftOut, leaveOut, type LeftOut } from './left-out.ts';
 import type { OperationId } from './operations.ts';
 import { listOwnFailures } from './own-failures.ts';
 import { RowRunner } from './scheduling/row-runner.ts';
 import { describeJob, RowTester, untestedRow } from './row-tester.ts';
 import { listRows, type Row, rowId } from './rows.ts';
-import { matchesWords, isAmong } from './selector.ts';
+import { isAmong, matchesOperation, matchesWords, namesOf } from './selector.ts';
 import type { Matrix, ResilienceSession } from './session.ts';
 import { chooseParallel } from './scheduling/side-by-side.ts';
 import type { Survey } from './survey.ts';
 import { LoadRates } from './load/load-rates.ts';
 import { checkSelections, NO_REPLICAS } from './check-selections.ts';
+import { answerMatrix, type MatrixPlan, NOT_RUN, UNTESTED, withoutRows } from './questions.ts';
 
-const NOT_RUN = 'it was not run';
 const NO_DEPENDENCY =
   "no connection between members was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
 
@@ -33,16 +32,21 @@ export async function testResilience(session: ResilienceSession): Promise<Matrix
     return testRows(session, surveyed);
   const leftOut = explainLeftOut(surveyed.leftOut);
   for (const { operation, reason } of leftOut) session.onProgress(`${operation} is left out: ${reason}`);
-  const rest = { ...leaveOut(session, surveyed.leftOut), onMatrix: (matrix: Matrix) => session.onMatrix({ ...matrix, leftOut }) };
-  return { ...(await testRows(rest, await takeSurvey(rest, members, surveyed), surveyed.leftOut.operations)), leftOut };
+  const rest = leaveOut(session, surveyed.leftOut);
+  return testRows(rest, await takeSurvey(rest, members, surveyed), surveyed.leftOut);
 }
 
-async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut: readonly OperationId[] = []): Promise<Matrix> {
+async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?: LeftOut): Promise<Matrix> {
+  const leftOut = failing?.operations ?? [];
   const { target } = session;
   const { members, services } = factsOf(target.valid.system);
   const runNotes = [...surveyed.notes];
-  const empty = { ...(surveyed.folder !== undefined && { survey: surveyed.folder }), operations: [], rows: [], notes: runNotes };
-  if (surveyed.problem !== undefined) return { ...empty, problem: surveyed.problem };
+  const empty = {
+    ...(surveyed.folder !== undefined && { survey: surveyed.folder }),
+    ...(failing && { leftOut: explainLeftOut(failing) }),
+    notes: runNotes,
+  };
+  if (surveyed.problem !== undefined) return withoutRows({ ...empty, problem: surveyed.problem });
   const { run } = surveyed;
   // A check that is left out still runs, so the rows must allow it to fail.
   const hasChecks = surveyed.survey.hasChecks || leftOut.some(({ assertion }) => assertion === 'check');
@@ -53,7 +57,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
   const ownFailures = listOwnFailures(target);
   const all = listRows(survey, ownFailures);
   const hasSubject = survey.dependencies.length + survey.replicas.length + ownFailures.length > 0;
-  if (!hasSubject && !all.some((row) => isAmong(row, session.only))) return { ...empty, problem: NO_DEPENDENCY };
+  if (!hasSubject && !all.some((row) => isAmong(row, session.only))) return withoutRows({ ...empty, problem: NO_DEPENDENCY });
   const addNote = (text: string): void => {
     runNotes.push(text);
     session.onProgress(text);
@@ -105,13 +109,14 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, leftOut:
       ...listWorkers(runnable(), survey).map(describeWorker),
     ];
     const columns = { operations: columnsOf(rows, survey), operationCount: survey.operations.length };
-    return {
+    const soFar = {
       ...empty,
       ...columns,
       rows,
       ...(leftOutRows.length > 0 && { leftOutRows }),
       notes: [...runNotes.filter((text) => !isAboutJob(text)), ...notes, ...tester.notes],
     };
+    return { ...soFar, questions: answerMatrix(soFar, planMatrix(session, shown, selected, leftOut)) };
   };
   // Reports are written one after another, so that an older matrix cannot replace a newer one.
   let saved = session.onMatrix(matrix());
@@ -151,11 +156,26 @@ function describeWorker(service: string): string {
   return `No request reaches \`${service}\`, so its cells show the responses of other services. Its tick means that it uses its dependency again. Only a scenario's \`verify\` can show that it loses no work.`;
 }
 
-/** An operation that the user chose, and that was left out, counts like a row that was not tested. */
-export function exitCodeOf({ rows, problem, leftOut = [] }: Matrix, isInterrupted: boolean): number {
-  if (rows.some(({ outcome }) => outcome === 'weak')) return EXIT.thresholds;
-  if (isInterrupted) return EXIT.interrupted;
-  return problem !== undefined || leftOut.length > 0 || rows.some((row) => row.problem !== undefined)
-    ? EXIT.invalid
-    : EXIT.passed;
+/** @param selected the rows before --skip */
+function planMatrix(
+  session: ResilienceSession,
+  rows: readonly Row[],
+  selected: readonly Row[],
+  leftOut: readonly OperationId[],
+): MatrixPlan {
+  return {
+    rows: rows.map((row) => ({ name: rowId(row), acceptedBy: findAcceptance(session, namesOf(row)) })),
+    skipped: selected.filter((row) => isAmong(row, session.skip)).map(rowId),
+    failingOperations: leftOut
+      .filter(({ assertion }) => assertion === undefined)
+      .map((each) => ({ name: each.name, acceptedBy: findAcceptance(session, [], each) })),
+  };
+}
+
+/** Returns the entry of `accept` that allows a row or an operation to stay untested. */
+function findAcceptance({ accept }: ResilienceSession, rowNames: readonly string[], operation?: OperationId): string | undefined {
+  return accept.find(
+    (selector) =>
+      selector.words[0] === UNTESTED && matchesWords(selector, [UNTESTED, ...rowNames]) && matchesOperation(selector, operation),
+  )?.text;
 }

@@ -11,7 +11,7 @@ import type { ResilienceTarget } from './variant.ts';
 
 export type Matrix = Pick<
   Resilience,
-  'survey' | 'problem' | 'operations' | 'operationCount' | 'leftOut' | 'leftOutRows' | 'rows' | 'notes'
+  'survey' | 'problem' | 'operations' | 'operationCount' | 'leftOut' | 'leftOutRows' | 'rows' | 'notes' | 'questions'
 >;
 
 export interface Selections {

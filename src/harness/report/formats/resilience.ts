@@ -3,7 +3,7 @@
 import { hostname } from 'node:os';
 import { dirname, relative } from 'node:path';
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { type MatrixRow, type Resilience, resilienceSchema } from '../../result/documents/resilience.ts';
+import { findAcceptedGap, type MatrixRow, type Resilience, resilienceSchema } from '../../result/documents/resilience.ts';
 import { resilienceBlocks, resilienceOutcome } from '../text/blocks/resilience.ts';
 import { renderForTerminal } from '../text/layout/terminal-renderer.ts';
 import { html } from './html.ts';
@@ -43,14 +43,18 @@ function suiteOf(result: Resilience): Suite {
     startedAt,
     durationMs: elapsedMs,
     properties: { run: id, exitCode },
-    cases: [{ name: 'all rows pass', outcome, lines: [resilienceOutcome(result).words, problem] }, ...rows.map(rowCase)],
+    cases: [
+      { name: 'all rows pass', outcome, lines: [resilienceOutcome(result).words, problem] },
+      ...rows.map((row) => rowCase(row, result)),
+    ],
   };
 }
 
-function rowCase({ id, outcome, problem, cells, weaknesses }: MatrixRow): Suite['cases'][number] {
+function rowCase({ id, outcome, problem, cells, weaknesses }: MatrixRow, result: Resilience): Suite['cases'][number] {
+  const gap = findAcceptedGap(result, id) === undefined ? 'error' : 'skipped';
   return {
     name: id,
-    outcome: outcome === 'weak' ? 'failure' : problem !== undefined ? 'error' : outcome === 'accepted' ? 'skipped' : 'passed',
+    outcome: outcome === 'weak' ? 'failure' : problem !== undefined ? gap : outcome === 'accepted' ? 'skipped' : 'passed',
     lines: [
       ...weaknesses.flatMap(({ sentence, evidence, remedy, repeat, isAccepted }) =>
         isAccepted ? [`Accepted: ${sentence}`] : [sentence, ...evidence, remedy, repeat.command],

@@ -16,6 +16,7 @@ import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
 import { type Markup, markup, type Part } from './html/markup.ts';
 import { marked, matrixPart } from './resilience-matrix.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
 
 /**
  * Text from the result cannot become markup or script.
@@ -40,6 +41,7 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
 <ul class="facts">${[result.id, ...resilienceFacts(result)].map((fact) => markup`<li>${fact}</li>`)}</ul></header>
 <main id="matrix">
 <section><h2>${marked({ mark: symbol, text: words })} <span class="note">${result.status === 'running' ? 'still running' : `exit code ${exitCode}`}</span></h2>
+${result.questions !== undefined && markup`<p class="note">${describeCoverage(result.questions)}</p>`}
 ${groups.length > 1 && markup`<ol aria-label="Findings, the most harmful first">${summary}</ol>`}
 ${result.rows.length > 0 && matrixPart(result, { toRuns: runLinks, numberOf })}
 <p class="note">Each failure ran on a fresh system. A quick error while a required dependency fails is no weakness. Times with an arrow are medians. ${result.survey !== undefined && markup`The dependencies are those of ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>

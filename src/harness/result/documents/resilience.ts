@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { ms, timestamp } from '../fields.ts';
+import { type Question, questions } from '../parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const RESILIENCE_VERSION = 1;
@@ -78,9 +79,15 @@ export const resilienceSchema = z.strictObject({
     .optional()
     .describe('Rows that cannot be run on this system or machine. They do not change the exit code'),
   notes: z.array(z.string()),
+  questions,
   exitCode: z.int().describe('0 no new weakness, 99 a weakness, 96 something was not tested, 105 interrupted'),
 });
 export type Resilience = z.infer<typeof resilienceSchema>;
+
+/** Returns why a row or an operation may stay untested, or undefined if the team has not accepted that. */
+export function findAcceptedGap({ questions = [] }: Resilience, name: string): string | undefined {
+  return questions.filter((each) => each.answer === 'not answered').find((each) => each.name === name)?.accepted;
+}
 
 /** A cell that differs between two results. */
 export interface CellChange {
@@ -98,5 +105,6 @@ export interface ResilienceComparison {
   readonly base: string;
   readonly head: string;
   readonly changes: readonly CellChange[];
+  readonly questions?: readonly Question[];
   readonly exitCode: number;
 }

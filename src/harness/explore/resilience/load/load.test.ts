@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { settle } from '../../../../runtime/virtual-clock.ts';
-import { exitCodeOf } from '../resilience.ts';
+import { exitCodeOf } from '../questions.ts';
 import { type Model, testModel } from '../testing/model.ts';
 import { queueing, type QueueModel } from '../testing/queue-model.ts';
 

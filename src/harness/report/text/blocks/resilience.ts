@@ -22,6 +22,8 @@ import {
 } from './block.ts';
 import { type Phrase, phrase, quote, quoteName } from './phrase.ts';
 import { describeImitation, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
+import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
+import { coverageBlocks } from './coverage.ts';
 
 /** A cell or a row's verdict, as all formats show it. */
 export interface ShownCell {
@@ -69,9 +71,9 @@ export function rowMark({ outcome, problem }: MatrixRow): Outcome['symbol'] {
   return outcome === 'accepted' ? '!' : '✓';
 }
 
-export function resilienceOutcome(result: Resilience): Outcome {
-  const { rows, exitCode, status } = result;
-  const groups = groupWeaknesses(result);
+/** Counts the weaknesses and the untested rows, for the headline. */
+export function summariseRows({ rows }: Pick<Resilience, 'rows'>): string {
+  const groups = groupWeaknesses({ rows });
   const accepted = groups.filter(({ first }) => first.isAccepted).length;
   const count = (has: (row: MatrixRow) => boolean) => rows.filter(has).length;
   const untested = count(({ problem }) => problem !== undefined);
@@ -82,23 +84,36 @@ export function resilienceOutcome(result: Resilience): Outcome {
       : tested === 0
         ? 'nothing was tested'
         : `no ${accepted > 0 ? 'new ' : ''}weakness in ${plural(tested, 'row')}`;
-  const words = [
-    ...(status === 'interrupted' ? ['interrupted'] : []),
+  return [
     found,
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
     ...(untested > 0 && untested < rows.length ? [`${plural(untested, 'row')} not tested`] : []),
-    ...(result.operationCount !== undefined && rows.some(({ cells }) => cells.length > 0) ? [describeCoverage(result)] : []),
+  ].join(', ');
+}
+
+export function resilienceOutcome(result: Resilience): Outcome {
+  const { rows, exitCode, status, questions } = result;
+  const passed = summariseRows(result);
+  const words = [
+    ...(status === 'interrupted' ? ['interrupted'] : []),
+    questions === undefined ? passed : judgeQuestions(questions, { passed }).headline,
+    ...(result.operationCount !== undefined && rows.some(({ cells }) => cells.length > 0) ? [countOperations(result)] : []),
   ].join(', ');
   return outcomeFor(exitCode, words);
 }
 
-function describeCoverage({ operationCount = 0, leftOut = [] }: Resilience): string {
+function countOperations({ operationCount = 0, leftOut = [] }: Resilience): string {
   const all = plural(operationCount + leftOut.length, 'operation');
   return `${leftOut.length === 0 ? all : `${operationCount} of ${all}`} tested`;
 }
 
 /** Returns the notes, after those on the operations and rows that were left out. */
-export function resilienceNotes({ leftOut = [], leftOutRows = [], notes }: Resilience, maxLeftOut = Infinity): string[] {
+export function resilienceNotes(
+  { leftOut = [], leftOutRows = [], notes, questions = [], exitCode }: Resilience,
+  maxLeftOut = Infinity,
+): string[] {
+  const open = exitCode === EXIT.invalid ? questions.filter(isBlocking).filter((each) => each.answer === 'not answered') : [];
+  const [gap] = open.every(({ remedy }) => remedy !== undefined) ? open : [];
   return [
     ...leftOut.slice(0, maxLeftOut).map(({ operation, reason }) => `\`${operation}\` is left out: ${reason}.`),
     ...(leftOut.length > maxLeftOut ? [`${leftOut.length - maxLeftOut} more are left out. The page lists them.`] : []),
@@ -107,6 +122,7 @@ export function resilienceNotes({ leftOut = [], leftOutRows = [], notes }: Resil
         `${same.map(({ id }) => id).join(', ')} ${same.length === 1 ? 'is' : 'are'} left out and not tested: ${reason}.`,
     ),
     ...notes,
+    ...(gap === undefined ? [] : [`\`${gap.name}\` was not tested. ${gap.remedy}`]),
   ];
 }
 
@@ -162,6 +178,7 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
     linkBlock(groups),
     GAP,
     resilienceOutcome(result),
+    ...coverageBlocks(result.questions),
     paragraph(page === undefined ? '' : phrase`page: ${quote(page)}`, { only: 'terminal', tone: 'faint' }),
   ];
 }
@@ -260,7 +277,7 @@ const CHANGE_MARKERS = { worse: '✗', better: '✓', changed: '·', unknown: '?
   string
 >;
 
-export function resilienceComparisonBlocks({ base, head, changes, exitCode }: ResilienceComparison): Block[] {
+export function resilienceComparisonBlocks({ base, head, changes, questions = [], exitCode }: ResilienceComparison): Block[] {
   const counts = [...Map.groupBy(changes, ({ verdict }) => verdict)].map(
     ([verdict, same]) => `${plural(same.length, 'cell')} ${verdict === 'unknown' ? 'not comparable' : verdict}`,
   );
@@ -272,11 +289,15 @@ export function resilienceComparisonBlocks({ base, head, changes, exitCode }: Re
       text: phrase`${quote(row)} ${quoteName(operation)}: ${quote(before)} → ${quote(after)}`,
     };
   });
+  const changed = counts.join(', ') || 'no cell changed';
+  const { headline, reasons } = judgeQuestions(questions, { passed: changed });
   return [
     { kind: 'sides', base, head },
     GAP,
     { kind: 'list', marker: '·', items },
     GAP,
-    outcomeFor(exitCode, counts.join(', ') || 'no cell changed'),
+    outcomeFor(exitCode, exitCode === EXIT.thresholds ? `${headline}, ${changed}` : headline),
+    { kind: 'list', marker: '-', place: 'top', items: reasons.map((reason) => ({ text: quote(reason) })) },
+    ...coverageBlocks(questions),
   ];
 }
