@@ -114,7 +114,7 @@ export function describeUnproven({ kind, target, proof }: ScenarioResult['faults
 export type InvalidKind = NonNullable<ScenarioResult['invalidKinds']>[number];
 
 /** Returns the kind of each entry of `invalid`. In an older result, only the sentences tell. */
-export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults = [] }: ScenarioResult): InvalidKind[] {
+export function classifyInvalid({ invalidKinds, invalid, lateness = [], faults }: ScenarioResult): InvalidKind[] {
   if (invalidKinds !== undefined) return invalidKinds;
   const unproven = faults.map(describeUnproven);
   return invalid.map((text) => (lateness.includes(text) ? 'lateness' : unproven.includes(text) ? 'unproven-fault' : 'other'));

@@ -154,10 +154,11 @@ test.for(trials)(`the exit code agrees with the server: $kind, $trial.shape (VER
   const wrong = [[], ...pairs].flatMap((some) => {
     const judged = withOnly(result, some);
     const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [judged] });
-    // A threshold on a check that was never made does not hold.
-    const expected =
-      judged.thresholds.some(({ passed, isDefault }) => !passed && isDefault !== true) || mustFail(trial, server, some);
-    const isRight = expected === undefined || code === (expected ? 99 : 0);
+    // A threshold on a check that was never made is undecided.
+    const open = judged.thresholds.filter(({ passed, isDefault }) => !passed && isDefault !== true);
+    const expected = open.some(({ observed }) => observed !== undefined) || mustFail(trial, server, some);
+    const isRight =
+      expected === undefined ? open.length === 0 || code !== 0 : code === (expected ? 99 : open.length > 0 ? 96 : 0);
     return isRight ? [] : [{ thresholds: some.map(({ metric }) => metric), code, reasons, counts: server.counts }];
   });
   expect(wrong.slice(0, 3)).toEqual([]);

@@ -41,7 +41,7 @@ const NO_SUCCESS: Reason = { kind: 'load-without-success', exitCode: 99, load: 0
 const INVALID: Reason = { kind: 'invalid', exitCode: 96, invalid: 0 };
 const allFailed = (code: string) => ({ requests: [{ count: 4, failed: 4 }], stepFailures: [{ code }] });
 const SLOW = { ...OWN, script: { type: 'trend' }, observed: 9, passed: false };
-const LATE = { invalid: ['late'], lateness: ['late'], instrument: { lag: {}, eventLoopDelay: {} } };
+const LATE = { invalidKinds: ['lateness'], invalid: ['late'], lateness: ['late'], instrument: { lag: {}, eventLoopDelay: {} } };
 
 test.each<[string, Reason[], object, number[]]>([
   [
@@ -54,7 +54,7 @@ test.each<[string, Reason[], object, number[]]>([
   ['working iterations outlast the test', [NO_SUCCESS], { ...UNFINISHED, requests: [{ count: 90, failed: 4 }] }, []],
   ['no server listens', [], allFailed('ECONNREFUSED'), [99]],
   ['the server responds with errors', [], allFailed('HTTP_500'), []],
-  ['the run is invalid', [INVALID], { invalid: ['the clocks differ'] }, [96]],
+  ['the run is invalid', [INVALID], { invalid: ['the clocks differ'], invalidKinds: ['other'] }, [96]],
   ['a blocked generator has spoiled a time', [INVALID], { ...LATE, thresholds: [SLOW] }, [96]],
 ])('although only thresholds count: %s', (_name, given, fields, codes) => {
   const scenario = { status: 'complete', thresholds: [], errors: [], script: { onlyThresholds: true, stops: [] }, ...fields };

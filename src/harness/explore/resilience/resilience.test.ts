@@ -307,6 +307,15 @@ describe('a row is not tested, and the exit code is 96', () => {
 });
 
 describe('an operation that fails without any fault', () => {
+  test.for([
+    ['untested=GET /price', 0],
+    ['untested=GET /orders', 96],
+    ['untested:db', 96],
+  ] as const)('with accept %s gives %i', async ([accept, code]) => {
+    const matrix = await testModel(['slow'], { respond: ({ load }) => load === 'price' && FAILS, accept: [accept] });
+    expect(exitCodeOf(matrix, false)).toBe(code);
+  });
+
   test('is named and left out, and the others are tested', async () => {
     const matrix = await testModel(['slow'], { respond: ({ load }) => load === 'price' && { error: 'HTTP_403' } });
     expect(matrix).toMatchObject({

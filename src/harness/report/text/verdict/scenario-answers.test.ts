@@ -12,6 +12,8 @@ import { screen } from '../../formats/screen.ts';
 import { text } from '../../formats/text.ts';
 import { answerRun, exitOf } from './exit.ts';
 import { outcomeOf } from './outcome.ts';
+import { workloadKinds } from '../../../workloads/registry.ts';
+import { defineWorkload } from '../../../workloads/checked/checked-workload.ts';
 
 const valid = scenarioOf({ a: arrivals(10, '20s') }, { thresholds: { operations_failed: ['rate<1'], response_time: ['max<9'] } });
 const faults = [{ kind: 'crash', target: 'db', atMs: 5_000, durationMs: 1_000 }];
@@ -60,6 +62,28 @@ test('a load that ends with its fault does not ask for a recovery', () => {
   expect([run.exit.code, describeCoverage(run.questions)]).toEqual([
     0,
     expect.stringContaining('Outside the scope: 1 recovery check'),
+  ]);
+});
+
+test('a workload that nothing checks asks no question about correctness', () => {
+  const operations = { read: { usage: 'read()', call: async () => {} } };
+  const plan = () => ({ next: () => ({ operation: 'read' }) });
+  workloadKinds.register(
+    {
+      own: defineWorkload({
+        kind: 'only-reads',
+        summary: 'reads, and does not check what it gets',
+        options: {},
+        operations,
+        plan,
+      }),
+    },
+    'own.ts',
+  );
+  const unchecked = scenarioOf({ a: arrivals(10, '20s', { workload: { kind: 'only-reads', client: () => ({}) } }) });
+  expect([valid, unchecked].map((each) => planQuestions(each).some(({ figure }) => figure === 'correctness'))).toEqual([
+    true,
+    false,
   ]);
 });
 
