@@ -46,6 +46,7 @@ export {
 import { scenarioCalls } from './parts/calls.ts';
 import { linkResult, linkUse } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
+import { questions } from './parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;
@@ -201,6 +202,10 @@ const scenarioResult = z.strictObject({
   checks: z.array(checkResult).describe("Verdicts of the correctness checkers. A flow's named checks are in ownMetrics"),
   checked: checkedOperations.optional().describe('What the verdict on correctness rests on; absent in results of older versions'),
   invalid: z.array(z.string()).describe('Why the numbers of this run must not be used; empty when they may'),
+  invalidKinds: z
+    .array(z.enum(['lateness', 'unproven-fault', 'other']))
+    .optional()
+    .describe('The kind of each entry of `invalid`; absent without any, and in results of older versions'),
   lateness: z
     .array(z.string())
     .optional()
@@ -259,6 +264,7 @@ export const runSchema = z.strictObject({
   microbenchmarks: z.array(microbenchmark),
   scenarios: z.array(scenarioResult),
   observerCost: observerCost.optional().describe('What tracing costs; only when it was asked for'),
+  questions,
   exit: z.strictObject({
     code: z
       .int()

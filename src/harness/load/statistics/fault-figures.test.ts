@@ -10,6 +10,7 @@ import { runLoads } from '../users/run-loads.ts';
 import type { Answer } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';
 import { arrivals, closedLoop, scenarioOf } from '../users/testing/fake-server.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 /** Delay and kind of the answer to an operation that came at `nowMs`. */
 type Server = (nowMs: number) => { readonly delayMs: number; readonly answer?: Answer };
@@ -121,7 +122,7 @@ describe('what a fault cost', () => {
     test('responses that stay slow have not recovered', async () => {
       const slow: Server = (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 100 });
       const { first } = await figuresOf({ load, server: withPause(slow, 1_300), faults: [[5_000, 6_000]] });
-      expect(first.recovery).toEqual({ kind: 'not-recovered' });
+      expect(first.recovery?.kind).toBe('not-recovered');
     });
 
     test('an outage counts from the first operation that waits', async () => {
@@ -176,7 +177,7 @@ describe('what a fault cost', () => {
 
   test('response times that stay high: not recovered', async () => {
     const { first } = await figuresOf({ server: (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 13 }), faults: [[5_000, 6_000]] });
-    expect(first.recovery).toEqual({ kind: 'not-recovered' });
+    expect(first.recovery).toEqual({ kind: 'not-recovered', atLeastMs: 8_100 });
     expect(first.figures.recovered?.isFinal).toBe(false);
     // Within 20 % counts as recovered.
     const near = await figuresOf({ server: (nowMs) => ({ delayMs: nowMs < 5_000 ? 10 : 11.9 }), faults: [[5_000, 6_000]] });
@@ -203,7 +204,7 @@ describe('what a fault cost', () => {
   test('failing fast is no recovery, whatever the response times', async () => {
     const refusing: Server = (nowMs) => (nowMs < 5_000 ? { delayMs: 10 } : { delayMs: 1, answer: REFUSED });
     const { first } = await figuresOf({ server: refusing, faults: [[5_000, 6_000]] });
-    expect(first.recovery).toEqual({ kind: 'not-recovered' });
+    expect(first.recovery).toEqual({ kind: 'not-recovered', atLeastMs: 8_100 });
     // No write succeeded again, so the first one took at least until the end.
     expect(first.figures.first_write?.isFinal).toBe(false);
     expect(first.figures.first_write?.ms).toBeGreaterThanOrEqual(9_990);
@@ -259,7 +260,7 @@ describe('what a fault cost', () => {
       ],
     });
     expect(figures.map(({ recovery }) => recovery)).toEqual([
-      { kind: 'not-recovered' },
+      { kind: 'not-recovered', atLeastMs: 2_100 },
       { kind: 'unknown', reason: 'the load went on for 800ms until the next fault or its end, less than 2.0s' },
       { kind: 'recovered', afterMs: 0 },
     ]);
@@ -302,5 +303,29 @@ describe('what a fault cost', () => {
       unavailable: { ms: 2_900, isFinal: true },
     });
     expect(soFar).toMatchObject({ recovery: undefined, windowEndMs: 8_000 });
+  });
+});
+
+describe("beside the server's own log", () => {
+  const isBad = (nowMs: number) => (nowMs >= 4_000 && nowMs < 5_000) || (nowMs >= 7_000 && nowMs < 9_000);
+  const slow = (nowMs: number) => (nowMs >= 4_000 && nowMs < 10_000 ? 610 : 10);
+  let requests = 0;
+
+  test.for<[string, number, Server]>([
+    ['is slow', 1, (nowMs) => ({ delayMs: slow(nowMs) })],
+    ['has a slow and a quick route', 1, (nowMs) => ({ delayMs: requests++ % 2 === 0 ? slow(nowMs) : 10 })],
+    ['freezes twice', 2, (nowMs) => (nowMs < 6_000 ? frozen(4_000, 5_000) : frozen(7_000, 9_000))(nowMs)],
+    ['is slow, and fails twice', 3, (nowMs) => ({ delayMs: slow(nowMs), ...(isBad(nowMs) && { answer: REFUSED }) })],
+  ])('a server that %s is unavailable for its %i longest gaps', async ([, count, respond]) => {
+    const log: number[] = [];
+    const server: Server = (nowMs) => {
+      const response = respond(nowMs);
+      if (response.answer === undefined) log.push(nowMs + response.delayMs);
+      return response;
+    };
+    const { first, recorder } = await figuresOf({ load: closedLoop(1, '14s', WRITES), server, faults: [[4_000, 10_000]] });
+    const gaps = log.map((atMs, at) => atMs - (log[at - 1] ?? 0)).toSorted((a, b) => b - a);
+    expect(first.figures.unavailable?.ms).toBe(sum(gaps.slice(0, count)));
+    expect(recorder.availability.longestOutage(4_000, 13_000, 200)).toBe(gaps[0]);
   });
 });
