@@ -154,8 +154,9 @@ async function measure(
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
   // Scenarios go first, so that their systems have stopped when benchmarks are profiled.
-  const keepVerdict = (error: unknown): undefined =>
-    void context.onNote?.(hideSecrets(`An error ended the search for causes: ${errorMessage(error)}`));
+  const keepVerdict = (error: unknown): undefined => {
+    context.onNote?.(hideSecrets(`An error ended the search for causes: ${errorMessage(error)}`));
+  };
   for (const group of groups.toReversed()) subjects = (await group.explain?.(subjects).catch(keepVerdict)) ?? subjects;
   const fields = { subjects: [...subjects], counts: [] };
   for (const group of groups) Object.assign(fields, group.describe?.(timed));

@@ -125,7 +125,7 @@ test.for(MACHINES.flatMap(([name, noise]) => [0.5, 1, 3, 12].map((requests) => (
       return { ...counts, rounds: Math.round(counts.rounds / GATES) };
     };
     const [same, slower] = [await tally(1), await tally(1.5)];
-    console.log(`${name}, ${requests}: unchanged ${JSON.stringify(same)}, +50 % ${JSON.stringify(slower)}`);
+    process.stdout.write(`${name}, ${requests}: unchanged ${JSON.stringify(same)}, +50 % ${JSON.stringify(slower)}\n`);
     expect(slower[0]).toBeLessThanOrEqual(0.01 * GATES);
     expect(same[94]).toBeLessThanOrEqual(0.01 * GATES);
     expect(same[0]).toBeGreaterThanOrEqual(0.95 * GATES);
