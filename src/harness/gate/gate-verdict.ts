@@ -25,7 +25,14 @@ export interface GateRules {
 
 /** Adds the questions and the exit code to a gate's result. */
 export function concludeGate(measured: MeasuredGate, plan: GatePlan & Pick<GateRules, 'gaps'> = {}): Gate {
-  return withExit({ ...measured, questions: acceptGaps(answerGate(measured, plan), measured.subjects, plan.gaps) });
+  const questions = acceptGaps(answerGate(measured, plan), measured.subjects, plan.gaps);
+  const gate = withExit({ ...measured, questions });
+  const names = [...questions.flatMap((each) => [each.name, nameQuestion(each)]), ...measured.subjects.map(({ id }) => id)];
+  // Other gates may share the file, so an entry without a match is pointed out only beside an open question.
+  const unmatched = (gate.exit.code === EXIT.invalid ? (plan.gaps ?? []) : [])
+    .filter((gap) => !names.some((name) => matchesThreshold(name, gap)))
+    .map(({ benchmark }) => `The accepted gap '${benchmark}' matches nothing in this gate.`);
+  return unmatched.length === 0 ? gate : { ...gate, warnings: [...(gate.warnings ?? []), ...unmatched] };
 }
 
 /** Fails a gate that has passed, because one of its files was not written. Any other exit code stays. */

@@ -74,7 +74,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
   const cores = pinnableCores();
   const random = new Random(seed).fork('gate');
   const profiles: GateContext['profiles'] = new Map();
-  const context = { ...options, trees, folder, renamings, valgrind, cores, random, cleanup, profiles, onStep };
+  const context = { ...options, trees, folder, gaps, renamings, valgrind, cores, random, cleanup, profiles, onStep };
   const { listings, acceptances } = await listSubjects(context, { acceptances: holding, thresholds });
   const skipped = listings
     .flatMap((each) => each.skipped ?? [])
@@ -139,7 +139,7 @@ async function measure(
 ): Promise<Pick<Gate, 'subjects' | 'counts'>> {
   const { clock, signal } = context;
   const endMs = clock.now() + budgetMs;
-  const counted: GateSubject[] = [];
+  let counted: GateSubject[] = [];
   for (const group of groups) counted.push(...((await group.count?.(endMs - clock.now())) ?? []));
   const timed = groups.flatMap(({ experiments }) => experiments).filter((each) => !counted.some(({ id }) => id === each.id));
   const series = await playRounds(timed, {
@@ -149,7 +149,7 @@ async function measure(
   });
   const judged = subjectsOf(series, signal.aborted ? 'the interruption' : 'the budget');
   if (!signal.aborted && !hasFailed([...counted, ...judged], rules))
-    for (const group of groups) counted.push(...((await group.countRest?.(endMs - clock.now())) ?? []));
+    for (const group of groups) counted = [...((await group.countRest?.(counted, endMs - clock.now())) ?? counted)];
   let subjects: readonly GateSubject[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));

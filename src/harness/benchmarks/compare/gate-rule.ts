@@ -63,6 +63,12 @@ export const HUGE = { rounds: 4, change: Math.log(1.5), chance: 0.02 } as const 
  */
 export const GROWN = { rounds: 10, change: Math.log(1.1), chance: 0.25 } as const satisfies Leap;
 
+/**
+ * A time with few samples has changed if each of its first ten pairs is beyond a factor of 1.5. Single samples that scatter by
+ * 40 % exceed that factor in a quarter of their pairs. Among many routes, ranks would need twenty pairs.
+ */
+export const SUSTAINED = { ...GROWN, change: HUGE.change } as const satisfies Leap;
+
 /** A shortcut rule for large changes: the verdict is reached early if each of the first `rounds` rounds exceeds `change`. */
 export interface Leap {
   readonly rounds: number;

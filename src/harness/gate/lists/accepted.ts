@@ -88,7 +88,8 @@ export async function lapsedAcceptances(accepted: readonly Acceptance[], head: T
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
   const { verdict, better, first, id } = subject;
-  if (verdict !== 'slower' || first.ratio === undefined) return subject;
+  const hasRisen = verdict === 'slower' || (verdict === 'undecided' && subject.counted !== undefined);
+  if (!hasRisen || first.ratio === undefined) return subject;
   const slowdown = slowdownOf(first.ratio, better);
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   const acceptance =

@@ -17,9 +17,13 @@ export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'count
 ): Result {
   if (share === undefined) return gate;
   const ignored = { verdict: 'same', reason: `below the --min-change of ${formatPercent(share)}` } as const;
-  const isSmall = ({ verdict, measure, better, first: { ratio, interval, confidence = 0 } }: GateSubject): boolean => {
+  const isSmall = ({ verdict, measure, better, counted, first: { ratio, interval, confidence = 0 } }: GateSubject): boolean => {
     const ratios =
-      verdict === 'slower' ? [ratio] : verdict === 'undecided' && confidence >= MIN_CONFIDENCE ? interval : undefined;
+      verdict === 'slower' || (verdict === 'undecided' && counted !== undefined)
+        ? [ratio]
+        : verdict === 'undecided' && confidence >= MIN_CONFIDENCE
+          ? interval
+          : undefined;
     const isBelow = (each = NaN): boolean => (better === 'lower' ? each : 1 / each) < 1 + share;
     return measure !== 'failures' && ratios?.every((each) => isBelow(each)) === true;
   };

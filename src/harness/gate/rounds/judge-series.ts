@@ -93,8 +93,8 @@ function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean):
 function adviseOn({ disturbed, metric }: Series): string {
   if (disturbed !== undefined) return 'Remove that cause, and run the gate again.';
   return metric.fewSamples === undefined
-    ? 'Raise --budget, or use a quieter machine.'
-    : 'Send those requests more often, or raise --budget.';
+    ? 'Times that vary need a larger --budget, or a quieter machine.'
+    : 'Few samples need more such requests, or a larger --budget.';
 }
 
 /** Every time is listed. Other metrics are listed if they have changed, or seem worse. */

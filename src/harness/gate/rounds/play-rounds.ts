@@ -21,8 +21,10 @@ import {
   judgeRerun,
   judgeRounds,
   LATE_LOOKS,
+  type Leap,
   MIN_CHANGE,
   LOOKS,
+  SUSTAINED,
 } from '../../benchmarks/compare/gate-rule.ts';
 import { condense, signedRankTest } from '../../benchmarks/compare/signed-rank.ts';
 import {
@@ -428,10 +430,15 @@ export function judgeMetrics(all: readonly MeasuredMetric[]): Map<string, Judgem
       ...judgeRounds(
         new Map(group.map(({ metric, worsenings: rounds }) => [metric.id, rounds])),
         (id) => known(least.get(id), 'each has one'),
-        group.some(({ metric }) => isMemory(metric)) ? [HUGE, GROWN] : [group[0]?.metric.leap ?? HUGE],
+        listLeaps(known(group[0], 'a group has a metric').metric),
       ),
     ]),
   );
+}
+
+function listLeaps(metric: Metric): Leap[] {
+  if (isMemory(metric)) return [HUGE, GROWN];
+  return [metric.leap ?? HUGE, ...(metric.measure === 'time' ? [SUSTAINED] : [])];
 }
 
 export function judgeAlone(metric: Metric, rounds: readonly number[]): Judgement {

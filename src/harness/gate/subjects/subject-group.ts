@@ -4,6 +4,7 @@ import type { Random } from '../../../runtime/random.ts';
 import type { Gate, GateSubject } from '../../result/documents/gate.ts';
 import type { Question } from '../../result/parts/questions.ts';
 import type { GateOptions } from '../gate-options.ts';
+import type { AcceptedGap } from '../lists/accepted.ts';
 import type { GateLists } from '../lists/listed-ids.ts';
 import type { Experiment } from '../rounds/experiment.ts';
 import type { Trees } from '../trees/trees.ts';
@@ -13,6 +14,7 @@ export interface GateContext extends GateOptions {
   readonly trees: Trees;
   /** The gate's temporary folder. */
   readonly folder: string;
+  readonly gaps: readonly AcceptedGap[];
   readonly renamings: readonly Renaming[];
   /** The version of valgrind, if instructions are counted. */
   readonly valgrind: string | undefined;
@@ -53,8 +55,8 @@ export interface SubjectGroup {
   readonly cost: { readonly roundMs?: number; readonly totalMs?: number };
   /** Judges what needs no rounds. An experiment that has the id of such a subject is not timed. */
   count?(budgetMs: number): Promise<GateSubject[]>;
-  /** Counts what only the rounds have brought to light. */
-  countRest?(budgetMs: number): Promise<GateSubject[]>;
+  /** Completes the subjects of `count` with what was too rare then. */
+  countRest?(counted: readonly GateSubject[], budgetMs: number): Promise<readonly GateSubject[]>;
   /** Adds what only this kind knows, before accepted.json applies. Returns the subjects of other kinds unchanged. */
   annotate?(subject: GateSubject): GateSubject;
   /** Adds causes to this kind's subjects that got slower. Changes no verdict. */

@@ -4,10 +4,13 @@ import { gateChanges } from '../../../report/text/gate/gate-changes.ts';
 import { askAbout, judgeGate } from '../../../report/text/gate/gate-questions.ts';
 import { renderGate } from '../../../report/text/gate/gate-text.ts';
 import { gateSchema } from '../../../result/documents/gate.ts';
+import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { concludeGate } from '../../gate-verdict.ts';
 import { accept } from '../../lists/accepted.ts';
 import { subjectsOf } from '../../rounds/judge-series.ts';
 import { isPrimary } from '../../rounds/play-rounds.ts';
+import { leaveUncounted } from './counts/late-routes.ts';
+import { checkSide } from './round-verdict.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { BUSY, QUIET, simulateGate } from './testing/simulated-service.ts';
 
@@ -26,12 +29,13 @@ test('a rare route gets rounds until it is decided', async () => {
 test('a rare route that the budget leaves open does not pass, unless the gap is accepted', async () => {
   const short = { seed: 6, base: RARE, head: RARE, budgetMs: 60_000 };
   const { exit, gate } = await simulateGate(short);
-  expect(exit).toEqual({ code: 96, reasons: [expect.stringMatching(/r0 p50 is undecided: few samples.* raise --budget/)] });
+  expect(exit).toEqual({ code: 96, reasons: [expect.stringMatching(/r0 p50 is undecided: few samples.* larger --budget/)] });
   expect(screenOf(gate)).toMatch(/"benchmark": "shop web: r0", "unanswered": true[^]*9 of 10 routes/);
   const withGap = (benchmark: string, more = {}) =>
     simulateGate({ ...short, ...more, gaps: [{ benchmark, unanswered: true, reason: 'rare' }] });
   expect(screenOf((await withGap('shop web: r0')).gate)).toMatch(/\(exit code 0\)[^]*Accepted without an answer: 1 route/);
   expect((await withGap('shop web: r1')).exit.code).toBe(96);
+  expect((await withGap('shop web: ro')).gate.warnings).toEqual([expect.stringContaining('matches nothing')]);
   expect((await withGap('shop web: r0', { head: { ...RARE, slowdown: 1.8 }, budgetMs: 80_000 })).exit.code).toBe(96);
 });
 
@@ -58,6 +62,30 @@ test('the time of a fixed request is shown and listed with its path, and keeps i
   const row = { ...gate.subjects.find((each) => each.id === ROUTE), id, question };
   expect(gateChanges({ ...gate, subjects: [row] })).toMatchObject([{ name: 'GET /items', figure: 'p50' }]);
   for (const benchmark of [id, 'GET /items p50']) expect(accept(row, [{ benchmark, ratio: 4 }]).verdict).toBe('accepted');
+});
+
+test('hundreds of routes without a sample fit on a screen, with the advice to name them', async () => {
+  const { gate } = await simulateGate({ seed: 1, head: { requests: 0 }, budgetMs: 60_000 });
+  const row = gate.subjects.find(({ id }) => id === ROUTE);
+  const names = Array.from({ length: 200 }, (_, at) => `shop web: GET /posts/slug-${at}`);
+  const subjects = names.map((name) => ({ ...row, id: `${name} p50`, question: { ...row.question, name } }));
+  const screen = screenOf(concludeGate({ ...gate, subjects }, { answers: names.map((name) => leaveUncounted({ name })) }));
+  expect(screen.split('\n').length).toBeLessThan(50);
+  expect(screen).toMatch(/give them one name[^]*0 of 200 routes/);
+});
+
+test('the failures of an accepted route spoil no round, but those of another route do', () => {
+  const thresholds = [{ metric: 'requests_failed', threshold: 'rate<0.01', observed: 0.5, passed: false, aborted: false }];
+  const failingIn = (...names: string[]) => ({
+    ...sampleRun().scenarios[0],
+    checks: [],
+    faults: [],
+    thresholds,
+    requests: names.map((name) => ({ load: 'web', name, failed: 9 })),
+  });
+  const accepted = [{ load: 'web', operation: 'GET /admin' }];
+  expect(checkSide('head', failingIn('GET /admin'), accepted)).toBeUndefined();
+  expect(checkSide('head', failingIn('GET /admin', 'GET /items'), accepted)).toContain('did not hold');
 });
 
 test('a percentile that a threshold names is compared', async () => {

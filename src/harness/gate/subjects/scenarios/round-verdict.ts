@@ -1,5 +1,6 @@
 // Decides what the result of one side is good for. No failing reason of a run is dropped.
 
+import type { SentRequest } from '../../../observe/calls/call.ts';
 import { mostFrequentFailure } from '../../../report/text/figures/failures.ts';
 import { noSuccessWords } from '../../../report/text/figures/loads-table.ts';
 import { describeReason } from '../../../report/text/verdict/reason-sentences.ts';
@@ -7,36 +8,49 @@ import { observedText } from '../../../report/text/verdict/threshold-table.ts';
 import { isAboutFailures, loadsWithoutSuccess, nameOfCheck, unexcusedMemberFailures } from '../../../result/evidence.ts';
 import type { Reason } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { blamesSystem } from '../../../verdict/blame.ts';
 import { findFailedSubject, isWarning, reasonsFor } from '../../../verdict/decide.ts';
 import { findSpoiled } from '../../../verdict/lateness.ts';
 import { DisturbedError, ExperimentError, ViolationError } from '../../rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 
+type RouteId = Pick<SentRequest, 'load' | 'operation'>;
+
 /**
  * Describes the failures of a side, if it had too many. Such a round counts only for the comparison of failures: only successes
  * are timed, so a side with many failures could look fast. Returns undefined if all figures count.
+ * @param accepted routes whose failures do not keep the other routes from being timed
  * @throws ViolationError or ExperimentError if the scenario cannot be measured; DisturbedError if this round says nothing
  */
-export function checkSide(side: Side, result: ScenarioResult): string | undefined {
+export function checkSide(side: Side, result: ScenarioResult, accepted: readonly RouteId[] = []): string | undefined {
   const name = side.toUpperCase();
   const wrong = result.checks.find(({ verdict }) => verdict === 'violated');
   if (wrong !== undefined) throw new ViolationError(`${name} gave wrong responses: ${nameOfCheck(wrong)} is violated`);
   if (result.status === 'failed') throw new ExperimentError(`${name}: ${result.statusReason ?? 'the scenario failed'}`);
   const [memberFailure] = unexcusedMemberFailures(result);
   if (memberFailure !== undefined) throw new ExperimentError(`${name}: ${memberFailure.reason}`);
-  const [silent] = loadsWithoutSuccess(result);
+  const isExcused = failsOnlyIn(accepted, result);
+  const [silent] = isExcused ? [] : loadsWithoutSuccess(result);
   if (silent !== undefined && side === 'base') {
     const cause = mostFrequentFailure(result, silent.load);
     throw new ExperimentError(`${name}: ${noSuccessWords(silent)}${cause === undefined ? '' : `, most with ${cause}`}`);
   }
   const failures = silent === undefined ? describeFailures(result) : noSuccessWords(silent);
-  if (failures !== undefined) return `${name}: ${failures}`;
+  if (failures !== undefined && !isExcused) return `${name}: ${failures}`;
   // The gate judges times, so a late generator spoils a round even if it gave the run only a warning.
   const disturbance = result.invalid[0] ?? result.lateness?.[0];
   if (disturbance !== undefined) throw new DisturbedError(`${name}: ${disturbance}`);
-  const failed = reasonsFor(result).find((reason) => spoilsRound(reason, result));
+  const failed = reasonsFor(result).find((reason) => spoilsRound(reason, result) && !(isExcused && blamesSystem(reason)));
   if (failed !== undefined) throw new DisturbedError(`${name}: ${describeReason(failed, result) ?? failed.kind}`);
   return undefined;
+}
+
+function failsOnlyIn(routes: readonly RouteId[], { requests = [] }: ScenarioResult): boolean {
+  const failing = requests.filter(({ load, name, failed }) => load !== undefined && name !== undefined && failed > 0);
+  return (
+    failing.length > 0 &&
+    failing.every((row) => routes.some(({ load, operation }) => load === row.load && operation === row.name))
+  );
 }
 
 function describeFailures(result: ScenarioResult): string | undefined {

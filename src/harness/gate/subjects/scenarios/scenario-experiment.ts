@@ -25,9 +25,10 @@ import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
+import { MIN_REQUESTS } from '../../../observe/calls/attribution.ts';
 import type { FailingRequest } from '../../gate-options.ts';
-import { accept } from '../../lists/accepted.ts';
-import type { Threshold } from '../../lists/thresholds.ts';
+import { accept, type AcceptedGap } from '../../lists/accepted.ts';
+import { matchesThreshold, type Threshold } from '../../lists/thresholds.ts';
 import {
   DisturbedError,
   type Experiment,
@@ -41,9 +42,17 @@ import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from './both-sides.ts';
 import { CallCounter } from './call-counter.ts';
 import { costFigures } from './cost-figures.ts';
-import { type CountedRoute, isCompared, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
+import { nameRoute } from './counts/count-questions.ts';
+import {
+  alwaysFails,
+  type CountedRoute,
+  isCompared,
+  isMuchSlower,
+  pairRoutes,
+  type PassReadings,
+} from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
-import { countLateRoutes, leaveUncounted } from './counts/late-routes.ts';
+import { countLateRoutes, type LateRoute, leaveUncounted } from './counts/late-routes.ts';
 import { playPassApart, playPassTogether } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './request-figures.ts';
@@ -63,6 +72,7 @@ export interface ScenarioExperimentOptions {
   readonly thresholds?: readonly Threshold[];
   /** The entries of accepted.json that apply. */
   readonly acceptances?: readonly Acceptance[];
+  readonly gaps?: readonly AcceptedGap[];
   /** The share that --min-change gives. */
   readonly minChange?: number | undefined;
   /** Whether no rounds follow the counts. */
@@ -104,8 +114,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly #constant: ValidScenario;
   readonly #options: ScenarioExperimentOptions;
   readonly #turnMs: number;
-  /** Answers on routes that the first counts lack. */
-  readonly #furtherAnswers: Question[] = [];
+  readonly #leftOut: Question[] = [];
   #metrics: ScenarioMetrics;
   #restartedBecause: string | undefined;
   #session: Session | undefined;
@@ -134,7 +143,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** The answers that belong to no metric. */
   get answers(): Question[] {
-    const answers = [...(this.#counts?.questions ?? []), ...this.#furtherAnswers];
+    const answers = [...(this.#counts?.questions ?? []), ...this.#leftOut];
     if (this.#options.countsOnly === true) return answers;
     const { omitted } = this.#metrics;
     const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
@@ -154,7 +163,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   get summary(): GatedScenario {
     const { measures, omitted } = this.#metrics;
     const restartedBecause = this.#restartedBecause;
-    const routes = this.#counts?.routes.filter(isCompared);
+    const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.#options.countsOnly !== true;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
     const counted = { name: this.id, ...(routes && { countedRoutes: routes.length }), ...(notes.length > 0 && { notes }) };
@@ -193,25 +202,40 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     }
   }
 
-  /** Counts the routes that only the rounds have reached. Resolves with the counts that changed. */
-  async countRest(budgetMs: number, surroundings: Surroundings): Promise<readonly GateSubject[]> {
-    const listed = this.#metrics.listUnexpected(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
-    // With restarts, every round has new users, whose logins the first counts have put outside the scope.
-    const late = listed.filter(({ name }) => this.#hasTurns || !this.answers.some((each) => each.name === name));
+  /** Counts the timed routes that were too rare for the first counts. Resolves with `counted`, in which their rows are replaced. */
+  async countRest(
+    counted: readonly GateSubject[],
+    budgetMs: number,
+    surroundings: Surroundings,
+  ): Promise<readonly GateSubject[]> {
+    if (this.#counts === undefined) return counted;
+    const { routes, questions: earlier } = this.#counts;
+    const canCount = this.#session !== undefined && budgetMs > 0;
+    const lacksCounts = ({ name }: LateRoute): boolean => {
+      if (!earlier.some((each) => each.name === name)) return true;
+      const route = routes.find((each) => nameRoute(this.id, each) === name);
+      const wasRare = route === undefined || Math.min(route.base.sent, route.head.sent) < MIN_REQUESTS;
+      const isDoubted = counted.some(({ fewSamples, question }) => fewSamples === true && question?.name === name);
+      return canCount && wasRare && (route === undefined || !isCompared(route) || isDoubted);
+    };
+    const late = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {})).filter(lacksCounts);
     if (late.length > 0) this.#options.onStep?.(`${this.id}, counting rare routes`);
     const counting = { scenario: this.id, sides: this.#session?.sides, judge: this.#judgeCounts, budgetMs };
     const { changes, questions } = await countLateRoutes(late, counting, surroundings).catch((error: unknown) => {
       if (!(error instanceof ExperimentError) && !surroundings.signal.aborted) throw error;
       return { changes: [], questions: late.map(leaveUncounted) };
     });
-    this.#furtherAnswers.push(...questions);
-    return changes;
+    const isLate = (name: string | undefined): boolean => late.some((route) => route.name === name);
+    const isRecounted = (name: string | undefined): boolean =>
+      questions.some((each) => each.name === name && each.answer === 'held');
+    this.#counts = { ...this.#counts, questions: [...earlier.filter(({ name }) => !isLate(name)), ...questions] };
+    return [...counted.filter(({ question }) => !isRecounted(question?.name)), ...changes];
   }
 
   /** Records a request that was dropped from a generated load. */
   leaveOut({ operation, reason }: FailingRequest): void {
     this.notes.add(hideSecrets(`${operation} is left out: ${reason}.`));
-    this.#furtherAnswers.push({
+    this.#leftOut.push({
       topic: 'route',
       name: hideSecrets(`${this.id} ${operation}`),
       answer: 'outside the scope',
@@ -242,7 +266,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const doubts: string[] = [];
     const check = (side: Side, { result }: SideRound): void => {
       surroundings.signal.throwIfAborted();
-      const doubt = checkSide(side, result);
+      const doubt = checkSide(side, result, this.#acceptedFailures);
       if (doubt !== undefined) doubts.push(doubt);
     };
     if (session === undefined)
@@ -289,6 +313,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const session = this.#session;
     this.#session = undefined;
     await cleanUp(() => session?.cleanup.disposeAsync());
+  }
+
+  /** The routes that fail in both commits, and that the team has accepted as gaps. */
+  get #acceptedFailures(): CountedRoute[] {
+    const failing = this.#counts?.routes.filter(({ base, head }) => alwaysFails(base) && alwaysFails(head)) ?? [];
+    return failing.filter((route) => this.#options.gaps?.some((gap) => matchesThreshold(nameRoute(this.id, route), gap)));
   }
 
   get #hasTurns(): boolean {

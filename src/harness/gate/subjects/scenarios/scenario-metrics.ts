@@ -24,6 +24,9 @@ const LEAP_OF_FEW_SAMPLES: Leap = { ...HUGE, change: Math.log(3) };
 /** A request that has only failed in this many rounds is not expected to succeed later. */
 const MIN_TRIES = 3;
 
+/** After this many rounds without a sample, a threshold is taken to select nothing. */
+const MAX_EMPTY_ROUNDS = 30;
+
 interface Entry {
   readonly metric: Metric;
   /** The figure that the metric was made from. */
@@ -104,8 +107,8 @@ export class ScenarioMetrics {
     this.#openings.set(`${load}: ${name}`, users);
   }
 
-  /** Returns the routes of some loads that rounds have timed, although `expect` did not name them. */
-  listUnexpected(loads: readonly string[]): LateRoute[] {
+  /** Returns the routes of some loads that rounds have timed. */
+  listTimedRoutes(loads: readonly string[]): LateRoute[] {
     const routes = [...this.#entries.values()].filter(
       ({ metric }) => metric.measure === 'time' && metric.question?.topic === 'route',
     );
@@ -113,9 +116,9 @@ export class ScenarioMetrics {
     return routes.flatMap((entry) => {
       const { metric, figure, samples, worsenings } = entry;
       const label = figure.about?.name ?? '';
-      const isNew = !this.#routeNames.has(label) && loads.some((load) => label.startsWith(`${load}: `));
+      const isOfLoads = loads.some((load) => label.startsWith(`${load}: `));
       const isTimed = worsenings.length > 0 && this.#describeSamples(entry).notRequired === undefined;
-      return isNew && isTimed ? { name: metric.question?.name ?? label, share: samples.head / most } : [];
+      return isOfLoads && isTimed ? { name: metric.question?.name ?? label, share: samples.head / most } : [];
     });
   }
 
@@ -193,6 +196,10 @@ export class ScenarioMetrics {
     const [fewer, more] = [Math.min(samples.base, samples.head), Math.max(samples.base, samples.head)];
     if (figure.mayBeEmpty === true && more === 0 && this.#timedRounds >= FIRST_LOOK)
       return { notRequired: 'no sample has this metric and these tags, and k6 passes such a threshold' };
+    if (figure.about?.topic === 'threshold' && more === 0 && this.#timedRounds > 0) {
+      const why = 'no sample has this metric and these tags';
+      return this.#timedRounds < MAX_EMPTY_ROUNDS ? { fewSamples: why } : { doubt: why };
+    }
     const users = this.#openings.get(figure.about?.name ?? '');
     if (users !== undefined && more <= users * this.#sessions)
       return { notRequired: 'only the first iteration of a user sends it' };

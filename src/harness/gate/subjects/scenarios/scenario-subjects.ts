@@ -58,10 +58,10 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     experiments: countsOnly === true ? [] : experiments,
     cost: { roundMs: sum(scenarios, assumedRoundMs) },
     count: () => Promise.resolve(counted),
-    async countRest(budgetMs) {
-      const subjects: GateSubject[] = [];
+    async countRest(soFar, budgetMs) {
+      let subjects = soFar;
       const surroundings = { ...context, random: random.fork('rest'), core: undefined };
-      for (const each of experiments) subjects.push(...(await each.countRest(budgetMs / experiments.length, surroundings)));
+      for (const each of experiments) subjects = await each.countRest(subjects, budgetMs / experiments.length, surroundings);
       return subjects;
     },
     async explain(judged) {

@@ -42,11 +42,17 @@ import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
 export function gateBlocks(original: Gate, path?: string): Block[] {
   const gate = plainDeep(original);
   const changes = gateChanges(gate);
+  const surplus = new Set(listHardlySent(changes).slice(MAX_HARDLY_SENT));
   const largest = findLargest<Change>([...changes, ...gate.counts.map(describeCount)]);
   return [
     GAP,
     { kind: 'sides', base: treeText(gate.base), head: treeText(gate.head), place: 'top' },
-    changesTable('gate', changes, foldedText(changes), largest),
+    changesTable(
+      'gate',
+      changes.filter((each) => !surplus.has(each)),
+      foldedText(changes),
+      largest,
+    ),
     grownFunctionsTable(gate.subjects),
     countsTable(gate.counts, false),
     GAP,
@@ -55,6 +61,13 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
     ...verdict(gate, changes, path),
   ];
+}
+
+/** More routes with hardly a sample are probably one route with a value in its path. The table leaves the others out. */
+const MAX_HARDLY_SENT = 10;
+
+function listHardlySent(changes: readonly GateChange[]): GateChange[] {
+  return changes.filter(({ subject: { fewSamples, suspected, first } }) => fewSamples && !suspected && first.rounds.length <= 1);
 }
 
 /** Returns the title of the folded rows, such as '2 same, 1 undecided, probably not slower by more than 20%'. */
@@ -122,11 +135,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('only in BASE', series(removed.map(quote))),
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
-    ...gateQuestions(gate).flatMap((each) =>
-      each.answer === 'not answered' && each.accepted !== undefined
-        ? [remark('accepted gap', quote(`${showId(nameQuestion(each))}: ${each.accepted}`))]
-        : [],
-    ),
+    ...describeAcceptedGaps(gate).map((text) => remark('accepted gap', quote(text))),
     paragraph(acceptancePhrase(gate), { label: 'if intended' }),
     paragraph(gapPhrase(gate), { label: 'to accept a gap' }),
   ];
@@ -151,6 +160,13 @@ function acceptancePhrase(gate: Gate): Phrase {
   return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
+function describeAcceptedGaps(gate: Gate): string[] {
+  const open = gateQuestions(gate).filter((each) => each.answer === 'not answered');
+  return [...Map.groupBy(open, ({ accepted }) => accepted)].flatMap(([reason, all]) =>
+    reason === undefined ? [] : `${listNames(all.map(nameQuestion).map(showId))}: ${reason}`,
+  );
+}
+
 const ACCEPTABLE_TOPICS: ReadonlySet<string> = new Set(['route', 'step', 'link', 'threshold']);
 
 /** Shows the entry of accepted.json for the first part of a service that could not be judged. */
@@ -163,6 +179,9 @@ function gapPhrase(gate: Gate): Phrase {
 
 /** Says how to decide the rows that are open. */
 export function gateAdvice(gate: Gate, changes: readonly GateChange[]): string {
+  const { length } = listHardlySent(changes);
+  if (length > MAX_HARDLY_SENT)
+    return `${length} routes had hardly any request. If their paths differ only in a value, give them one name (name, or tags.name in k6).`;
   const remedies = gate.exit.code === EXIT.invalid ? changes.map(({ blocking, subject }) => blocking && subject.remedy) : [];
   return [...new Set(remedies), adviceText(gate)].filter(Boolean).join(' ');
 }

@@ -1,6 +1,6 @@
 // Describes the subjects of a gate as changes.
 
-import { formatShare } from '../../../../runtime/numbers.ts';
+import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { idWithPath, showFigure } from '../../../result/shown-names.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
@@ -44,7 +44,7 @@ export function gateChanges(gate: Gate): GateChange[] {
     const { base, head, ratio } = shownValues(subject);
     const rounds = `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
     const blocking = objections.get(questionKey(askAbout(subject)));
-    const isBesideThePoint = verdict === 'undecided' && (hasRegression || blocking === undefined);
+    const isBesideThePoint = verdict === 'undecided' && (blocking === undefined || (hasRegression && subject.suspected !== true));
     return {
       subject,
       blocking,
@@ -67,11 +67,19 @@ export function gateChanges(gate: Gate): GateChange[] {
   });
 }
 
+/** Limit on the reasons with the same remedy. */
+const MAX_ALIKE = 3;
+
 /** Returns the reasons for the exit code that no row shows. */
 export function reasonsBeyondRows(gate: Gate): string[] {
   const rows = new Set(gate.subjects.map(askAbout).map(questionKey));
   const others = gateQuestions(gate).filter((each) => each.topic !== COUNT_TOPIC && !rows.has(questionKey(each)));
-  return [...new Set(others.filter(isBlocking).map(describeAnswer))];
+  const alike = Map.groupBy(others.filter(isBlocking), (each) => ('remedy' in each ? each.remedy : each));
+  return [...alike.values()].flatMap((all) => {
+    const sentences = [...new Set(all.map(describeAnswer))];
+    const more = sentences.length - MAX_ALIKE;
+    return more > 1 ? [...sentences.slice(0, MAX_ALIKE), `gate.json has ${formatCount(more)} more such questions.`] : sentences;
+  });
 }
 
 const OF_REQUEST =

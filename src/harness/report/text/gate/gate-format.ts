@@ -153,6 +153,7 @@ export function adviceText(gate: Gate): string | undefined {
     return 'Fix the failures, and run the gate again to decide the rest.';
   if (subjects.some(({ overtaken }) => overtaken))
     return 'Fix or accept the regression, and run the gate again to decide the rest.';
+  if (gate.scenarios !== undefined && exit.code !== 96) return undefined;
   const took = measuringMs(gate) / 1_000;
   const missing = [...open.values()].map(({ first, seconds, kind }) => {
     const rounds = first.rounds.length;
@@ -239,7 +240,7 @@ function scenarioText({
   countsOnly,
 }: GatedScenario): string {
   const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
-  if (countsOnly === true) return `Scenario ${name}: ${counted}.`;
+  if (countsOnly === true) return `Scenario ${name}: ${counted}. A route that none of them reached is not judged.`;
   const how =
     turnMs === undefined
       ? `fresh systems of either side in every round, because ${restartedBecause}`

@@ -31,7 +31,7 @@ export function answerRoute(scenario: string, route: CountedRoute, readings: Pas
   if (sent === 0)
     return open(
       `${commit} never got it in ${plural(readings[side].rounds, 'iteration')}`,
-      'Send it in every iteration, and give one name to requests that differ only in a value.',
+      'Send it in every iteration, and give one name to requests that differ only in a value (`name`, or `tags.name` in k6).',
     );
   if (failed > sent / 3)
     return open(

@@ -7,6 +7,7 @@ import type { PassReading } from '../../../../run/single-pass.ts';
 import { accept } from '../../../lists/accepted.ts';
 import { ignoreSmallChanges } from '../../../lists/min-change.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
+import { findOpenFigures } from '../../../gate-verdict.ts';
 import type { RunningSide } from '../running-side.ts';
 import { ScenarioMetrics } from '../scenario-metrics.ts';
 import { isMuchSlower, pairRoutes } from './counted-routes.ts';
@@ -345,4 +346,19 @@ test.for([
     { clock: new VirtualClock(), signal: new AbortController().signal },
   );
   expect([changes.map(({ verdict }) => verdict), questions.map((each) => each.answer)]).toEqual([verdicts, [answer]]);
+});
+
+test('a rise of round trips that may hide a loop stays open, until it is accepted', () => {
+  const [base, head] = [31, 43].map((roundTrips) => read({ tls: { roundTrips } }));
+  expect(listChanges(base, head)).toEqual(['round trips 31 43 undecided']);
+  expect(listChanges(base, read({ tls: { roundTrips: 34 } }))).toEqual(['round trips 31 34 same']);
+  expect(listChanges(base, head, [{ benchmark: 'shop', change: '50%' }])).toEqual(['round trips 31 43 same']);
+  const acceptances = [{ benchmark: 'GET /orders round trips to db', ratio: 1.4, reason: 'new' }];
+  for (const rules of [{ acceptances }, { minChange: 1 }]) expect(findOpenFigures(judge(base, head).changes, rules)).toEqual([]);
+});
+
+test('an accepted gap does not hide a count beyond its limit', () => {
+  const { changes } = judge(read({}, 1), read({ items: 12 }, 1));
+  const gaps = [{ benchmark: 'GET /orders', unanswered: true, reason: 'rare' }];
+  expect(findOpenFigures(changes, { gaps })).toEqual(['shop web: GET /orders statements']);
 });

@@ -54,6 +54,7 @@ const TOTALS: Partial<Record<CountChange['quantity'], CountChange['quantity']>> 
   'repeated statements': 'statements',
   'repeated calls': 'calls',
 };
+const LOOP_REMEDY = 'Make the link readable, or list the rise in results/accepted.json.';
 const NO_ROUNDS: GateRatios = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
 const COUNT = {
   kind: 'scenario',
@@ -87,8 +88,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
       ...listFirstOnlyRoutes(scenario, readings),
       ...answerLinks(scenario, readings),
     ],
-    needsMore:
-      changes.some(({ verdict }) => verdict === 'undecided') || routes.some((route) => isRare(route, readings.head.rounds)),
+    needsMore: changes.some(({ fewSamples }) => fewSamples) || routes.some((route) => isRare(route, readings.head.rounds)),
     notes: describeLinks(context).filter((note) => !changes.some(({ reason }) => reason === note)),
   };
 }
@@ -146,7 +146,10 @@ function judgeChange(route: CountedRoute, change: CountChange, context: CountCon
   const limitFor = findLimit(name, change, context);
   const [limit, requests] = [limitFor(base), countRequests(route)];
   if (!isCertain && (head <= limit || (requests >= MIN_REQUESTS_FOR_MEAN && means.head <= limitFor(means.base)))) return [];
-  const verdict = !isCertain ? 'undecided' : head > limit ? 'slower' : base > limitFor(head) ? 'faster' : 'same';
+  // Among readable statements, a new loop of this size would fail. Round trips cannot tell it from as many different statements.
+  const loopLimit = findLimit(name, change, context, (value) => value + countLimit('repeated statements', 0))(base);
+  const mayBeLoop = quantity === 'round trips' && head > loopLimit && head <= limit;
+  const verdict = !isCertain || mayBeLoop ? 'undecided' : head > limit ? 'slower' : base > limitFor(head) ? 'faster' : 'same';
   const doubt =
     requests < MIN_REQUESTS
       ? `only ${plural(requests, 'request')} could be counted. Send the route in every iteration`
@@ -159,11 +162,18 @@ function judgeChange(route: CountedRoute, change: CountChange, context: CountCon
       ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
       ...(link !== undefined && verdict === 'slower' && { reason: describeUnreadLink(link, context.readings) }),
-      ...(!isCertain && { fewSamples: true, reason: `too few samples: ${doubt}` }),
+      ...(!isCertain && { fewSamples: true, suspected: true, reason: `too few samples: ${doubt}` }),
+      ...(mayBeLoop && { reason: `the ${head - base} further round trips may be one statement in a loop`, remedy: LOOP_REMEDY }),
       base,
       head,
       first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },
-      counted: { route: hideSecrets(route.name), quantity, ...(link !== undefined && { service: link.to }), requests, limit },
+      counted: {
+        route: hideSecrets(route.name),
+        quantity,
+        ...(link !== undefined && { service: link.to }),
+        requests,
+        limit: mayBeLoop ? loopLimit : limit,
+      },
       ...(causes.length > 0 && { causes }),
     },
   ];
@@ -174,6 +184,7 @@ function findLimit(
   route: string,
   { quantity, link }: CountChange,
   { scenario, thresholds }: CountContext,
+  defaultLimit = (base: number): number => countLimit(quantity, base),
 ): (base: number) => number {
   const [figure, total] = [nameCount(quantity, link?.to), TOTALS[quantity]];
   const endings = [figure, showFigure(figure), nameCount(quantity, '*')];
@@ -188,7 +199,7 @@ function findLimit(
   return (base) => {
     // A new statement has a count of 0 in BASE, which no share could raise.
     const listed = Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(own ?? wider)).toFixed(3));
-    return Math.floor(own === undefined ? Math.max(listed, countLimit(quantity, base)) : listed);
+    return Math.floor(own === undefined ? Math.max(listed, defaultLimit(base)) : listed);
   };
 }
 

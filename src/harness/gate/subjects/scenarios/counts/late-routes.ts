@@ -40,7 +40,7 @@ export async function countLateRoutes(
     const { routes, changes } = judge(soFar);
     const isSettled = ({ name }: LateRoute): boolean =>
       routes.some((route) => isCompared(route) && nameRoute(scenario, route) === name) &&
-      !changes.some(({ verdict, question }) => verdict === 'undecided' && question?.name === name);
+      !changes.some(({ fewSamples, question }) => fewSamples === true && question?.name === name);
     return surroundings.clock.now() < endMs && late.some((route) => !isSettled(route) && !isOverdue(route, soFar));
   };
   const readings = await playPassTogether(sides, needsMore, surroundings, Infinity);
