@@ -25,7 +25,6 @@ import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
-import { MIN_REQUESTS } from '../../../observe/calls/attribution.ts';
 import type { FailingRequest } from '../../gate-options.ts';
 import { accept, type AcceptedGap } from '../../lists/accepted.ts';
 import { matchesThreshold, type Threshold } from '../../lists/thresholds.ts';
@@ -43,16 +42,9 @@ import { blaming, onBothSides } from './both-sides.ts';
 import { CallCounter } from './call-counter.ts';
 import { costFigures } from './cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
-import {
-  alwaysFails,
-  type CountedRoute,
-  isCompared,
-  isMuchSlower,
-  pairRoutes,
-  type PassReadings,
-} from './counts/counted-routes.ts';
+import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
-import { countLateRoutes, type LateRoute, leaveUncounted } from './counts/late-routes.ts';
+import { completeCounts } from './counts/late-routes.ts';
 import { playPassApart, playPassTogether } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './request-figures.ts';
@@ -209,27 +201,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     surroundings: Surroundings,
   ): Promise<readonly GateSubject[]> {
     if (this.#counts === undefined) return counted;
-    const { routes, questions: earlier } = this.#counts;
-    const canCount = this.#session !== undefined && budgetMs > 0;
-    const lacksCounts = ({ name }: LateRoute): boolean => {
-      if (!earlier.some((each) => each.name === name)) return true;
-      const route = routes.find((each) => nameRoute(this.id, each) === name);
-      const wasRare = route === undefined || Math.min(route.base.sent, route.head.sent) < MIN_REQUESTS;
-      const isDoubted = counted.some(({ fewSamples, question }) => fewSamples === true && question?.name === name);
-      return canCount && wasRare && (route === undefined || !isCompared(route) || isDoubted);
-    };
-    const late = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {})).filter(lacksCounts);
-    if (late.length > 0) this.#options.onStep?.(`${this.id}, counting rare routes`);
+    const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
     const counting = { scenario: this.id, sides: this.#session?.sides, judge: this.#judgeCounts, budgetMs };
-    const { changes, questions } = await countLateRoutes(late, counting, surroundings).catch((error: unknown) => {
-      if (!(error instanceof ExperimentError) && !surroundings.signal.aborted) throw error;
-      return { changes: [], questions: late.map(leaveUncounted) };
-    });
-    const isLate = (name: string | undefined): boolean => late.some((route) => route.name === name);
-    const isRecounted = (name: string | undefined): boolean =>
-      questions.some((each) => each.name === name && each.answer === 'held');
-    this.#counts = { ...this.#counts, questions: [...earlier.filter(({ name }) => !isLate(name)), ...questions] };
-    return [...counted.filter(({ question }) => !isRecounted(question?.name)), ...changes];
+    this.#options.onStep?.(`${this.id}, counting rare routes`);
+    const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, surroundings);
+    this.#counts = { ...this.#counts, questions };
+    return changes;
   }
 
   /** Records a request that was dropped from a generated load. */

@@ -12,7 +12,7 @@ import type { RunningSide } from '../running-side.ts';
 import { ScenarioMetrics } from '../scenario-metrics.ts';
 import { isMuchSlower, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
-import { countLateRoutes } from './late-routes.ts';
+import { completeCounts } from './late-routes.ts';
 import { playPassApart, playPassTogether } from './play-pass.ts';
 import { findSlowerCalls } from './slower-calls.ts';
 
@@ -329,9 +329,10 @@ test('both sides get equally many rounds, however slow one is', async () => {
 
 test.for([
   ['is counted', 40, 1_000, ['slower'], 'held'],
+  ['replaces a count of one request', 40, 1_000, ['slower'], 'held', 1],
   ['stays open without time', 40, 0, [], 'not answered'],
   ['is outside the scope if one user never sends it', Infinity, 1_000, [], 'outside the scope'],
-] as const)('a route that only the rounds have reached %s', async ([, every, budgetMs, verdicts, answer]) => {
+] as const)('a route that only the rounds have reached %s', async ([, every, budgetMs, verdicts, answer, firstRequests = 0]) => {
   const createSide = (behaviour: Behaviour, rounds = 0) => ({
     beginPass: async () => ({
       playRound: async () => void rounds++,
@@ -340,12 +341,16 @@ test.for([
     }),
   });
   const sides = new Map(Object.entries({ base: createSide({}), head: createSide({ items: 20 }) }));
-  const { changes, questions } = await countLateRoutes(
+  const { changes, questions } = await completeCounts(
+    judge(read({}, firstRequests), read({ items: 20 }, firstRequests)),
     [{ name: 'shop web: GET /orders', share: 1 / 40 }],
     { scenario: 'shop', sides, judge: (readings) => judgeCounts('shop', readings, []), budgetMs },
     { clock: new VirtualClock(), signal: new AbortController().signal },
   );
-  expect([changes.map(({ verdict }) => verdict), questions.map((each) => each.answer)]).toEqual([verdicts, [answer]]);
+  expect([
+    changes.map(({ verdict }) => verdict),
+    questions.flatMap((each) => (each.topic === 'route' ? each.answer : [])),
+  ]).toEqual([verdicts, [answer]]);
 });
 
 test('a rise of round trips that may hide a loop stays open, until it is accepted', () => {

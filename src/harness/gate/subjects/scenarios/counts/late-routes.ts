@@ -1,7 +1,8 @@
 // Counts the routes that the rounds have seen, but that were too rare for the first single requests.
 
+import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
-import type { Surroundings } from '../../../rounds/experiment.ts';
+import { ExperimentError, type Surroundings } from '../../../rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { RunningSide } from '../running-side.ts';
 import { nameRoute } from './count-questions.ts';
@@ -27,21 +28,57 @@ export interface LateCounting {
 /** If a route was due this often and never came, one user alone does not send it. Chance explains that once in 20,000 times. */
 const EXPECTED_REQUESTS = 10;
 
+type CountAnswers = Pick<JudgedCounts, 'changes' | 'questions'>;
+
+/** Returns the first counts, with new rows and answers for the timed routes that they had too few requests of. */
+export async function completeCounts(
+  first: JudgedCounts,
+  timed: readonly LateRoute[],
+  counting: LateCounting,
+  surroundings: Surroundings,
+): Promise<CountAnswers> {
+  const late = timed.filter((route) => lacksCounts(route, first, counting));
+  const { changes, questions } = await countLateRoutes(late, counting, surroundings).catch((error: unknown) => {
+    if (!(error instanceof ExperimentError) && !surroundings.signal.aborted) throw error;
+    return { changes: [], questions: late.map(leaveUncounted) };
+  });
+  const answers = new Map(questions.map(({ name, answer }) => [name, answer]));
+  return {
+    changes: [...first.changes.filter(({ question }) => answers.get(question?.name ?? '') !== 'held'), ...changes],
+    questions: [...first.questions.filter(({ name }) => !answers.has(name)), ...questions],
+  };
+}
+
+function lacksCounts({ name }: LateRoute, first: JudgedCounts, { scenario, sides, budgetMs }: LateCounting): boolean {
+  if (!first.questions.some((each) => each.name === name)) return true;
+  if (sides === undefined || budgetMs <= 0) return false;
+  const route = first.routes.find((each) => nameRoute(scenario, each) === name);
+  const wasRare = route === undefined || Math.min(route.base.sent, route.head.sent) < MIN_REQUESTS;
+  return wasRare && !isSettled(name, scenario, first);
+}
+
+function isSettled(name: string, scenario: string, { routes, changes }: JudgedCounts): boolean {
+  return (
+    routes.some((route) => isCompared(route) && nameRoute(scenario, route) === name) &&
+    !changes.some(({ fewSamples, question }) => fewSamples === true && question?.name === name)
+  );
+}
+
 /** Rejects like `playPassTogether`. */
-export async function countLateRoutes(
+async function countLateRoutes(
   late: readonly LateRoute[],
   { scenario, sides, judge, budgetMs }: LateCounting,
   surroundings: Surroundings,
-): Promise<Pick<JudgedCounts, 'changes' | 'questions'>> {
+): Promise<CountAnswers> {
   if (late.length === 0 || sides === undefined || budgetMs <= 0) return { changes: [], questions: late.map(leaveUncounted) };
   const endMs = surroundings.clock.now() + budgetMs;
   const isOverdue = ({ share }: LateRoute, { head }: PassReadings): boolean => share * head.rounds >= EXPECTED_REQUESTS;
   const needsMore = (soFar: PassReadings): boolean => {
-    const { routes, changes } = judge(soFar);
-    const isSettled = ({ name }: LateRoute): boolean =>
-      routes.some((route) => isCompared(route) && nameRoute(scenario, route) === name) &&
-      !changes.some(({ fewSamples, question }) => fewSamples === true && question?.name === name);
-    return surroundings.clock.now() < endMs && late.some((route) => !isSettled(route) && !isOverdue(route, soFar));
+    const counts = judge(soFar);
+    return (
+      surroundings.clock.now() < endMs &&
+      late.some((route) => !isSettled(route.name, scenario, counts) && !isOverdue(route, soFar))
+    );
   };
   const readings = await playPassTogether(sides, needsMore, surroundings, Infinity);
   const { changes, questions } = judge(readings);
