@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
+import { trendsOutcome } from '../../report/text/comparison/trend-changes.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { judgeQuestions } from '../../verdict/questions.ts';
 import { emptyRun, recorded, sample } from './testing/recordings.ts';
@@ -9,11 +10,11 @@ const [STEADY] = sample().scenarios as [ScenarioResult];
 const TIMED = recorded(new Random(1), 'text/parse', 500);
 
 /**
- * Returns the exit code of a history with a commit for each night. '|' marks the commit of --since. The letters say what became of
+ * Returns a history with a commit for each night. '|' marks the commit of --since. The letters say what became of
  * each night's scenario: ok, slow, failed, invalid, absent, unreadable, another configuration, or slow without a commit ('?').
  * The benchmarks run every night, except at '-'.
  */
-function judge(history: string, options: Partial<TrendOptions> = {}): number {
+function record(history: string, options: Partial<TrendOptions> = {}) {
   const nights = history.replace('|', '').split('');
   const commits = nights.map((_, day) => `abcde${10 + day}`);
   const random = new Random(1);
@@ -34,7 +35,7 @@ function judge(history: string, options: Partial<TrendOptions> = {}): number {
       emptyRun({ ...common, id: `micro-${day}`, command: ['micro'], microbenchmarks: [TIMED] }),
     ];
   });
-  const { questions = [] } = trendsOf(runs, {
+  return trendsOf(runs, {
     refused: nights.flatMap((night, day) =>
       night === 'u' ? { path: `20260101T000000Z-${commits[day]}/run.json`, reason: 'it is empty' } : [],
     ),
@@ -46,7 +47,10 @@ function judge(history: string, options: Partial<TrendOptions> = {}): number {
     since: { ref: 'v1', commits: new Set(commits.slice(history.indexOf('|'))) },
     ...options,
   });
-  return judgeQuestions(questions).code;
+}
+
+function judge(history: string, options?: Partial<TrendOptions>): number {
+  return judgeQuestions(record(history, options).questions ?? []).code;
 }
 
 test.each([
@@ -91,4 +95,13 @@ test('no loss of evidence makes a failing history pass', () => {
       .replaceAll(/\w/g, (night) => (random.chance(night === 's' ? 0.5 : 0.1) ? random.pick(['f', 'i', 'a', 'u']) : night));
     expect(judge(history), history).not.toBe(0);
   }
+});
+
+test.each([
+  ['oooooooooo|ooccc', '?', 'the newest 3 results were not judged, because the set-up changed'],
+  ['oooooooooo|coc', '?', 'the newest result was not judged, because the set-up changed'],
+  ['oooooooooo|oco', '✓', 'no change for the worse in 5 results since v1'],
+  ['oooooooooocccccccc|cc', '✓', 'no change for the worse in 4 results since v1'],
+])('the headline of %s is %s %s', (history, symbol, words) => {
+  expect(trendsOutcome(record(history))).toMatchObject({ symbol, words, exitCode: 0 });
 });

@@ -51,14 +51,28 @@ export function judgeRange(trends: Trends, range: RangeEvidence): { since: Trend
     const gap = findGap(trend, measured, isRecent) ?? findUnplacedChange(trend, hashes, isRecent);
     if (gap !== undefined) return leaveOpen(name, `${name} ${gap}`);
     if (!trend.points.some(({ commit }) => isRecent(commit))) return leaveOut(name, 'the series ended, or is of another branch');
-    return trend.changes === undefined ? leaveOut(name, TOO_SHORT) : { ...asked, answer: 'held' };
+    return trend.changes === undefined ? { ...leaveOut(name, TOO_SHORT), topic: 'new series' } : { ...asked, answer: 'held' };
   });
   const neverMeasured = range.isFiltered ? [] : askAboutNeverMeasured(measured, isRecent);
   const judged = new Set(series.flatMap(({ changes, points }) => (changes === undefined ? [] : points.map(({ id }) => id))));
+  const unjudged = recent.filter(({ id }) => !judged.has(id)).length;
+  const withNewSetUp = countWithNewSetUp(series, recent);
   return {
-    since: { ref, results: recent.length, unjudged: recent.filter(({ id }) => !judged.has(id)).length, regressions },
+    since: { ref, results: recent.length, unjudged, ...(withNewSetUp > 0 && { withNewSetUp }), regressions },
     questions: orFirstResults([...ofSeries, ...neverMeasured, ...askAboutRefused(trends, commits)], trends),
   };
+}
+
+/** Counts the newest results in which a tested series continues with another configuration or machine, as one that is too short. */
+function countWithNewSetUp(series: readonly Trend[], recent: Trends['results']): number {
+  const ids = [...Map.groupBy(series, ({ metric, branch }) => JSON.stringify([metric, branch])).values()].flatMap((variants) => {
+    const { tested, short } = Object.groupBy(variants, ({ changes }) => (changes === undefined ? 'short' : 'tested'));
+    if (tested === undefined || short === undefined) return [];
+    const judged = new Set(tested.flatMap(({ points }) => points.map(({ commit }) => commit)));
+    const newest = new Set(recent.slice(recent.findLastIndex(({ commit }) => judged.has(commit)) + 1).map(({ id }) => id));
+    return short.flatMap(({ points }) => points.map(({ id }) => id)).filter((id) => newest.has(id));
+  });
+  return new Set(ids).size;
 }
 
 /** A change at a commit that git does not know may lie in the range, unless a commit before the range follows it. */

@@ -87,6 +87,13 @@ export const trendsSchema = z.strictObject({
       ref: z.string(),
       results: z.int().min(0).describe('Number of results whose commit is part of HEAD and not of ref'),
       unjudged: z.int().min(0).optional().describe('Number of those results that are in no series with enough points for a test'),
+      withNewSetUp: z
+        .int()
+        .min(1)
+        .optional()
+        .describe(
+          'Number of the newest results that were not judged, because another configuration or machine began a new series',
+        ),
       regressions: z
         .array(z.strictObject({ series: z.int().min(0), change: z.int().min(0) }))
         .describe(

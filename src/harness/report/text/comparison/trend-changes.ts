@@ -58,7 +58,13 @@ function describePass(trends: Trends): Omit<Opening, 'exitCode'> {
   const doubt = (words: string) => ({ symbol: '?', mood: 'doubtful', words }) as const;
   if (since?.results === 0) return doubt(`no result is of a commit between ${since.ref} and HEAD`);
   const worse = trendChanges(trends).filter(({ direction, isFolded }) => direction === 'worse' && !isFolded).length;
-  if (worse > 0) return doubt(`${plural(worse, 'change')} for the worse${since ? ', so far only in the latest result' : ''}`);
+  const unjudged = since?.withNewSetUp ?? 0;
+  const doubts = [
+    worse > 0 && `${plural(worse, 'change')} for the worse${since ? ', so far only in the latest result' : ''}`,
+    unjudged > 0 &&
+      `the newest ${unjudged === 1 ? 'result was' : `${unjudged} results were`} not judged, because the set-up changed`,
+  ].filter(Boolean);
+  if (doubts.length > 0) return doubt(doubts.join('; '));
   const period = since === undefined ? '' : ` since ${since.ref}`;
   const judged = since && since.results - (since.unjudged ?? 0);
   if (judged === 0 || series.every(({ changes }) => changes === undefined))
