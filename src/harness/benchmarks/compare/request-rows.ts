@@ -44,12 +44,19 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
     if (load !== undefined) return fixed.get(load);
     return single.some((each) => each.name === name && fixed.has(each.load ?? '')) ? `all ${name}` : undefined;
   };
+  // A row such as 'all GET' repeats 'all' if there is no other method.
+  const repeatsAll = (row: RowFigures): boolean =>
+    row.kind === 'request' &&
+    row.load === undefined &&
+    addPath(row) !== undefined &&
+    countParts(row) === countParts({ ...row, name: undefined });
   return all
+    .filter((row) => !repeatsAll(row))
     .filter((row) => row.name !== undefined || (countParts(row) > 1 && (row.load === undefined || !hasOneLoad)))
     .map((row) => {
       const { kind, load, name, count, failed, timed, responseTime } = row;
       const isShared = load !== undefined && name !== undefined && countParts({ ...row, load: undefined }) > 1;
-      const route = kind === 'request' ? findCalls(row, scenario) : undefined;
+      const route = kind === 'request' ? findCalls(row, scenario, name !== undefined && fixed.has(load ?? '')) : undefined;
       return {
         kind,
         load,
@@ -85,9 +92,16 @@ export function meanResponseBytes({ load, name }: RowName, { network = [] }: Sce
   return bytes === 0 ? undefined : Math.round(bytes / sum(own, ({ ok }) => ok));
 }
 
-/** A request has calls of its own only if it was alone at times. A row that covers all requests has the mean of all calls. */
-function findCalls({ load, name, count }: RowFigures, { calls, requests }: ScenarioResult): RouteCalls | undefined {
-  const own = calls?.routes.find((each) => each.load === load && each.name === name);
+/**
+ * A request has calls of its own only if it was alone at times. A row that covers all requests has the mean of all calls.
+ * @param isFixed whether the row is the only request of its load. It is then stored under its method, and its calls under its URL.
+ */
+function findCalls(
+  { load, name, count }: RowFigures,
+  { calls, requests }: ScenarioResult,
+  isFixed: boolean,
+): RouteCalls | undefined {
+  const own = calls?.routes.find((each) => each.load === load && (isFixed || each.name === name));
   if (own !== undefined || calls === undefined || count === 0 || count !== requests?.[0]?.count) return own;
   const perRequest = (total: number): PerRequest => {
     const mean = Number((total / count).toFixed(1));

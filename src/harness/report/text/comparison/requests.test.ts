@@ -134,3 +134,30 @@ test.each([
   expect(series[0]?.changes).toHaveLength(1);
   expect(findRegressions(series, () => true)).toHaveLength(count);
 });
+
+test('loads of one fixed request each have their own queries, and one total', () => {
+  const names = ['orders', 'price'];
+  const withFixedLoads = (queries: number): Run => {
+    const run = runWith();
+    const { cell, row } = measured('GET', 10);
+    const total = { ...row, count: 800, load: undefined };
+    const loads = Object.fromEntries(names.map((name) => [name, { workload: { method: 'GET', url: `/${name}` } }]));
+    const routes = [
+      { ...routeWith(queries), load: 'orders' },
+      { ...routeWith(1), load: 'price', name: 'GET /price' },
+    ];
+    Object.assign(run.scenarios[0] as object, {
+      configuration: { loads },
+      statistics: names.map((name) => ({ ...cell, load: name })),
+      steps: [],
+      flows: [],
+      requests: [{ ...total, name: undefined }, ...names.map((name) => ({ ...row, load: name })), total],
+      calls: { dependencies: [], byName: [], routes },
+    });
+    return run;
+  };
+  const { requests = [], uncounted } = compareRuns(withFixedLoads(1), withFixedLoads(21));
+  expect(requests.filter(({ verdict }) => verdict === 'more')).toMatchObject([{ label: 'GET /orders', base: 1, head: 21 }]);
+  expect(new Set(requests.map(({ row, label = row }) => label))).toEqual(new Set(['all', 'GET /orders', 'GET /price']));
+  expect(uncounted).toBeUndefined();
+});
