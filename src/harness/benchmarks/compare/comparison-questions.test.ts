@@ -108,3 +108,11 @@ test('no loss of evidence makes a failing comparison pass', () => {
     expect(compareRuns(base, damage(runs, ofHead)).exit.code, `seed ${seed}`).not.toBe(0);
   }
 });
+
+test('a --filter that matches nothing is named as the cause, and --skip does not accept that', () => {
+  expect(compareRuns(BASE, BASE, { filter: 'zzz', skip: ['micro', 'run'] }).exit).toEqual({
+    code: 96,
+    reasons: [expect.stringContaining("--filter matches no name of a scenario or benchmark, such as 'shop'")],
+  });
+  expect(compareRuns(BASE, micro(), { filter: 'shop' }).exit.reasons[0]).toContain('no figure in common');
+});

@@ -2,7 +2,7 @@
 // Both sides contribute questions, so a check or a count that HEAD lost stays open.
 
 import { EXIT } from '../../../runtime/exit-code.ts';
-import { type Comparison, type CountComparison, perOperation } from '../../result/documents/comparison.ts';
+import { type Comparison, type CountComparison, type Measurement, perOperation } from '../../result/documents/comparison.ts';
 import type { PlannedQuestion, Question } from '../../result/parts/questions.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
 import { judgeQuestions } from '../../verdict/questions.ts';
@@ -11,6 +11,8 @@ import { compareCounts, compareInstructions, describeCounter, listCounts } from 
 import { listSelection } from './scope.ts';
 
 export const COUNT_TOPIC = 'deterministic count';
+export const UNCHECKED_TOPIC = 'unchecked scenario';
+const FILTERED_TOPIC = 'filtered name';
 
 const RECORD_AGAIN = 'Record the missing figures, accept a gap with --skip NAME, or compare a part with --filter NAME.';
 const RENAME = `${RECORD_AGAIN} List renamed benchmarks in results/renamed.json.`;
@@ -18,22 +20,34 @@ const RENAME = `${RECORD_AGAIN} List renamed benchmarks in results/renamed.json.
 /** Adds the question whether anything was compared, and the exit code. */
 export function concludeComparison(figures: Omit<Comparison, 'exit'>, answers: readonly Question[]): Comparison {
   const { head, measurements, requests = [], counts, allocations } = figures;
-  const isCompared =
-    requests.length + counts.length + allocations.length > 0 ||
-    measurements.some((each) => each.verdict !== 'incomparable' && each.base !== undefined && each.head !== undefined);
+  const hasFigures = requests.length + counts.length + allocations.length > 0 || measurements.some(isCompared);
   const asked = { topic: 'result', name: head.id, figure: 'figures in common' };
-  const inCommon: Question = isCompared
+  const inCommon: Question = hasFigures
     ? { ...asked, answer: 'held' }
     : {
         ...asked,
         answer: 'not answered',
         summary: 'nothing was compared',
-        reason: 'the results have no figure in common',
-        remedy: 'Record the same scenario or benchmarks for both sides.',
+        ...explainNoFigures(answers),
       };
   const questions = [inCommon, ...answers];
   const { code, reasons } = judgeQuestions(questions);
   return { ...figures, questions, exit: { code, reasons } };
+}
+
+export function isCompared({ verdict, base, head }: Measurement): boolean {
+  return verdict !== 'incomparable' && base !== undefined && head !== undefined;
+}
+
+function explainNoFigures(answers: readonly Question[]): { reason: string; remedy: string } {
+  const subjects = answers.filter(({ topic }) => topic !== 'result');
+  const [first] = subjects;
+  if (first !== undefined && subjects.every(({ topic }) => topic === FILTERED_TOPIC))
+    return {
+      reason: `--filter matches no name of a scenario or benchmark, such as '${first.name}'`,
+      remedy: 'Give --filter a part of such a name, or leave it out.',
+    };
+  return { reason: 'the results have no figure in common', remedy: 'Record the same scenario or benchmarks for both sides.' };
 }
 
 /** A result that is cut short may lack a violation or a count, unless it was recorded again. */
@@ -72,11 +86,12 @@ function answerMissing(asked: PlannedQuestion, base: Run | undefined, head: Comp
 export function askAboutScenario({ name, base, head }: Paired<ScenarioResult>, side: ComparedSide): Question {
   const [before, after] = [base, head].map((each) => each && combineVerdicts(each));
   const isChecked = [before, after].some((each) => each !== undefined && each !== 'unchecked');
-  const asked = { topic: isChecked ? 'checked scenario' : 'unchecked scenario', name };
+  const asked = { topic: isChecked ? 'checked scenario' : 'scenario', name };
   const open = (reason: string): Question => ({ ...asked, answer: 'not answered', reason, remedy: RECORD_AGAIN });
   if (head !== undefined && after !== 'violated' && (head.status === 'failed' || head.status === 'interrupted'))
     return open(`${name} did not run to its end in HEAD: ${head.statusReason ?? head.status}`);
-  if (!isChecked) return { ...asked, answer: 'outside the scope', reason: 'the figures of requests are only reported' };
+  if (!isChecked)
+    return { topic: UNCHECKED_TOPIC, name, answer: 'outside the scope', reason: 'the figures of requests are only reported' };
   if (head === undefined) return answerMissing(asked, base?.run, side, RECORD_AGAIN);
   if (after === 'valid') return { ...asked, answer: 'held' };
   const verdicts =
@@ -102,7 +117,7 @@ export function askAboutTimes(name: string): Question {
 }
 
 export function askAboutFiltered(name: string): Question {
-  return { topic: 'filtered name', name, answer: 'outside the scope', reason: '--filter leaves it out' };
+  return { topic: FILTERED_TOPIC, name, answer: 'outside the scope', reason: '--filter leaves it out' };
 }
 
 export function askAboutBenchmark({ name, base, head }: Paired<Microbenchmark>, side: ComparedSide): Question[] {

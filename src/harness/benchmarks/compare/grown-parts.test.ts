@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { renderComparisonMarkdown } from '../../report/formats/comparison-markdown.ts';
+import { renderComparisonPage } from '../../report/page/comparison-page.ts';
 import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
 import { comparisonSchema } from '../../result/documents/comparison.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
@@ -48,7 +49,7 @@ test('a large slowdown opens the comparison, with the part that grew', () => {
 
 test('one that cannot be judged gets no tick either', () => {
   expect(renderAgainstBase(runOf(SLOW, { invalid: ['arrivals were dropped'] }))).toMatch(
-    /\? up to 1[01] times slower, but the two cannot be compared/,
+    /\? nothing gated got worse, but no time can be compared \(exit code 0\)/,
   );
   expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain(
     '? nothing gated got worse, but no time',
@@ -157,5 +158,6 @@ test('more calls and new findings are said, and stay text in markdown', () => {
   const markdown = renderComparisonMarkdown(compareRuns(BASE, head));
   expect(markdown).toMatch(/^\*\*Windtunnel ⚠️ up to 7\.3 times slower/);
   expect(markdown).not.toContain('@all');
+  expect(renderComparisonPage([compareRuns(BASE, head)])).toContain('new in HEAD: <code>shop</code> runs');
   expect(compareRuns(head, head).newFindings).toBeUndefined();
 });

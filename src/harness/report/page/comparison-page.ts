@@ -1,13 +1,12 @@
 // comparison.html: the verdict, the changes, and each scenario's results laid over each other.
 
 import { plural } from '../../../runtime/numbers.ts';
-import { describeCoverage } from '../../verdict/questions.ts';
+import { describeComparisonCoverage } from '../text/comparison/comparison-coverage.ts';
 import {
   describeLead,
   labelSides,
   listCaveats,
   listReasons,
-  mergeQuestions,
   sideBySideTable,
 } from '../text/comparison/comparison-side-by-side.ts';
 import { comparisonChanges, describeCount } from '../text/comparison/comparison-changes.ts';
@@ -37,7 +36,10 @@ export function renderComparisonPage(originals: readonly Comparison[], runs: rea
       const scenario = run.scenarios.find((each) => each.name === name);
       return scenario === undefined ? [] : [{ label: labels[number] ?? '', number, scenario: plainDeep(scenario) }];
     });
-    return sides.length > 1 && scenarioSection(sides, charts);
+    const isIncomparable = comparisons.some(({ measurements }) =>
+      measurements.some((each) => each.name === name && each.verdict === 'incomparable'),
+    );
+    return sides.length > 1 && scenarioSection(sides, charts, isIncomparable);
   });
   const body = markup`<header class="page"><h1><span>Windtunnel</span> Comparison</h1></header>
 <main id="comparison">${board(comparisons, labels)}${comparisons.length > 1 && tableSection(comparisons)}
@@ -79,7 +81,7 @@ ${blockTable('Changes', { ...table, rows: shown })}
 ${shown.length > 0 && folded.length > 0 ? markup`<details><summary>${plural(folded.length, 'other figure')}</summary>${rest}</details>` : rest}</section>`;
 }
 
-function scenarioSection(sides: readonly Side[], charts: ChartPlaces): Markup {
+function scenarioSection(sides: readonly Side[], charts: ChartPlaces, isIncomparable: boolean): Markup {
   const [base, head] = sides as [Side, Side, ...Side[]];
   const { name, description } = base.scenario;
   // Results of older versions have charts and key figures only for whole iterations.
@@ -87,21 +89,23 @@ function scenarioSection(sides: readonly Side[], charts: ChartPlaces): Markup {
   const haveTimelines = sides.every(({ scenario }) => scenario.requestTimeline !== undefined);
   const drawn = haveTimelines ? sides.map((side) => ({ ...side, scenario: asRequests(side.scenario) })) : sides;
   return markup`<section class="scenario"><div class="title"><h2>${name}</h2><p class="description">${description}</p></div>
-${sides.length === 2 && tiles(base, head, haveRequests ? leadingFigures : wholeOf)}
+${sides.length === 2 && tiles(base, head, haveRequests ? leadingFigures : wholeOf, isIncomparable)}
 ${overlays(drawn, charts)}</section>`;
 }
 
-function tiles(base: Side, head: Side, select: typeof wholeOf): Markup {
+function tiles(base: Side, head: Side, select: typeof wholeOf, isIncomparable: boolean): Markup {
   const [before, after] = [select(base.scenario), select(head.scenario)];
   return markup`<dl class="tiles">${KEY_FIGURES.map(({ name, value, text }) => {
     const [from = 0, to = 0] = [value(before), value(after)];
-    const ratio = from > 0 && to > 0 && markup`<span class="ratio">${ratioText(to / from)}</span>`;
-    return markup`<div class="tile"><dt>${name}${head.label !== 'head' && ` of ${head.label}`}</dt><dd><strong>${text(after)}</strong>${ratio}<span class="note">${text(before)} in the base</span></dd></div>`;
+    // Failures are compared in any case.
+    const isMarked = isIncomparable && name !== 'errors';
+    const ratio = !isMarked && from > 0 && to > 0 && markup`<span class="ratio">${ratioText(to / from)}</span>`;
+    return markup`<div class="tile"><dt>${name}${head.label !== 'head' && ` of ${head.label}`}</dt><dd><strong>${text(after)}</strong>${ratio}<span class="note">${text(before)} in the base${isMarked && ', incomparable'}</span></dd></div>`;
   })}</dl>`;
 }
 
 function notesSection(comparisons: readonly Comparison[]): Markup {
   return markup`<section class="card changes"><h2>Notes</h2>
 ${listCaveats(comparisons).map((caveat) => markup`<p class="note">${phraseMarkup(caveat)}</p>`)}
-<p>${describeCoverage(mergeQuestions(comparisons))}</p></section>`;
+<p>${describeComparisonCoverage(comparisons)}</p></section>`;
 }

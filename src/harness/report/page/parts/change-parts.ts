@@ -14,6 +14,7 @@ import {
 } from '../../text/comparison/change.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
+import { withNames } from './findings-part.ts';
 import { outcomeBanner } from './overview.ts';
 
 const BAR_WIDTH = 160;
@@ -53,6 +54,7 @@ ${folded.length > 0 && (shown.length > 0 ? markup`<details>${rest}</details>` : 
 
 export function phraseMarkup(text: Phrase): Part {
   if (typeof text === 'string') return text;
+  if ('quoted' in text && text.hasNames === true) return withNames(text.quoted);
   if ('quoted' in text) return text.isName ? markup`<code>${text.quoted}</code>` : text.quoted;
   return isSeries(text) ? text.series.map((each, at) => [at > 0 && ', ', phraseMarkup(each)]) : text.map(phraseMarkup);
 }

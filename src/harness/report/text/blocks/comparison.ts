@@ -3,7 +3,7 @@
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import type { Allocation, Comparison, Measurement } from '../../../result/documents/comparison.ts';
 import { COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
-import { describeCoverage } from '../../../verdict/questions.ts';
+import { describeComparisonCoverage } from '../comparison/comparison-coverage.ts';
 import { describeGaps, listFailures, listRemedies, outcomeBlock } from '../comparison/answers.ts';
 import {
   byEffect,
@@ -64,7 +64,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     GAP,
     namesOnlyIn('BASE', comparison.onlyInBase, all),
     namesOnlyIn('HEAD', comparison.onlyInHead, all),
-    paragraph(describeCoverage(comparison.questions), { place: 'footer' }),
+    paragraph(describeComparisonCoverage([comparison]), { place: 'footer' }),
   ];
 }
 

@@ -7,6 +7,8 @@ export type Phrase = string | Quote | Series | readonly Phrase[];
 export interface Quote {
   readonly quoted: string;
   readonly isName: boolean;
+  /** Whether the text has names in backticks. */
+  readonly hasNames?: boolean;
 }
 
 export interface Series {
@@ -21,6 +23,11 @@ export function quote(text: string): Quote {
 /** Like `quote`, for a name in the middle of a sentence. The terminal puts it in backticks. */
 export function quoteName(name: string): Quote {
   return { quoted: name, isName: true };
+}
+
+/** Like `quote`, for the sentence of a finding. A page shows its names in backticks as code. */
+export function quoteSentence(sentence: string): Quote {
+  return { ...quote(sentence), hasNames: true };
 }
 
 /** Joins items with commas. The terminal prefers to break lines between the items. */

@@ -1,10 +1,11 @@
 // Formats the numbers and sentences of a comparison, for its blocks and its page.
 
+import { isCompared } from '../../../benchmarks/compare/comparison-questions.ts';
 import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
 import { levelsAround } from '../../../benchmarks/compare/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
-import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
+import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
@@ -86,7 +87,7 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
   const measurements = comparisons.flatMap((each) => each.measurements);
   const requests = comparisons.flatMap((each) => each.requests ?? []);
   const moreFailures = comparisons.flatMap((each) => each.moreFailures ?? []);
-  const byWorsening = measurements.toSorted((a, b) => worseningOf(b) - worseningOf(a));
+  const byWorsening = measurements.filter(isCompared).toSorted((a, b) => worseningOf(b) - worseningOf(a));
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
   const suspect = byWorsening.find((each) => looksMuchSlower(each) || (looksDifferent(each) && worseningOf(each) > 1));
   if (moreFailures.length > 0) {
@@ -102,8 +103,7 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
   if (suspect === undefined && measurements.some(isUnjudged))
     return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
   if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
-  const why = suspect.verdict === 'incomparable' ? 'but the two cannot be compared' : 'which two recordings cannot prove';
-  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, ${why}` };
+  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, which two recordings cannot prove` };
 }
 
 /**
@@ -163,7 +163,7 @@ export function causePhrases({
     .filter(isUnjudged)
     .map(({ name, reason = '' }) => phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`);
   const distinctObstacles = [...new Map(obstacles.map((each) => [plainText(each), each])).values()];
-  const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quote(sentence)}`);
+  const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quoteSentence(sentence)}`);
   // Failed requests are not counted either, and --count-calls would not help there.
   const gaps = uncounted
     .filter((name) => !moreFailures.some(({ scenario }) => scenario === name))

@@ -40,7 +40,7 @@ test.each([
   expect(words).toMatch(/up to 2\.2 times slower.*abcd440: GET \/orders p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/);
   for (const once of ['GET /orders p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'never gated'])
     expect(words.split(once), once).toHaveLength(2);
-  expect(words).toMatch(/Judged: 3 of 3 results, 1 of 1 checked scenario\. $/);
+  expect(words).toMatch(/Compared: (\d+) of \1 timings\. Judged: 1 of 1 checked scenario\. $/);
 });
 
 test('a slower machine puts a longer wait in doubt, and does not make it the same', () => {
@@ -66,4 +66,17 @@ test('a row of --url shows its path, and keeps its ids', () => {
   expect(showLoadRow('url1', { configuration })).toBe('GET /orders');
   for (const metric of ['/orders p50', 'steady GET p50', 'url1 GET baseline p50'])
     expect(trendsOf(RUNS, { refused: [], metric }).series).toMatchObject([{ label: 'steady GET /orders p50' }]);
+});
+
+test('incomparable times do not count as compared, and their tiles have no ratio', () => {
+  const runs = [waiting(200, 1), waiting(440, 1)] as const;
+  for (const each of runs.flatMap(({ scenarios }) => scenarios)) each.verdicts = { ...each.verdicts, correct: 'unchecked' };
+  const renderTiles = () => /<dl class="tiles">.*?<\/dl>/s.exec(renderComparisonPage([compareRuns(...runs)], runs))?.[0];
+  expect(renderTiles()).toContain('class="ratio"');
+  (runs[1].scenarios[0] as ScenarioResult).invalid = ['late'];
+  expect(renderTiles()).not.toContain('class="ratio"');
+  expect(renderTiles()).toContain('in the base, incomparable');
+  expect(renderComparison(compareRuns(...runs), TERMINAL)).toMatch(
+    /Compared: 0 of \d timings\. 1 scenario has no correctness check to judge\.\n$/,
+  );
 });

@@ -5,7 +5,7 @@ import { COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts
 import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
 import type { Comparison } from '../../../result/documents/comparison.ts';
 import type { Question } from '../../../result/parts/questions.ts';
-import { describeCoverage } from '../../../verdict/questions.ts';
+import { describeComparisonCoverage } from './comparison-coverage.ts';
 import { type Block, GAP, type MarkedCell, numberColumn, paragraph, type Table, textColumn } from '../blocks/block.ts';
 import { type Phrase, phrase, plainText, quote } from '../blocks/phrase.ts';
 import { plainDeep } from '../layout/text.ts';
@@ -37,7 +37,7 @@ export function sideBySideBlocks(originals: readonly Comparison[], { all }: { re
     paragraph(hidden === 0 ? '' : `${plural(hidden, 'other figure')}: --all lists them`, { tone: 'faint' }),
     GAP,
     ...listCaveats(comparisons).map((text) => paragraph(text, { place: 'footer', tone: 'faint' })),
-    paragraph(describeCoverage(mergeQuestions(comparisons)), { place: 'footer' }),
+    paragraph(describeComparisonCoverage(comparisons), { place: 'footer' }),
   ];
 }
 
@@ -53,7 +53,7 @@ export function labelSides(comparisons: readonly Comparison[]): string[] {
   return isDistinct ? commits : commits.map((_, at) => (at === 0 ? 'base' : `head ${at}`));
 }
 
-export function mergeQuestions(comparisons: readonly Comparison[]): Question[] {
+function mergeQuestions(comparisons: readonly Comparison[]): Question[] {
   return comparisons.flatMap(({ questions = [] }) => questions);
 }
 
