@@ -77,3 +77,7 @@ test('warns if the links were the limit for more than a moment, or have failed',
   expect((await collect({}, busy, busy)).notes).toEqual([expect.stringContaining('were the limit')]);
   expect((await collect({}, new Error('the links have ended'))).notes).toEqual([expect.stringContaining('incomplete')]);
 });
+
+test('a threshold on calls without links names the flag that turns them off', () => {
+  expect(observeCalls(undefined, {}, { kind: 'max' }).note).toContain('--read-calls');
+});

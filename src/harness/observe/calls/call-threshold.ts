@@ -9,7 +9,8 @@ import type { LinkGap } from '../../systems/links/call-report.ts';
 import type { SingleRequest } from './attribution.ts';
 import { isCounted, routeKey, type SentRequest } from './call.ts';
 
-export const NO_LINKS = 'no link reads calls in this run: it must start the service and its dependencies';
+export const NO_LINKS =
+  'no link reads calls in this run: it must start the service and its dependencies, and --read-calls must not be off';
 
 export interface CountedCalls {
   readonly single: readonly SingleRequest[];

@@ -322,3 +322,8 @@ test('a fault that may have met no load says so on the screen and in Markdown, a
   expect(renderRunMarkdown(run)).toContain(doubt);
   expect(exitOf(run).code).toBe(0);
 });
+
+test('operations that were cut off name the option that gives them more time', () => {
+  const failures = [{ ...failure(0), code: 'cut-off', message: undefined }];
+  expect(renderRunMarkdown(httpRun({ failures }))).toMatch(/100 failed with `cut-off.*raise gracefulStop/);
+});

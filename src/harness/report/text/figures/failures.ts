@@ -3,6 +3,7 @@
 import { STATUS_CODES } from 'node:http';
 import { adviseOnTrust } from '../../../../runtime/certificate-trust.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { CUT_OFF } from '../../../result/parts/subjects.ts';
 import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../../result/schema.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
@@ -81,6 +82,9 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const remedy = isFromFault ? 'the fault made requests hang' : 'raise it if responses may take longer';
     return `${LATE} ${option} (${formatDuration(limitMs)}): ${remedy}`;
   }
+  // After a fault, more time would hide that the service hangs.
+  if (code === CUT_OFF && scenario.faults.length === 0)
+    return 'still running when the load ended: raise gracefulStop if responses may take longer';
   if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
     return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
