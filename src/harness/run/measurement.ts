@@ -235,7 +235,7 @@ class Measurement {
       disks?.stop();
       endReports();
       this.#parts.linkMeter?.setBaseline(false);
-      await this.#parts.calls?.endLoad();
+      await this.#parts.calls?.endLoad(this.#scenario.countCalls);
       await this.#parts.members.end();
       await this.#metrics.stop();
     }

@@ -11,7 +11,7 @@ import { type CallAnalysis, analyseCalls } from '../observe/calls/call-analysis.
 import { CallSums, type UnreadLink } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { TrafficLog } from '../observe/calls/traffic-log.ts';
-import { LiveRoutes, nameTraffic } from '../observe/calls/call-names.ts';
+import { isRareRoute, LiveRoutes, nameTraffic } from '../observe/calls/call-names.ts';
 import { RouteNames } from '../systems/links/route-names.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
 import { requestLine } from '../scenario/request-line.ts';
@@ -44,6 +44,7 @@ export class RunCalls implements Listener {
   /** The log that receives calls and requests now. */
   #active: TrafficLog | undefined;
   #isLoading = false;
+  #expectsPass = false;
   #busyReports = 0;
   #problem: string | undefined;
   #lastRead: Promise<void> = Promise.resolve();
@@ -83,7 +84,9 @@ export class RunCalls implements Listener {
     this.#load = this.#startLog();
   }
 
-  async endLoad(): Promise<void> {
+  /** @param expectsPass whether a pass of single requests follows, which may reveal more values in paths */
+  async endLoad(expectsPass = false): Promise<void> {
+    this.#expectsPass = expectsPass;
     this.#cancel();
     await this.read();
     this.#isLoading = false;
@@ -98,7 +101,7 @@ export class RunCalls implements Listener {
 
   /** Like `watchIdle`, but the log goes on. */
   async readAfterIdle(signal: AbortSignal): Promise<void> {
-    if (this.#pass !== undefined || this.totals().length > 0) await sleep(this.#clock, IDLE_MS, signal).catch(() => {});
+    if (this.#pass !== undefined || this.#sums.byName().length > 0) await sleep(this.#clock, IDLE_MS, signal).catch(() => {});
     await this.read();
   }
 
@@ -153,9 +156,11 @@ export class RunCalls implements Listener {
     return this.#problem;
   }
 
-  /** Returns the totals of the load so far. */
+  /** Returns the totals of the load so far, for metrics. The last scrape precedes the pass, and its labels cannot be taken back. */
   totals(): CallFigures[] {
-    return this.#sums.byName().filter((each) => !this.#isLoading || this.#liveRoutes.isShown(each));
+    return this.#sums
+      .byName()
+      .filter((each) => (this.#isLoading ? this.#liveRoutes.isShown(each) : !(this.#expectsPass && isRareRoute(each))));
   }
 
   /** @param minRequests the number of single requests from which a route is reported */

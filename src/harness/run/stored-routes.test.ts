@@ -58,3 +58,18 @@ test.each([
   const { base, head } = shareRouteNames(...readings, names);
   expect([base, head].map(({ single }) => single[0].calls[0].name)).toEqual([NAME, expected]);
 });
+
+test.each([
+  [false, ['GET /keys', ROUTES[0]]],
+  [true, ['GET /keys']],
+])('the last scrape leaves out a rare route if a pass may still show it to hold a token: %s', async (expectsPass, names) => {
+  const totals = [
+    { ...EDGE, name: 'GET /keys', calls: 3, totalMs: 3 },
+    { ...EDGE, name: ROUTES[0], calls: 1, totalMs: 1 },
+  ];
+  const report = { totals, calls: [], edges: [], connections: [] };
+  const calls = new RunCalls([], {}, { take: () => Promise.resolve(report) }, new VirtualClock());
+  calls.beginLoad(0);
+  await calls.endLoad(expectsPass);
+  expect(calls.totals().map(({ name }) => name)).toEqual(names);
+});

@@ -62,6 +62,11 @@ function renameCall(call: Call, rename: Rename): Call {
   return isRoute(call.name) ? { ...call, name: rename(call.to, call.name) } : call;
 }
 
+/** Whether a route was called so rarely that its path may hold the token of a single request. */
+export function isRareRoute({ name, calls }: CallFigures): boolean {
+  return isRoute(name) && calls <= STEADY_REPORTS;
+}
+
 /** Chooses the totals that metrics show during the load. A label cannot be taken back, so a route that may hold a value must wait. */
 export class LiveRoutes {
   readonly #names: RouteNames;

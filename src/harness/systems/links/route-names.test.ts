@@ -66,3 +66,8 @@ test("tokens do not crowd other routes out of a link's report", () => {
     tally.addCall(connection, createPendingCall(labelRequest('GET', path, undefined), 0, 0), 1);
   expect(namePaths(tally.take().totals.map(({ name }) => name.slice('GET '.length)))).toEqual(['/sessions/{id}', '/keys']);
 });
+
+test('among tokens of many lengths, one that looks like a word goes even if no other has its length', () => {
+  const tokens = [10, 12, 15, 17, 20].flatMap((length) => drawTokens(LOWER, length, 3));
+  expect(namePaths(['hassoveo', ...tokens, 'count'].map((each) => `/keys/${each}`))).toEqual(['/keys/{id}', '/keys/count']);
+});

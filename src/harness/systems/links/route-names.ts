@@ -9,6 +9,8 @@ const PARAMETER = /\{[^/]*\}/;
 const MIN_TOKENS = 3;
 /** This many unusual segments are tokens even if their lengths differ, provided that they outnumber the words in their place. */
 const MIN_UNEVEN_TOKENS = 8;
+/** Among tokens of this many lengths, a segment of any other length is a token too, unless it is shorter than `minLength`. */
+const ANY_LENGTH = { lengths: 4, minLength: 6 };
 /** More different words in one place are values, such as the names of users. */
 const MAX_WORDS = 64;
 /** `limit` leaves this many routes as they are, which is enough to tell that a place varies. */
@@ -146,6 +148,7 @@ function addSegment(place: PathPlace, segment: string): void {
 
 /** Whether segments like this one vary in the place. A word of another length than the tokens, as in /sessions/count, does not. */
 function varies({ words, unusualByLength, hasValue, hasTokens }: PathPlace, { length }: string): boolean {
+  if (hasTokens && unusualByLength.size >= ANY_LENGTH.lengths && length >= ANY_LENGTH.minLength) return true;
   return words.size + Number(hasValue) > MAX_WORDS || (unusualByLength.get(length) ?? 0) >= (hasTokens ? 1 : MIN_TOKENS);
 }
 
