@@ -55,3 +55,8 @@ test('the coverage counts things, and one open question keeps a thing from being
   );
   expect(describeCoverage(undefined)).toBe('');
 });
+
+test('a thing that ended with an error was not judged, unless it also has a finding', () => {
+  expect(describeCoverage([held('f'), failed(1)])).toBe('Judged: 0 of 1 route.');
+  expect(describeCoverage([failed(95), failed(1)])).toBe('Judged: 1 of 1 route.');
+});

@@ -110,9 +110,11 @@ export function describeCoverage(questions: readonly Question[] = []): string {
 }
 
 function classify(ofThing: readonly Question[]): 'judged' | 'open' | 'accepted' | 'outside' {
-  const has = (answer: Question['answer'], among = ofThing): boolean => among.some((each) => each.answer === answer);
+  const has = (answer: Question['answer']): boolean => ofThing.some((each) => each.answer === answer);
   const blocking = ofThing.filter(isBlocking);
-  if (has('failed', blocking)) return 'judged';
-  if (has('not answered')) return blocking.length > 0 ? 'open' : 'accepted';
+  // An error, such as a system that cannot start, fails the command without judging anything.
+  if (blocking.some((each) => each.answer === 'failed' && each.exitCode !== EXIT.error)) return 'judged';
+  if (blocking.length > 0) return 'open';
+  if (has('not answered')) return 'accepted';
   return has('held') || has('failed') ? 'judged' : 'outside';
 }

@@ -40,10 +40,14 @@ function answerWhole(base: Resilience, head: Resilience): Question[] {
     return [
       leaveMatrixOpen('HEAD is unfinished', 'The matrix of HEAD was interrupted, or is still running. Let it run to its end.'),
     ];
-  const listTested = ({ rows }: Resilience): string[] => rows.filter(({ outcome }) => outcome !== 'untested').map(({ id }) => id);
-  if (listTested(head).some((id) => listTested(base).includes(id))) return [];
+  if (haveCommonRow(base, head)) return [];
   const reason = 'No row was tested in both results. Run resilience on both commits with the same scenario and rows.';
   return [leaveMatrixOpen('nothing could be compared', reason)];
+}
+
+function haveCommonRow(base: Resilience, head: Resilience): boolean {
+  const listTested = ({ rows }: Resilience): string[] => rows.filter(({ outcome }) => outcome !== 'untested').map(({ id }) => id);
+  return listTested(head).some((id) => listTested(base).includes(id));
 }
 
 function answerRow(id: string, base: Resilience, head: Resilience): Question[] {
@@ -67,7 +71,8 @@ function answerRow(id: string, base: Resilience, head: Resilience): Question[] {
     });
   const why = whyUntested(now);
   if (why !== undefined) return [...found, leaveOpen(askRow(id), why, head)];
-  return found.length > 0 ? found : [{ ...askRow(id), answer: 'held' }];
+  if (found.length > 0) return found;
+  return [haveCommonRow(base, head) ? { ...askRow(id), answer: 'held' } : { ...askRow(id), answer: 'not answered', reason: '' }];
 }
 
 function leaveOpen(asked: PlannedQuestion, why: string, head: Resilience): Question {

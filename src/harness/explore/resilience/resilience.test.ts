@@ -9,6 +9,7 @@ import { findLongCalls } from './long-calls.ts';
 import { answerMatrix, exitCodeOf } from './questions.ts';
 import type { Matrix } from './session.ts';
 import { during, HANGS, type Model, type ModelRequest, testModel } from './testing/model.ts';
+import { describeCoverage } from '../../verdict/questions.ts';
 import { type Removal, removeOne, withLessEvidence } from '../../verdict/testing/remove-evidence.ts';
 
 /** Returns the outcome, the weaknesses and the number of runs of one row. */
@@ -505,6 +506,11 @@ describe('results', () => {
     const [base, head] = [await resultOf(...before), await resultOf(...now)];
     expect(compareResilience(base, head).exitCode).toBe(code);
     expect(compareResilience(base, { ...head, status: 'running' }).exitCode).toBe(code || 96);
+  });
+
+  test('a comparison without a common row has judged no row', async () => {
+    const { questions } = compareResilience(await resultOf(['reset'], {}), await resultOf(['silent'], {}));
+    expect(describeCoverage(questions)).toContain('0 of 1 row');
   });
 
   const REMOVALS: Record<string, Removal<Resilience>> = {

@@ -114,3 +114,11 @@ test.for([
   expect(exitCode(whole)).toBe(code);
   for (const [scenario, removed] of withLessEvidence(whole, REMOVALS)) expect(exitCode(scenario), removed).not.toBe(0);
 });
+
+test('a missed threshold on failures counts as judged if nothing succeeded, and adds no reason', () => {
+  const scenario = countedScenario({ tries: [{ failed: 8 }], thresholds: { operations_failed: 'rate<0.01' } });
+  Object.assign(scenario.thresholds[0], { passed: false, observed: 1 });
+  Object.assign(scenario.totals, { ok: 0, fail: 8, info: 0 });
+  expect(describeCoverage(answerRun(partsOf(scenario), []))).toContain('2 of 2 thresholds');
+  expect(exitOf(partsOf(scenario))).toEqual({ code: 99, reasons: [expect.stringContaining('all 8')] });
+});

@@ -3,7 +3,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { nameOfCheck } from '../../../result/evidence.ts';
+import { hasNoSuccess, isAboutFailures, nameOfCheck } from '../../../result/evidence.ts';
 import { type PlannedQuestion, type Question, questionKey } from '../../../result/parts/questions.ts';
 import type { Reason } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -31,7 +31,11 @@ const REMARKS: ReadonlySet<Reason['kind']> = new Set([
 /** @param all the scenarios of the run */
 export function answerScenario(scenario: ScenarioResult, all: readonly ScenarioResult[]): Question[] {
   const reasons = reasonsFor(scenario).filter((reason) => !(isWarning(reason) && REMARKS.has(reason.kind)));
-  const answers = [...reasons.map((reason) => answerByReason(reason, scenario, all)), ...listOutsideScope(scenario)];
+  const answers = [
+    ...reasons.map((reason) => answerByReason(reason, scenario, all)),
+    ...answerCoveredThresholds(reasons, scenario, all),
+    ...listOutsideScope(scenario),
+  ];
   const answered = new Set(answers.map(questionKey));
   const isExplained = scenario.status === 'interrupted' || answers.some(isBlocking);
   const rest = listEvidence(scenario)
@@ -54,6 +58,21 @@ function answerByReason(found: Reason, scenario: ScenarioResult, all: readonly S
     ...(!isLocalDoubt(found, scenario) && { summary: summariseExitCode(exitCode) }),
     ...(spoilsOthers(found, scenario) && { spoilsOthers: true }),
   };
+}
+
+/** If nothing succeeded, the missed thresholds on failures have no reasons of their own. The reason of the load answers them. */
+function answerCoveredThresholds(
+  reasons: readonly Reason[],
+  scenario: ScenarioResult,
+  all: readonly ScenarioResult[],
+): Question[] {
+  const cause = reasons.find((reason) => reason.kind === 'load-without-success' && !isWarning(reason));
+  if (cause === undefined || !hasNoSuccess(scenario)) return [];
+  const topics = new ScenarioTopics(scenario.name);
+  const answer = { answer: 'failed', exitCode: cause.exitCode, summary: summariseFailure(cause, all), reason: '' } as const;
+  return scenario.thresholds
+    .filter((each) => !each.passed && each.undecided !== true && each.onlyWarns !== true && isAboutFailures(each))
+    .map((each) => ({ ...topics.threshold(each), ...answer }));
 }
 
 function findQuestion(reason: Reason, { name, thresholds, checks, faults, loads = [] }: ScenarioResult): PlannedQuestion {
