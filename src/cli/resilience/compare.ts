@@ -14,7 +14,7 @@ import { flag, type Invocation, type OptionSpec, text, type TextSpec, UsageError
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 export const RESILIENCE_OPTION = {
-  description: 'compare the matrices of windtunnel resilience; exit code 99 for a new weakness',
+  description: 'compare two results of windtunnel resilience, without --html; exit code 99 for a new weakness',
 } satisfies OptionSpec;
 
 export function asksForResilience(invocation: Invocation<{ resilience: typeof RESILIENCE_OPTION }>): boolean {
