@@ -44,14 +44,7 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
     if (load !== undefined) return fixed.get(load);
     return single.some((each) => each.name === name && fixed.has(each.load ?? '')) ? `all ${name}` : undefined;
   };
-  // A row such as 'all GET' repeats 'all' if there is no other method.
-  const repeatsAll = (row: RowFigures): boolean =>
-    row.kind === 'request' &&
-    row.load === undefined &&
-    addPath(row) !== undefined &&
-    countParts(row) === countParts({ ...row, name: undefined });
   return all
-    .filter((row) => !repeatsAll(row))
     .filter((row) => row.name !== undefined || (countParts(row) > 1 && (row.load === undefined || !hasOneLoad)))
     .map((row) => {
       const { kind, load, name, count, failed, timed, responseTime } = row;

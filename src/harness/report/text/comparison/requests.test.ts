@@ -158,6 +158,8 @@ test('loads of one fixed request each have their own queries, and one total', ()
   };
   const { requests = [], uncounted } = compareRuns(withFixedLoads(1), withFixedLoads(21));
   expect(requests.filter(({ verdict }) => verdict === 'more')).toMatchObject([{ label: 'GET /orders', base: 1, head: 21 }]);
-  expect(new Set(requests.map(({ row, label = row }) => label))).toEqual(new Set(['all', 'GET /orders', 'GET /price']));
+  expect(new Set(requests.map(({ row, label = row }) => label))).toEqual(
+    new Set(['all', 'all GET', 'GET /orders', 'GET /price']),
+  );
   expect(uncounted).toBeUndefined();
 });
