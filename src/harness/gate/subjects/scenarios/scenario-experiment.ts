@@ -25,6 +25,7 @@ import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
+import { askAbout } from '../../../report/text/gate/gate-questions.ts';
 import type { FailingRequest } from '../../gate-options.ts';
 import { accept, type AcceptedGap } from '../../lists/accepted.ts';
 import { matchesThreshold, type Threshold } from '../../lists/thresholds.ts';
@@ -44,7 +45,7 @@ import { costFigures } from './cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
-import { completeCounts } from './counts/late-routes.ts';
+import { completeCounts, listUnreached } from './counts/late-routes.ts';
 import { playPassApart, playPassTogether } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './request-figures.ts';
@@ -136,7 +137,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** The answers that belong to no metric. */
   get answers(): Question[] {
     const answers = [...(this.#counts?.questions ?? []), ...this.#leftOut];
-    if (this.#options.countsOnly === true) return answers;
+    if (this.#options.countsOnly === true)
+      return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
     const { omitted } = this.#metrics;
     const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
     const asked = { topic: 'scenario', name: this.id, figure: 'further figures' };

@@ -135,7 +135,7 @@ test.each([
   expect(findRegressions(series, () => true)).toHaveLength(count);
 });
 
-test('loads of one fixed request each have their own queries, and one total', () => {
+test('loads of one fixed request each have their own queries', () => {
   const names = ['orders', 'price'];
   const withFixedLoads = (queries: number): Run => {
     const run = runWith();

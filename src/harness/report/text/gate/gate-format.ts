@@ -162,7 +162,9 @@ export function adviceText(gate: Gate): string | undefined {
     return rounds === 0 ? seconds + USUAL_ROUNDS : (seconds / rounds) * Math.max(0, USUAL_ROUNDS - rounds);
   });
   const seconds = sum(missing);
-  if (seconds === 0) return undefined;
+  const hasRunOut = exit.code === 96 && took >= SPENT_SHARE * budgetSeconds;
+  // Four times as many rounds halve an interval.
+  if (seconds === 0) return hasRunOut ? `Try --budget ${Math.ceil((4 * budgetSeconds) / MINUTE_SECONDS)}m.` : undefined;
   // Add 20 % for the reruns that confirm slowdowns.
   const needed = Math.ceil((1.2 * (Math.max(took, budgetSeconds) + seconds)) / MINUTE_SECONDS);
   return `--budget ${needed}m gives every ${gate.scenarios === undefined ? 'benchmark' : 'figure'} the rounds that it may need.`;

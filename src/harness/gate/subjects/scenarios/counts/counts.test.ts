@@ -12,7 +12,7 @@ import type { RunningSide } from '../running-side.ts';
 import { ScenarioMetrics } from '../scenario-metrics.ts';
 import { isMuchSlower, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
-import { completeCounts } from './late-routes.ts';
+import { completeCounts, listUnreached } from './late-routes.ts';
 import { playPassApart, playPassTogether } from './play-pass.ts';
 import { findSlowerCalls } from './slower-calls.ts';
 
@@ -366,4 +366,13 @@ test('an accepted gap does not hide a count beyond its limit', () => {
   const { changes } = judge(read({}, 1), read({ items: 12 }, 1));
   const gaps = [{ benchmark: 'GET /orders', unanswered: true, reason: 'rare' }];
   expect(findOpenFigures(changes, { gaps })).toEqual(['shop web: GET /orders statements']);
+});
+
+test('a route that a threshold names stays open if no single request reached it', () => {
+  const thresholds = ['GET /orders', 'GET /export', 'checkout', undefined].map((operation) => ({
+    selector: { tags: { operation } },
+  }));
+  expect(listUnreached({ name: 'shop', thresholds }, judge(read(), read()).questions)).toMatchObject([
+    { name: 'shop GET /export', answer: 'not answered' },
+  ]);
 });

@@ -1,7 +1,10 @@
 // Counts the routes that the rounds have seen, but that were too rare for the first single requests.
 
+import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
-import type { Question } from '../../../../result/parts/questions.ts';
+import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import { isRoute } from '../../../../systems/links/route-names.ts';
 import { ExperimentError, type Surroundings } from '../../../rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { RunningSide } from '../running-side.ts';
@@ -94,7 +97,16 @@ async function countLateRoutes(
   };
 }
 
-export function leaveUncounted({ name }: LateRoute): Question {
+/** Returns the routes that a threshold names, and that no single request has reached. */
+export function listUnreached({ name, thresholds }: ValidScenario, counted: readonly PlannedQuestion[]): Question[] {
+  const named = new Set(thresholds.flatMap(({ selector }) => selector.tags.operation ?? []).filter(isRoute));
+  return [...named]
+    .map((route) => hideSecrets(route))
+    .filter((route) => !counted.some((each) => each.name.endsWith(` ${route}`)))
+    .map((route) => leaveUncounted({ name: `${name} ${route}` }));
+}
+
+export function leaveUncounted({ name }: Pick<LateRoute, 'name'>): Question {
   return {
     topic: 'route',
     name,
