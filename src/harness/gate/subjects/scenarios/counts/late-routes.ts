@@ -16,7 +16,7 @@ import { playPassTogether } from './play-pass.ts';
 export interface LateRoute {
   /** The name in its questions. */
   readonly name: string;
-  /** Its requests as a share of those of the most frequent route. */
+  /** The route's requests as a share of those of the most frequent route. */
   readonly share: number;
 }
 
