@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { needing } from '../../runtime/testing/loud-skips.ts';
 import { loadEnvFiles } from './env-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-env-'));
@@ -43,6 +44,9 @@ test('a file that no environment could hold is refused, without its text', async
   expect(await variablesOf(`A=${'x'.repeat(100_000)}`)).toHaveProperty('A');
 });
 
-test.runIf(process.platform === 'linux')('a variable that Linux would refuse is named', async () => {
-  await expect(variablesOf(`A=1\nKEY=${'x'.repeat(200_000)}`)).rejects.toThrow(/^--env-file: KEY in \S+ has 195 KiB/);
-});
+test.runIf(needing('Linux', process.platform === 'linux', 'the limit on one variable'))(
+  'a variable that Linux would refuse is named',
+  async () => {
+    await expect(variablesOf(`A=1\nKEY=${'x'.repeat(200_000)}`)).rejects.toThrow(/^--env-file: KEY in \S+ has 195 KiB/);
+  },
+);
