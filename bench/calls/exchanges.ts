@@ -1,4 +1,4 @@
-import { h2, my, pg, resp, type RoundTrip } from '../../src/harness/systems/links/protocols/testing/messages.ts';
+import { h2, my, pg, resp, type RoundTrip } from '../../src/harness/links/protocols/testing/messages.ts';
 
 export interface Exchange {
   readonly name: string;

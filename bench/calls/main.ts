@@ -4,7 +4,7 @@
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
-import { RemoteLinks } from '../../src/harness/systems/links/remote-links.ts';
+import { RemoteLinks } from '../../src/harness/links/remote-links.ts';
 import { spawnWindtunnel } from '../../src/harness/systems/members/process-handle.ts';
 import { assert } from '../../src/runtime/assert.ts';
 import { systemClock as clock } from '../../src/runtime/clock.ts';

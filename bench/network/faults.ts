@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { restartAs } from '../../src/runtime/restart.ts';
-import { CLIENT, type LinkRule } from '../../src/harness/systems/links/rule.ts';
+import { CLIENT, type LinkRule } from '../../src/harness/links/rule.ts';
 import { inNamespaces, isInside, tool } from '../../src/harness/systems/namespaces/namespaces.ts';
 import { runTool } from '../../src/harness/systems/namespaces/run-tool.ts';
 import { packetControl } from '../../src/harness/systems/network/packet-control.ts';

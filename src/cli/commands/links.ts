@@ -2,8 +2,8 @@
 // separate process, so that proxying takes no time from the members or the load generator.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { LinkTable } from '../../harness/systems/links/link-table.ts';
-import { serveLinks } from '../../harness/systems/links/serve-links.ts';
+import { LinkTable } from '../../harness/links/link-table.ts';
+import { serveLinks } from '../../harness/links/serve-links.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { type CommandDefinition, type OptionSpecs, wholeNumber } from '../command.ts';

@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import type { Duration } from '../../runtime/duration.ts';
-import type { Direction } from '../systems/links/rule.ts';
+import type { Direction } from '../links/rule.ts';
 import type { OptionsInput } from '../options/options.ts';
 import type { MemberFailure } from '../result/schema.ts';
 import type { Evidence } from './proofs/evidence.ts';

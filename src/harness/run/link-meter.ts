@@ -6,7 +6,7 @@ import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
 import { RequestFilter } from '../load/statistics/request-filter.ts';
 import type { LinkCost } from '../result/parts/links.ts';
-import type { LinkTimes } from '../systems/links/link-times.ts';
+import type { LinkTimes } from '../links/link-times.ts';
 
 /** Time after the load in which the traffic of timers and workers shows. */
 const IDLE_MS = 200;

@@ -46,7 +46,7 @@ import { phaseOfOperation, PhaseTracker } from '../scenario/phases.ts';
 import { rateStepsOf } from '../scenario/rate-steps.ts';
 import { impossibleOn } from '../scenario/system-consistency.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { RouteNames } from '../systems/links/route-names.ts';
+import { RouteNames } from '../links/route-names.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
 import { factsOf } from '../systems/registry.ts';

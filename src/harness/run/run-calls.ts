@@ -12,11 +12,11 @@ import { CallSums, type UnreadLink } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { TrafficLog } from '../observe/calls/traffic-log.ts';
 import { isRareRoute, LiveRoutes, nameTraffic } from '../observe/calls/call-names.ts';
-import { RouteNames } from '../systems/links/route-names.ts';
+import { RouteNames } from '../links/route-names.ts';
 import type { CallFigures } from '../result/parts/calls.ts';
 import { requestLine } from '../scenario/request-line.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { CallReport, CallSource, LinkGap, UnreadTraffic } from '../systems/links/call-report.ts';
+import type { CallReport, CallSource, LinkGap, UnreadTraffic } from '../links/call-report.ts';
 import type { SystemFacts } from '../systems/system-kind.ts';
 
 const POLL_INTERVAL_MS = 1_000;

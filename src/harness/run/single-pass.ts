@@ -9,7 +9,7 @@ import { liesWithin, type SentRequest } from '../observe/calls/call.ts';
 import { attributeUnreadTraffic, type RequestWithTraffic } from '../observe/calls/round-trips.ts';
 import { linkName } from '../result/parts/calls.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { CallSource, Edge, LinkGap } from '../systems/links/call-report.ts';
+import type { CallSource, Edge, LinkGap } from '../links/call-report.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { RunCalls } from './run-calls.ts';

@@ -7,7 +7,7 @@ import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { Project } from '../benchmarks/micro/testing/project.ts';
 import { DetailLog } from '../load/statistics/detail-log.ts';
 import { shareRouteNames } from '../observe/calls/call-names.ts';
-import { RouteNames } from '../systems/links/route-names.ts';
+import { RouteNames } from '../links/route-names.ts';
 import { readLinkResults } from './link-results.ts';
 import { RunCalls } from './run-calls.ts';
 

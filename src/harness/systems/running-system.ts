@@ -2,10 +2,10 @@
 
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
-import type { CallSource, LinkGap } from './links/call-report.ts';
+import type { CallSource, LinkGap } from '../links/call-report.ts';
 import type { SeenMember } from './members/seen-member.ts';
 import type { Part, Parts } from './parts.ts';
-import type { LinkTimes } from './links/link-times.ts';
+import type { LinkTimes } from '../links/link-times.ts';
 
 /** One instance of a service, as it is known before the system runs. */
 export interface Member {

@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { readFileSync, truncateSync } from 'node:fs';
-import type { CallTotals } from '../../../src/harness/systems/links/call-report.ts';
+import type { CallTotals } from '../../../src/harness/links/call-report.ts';
 import type { Service } from '../../../src/harness/systems/processes/options.ts';
 
 export const ROWS = 40_000;

@@ -7,7 +7,7 @@ import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Details, LinkCall, LinkStatement } from '../../result/documents/details.ts';
 import type { CallFigures } from '../../result/parts/calls.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
-import { CLIENT } from '../../systems/links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
 import { callsOn, within } from './call-lists.ts';

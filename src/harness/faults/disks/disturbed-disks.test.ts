@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { settle } from '../../../runtime/virtual-clock.ts';
 import type { DiskCounts } from '../../systems/disk/vocabulary.ts';
-import { CLIENT } from '../../systems/links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import type { Parts, PowerLoss, SimulatedDisks } from '../../systems/parts.ts';
 import { beginFault } from '../scheduling/begin-fault.ts';
 import type { UntimedFault } from '../fault-kind.ts';

@@ -1,5 +1,5 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import { directionKey } from '../../systems/links/rule.ts';
+import { directionKey } from '../../links/rule.ts';
 import { positive } from '../../options/options.ts';
 import { PACKET_QUEUES } from '../../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type DirectionReading, rise, withRule } from '../network/disturbance.ts';

@@ -1,6 +1,6 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { DeadConnectionCounters } from '../../systems/links/rule.ts';
+import type { DeadConnectionCounters } from '../../links/rule.ts';
 import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
 import { disturb, rise, withRule } from '../network/disturbance.ts';
 import { evidence, remark } from '../proofs/evidence.ts';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import { type Direction, directionKey } from '../../systems/links/rule.ts';
+import { type Direction, directionKey } from '../../links/rule.ts';
 import { duration } from '../../options/options.ts';
 import { PACKET_DELAY } from '../../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, type DirectionReading, rise, withRule } from '../network/disturbance.ts';

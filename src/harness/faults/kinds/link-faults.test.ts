@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { CLIENT } from '../../systems/links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { beginFault, subjectOf } from '../scheduling/begin-fault.ts';
 import type { UntimedFault } from '../fault-kind.ts';
 import type { FaultSurroundings } from '../proofs/surroundings.ts';

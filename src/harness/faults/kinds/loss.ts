@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { duration, fraction, share } from '../../options/options.ts';
-import { DEFAULT_RETRANSMIT_MS } from '../../systems/links/rule.ts';
+import { DEFAULT_RETRANSMIT_MS } from '../../links/rule.ts';
 import { PACKET_LOSS } from '../../systems/network/packet-mechanisms.ts';
 import { demandBefore, disturb, rise, withRule } from '../network/disturbance.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';

@@ -1,5 +1,5 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import { CLIENT } from '../../systems/links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { trueOrFalse } from '../../options/options.ts';
 import type { Parts, PowerLoss } from '../../systems/parts.ts';
 import { MemberRestarts } from '../members/member-restarts.ts';

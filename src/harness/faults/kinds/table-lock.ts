@@ -1,6 +1,6 @@
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { text } from '../../options/options.ts';
-import { normaliseTable } from '../../systems/links/protocols/sql-traits.ts';
+import { normaliseTable } from '../../links/protocols/sql-traits.ts';
 import { defineFault, type ValidFault } from '../fault-kind.ts';
 import { type DirectionReading, disturb, withRule } from '../network/disturbance.ts';
 import { callDirections, listCounts } from '../network/request-fault.ts';

@@ -1,7 +1,7 @@
 // A database with a leader, two servers in front of it, and a cache.
 
 import { describe, expect, test } from 'vitest';
-import { CLIENT } from '../../systems/links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { beginFault, lacksLeader, subjectOf } from '../scheduling/begin-fault.ts';
 import { faultProblems } from '../fault-options.ts';
 import { chooseMembers, mayMeet } from './selector.ts';

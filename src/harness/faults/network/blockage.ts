@@ -4,7 +4,7 @@
 
 import { plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { Direction } from '../../systems/links/rule.ts';
+import type { Direction } from '../../links/rule.ts';
 import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';
 import type { FaultContext, BegunFault } from '../fault-kind.ts';

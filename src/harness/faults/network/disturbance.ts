@@ -8,7 +8,7 @@ import {
   type DirectionCounters,
   directionKey,
   type LinkRule,
-} from '../../systems/links/rule.ts';
+} from '../../links/rule.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 

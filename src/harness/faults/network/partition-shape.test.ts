@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { majorityOf } from '../../../runtime/majority.ts';
 import { Random } from '../../../runtime/random.ts';
-import { CLIENT, directionKey } from '../../systems/links/rule.ts';
+import { CLIENT, directionKey } from '../../links/rule.ts';
 import { along, reachesMajority } from '../proofs/leaders.ts';
 import { type PartitionRequest, planPartition } from './partition-shape.ts';
 

@@ -1,7 +1,7 @@
 import { majorityOf } from '../../../runtime/majority.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
-import { CLIENT, type Direction } from '../../systems/links/rule.ts';
+import { CLIENT, type Direction } from '../../links/rule.ts';
 import { bothWays } from './traffic.ts';
 
 export const SHAPES = ['halves', 'majority', 'minority', 'isolate-leader', 'majorities-ring', 'bridge', 'one-way'] as const;

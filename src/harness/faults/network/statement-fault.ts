@@ -1,8 +1,8 @@
 // Reads the counts that prove a fault on the statements of a database.
 
 import { sum } from '../../../runtime/sum.ts';
-import type { DirectionCounters } from '../../systems/links/rule.ts';
-import type { StatementCounters } from '../../systems/links/statements/statements.ts';
+import type { DirectionCounters } from '../../links/rule.ts';
+import type { StatementCounters } from '../../links/statements/statements.ts';
 import type { DirectionReading } from './disturbance.ts';
 
 type StatementCounter = Exclude<keyof StatementCounters, 'name' | 'tables'>;

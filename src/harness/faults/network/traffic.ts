@@ -1,5 +1,5 @@
 import { assert } from '../../../runtime/assert.ts';
-import { CLIENT, type Direction } from '../../systems/links/rule.ts';
+import { CLIENT, type Direction } from '../../links/rule.ts';
 import { type Choice, chooseMembers } from '../members/selector.ts';
 
 /** Which traffic of a member a fault affects: with other members ('peers'), with the load ('clients'), or both ('all'). */

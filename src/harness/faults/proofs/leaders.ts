@@ -1,5 +1,5 @@
 import { majorityOf } from '../../../runtime/majority.ts';
-import type { Direction } from '../../systems/links/rule.ts';
+import type { Direction } from '../../links/rule.ts';
 import { type Evidence, evidence } from './evidence.ts';
 import { servicesOf } from '../members/selector.ts';
 import type { FaultSurroundings } from './surroundings.ts';

@@ -1,7 +1,7 @@
 // Tests the proofs of network faults that act on packets, with fake counters of the kernel.
 
 import { expect, test } from 'vitest';
-import { CLIENT, type DirectionCounters, directionKey, type PacketCounters } from '../../systems/links/rule.ts';
+import { CLIENT, type DirectionCounters, directionKey, type PacketCounters } from '../../links/rule.ts';
 import { beginFault } from '../scheduling/begin-fault.ts';
 import type { UntimedFault } from '../fault-kind.ts';
 import { fakeLinks } from '../testing/fake-links.ts';

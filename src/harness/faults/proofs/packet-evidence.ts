@@ -2,7 +2,7 @@
 
 import { formatCount, formatShare, plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { CLIENT, type PacketCounters } from '../../systems/links/rule.ts';
+import { CLIENT, type PacketCounters } from '../../links/rule.ts';
 import { type DirectionReading, rise, totalBefore } from '../network/disturbance.ts';
 import { type Evidence, evidence } from './evidence.ts';
 

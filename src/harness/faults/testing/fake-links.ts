@@ -1,4 +1,4 @@
-import { type CounterName, directionKey, type DirectedRule, type Direction } from '../../systems/links/rule.ts';
+import { type CounterName, directionKey, type DirectedRule, type Direction } from '../../links/rule.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 
 type Counts = Record<CounterName, number>;

@@ -4,12 +4,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { type Call, type CheckSample, type Details, DETAILS_FILE, type TrafficReading } from '../../result/documents/details.ts';
-import type { DirectionCounters } from '../../systems/links/rule.ts';
+import type { DirectionCounters } from '../../links/rule.ts';
 import type { CallWitness, NetworkControl } from '../../systems/parts.ts';
 import type { Ended } from './ended.ts';
 import type { Listener } from './recorder.ts';
 import type { Sample } from './sample-recorder.ts';
-import { RouteNames } from '../../systems/links/route-names.ts';
+import { RouteNames } from '../../links/route-names.ts';
 
 /** Limit for calls, for checks and for traffic readings, each. */
 const MAX_ENTRIES = 200_000;

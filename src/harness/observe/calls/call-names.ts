@@ -2,7 +2,7 @@
 
 import { looksUnusual } from '../../../telemetry/random-text.ts';
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
-import { isRoute, type RouteNames } from '../../systems/links/route-names.ts';
+import { isRoute, type RouteNames } from '../../links/route-names.ts';
 import type { SingleRequest } from './attribution.ts';
 import type { Call, Traffic } from './call.ts';
 

@@ -5,7 +5,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
 import type { Dependency } from '../../result/parts/calls.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
-import type { LinkGap } from '../../systems/links/call-report.ts';
+import type { LinkGap } from '../../links/call-report.ts';
 import type { SingleRequest } from './attribution.ts';
 import { isCounted, routeKey, type SentRequest } from './call.ts';
 

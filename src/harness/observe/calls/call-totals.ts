@@ -3,8 +3,8 @@
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { type CallFigures, callKey, type Dependency } from '../../result/parts/calls.ts';
-import type { CallReport, CallTotals, Edge, EdgeTotals } from '../../systems/links/call-report.ts';
-import { RouteNames } from '../../systems/links/route-names.ts';
+import type { CallReport, CallTotals, Edge, EdgeTotals } from '../../links/call-report.ts';
+import { RouteNames } from '../../links/route-names.ts';
 
 const MAX_NAMES = 1_000;
 export const OTHER_CALLS = '(other)';

@@ -1,7 +1,7 @@
 // Single calls and requests, on the time axis of their scenario.
 
 import type { Interval } from '../../../runtime/intervals.ts';
-import type { ObservedCall } from '../../systems/links/call-report.ts';
+import type { ObservedCall } from '../../links/call-report.ts';
 
 /** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
 export interface Call extends Interval, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {

@@ -5,7 +5,7 @@ import { firstAfter, type Interval, lengthOf } from '../../../runtime/intervals.
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { linkName } from '../../result/parts/calls.ts';
-import type { UnreadTraffic } from '../../systems/links/call-report.ts';
+import type { UnreadTraffic } from '../../links/call-report.ts';
 import type { SingleRequest } from './attribution.ts';
 import { findIdleTimes } from './background.ts';
 import type { Traffic } from './call.ts';

@@ -1,7 +1,7 @@
 // Keeps the latest single calls and requests of a run, in limited memory.
 
 import { holesOf, type Interval } from '../../../runtime/intervals.ts';
-import type { CallReport, ObservedCall, ObservedConnection } from '../../systems/links/call-report.ts';
+import type { CallReport, ObservedCall, ObservedConnection } from '../../links/call-report.ts';
 import type { Call, SentRequest, Traffic } from './call.ts';
 
 /** Limit for calls, and for requests. The older half is dropped when a list reaches it. */

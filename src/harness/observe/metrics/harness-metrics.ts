@@ -9,7 +9,7 @@ import type { Exposition } from '../../../telemetry/metrics.ts';
 import { prefersOpenMetrics } from '../../../telemetry/negotiation.ts';
 import type { CallFigures } from '../../result/parts/calls.ts';
 import { Registry } from '../../../telemetry/prom-client-parts.ts';
-import { directionKey, type DirectionCounters } from '../../systems/links/rule.ts';
+import { directionKey, type DirectionCounters } from '../../links/rule.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
 import type { Listener } from '../../load/statistics/recorder.ts';
 import { RequestFilter } from '../../load/statistics/request-filter.ts';

@@ -11,7 +11,7 @@ import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { withRule } from '../../faults/network/disturbance.ts';
 import { bothWays } from '../../faults/network/traffic.ts';
 import { sharedImages, shareImages } from '../docker/shared-images.ts';
-import { CLIENT } from '../links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { launchComposeFile } from './launch.ts';
 import { compose, composeFileSchema } from './options.ts';

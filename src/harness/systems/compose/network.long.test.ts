@@ -7,7 +7,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { bothWays } from '../../faults/network/traffic.ts';
 import { withRule } from '../../faults/network/disturbance.ts';
-import { CLIENT } from '../links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { baseImage } from '../testing/base-image.ts';
 import { launchComposeFile } from './launch.ts';
 import { compose, composeFileSchema } from './options.ts';

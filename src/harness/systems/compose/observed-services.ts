@@ -1,7 +1,7 @@
 // Chooses the services that get links only so that their calls can be read. Behind a link, a name has another IP address, and so
 // has each caller. The peers of a cluster advertise and check such addresses, so they keep their direct connections.
 
-import type { LinkGap } from '../links/call-report.ts';
+import type { LinkGap } from '../../links/call-report.ts';
 import { isStorePort } from './front.ts';
 import type { ComposeModel } from './model.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';

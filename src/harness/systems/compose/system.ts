@@ -11,7 +11,7 @@ import { ContainerSwitch, type SwitchedMember } from '../docker/container-switch
 import { ContainerLinks } from '../docker/links/container-links.ts';
 import type { LinkNetwork } from '../docker/links/link-container.ts';
 import { SWITCH_READS_NO_CALLS } from '../docker/network-choice.ts';
-import type { MemberChange } from '../links/member-port.ts';
+import type { MemberChange } from '../../links/member-port.ts';
 import type { LocalSystemOptions } from '../members/launched-system.ts';
 import type { DisconnectControl } from '../parts.ts';
 import { LaunchError, memberAt } from '../running-system.ts';

@@ -2,7 +2,7 @@
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
-import { CLIENT, type Direction } from '../links/rule.ts';
+import { CLIENT, type Direction } from '../../links/rule.ts';
 import type { Sockets, SocketWatch } from '../parts.ts';
 import { OwnSockets } from '../sockets/own-sockets.ts';
 import type { SampleThread } from '../sockets/sample-thread.ts';

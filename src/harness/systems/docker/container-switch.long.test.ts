@@ -14,7 +14,7 @@ import { systemClock as clock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { faultKind } from '../../faults/kinds/registry.ts';
 import { bothWays } from '../../faults/network/traffic.ts';
-import { CLIENT } from '../links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { PACKET_MECHANISMS } from '../network/packet-mechanisms.ts';
 import type { SystemEvent } from '../running-system.ts';
 import { baseImage } from '../testing/base-image.ts';

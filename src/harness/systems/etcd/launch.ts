@@ -7,8 +7,8 @@
 
 import { join } from 'node:path';
 import { EtcdEndpoint } from './api/etcd-api.ts';
-import { CLIENT } from '../links/rule.ts';
-import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
+import { CLIENT } from '../../links/rule.ts';
+import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
 import { reportedRoles } from '../members/reported-roles.ts';
 import { memberAt } from '../running-system.ts';
 import { EtcdProcess, findEtcd } from './member.ts';

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
-import type { CallSource } from '../links/call-report.ts';
-import type { ObservationPlan } from '../links/calls/call-observer.ts';
-import type { LinkPlan, SocksPlan } from '../links/link-table.ts';
-import type { MemberChange } from '../links/member-port.ts';
-import type { CallReading } from '../links/requests/calls.ts';
+import type { CallSource } from '../../links/call-report.ts';
+import type { ObservationPlan } from '../../links/calls/call-observer.ts';
+import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
+import type { MemberChange } from '../../links/member-port.ts';
+import type { CallReading } from '../../links/requests/calls.ts';
 import type { CallWitness, NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
 import { LaunchError, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
 import type { LinkPort } from '../sockets/bypasses.ts';
@@ -20,7 +20,7 @@ import { LinkProcess } from './link-process.ts';
 import type { SeenMember } from './seen-member.ts';
 import { type ProcessHandle, spawnWindtunnel } from './process-handle.ts';
 import type { ServerProcess } from './server-process.ts';
-import type { LinkTimes } from '../links/link-times.ts';
+import type { LinkTimes } from '../../links/link-times.ts';
 
 export interface LocalSystemOptions {
   readonly systemId: string;

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../runtime/clock.ts';
-import { RemoteLinks } from '../links/remote-links.ts';
+import { RemoteLinks } from '../../links/remote-links.ts';
 import { LogFile } from './log-file.ts';
 import { readLines } from './output-lines.ts';
 import { endingOf, type ProcessHandle } from './process-handle.ts';

@@ -8,7 +8,7 @@ import { type ConnectedClient, createClient } from '../../../reference/rpc/clien
 import { RpcError } from '../../../reference/rpc/errors.ts';
 import { known } from '../../../runtime/assert.ts';
 import { beginFault } from '../../faults/scheduling/begin-fault.ts';
-import { CLIENT } from '../links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { surroundingsOf } from '../testing/surroundings.ts';
 import type { NodeCluster } from '../reference/node-cluster.ts';
 import { LinkProcess } from './link-process.ts';

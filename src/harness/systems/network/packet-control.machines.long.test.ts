@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { systemClock } from '../../../runtime/clock.ts';
 import { faultKind } from '../../faults/kinds/registry.ts';
 import { bothWays } from '../../faults/network/traffic.ts';
-import { CLIENT, type DirectedRule } from '../links/rule.ts';
+import { CLIENT, type DirectedRule } from '../../links/rule.ts';
 import { NAMESPACES, tryInside, tryMechanisms } from '../namespaces/mechanisms.ts';
 import { inNamespaces } from '../namespaces/namespaces.ts';
 import { addressAt, directAddressAt, LOAD_ADDRESS } from './addresses.ts';

@@ -2,8 +2,8 @@
 
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../links/rule.ts';
-import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../links/rule.ts';
+import { type AppliedRules, CLIENT, combineRules, type DirectedRule, type Direction } from '../../links/rule.ts';
+import { DEFAULT_RETRANSMIT_MS, type DirectionCounters, directionKey, type LinkRule } from '../../links/rule.ts';
 import type { NetworkControl } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
 import { PacketConnections } from './packet-connections.ts';

@@ -1,7 +1,7 @@
 // Types for the parties on a bridged network (members and the load), and helpers that run commands in their namespaces.
 
 import { assert } from '../../../runtime/assert.ts';
-import { type Direction, directionKey } from '../links/rule.ts';
+import { type Direction, directionKey } from '../../links/rule.ts';
 import { isInside, tool } from '../namespaces/namespaces.ts';
 import { runTool } from '../namespaces/run-tool.ts';
 

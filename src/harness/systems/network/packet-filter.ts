@@ -1,7 +1,7 @@
 // Builds nftables scripts. Each path (one direction between two members) has a chain, which a map finds with one lookup. Without
 // a fault, the chain only counts packets.
 
-import type { LinkRule } from '../links/rule.ts';
+import type { LinkRule } from '../../links/rule.ts';
 import type { Command, End, Path } from './packet-ends.ts';
 
 const TABLE = 'bridge windtunnel';

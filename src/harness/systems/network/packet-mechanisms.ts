@@ -1,6 +1,6 @@
 // The kernel features that each packet fault needs. Each feature is tested with the same rules that the faults use.
 
-import { CLIENT, type LinkRule } from '../links/rule.ts';
+import { CLIENT, type LinkRule } from '../../links/rule.ts';
 import { type Mechanism, tryInside } from '../namespaces/mechanisms.ts';
 import { type End, type Path, pathsBetween } from './packet-ends.ts';
 import { nft, openFilter, pathRules, refusalRules } from './packet-filter.ts';

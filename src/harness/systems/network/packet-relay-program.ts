@@ -4,7 +4,7 @@
 import { createSocket } from 'node:dgram';
 import { systemClock as clock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import type { LinkRule } from '../links/rule.ts';
+import type { LinkRule } from '../../links/rule.ts';
 import { closesConnection, completeChecksum } from './packet-frames.ts';
 
 export interface RelayRule {

@@ -3,7 +3,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { sourcePath } from '../../../runtime/package-files.ts';
-import type { LinkRule } from '../links/rule.ts';
+import type { LinkRule } from '../../links/rule.ts';
 import { tool } from '../namespaces/namespaces.ts';
 import type { Command, End, Path, RunCommand } from './packet-ends.ts';
 import { DELAY_MARK, nft, PORT_TABLE } from './packet-filter.ts';

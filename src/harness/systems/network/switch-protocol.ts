@@ -1,6 +1,6 @@
 // Commands from the run to the switch that carries the packets of containers.
 
-import type { NetworkCommands } from '../links/protocol.ts';
+import type { NetworkCommands } from '../../links/protocol.ts';
 import type { SampleRequest, SocketSample } from '../sockets/sample-worker.ts';
 
 export interface SwitchCommands extends NetworkCommands {

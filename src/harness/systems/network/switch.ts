@@ -2,7 +2,7 @@
 // in a container of its own, on the Docker engine's kernel.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../links/rule.ts';
+import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
 import { LaunchError } from '../running-system.ts';
 import { type PacketControl, packetControl } from './packet-control.ts';
 import type { End } from './packet-ends.ts';

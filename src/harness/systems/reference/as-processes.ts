@@ -2,7 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { LinkPlan } from '../links/link-table.ts';
+import type { LinkPlan } from '../../links/link-table.ts';
 import { LaunchError } from '../running-system.ts';
 import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';

@@ -1,8 +1,8 @@
 // The links of a cluster: one for each ordered pair of nodes, and two from the clients to each
 // node, for gRPC and HTTP.
 
-import { CLIENT } from '../links/rule.ts';
-import type { LinkPlan } from '../links/link-table.ts';
+import { CLIENT } from '../../links/rule.ts';
+import type { LinkPlan } from '../../links/link-table.ts';
 
 /** A node's gRPC and HTTP addresses, each as host:port. */
 interface Addresses {

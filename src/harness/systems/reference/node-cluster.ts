@@ -2,7 +2,7 @@
 
 import type { Injection } from '../../../reference/rpc/injection.ts';
 import { formatTraceDestination } from '../../../telemetry/trace-destination.ts';
-import type { LinkPlan } from '../links/link-table.ts';
+import type { LinkPlan } from '../../links/link-table.ts';
 import { type DirectAddresses, directRoutes, linkPlans, type NodePlace, type Routes, routesThrough } from './link-plans.ts';
 import { LocalSystem, type LocalSystemOptions, pausingOf } from '../members/launched-system.ts';
 import type { DataControl, Roles } from '../parts.ts';

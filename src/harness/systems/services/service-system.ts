@@ -1,10 +1,10 @@
 // A running system of services. Subclasses decide whether members are programs or containers.
 
 import { known } from '../../../runtime/assert.ts';
-import type { LinkGap } from '../links/call-report.ts';
-import type { ObservationPlan } from '../links/calls/call-observer.ts';
-import { CLIENT } from '../links/rule.ts';
-import type { LinkPlan } from '../links/link-table.ts';
+import type { LinkGap } from '../../links/call-report.ts';
+import type { ObservationPlan } from '../../links/calls/call-observer.ts';
+import { CLIENT } from '../../links/rule.ts';
+import type { LinkPlan } from '../../links/link-table.ts';
 import { command, type CommonDefinition, environment, type ForMember, type Member } from './options.ts';
 import type { DataControl, Roles } from '../parts.ts';
 import { LaunchError, memberAt } from '../running-system.ts';

@@ -1,7 +1,7 @@
 // Finds connections that bypass a fault. These are sockets that still connect two members, or the load and a member, although the
 // fault should separate them.
 
-import { CLIENT, type Direction } from '../links/rule.ts';
+import { CLIENT, type Direction } from '../../links/rule.ts';
 import { type End, formatEnd, type IpSocket } from './socket-tables.ts';
 import { isLoopback } from '../../../runtime/loopback.ts';
 

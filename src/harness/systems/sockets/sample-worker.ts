@@ -1,7 +1,7 @@
 // The worker thread of `SampleThread`. It responds to each request with one sample of the sockets.
 
 import { parentPort } from 'node:worker_threads';
-import type { Direction } from '../links/rule.ts';
+import type { Direction } from '../../links/rule.ts';
 import { type Bypass, bypassesOf, type LinkPort, type PublishedPort } from './bypasses.ts';
 import { type Owners, SocketReader } from './socket-reader.ts';
 

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { runProgramSync } from '../../../runtime/program.ts';
-import { CLIENT } from '../links/rule.ts';
+import { CLIENT } from '../../links/rule.ts';
 import { widened } from '../members/find-program.ts';
 import { type Family, membersOfFamily } from '../members/process-family.ts';
 import type { OwnedSocket, Sockets, UnixConnection } from './bypasses.ts';

@@ -2,7 +2,7 @@
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { CLIENT, type Direction } from '../links/rule.ts';
+import { CLIENT, type Direction } from '../../links/rule.ts';
 import type { Family } from '../members/process-family.ts';
 import type { SocketFindings, SocketWatch } from '../parts.ts';
 import type { LinkPort } from './bypasses.ts';

@@ -4,7 +4,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import type { RunScenarioOptions } from '../../../run/run.ts';
 import { startTurns, type Turns } from '../../../run/turns.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { CLIENT } from '../../../systems/links/rule.ts';
+import { CLIENT } from '../../../links/rule.ts';
 import type { Slices } from '../../../workloads/executors/slices.ts';
 import { CallCounter } from './call-counter.ts';
 import type { SideRound } from './figure.ts';

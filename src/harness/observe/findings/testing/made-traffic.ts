@@ -3,7 +3,7 @@
 import { OWN_SCOPE } from '../../../../telemetry/readable-span.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
-import type { ObservedCall, ObservedConnection } from '../../../systems/links/call-report.ts';
+import type { ObservedCall, ObservedConnection } from '../../../links/call-report.ts';
 import { analyseCalls, type CallAnalysis } from '../../calls/call-analysis.ts';
 import { CallSums } from '../../calls/call-totals.ts';
 import type { SentRequest } from '../../calls/call.ts';

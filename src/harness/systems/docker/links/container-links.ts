@@ -9,12 +9,12 @@ import { jsonObjectIn } from '../../../../runtime/attempt.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { CallSource } from '../../links/call-report.ts';
-import type { ObservationPlan } from '../../links/calls/call-observer.ts';
-import { createCallSource } from '../../links/calls/call-source.ts';
-import type { MemberChange } from '../../links/member-port.ts';
-import type { CallReading, RecordedCalls } from '../../links/requests/calls.ts';
-import { type AppliedRules, CLIENT, type DirectedRule, type Direction, type DirectionCounters } from '../../links/rule.ts';
+import type { CallSource } from '../../../links/call-report.ts';
+import type { ObservationPlan } from '../../../links/calls/call-observer.ts';
+import { createCallSource } from '../../../links/calls/call-source.ts';
+import type { MemberChange } from '../../../links/member-port.ts';
+import type { CallReading, RecordedCalls } from '../../../links/requests/calls.ts';
+import { type AppliedRules, CLIENT, type DirectedRule, type Direction, type DirectionCounters } from '../../../links/rule.ts';
 import { LogFile } from '../../members/log-file.ts';
 import { readLines } from '../../members/output-lines.ts';
 import type { CallWitness, NetworkControl } from '../../parts.ts';
@@ -23,7 +23,7 @@ import { isPodman } from '../docker-engine.ts';
 import { LinkContainer, type LinkNetwork, type LinkSetting, prepareLinkSetting } from './link-container.ts';
 import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
 import { mergeCalls, mergeCounters } from './merged-readings.ts';
-import type { LinkTimes } from '../../links/link-times.ts';
+import type { LinkTimes } from '../../../links/link-times.ts';
 
 export interface LinkedMember {
   readonly id: string;

@@ -2,7 +2,7 @@
 
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
-import type { Address } from '../../links/connection.ts';
+import type { Address } from '../../../links/connection.ts';
 
 /** Each sender needs a socket for the member's replies. Beyond this number, the one that was silent longest is closed. */
 const MAX_SENDERS = 1_000;

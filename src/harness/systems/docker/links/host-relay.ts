@@ -1,7 +1,7 @@
 // Stands in for the engine's machine, inside a container. Passes each port on to a member, or to the real machine.
 
 import { connect, createServer, type Socket } from 'node:net';
-import type { Address } from '../../links/connection.ts';
+import type { Address } from '../../../links/connection.ts';
 import { DatagramRelay } from './datagram-relay.ts';
 
 export interface RelayedPort {

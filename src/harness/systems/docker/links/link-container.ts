@@ -2,7 +2,7 @@
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../../runtime/clock.ts';
-import { RemoteNetwork } from '../../links/remote-links.ts';
+import { RemoteNetwork } from '../../../links/remote-links.ts';
 import { LastLines, readLines } from '../../members/output-lines.ts';
 import { endingOf } from '../../members/process-handle.ts';
 import { ContainerHandle } from '../container-handle.ts';

@@ -3,8 +3,8 @@
 import '../../../../runtime/node-22.ts';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
-import type { NetworkCommands, RequestOf } from '../../links/protocol.ts';
-import { carryOut, serveRequests } from '../../links/serve-links.ts';
+import type { NetworkCommands, RequestOf } from '../../../links/protocol.ts';
+import { carryOut, serveRequests } from '../../../links/serve-links.ts';
 import { EngineFilter } from './engine-filter.ts';
 import { relayPorts } from './host-relay.ts';
 import type { LinkContainerCommands } from './link-protocol.ts';

@@ -1,6 +1,6 @@
 // The commands of a link container, besides those that every network has.
 
-import type { LinkCommands } from '../../links/protocol.ts';
+import type { LinkCommands } from '../../../links/protocol.ts';
 import type { End } from '../../sockets/socket-tables.ts';
 import type { EngineFilterPlan } from './engine-filter.ts';
 import type { RelayedPort } from './host-relay.ts';

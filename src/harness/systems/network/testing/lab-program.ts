@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
-import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../links/rule.ts';
+import { type AppliedRules, CLIENT, type DirectedRule, type Direction } from '../../../links/rule.ts';
 import { tool } from '../../namespaces/namespaces.ts';
 import { packetControl } from '../packet-control.ts';
 import { PrivateNetwork } from '../private-network.ts';

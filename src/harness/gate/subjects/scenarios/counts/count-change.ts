@@ -6,7 +6,7 @@ import type { CountedQuantity } from '../../../../benchmarks/compare/count-rule.
 import { mannWhitney } from '../../../../benchmarks/compare/mann-whitney.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
-import type { Edge } from '../../../../systems/links/call-report.ts';
+import type { Edge } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 
 /** A count whose medians differ. */

@@ -10,7 +10,7 @@ import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { PassReading } from '../../../../run/single-pass.ts';
-import type { Edge, LinkGap } from '../../../../systems/links/call-report.ts';
+import type { Edge, LinkGap } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { compareCounts, type CountChange } from './count-change.ts';
 import { addAsRoundTrips } from './unread-links.ts';

@@ -8,7 +8,7 @@ import type { GateRatios, GateSubject } from '../../../../result/documents/gate.
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { nameCount, showFigure } from '../../../../result/shown-names.ts';
-import type { Edge } from '../../../../systems/links/call-report.ts';
+import type { Edge } from '../../../../links/call-report.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import type { CountChange } from './count-change.ts';
 import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';

@@ -4,7 +4,7 @@ import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
-import { isRoute } from '../../../../systems/links/route-names.ts';
+import { isRoute } from '../../../../links/route-names.ts';
 import { ExperimentError, type Surroundings } from '../../../rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { RunningSide } from '../running-side.ts';

@@ -6,7 +6,7 @@ import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
 import type { RequestTraffic, RequestWithTraffic, TrafficAmount } from '../../../../observe/calls/round-trips.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
-import type { Edge } from '../../../../systems/links/call-report.ts';
+import type { Edge } from '../../../../links/call-report.ts';
 import { compareCounts, type CountChange } from './count-change.ts';
 
 const NO_TRAFFIC: RequestTraffic = { roundTrips: 0, bytes: 0, background: { roundTrips: 0, bytes: 0 }, growsPool: false };

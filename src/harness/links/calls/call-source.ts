@@ -1,0 +1,33 @@
+// Joins the reports of the links' processes, on the clock of the run.
+
+import type { Clock } from '../../../runtime/clock.ts';
+import type { CallReport, CallSource } from '../call-report.ts';
+import { type PackedReport, unpackReport } from './packed-report.ts';
+
+/** @param processes a function for each process of links that takes its report. No two of them may carry the same edge. */
+export function createCallSource(clock: Clock, processes: readonly (() => Promise<PackedReport>)[]): CallSource {
+  const takers = processes.map((take) => {
+    let offsetMs = 0;
+    return async (): Promise<CallReport> => {
+      const askedMs = clock.wallTime();
+      const packed = await take();
+      // An engine's machine may have another time. A report is made between its request and its arrival, which bounds the offset.
+      offsetMs = Math.min(Math.max(offsetMs, askedMs - packed.nowMs), clock.wallTime() - packed.nowMs);
+      return unpackReport(packed, offsetMs);
+    };
+  });
+  return { take: async () => mergeReports(await Promise.all(takers.map((take) => take()))) };
+}
+
+function mergeReports(reports: readonly CallReport[]): CallReport {
+  const truncations = reports.flatMap(({ truncatedFromMs }) => truncatedFromMs ?? []);
+  return {
+    totals: reports.flatMap(({ totals }) => totals),
+    edges: reports.flatMap(({ edges }) => edges),
+    calls: reports.flatMap(({ calls }) => calls).sort((a, b) => a.endMs - b.endMs),
+    connections: reports.flatMap(({ connections }) => connections),
+    unreadTraffic: reports.flatMap(({ unreadTraffic = [] }) => unreadTraffic),
+    busyShare: Math.max(0, ...reports.map(({ busyShare }) => busyShare)),
+    ...(truncations.length > 0 && { truncatedFromMs: Math.min(...truncations) }),
+  };
+}

@@ -1,0 +1,212 @@
+// Matches the responses of PostgreSQL to their requests. The methods are named after the protocol's messages.
+
+import { RingQueue } from '../../../../runtime/ring-queue.ts';
+import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
+import { type CallLabel, type CallSink, expectReadable, MAX_PENDING_CALLS, type PendingCall } from '../wire-protocol.ts';
+
+export const LABELS: SqlLabels = new SqlLabels('postgresql');
+
+const MAX_PORTALS = 1_000;
+const BEGINS = /^(?:begin|start transaction)\b/i;
+const ENDS = /^(?:commit|end|rollback|abort)\b(?!.* to )/i;
+
+/** A statement with its parameters. It is one call, however many Execute messages fetch its rows. */
+interface Portal {
+  readonly label: CallLabel;
+  call: PendingCall | undefined;
+  /** 'closing': the caller has closed or replaced the portal while it was running. */
+  state: 'bound' | 'running' | 'closing' | 'suspended' | 'done';
+}
+
+type Request =
+  | { readonly type: 'sync' }
+  | { readonly type: 'query'; readonly call: PendingCall }
+  /** `executes` is the number of Execute messages before it. */
+  | { readonly type: 'parse'; readonly call: PendingCall; readonly executes: number }
+  | { readonly type: 'execute'; readonly call: PendingCall; readonly portal: Portal };
+
+const SYNC: Request = { type: 'sync' };
+
+export class PostgresSession {
+  /** The bytes and rows that no call has got yet. */
+  requestBytes = 0;
+  responseBytes = 0;
+  rows = 0;
+  readonly #sink: CallSink;
+  readonly #pending = new RingQueue<Request>();
+  readonly #statements = new Map<string, CallLabel>();
+  readonly #portals = new Map<string, Portal>();
+  /** Reported only if the login fails. */
+  #login: PendingCall | undefined;
+  /** The last statement before a Sync. Its implicit commit may still fail. */
+  #committing: PendingCall | undefined;
+  /** After an error, the server ignores all requests up to the next Sync. */
+  #isSkipping = false;
+  #executes = 0;
+
+  constructor(sink: CallSink) {
+    this.#sink = sink;
+    this.#login = sink.begin(LABELS.control('CONNECT'), 0);
+  }
+
+  query(label: CallLabel): void {
+    this.#enqueue({ type: 'query', call: this.#sink.begin(label, this.#takeRequestBytes()) });
+  }
+
+  parse(name: string, label: CallLabel): void {
+    rememberPrepared(this.#statements, name, label);
+    this.#enqueue({ type: 'parse', call: this.#sink.begin(label, 0), executes: this.#executes });
+  }
+
+  bind(portal: string, statement: string): void {
+    this.#release(this.#portals.get(portal));
+    this.#portals.set(portal, { label: this.#statements.get(statement) ?? LABELS.unknown, call: undefined, state: 'bound' });
+    if (this.#portals.size > MAX_PORTALS) this.closePortal(this.#portals.keys().next().value as string);
+  }
+
+  execute(name: string): void {
+    const portal: Portal = this.#portals.get(name) ?? { label: LABELS.unknown, call: undefined, state: 'bound' };
+    const call = (portal.call ??= this.#sink.begin(portal.label, 0));
+    call.requestBytes += this.#takeRequestBytes();
+    if (portal.state !== 'done') portal.state = 'running';
+    this.#executes++;
+    this.#enqueue({ type: 'execute', call, portal });
+  }
+
+  sync(): void {
+    this.#addRequestBytes(this.#pending.last);
+    this.#isSkipping = false;
+    this.#enqueue(SYNC);
+  }
+
+  copyData(): void {
+    this.#addRequestBytes(this.#pending.first);
+  }
+
+  closeStatement(name: string): void {
+    this.#statements.delete(name);
+  }
+
+  closePortal(name: string): void {
+    this.#release(this.#portals.get(name));
+    this.#portals.delete(name);
+  }
+
+  /** A Parse is a call of its own only if the caller has waited for its response. */
+  onParseComplete(): void {
+    const request = this.#pending.shift();
+    expectReadable(request?.type === 'parse');
+    if (request.executes !== this.#executes) return;
+    request.call.label = LABELS.preparation(request.call.label);
+    this.#complete(request.call);
+  }
+
+  /** A simple query may have several statements, whose responses come together. It is one call, up to ReadyForQuery. */
+  onCommandComplete(hasNoEffect?: boolean): void {
+    const request = this.#pending.first;
+    expectReadable(request?.type === 'execute' || request?.type === 'query');
+    request.call.hasNoEffect ||= hasNoEffect;
+    if (request.type === 'query') return;
+    this.#pending.shift();
+    if (request.portal.state !== 'done') this.#complete(request.call);
+    request.portal.state = 'done';
+  }
+
+  onPortalSuspended(): void {
+    const request = this.#pending.first;
+    expectReadable(request?.type === 'execute');
+    if (request.portal.state === 'closing') return this.onCommandComplete();
+    this.#pending.shift();
+    request.portal.state = 'suspended';
+    this.#endTurn(request.call);
+  }
+
+  /** The server ignores a Sync that was sent with COPY FROM STDIN. The caller sends another one after the data. */
+  onCopyIn(): void {
+    if (this.#pending.length === 2 && this.#pending.last === SYNC) this.#pending.pop();
+  }
+
+  onError(code: string): void {
+    const { first } = this.#pending;
+    const running = this.#login ?? (first?.type === 'query' ? first.call : this.#committing);
+    if (running !== undefined) return void (running.error = code);
+    const skipped: Exclude<Request, { type: 'sync' }>[] = [];
+    for (let next = first; next !== undefined && next.type !== 'sync'; next = this.#pending.first) {
+      skipped.push(next);
+      this.#pending.shift();
+    }
+    this.#isSkipping = this.#pending.length === 0;
+    const failed = skipped.find(({ type }) => type === 'execute') ?? skipped[0];
+    if (failed === undefined) return;
+    if (failed.type === 'execute') failed.portal.state = 'done';
+    failed.call.error = code;
+    this.#complete(failed.call);
+  }
+
+  onReadyForQuery(isInTransaction: boolean): void {
+    if (this.#login !== undefined) {
+      this.#login = undefined;
+      this.requestBytes = this.responseBytes = 0;
+      return this.#sink.ready('now');
+    }
+    const request = this.#pending.shift();
+    expectReadable(request?.type === 'sync' || request?.type === 'query');
+    const call = request.type === 'query' ? request.call : this.#committing;
+    this.#committing = undefined;
+    if (!isInTransaction) this.#releaseSuspended();
+    if (call !== undefined) this.#endTurn(call);
+    this.#sink.setTransaction(isInTransaction, call);
+    if (call !== undefined) this.#sink.report(call);
+  }
+
+  close(): PendingCall[] {
+    this.#releaseSuspended();
+    if (this.#login?.error !== undefined) return [this.#login];
+    const calls = [...this.#pending].flatMap((each) => (each.type === 'query' || each.type === 'execute' ? [each.call] : []));
+    return this.#committing === undefined ? calls : [this.#committing, ...calls];
+  }
+
+  #enqueue(request: Request): void {
+    expectReadable(this.#pending.length < MAX_PENDING_CALLS);
+    if (!this.#isSkipping) this.#pending.push(request);
+  }
+
+  #complete(call: PendingCall): void {
+    if (this.#pending.first === SYNC) return void (this.#committing = call);
+    this.#endTurn(call, this.#pending.length > 0);
+    // Only ReadyForQuery has the state of the transaction, and it comes after the whole batch.
+    const { name, role } = call.label;
+    if (role === 'control' && (BEGINS.test(name) || ENDS.test(name))) this.#sink.setTransaction(BEGINS.test(name), call);
+    this.#sink.report(call);
+  }
+
+  #endTurn(call: PendingCall, isBatched = false): void {
+    call.rows = (call.rows ?? 0) + this.rows;
+    call.responseBytes += this.responseBytes;
+    this.rows = this.responseBytes = 0;
+    this.#sink.endTurn(call, isBatched);
+  }
+
+  #releaseSuspended(): void {
+    for (const portal of this.#portals.values()) if (portal.state === 'suspended') this.#release(portal);
+  }
+
+  /** Reports a portal whose remaining rows will not be fetched. */
+  #release(portal: Portal | undefined): void {
+    if (portal?.state === 'running') portal.state = 'closing';
+    if (portal?.state !== 'suspended' || portal.call === undefined) return;
+    portal.state = 'done';
+    this.#sink.report(portal.call);
+  }
+
+  #addRequestBytes(request: Request | undefined): void {
+    const bytes = this.#takeRequestBytes();
+    if (request !== undefined && request.type !== 'sync') request.call.requestBytes += bytes;
+  }
+
+  #takeRequestBytes(): number {
+    const bytes = this.requestBytes;
+    this.requestBytes = 0;
+    return bytes;
+  }
+}
