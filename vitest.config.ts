@@ -96,7 +96,7 @@ export default defineConfig({
         test: {
           name: 'long-cluster',
           include: [CLUSTER],
-          globalSetup: [INSTALL, 'src/harness/systems/kubernetes/testing/cluster/setup.ts'],
+          globalSetup: [INSTALL, 'src/harness/systems/kinds/kubernetes/testing/cluster/setup.ts'],
           retry,
           sequence: { groupOrder: 4 },
         },

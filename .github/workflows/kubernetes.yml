@@ -15,7 +15,7 @@ on:
         'src/cli/**/kubernetes*',
         'src/harness/load/generators/**',
         'src/harness/systems/packaging/**',
-        'src/harness/systems/kubernetes/**',
+        'src/harness/systems/kinds/kubernetes/**',
         .github/workflows/kubernetes.yml,
       ]
   workflow_dispatch:
@@ -43,7 +43,7 @@ jobs:
       - run: kind create cluster --wait 180s
       - name: the image, in the cluster
         run: |
-          image=$(npm run --silent windtunnel -- image src/harness/systems/kubernetes/testing/pods.scenario.ts)
+          image=$(npm run --silent windtunnel -- image src/harness/systems/kinds/kubernetes/testing/pods.scenario.ts)
           kind load docker-image "$image"
           echo "IMAGE=$image" >> "$GITHUB_ENV"
       - name: a system to test
@@ -63,7 +63,7 @@ jobs:
           jq --exit-status '.scenarios[0] | .totals.ok > 1900 and (.instrument.agents | length) == 3' load/*/run.json
       - name: pods of the system are killed, cut off and slowed
         run: |
-          npm run --silent windtunnel -- run src/harness/systems/kubernetes/testing/pods.scenario.ts --on kubernetes --agents 2 --agent-cpu 250m --agent-image "$IMAGE" --results faults || true
+          npm run --silent windtunnel -- run src/harness/systems/kinds/kubernetes/testing/pods.scenario.ts --on kubernetes --agents 2 --agent-cpu 250m --agent-image "$IMAGE" --results faults || true
           jq --exit-status '.scenarios[0].faults | length == 3 and all(.proof.proven)' faults/*/run.json
       - name: a run that is killed leaves nothing behind
         run: |

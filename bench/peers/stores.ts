@@ -11,10 +11,10 @@ import { LatencyHistogram } from '../../src/harness/result/statistics/histogram.
 import { etcd, reference, type System } from '../../src/harness/scenario/scenario.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
 import type { RunningSystem } from '../../src/harness/systems/running-system.ts';
-import { launchEtcd } from '../../src/harness/systems/etcd/launch.ts';
+import { launchEtcd } from '../../src/harness/systems/kinds/etcd/launch.ts';
 import { findProgram } from '../../src/harness/systems/members/find-program.ts';
 import { childrenOf } from '../../src/harness/systems/members/process-family.ts';
-import { launchProcesses } from '../../src/harness/systems/reference/as-processes.ts';
+import { launchProcesses } from '../../src/harness/systems/kinds/reference/as-processes.ts';
 import { connectDrivers } from '../../src/harness/load/generators/connect.ts';
 import { sleep, systemClock } from '../../src/runtime/clock.ts';
 import { Random } from '../../src/runtime/random.ts';

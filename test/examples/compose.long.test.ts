@@ -8,7 +8,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { scenarioFolder } from '../../src/cli/testing/scenario-folder.ts';
 import { uncomment } from '../../src/cli/testing/uncomment.ts';
 import { installed } from '../../src/cli/testing/windtunnel.ts';
-import { composeProgram } from '../../src/harness/systems/compose/compose-program.ts';
+import { composeProgram } from '../../src/harness/systems/kinds/compose/compose-program.ts';
 import { ALLOW_OUTAGES } from '../../src/cli/testing/outages.ts';
 
 const EXAMPLES = installed().examples;

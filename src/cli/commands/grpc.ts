@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
 import { byteSize } from '../../harness/options/options.ts';
-import { external } from '../../harness/systems/external/options.ts';
+import { external } from '../../harness/systems/kinds/external/options.ts';
 import type { GrpcMessage, GrpcWorkload } from '../../harness/scenario/scenario.ts';
 import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, list, text, UsageError } from '../command.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';

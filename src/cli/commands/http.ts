@@ -1,7 +1,7 @@
 // `windtunnel http URL`: loads an HTTP service without a scenario file.
 
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { external } from '../../harness/systems/external/options.ts';
+import { external } from '../../harness/systems/kinds/external/options.ts';
 import { isMethod } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import { type CommandDefinition, flag, groupsFirst, type Invocation, text, UsageError } from '../command.ts';

@@ -14,7 +14,7 @@ import {
   stackNotePath,
   writeStackNote,
 } from '../../harness/observe/stack/stack.ts';
-import { composeProgram } from '../../harness/systems/compose/compose-program.ts';
+import { composeProgram } from '../../harness/systems/kinds/compose/compose-program.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { EXIT } from '../../runtime/exit-code.ts';

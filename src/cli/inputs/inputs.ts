@@ -1,7 +1,7 @@
 // The parsed arguments that say what a command tests.
 
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
-import type { SetupCommand } from '../../harness/systems/compose/options.ts';
+import type { SetupCommand } from '../../harness/systems/kinds/compose/options.ts';
 import type { OpenApiChoices } from '../options/openapi-options.ts';
 
 export interface ComposeInput {

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ScenarioError } from '../../harness/options/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
-import type { SetupCommand } from '../../harness/systems/compose/options.ts';
+import type { SetupCommand } from '../../harness/systems/kinds/compose/options.ts';
 import { MAX_VIRTUAL_USERS } from '../../harness/workloads/executors/arrival-rate.ts';
 import { perSecondOf } from '../../runtime/amount.ts';
 import { parseDuration } from '../../runtime/duration.ts';

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { V1Toleration } from '@kubernetes/client-node';
 import type { AgentsSource } from '../../harness/load/generators/agents/agents.ts';
-import type { AgentJob } from '../../harness/systems/kubernetes/api/manifests.ts';
+import type { AgentJob } from '../../harness/systems/kinds/kubernetes/api/manifests.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
@@ -110,7 +110,7 @@ function agentPods() {
   return withPackage(
     '@kubernetes/client-node',
     'Kubernetes needs',
-    () => import('../../harness/systems/kubernetes/api/agent-pods.ts'),
+    () => import('../../harness/systems/kinds/kubernetes/api/agent-pods.ts'),
   );
 }
 

@@ -4,9 +4,9 @@ import type { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
 import { validateScenario } from './validate.ts';
 import { askedFor } from './asked-for.ts';
-import { external, type ExternalOptions, type ValidExternal } from '../systems/external/options.ts';
-import { metricsOf } from '../systems/external/external.ts';
-import { isOwnNodeHere } from '../systems/external/own-node-here.ts';
+import { external, type ExternalOptions, type ValidExternal } from '../systems/kinds/external/options.ts';
+import { metricsOf } from '../systems/kinds/external/external.ts';
+import { isOwnNodeHere } from '../systems/kinds/external/own-node-here.ts';
 import { onLinux } from '../../runtime/testing/loud-skips.ts';
 
 const services = { db: ['db:1'], api: ['api:1'] };

@@ -7,7 +7,7 @@ import { importUserModule } from '../../runtime/user-modules.ts';
 import type { Share } from '../workloads/executors/share.ts';
 import { executors } from '../workloads/executors/registry.ts';
 import { faultKinds } from '../faults/kinds/registry.ts';
-import { reference } from '../systems/reference/reference.ts';
+import { reference } from '../systems/kinds/reference/reference.ts';
 import { resolved, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Check } from '../workloads/checks.ts';

@@ -2,9 +2,12 @@
 // were added later are optional in these types. A function written inside a scenario gets the full type.
 
 import type { Released } from '../options/released.ts';
-import type { ComposeMember as FullComposeMember, ComposeService as FullComposeService } from '../systems/compose/options.ts';
-import type { ContainerService as FullContainerService } from '../systems/containers/options.ts';
-import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/processes/options.ts';
+import type {
+  ComposeMember as FullComposeMember,
+  ComposeService as FullComposeService,
+} from '../systems/kinds/compose/options.ts';
+import type { ContainerService as FullContainerService } from '../systems/kinds/containers/options.ts';
+import type { ProcessMember as FullProcessMember, Service as FullService } from '../systems/kinds/processes/options.ts';
 import type { CallableService } from '../systems/services/callable-service.ts';
 import type { Member as FullMember } from '../systems/services/options.ts';
 import type { FlowContext, FunctionWorkload as FullFunctionWorkload } from '../workloads/function/inputs.ts';

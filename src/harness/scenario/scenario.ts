@@ -33,15 +33,20 @@ export type {
   SequentialModel,
 } from '../workloads/checks.ts';
 export * from './loads.ts';
-export { processes, type Processes, type ProcessesSettings } from '../systems/processes/options.ts';
-export { containers, type Containers, type TestContainer } from '../systems/containers/options.ts';
-export { compose, type ComposeFile, type ComposeFiles } from '../systems/compose/options.ts';
+export { processes, type Processes, type ProcessesSettings } from '../systems/kinds/processes/options.ts';
+export { containers, type Containers, type TestContainer } from '../systems/kinds/containers/options.ts';
+export { compose, type ComposeFile, type ComposeFiles } from '../systems/kinds/compose/options.ts';
 export type { ForMember, Readiness } from '../systems/services/options.ts';
-export { external, type External, type ExternalOptions } from '../systems/external/options.ts';
-export { kubernetes, type Kubernetes, type KubernetesOptions, type KubernetesService } from '../systems/kubernetes/options.ts';
-export { etcd, type EtcdOptions } from '../systems/etcd/etcd.ts';
-export { procfile } from '../systems/processes/procfile.ts';
-export { reference, type ReferenceOptions, type ContainerOptions } from '../systems/reference/reference.ts';
+export { external, type External, type ExternalOptions } from '../systems/kinds/external/options.ts';
+export {
+  kubernetes,
+  type Kubernetes,
+  type KubernetesOptions,
+  type KubernetesService,
+} from '../systems/kinds/kubernetes/options.ts';
+export { etcd, type EtcdOptions } from '../systems/kinds/etcd/etcd.ts';
+export { procfile } from '../systems/kinds/processes/procfile.ts';
+export { reference, type ReferenceOptions, type ContainerOptions } from '../systems/kinds/reference/reference.ts';
 export type { System } from '../systems/registry.ts';
 export { defineSystem } from '../systems/made-system.ts';
 export type * from './old-types.ts';

@@ -4,13 +4,13 @@ import { type ContainerRuntimeClient } from 'testcontainers';
 import { describe } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
-import { EtcdEndpoint } from './etcd/api/etcd-api.ts';
+import { EtcdEndpoint } from './kinds/etcd/api/etcd-api.ts';
 import type { RunningSystem, RunningMember } from './running-system.ts';
 import { dockerEngine } from './docker/docker-engine.ts';
-import { launchContainers } from './reference/in-containers.ts';
-import { launchEtcd } from './etcd/launch.ts';
-import { findEtcd } from './etcd/member.ts';
-import { launchProcesses } from './reference/as-processes.ts';
+import { launchContainers } from './kinds/reference/in-containers.ts';
+import { launchEtcd } from './kinds/etcd/launch.ts';
+import { findEtcd } from './kinds/etcd/member.ts';
+import { launchProcesses } from './kinds/reference/as-processes.ts';
 import { launcherContract, type LauncherUnderTest } from './testing/launcher-contract.ts';
 import { processesNaming } from './testing/processes.ts';
 

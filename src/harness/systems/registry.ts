@@ -2,21 +2,21 @@
 
 import { assert } from '../../runtime/assert.ts';
 import { Kinds, problemsOf, ScenarioError } from '../options/options.ts';
-import type { ComposeFiles } from './compose/options.ts';
-import type { Containers } from './containers/options.ts';
-import type { External } from './external/options.ts';
-import type { Kubernetes } from './kubernetes/options.ts';
+import type { ComposeFiles } from './kinds/compose/options.ts';
+import type { Containers } from './kinds/containers/options.ts';
+import type { External } from './kinds/external/options.ts';
+import type { Kubernetes } from './kinds/kubernetes/options.ts';
 import type { MadeContext, MadeKind } from './made-system.ts';
-import type { Processes } from './processes/options.ts';
+import type { Processes } from './kinds/processes/options.ts';
 import type { SystemData, SystemFacts, SystemKind } from './system-kind.ts';
-import { composeFileKind } from './compose/compose.ts';
-import { containersKind } from './containers/containers.ts';
-import { type Etcd, etcdKind } from './etcd/etcd.ts';
-import { externalKind } from './external/external.ts';
-import { kubernetesKind } from './kubernetes/kubernetes.ts';
-import { processesKind } from './processes/processes.ts';
-import { procfile } from './processes/procfile.ts';
-import { type Reference, referenceKind, spansOfNodes } from './reference/reference.ts';
+import { composeFileKind } from './kinds/compose/compose.ts';
+import { containersKind } from './kinds/containers/containers.ts';
+import { type Etcd, etcdKind } from './kinds/etcd/etcd.ts';
+import { externalKind } from './kinds/external/external.ts';
+import { kubernetesKind } from './kinds/kubernetes/kubernetes.ts';
+import { processesKind } from './kinds/processes/processes.ts';
+import { procfile } from './kinds/processes/procfile.ts';
+import { type Reference, referenceKind, spansOfNodes } from './kinds/reference/reference.ts';
 
 /** A system whose kind builds on another kind, such as one that the scenario file exports. */
 interface Made {

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, truncateSync } from 'node:fs';
 import type { CallTotals } from '../../../src/harness/links/call-report.ts';
-import type { Service } from '../../../src/harness/systems/processes/options.ts';
+import type { Service } from '../../../src/harness/systems/kinds/processes/options.ts';
 
 export const ROWS = 40_000;
 

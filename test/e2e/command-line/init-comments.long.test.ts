@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { loadScenarios } from '../../../src/harness/scenario/discover.ts';
 import { faultsOf } from '../../../src/harness/scenario/nemesis.ts';
 import type { ValidScenario } from '../../../src/harness/scenario/valid-scenario.ts';
-import { composeProgram } from '../../../src/harness/systems/compose/compose-program.ts';
+import { composeProgram } from '../../../src/harness/systems/kinds/compose/compose-program.ts';
 import { httpServer } from '../../../src/harness/workloads/testing/servers.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';

@@ -8,7 +8,7 @@ import { parse, stringify } from 'yaml';
 import { LIBRARY_FLAGS, writeLibraryProject } from '../../../src/cli/testing/library-project.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
 import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
-import { whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';
 

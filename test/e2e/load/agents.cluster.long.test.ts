@@ -15,7 +15,7 @@ import {
   hasCluster,
   type Rule,
   TestNamespace,
-} from '../../../src/harness/systems/kubernetes/testing/cluster/cluster.ts';
+} from '../../../src/harness/systems/kinds/kubernetes/testing/cluster/cluster.ts';
 import { writeTree } from '../../../src/harness/systems/packaging/testing/project.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';

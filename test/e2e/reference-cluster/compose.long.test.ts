@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { systemClock } from '../../../src/runtime/clock.ts';
-import { composeProgram } from '../../../src/harness/systems/compose/compose-program.ts';
+import { composeProgram } from '../../../src/harness/systems/kinds/compose/compose-program.ts';
 import { dockerEngine } from '../../../src/harness/systems/docker/docker-engine.ts';
 import { findRun } from '../../../src/harness/result/storage/find.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';

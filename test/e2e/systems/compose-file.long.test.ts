@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Run } from '../../../src/harness/result/schema.ts';
-import { whyNoShop, writeShop } from '../../../src/harness/systems/compose/testing/shop.ts';
-import { leftOf, whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { whyNoShop, writeShop } from '../../../src/harness/systems/kinds/compose/testing/shop.ts';
+import { leftOf, whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 

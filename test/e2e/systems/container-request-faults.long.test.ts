@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
-import { leftOf, whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { leftOf, whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 
 const image = await baseImage();

@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { findEtcd } from '../../../src/harness/systems/etcd/member.ts';
+import { findEtcd } from '../../../src/harness/systems/kinds/etcd/member.ts';
 import { isStopped } from '../../../src/harness/systems/members/process-pause.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';

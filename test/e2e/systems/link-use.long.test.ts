@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { Project } from '../../../src/harness/benchmarks/micro/testing/project.ts';
-import { whyNoCompose } from '../../../src/harness/systems/compose/testing/versions.ts';
+import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 
 const node = (source) => ['node', '-e', `process.on('SIGTERM', () => process.exit()); ${source}`];

@@ -15,7 +15,7 @@ import {
   startRemoteEngine,
   whyNoRemoteEngine,
 } from '../../../src/harness/systems/docker/testing/remote-engine.ts';
-import { imageOfCheckout } from '../../../src/harness/systems/reference/image.ts';
+import { imageOfCheckout } from '../../../src/harness/systems/kinds/reference/image.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import type { ComposeModel } from '../../../harness/systems/compose/model.ts';
-import { outlineOf } from '../../../harness/systems/compose/outline.ts';
+import type { ComposeModel } from '../../../harness/systems/kinds/compose/model.ts';
+import { outlineOf } from '../../../harness/systems/kinds/compose/outline.ts';
 import { composeSource } from './compose-source.ts';
 
 /** Evaluates the source, with a `compose` that returns its arguments. */

@@ -2,9 +2,9 @@
 // each fault, and a crash can be observed on any system. The effect of a network fault can be observed only if the load crosses
 // that network.
 
-import { frontOf, isStorePort } from '../../../harness/systems/compose/front.ts';
-import type { ComposeModel } from '../../../harness/systems/compose/model.ts';
-import { longRunning, type ServiceOutline } from '../../../harness/systems/compose/outline.ts';
+import { frontOf, isStorePort } from '../../../harness/systems/kinds/compose/front.ts';
+import type { ComposeModel } from '../../../harness/systems/kinds/compose/model.ts';
+import { longRunning, type ServiceOutline } from '../../../harness/systems/kinds/compose/outline.ts';
 import { quote } from '../scenario-source.ts';
 
 export interface ComposeSourceOptions {

@@ -1,8 +1,8 @@
 // `windtunnel init --compose`: writes a scenario for the services of a compose file.
 
 import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { longRunning, outlineOf } from '../../../harness/systems/compose/outline.ts';
-import { readProject, unusedOverride } from '../../../harness/systems/compose/read-model.ts';
+import { longRunning, outlineOf } from '../../../harness/systems/kinds/compose/outline.ts';
+import { readProject, unusedOverride } from '../../../harness/systems/kinds/compose/read-model.ts';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { list, UsageError } from '../../command.ts';
 import { asArgument, asScenarioName, chooseNewFile, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FaultWindow } from '../../result/schema.ts';
-import { kubernetesKind } from '../../systems/kubernetes/kubernetes.ts';
-import { kubernetes, kubernetesSchema } from '../../systems/kubernetes/options.ts';
+import { kubernetesKind } from '../../systems/kinds/kubernetes/kubernetes.ts';
+import { kubernetes, kubernetesSchema } from '../../systems/kinds/kubernetes/options.ts';
 import { withUnseenLoad } from './unseen-load.ts';
 
 const services = { redis: { labels: { app: 'redis' } }, api: { labels: { app: 'api' }, count: 2, address: 'api:80' } };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { validateScenario } from '../../scenario/validate.ts';
-import { processes, type ProcessesSettings, type Service } from '../../systems/processes/options.ts';
+import { processes, type ProcessesSettings, type Service } from '../../systems/kinds/processes/options.ts';
 import { enterNamespaces } from './enter-namespaces.ts';
 
 const PRIVATE = { network: 'private' } as const;

@@ -10,10 +10,10 @@ import { known } from '../../../runtime/assert.ts';
 import { beginFault } from '../../faults/scheduling/begin-fault.ts';
 import { CLIENT } from '../../links/rule.ts';
 import { surroundingsOf } from '../testing/surroundings.ts';
-import type { NodeCluster } from '../reference/node-cluster.ts';
+import type { NodeCluster } from '../kinds/reference/node-cluster.ts';
 import { LinkProcess } from './link-process.ts';
 import { spawnWindtunnel } from './process-handle.ts';
-import { launchProcesses } from '../reference/as-processes.ts';
+import { launchProcesses } from '../kinds/reference/as-processes.ts';
 import { nightly } from '../../../runtime/testing/nightly.ts';
 
 const PATIENCE_MS = 60_000;

@@ -7,7 +7,7 @@ import { Worker } from 'node:worker_threads';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { known } from '../../../runtime/assert.ts';
 import { systemClock, sleep } from '../../../runtime/clock.ts';
-import type { ProcessMember } from '../processes/options.ts';
+import type { ProcessMember } from '../kinds/processes/options.ts';
 import type { RunningSystem } from '../running-system.ts';
 import { launchPrograms } from '../testing/launch-programs.ts';
 import { needing } from '../../../runtime/testing/loud-skips.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { launch, type LaunchedSystem } from '../launch.ts';
-import { processes, processesSchema, type Service } from '../processes/options.ts';
+import { processes, processesSchema, type Service } from '../kinds/processes/options.ts';
 
 /** Starts programs in a folder of their own, for the length of one test. */
 export async function launchPrograms(services: Readonly<Record<string, Service>>): Promise<LaunchedSystem & { folder: string }> {

@@ -132,7 +132,10 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
       // failed compare-and-set, which has the same code with every client.
       if (hasClient === true && !REFUSALS.some(isMeant)) return undefined;
       if (store?.protocol !== 'etcd') return sqlErrorCodes();
-      return { listed: (await import('../../systems/etcd/api/etcd-errors.ts')).ETCD_CODES, unlisted: GRPC_STATUSES.slice(1) };
+      return {
+        listed: (await import('../../systems/kinds/etcd/api/etcd-errors.ts')).ETCD_CODES,
+        unlisted: GRPC_STATUSES.slice(1),
+      };
     },
     requestSpan: undefined,
     plan(workload, context) {

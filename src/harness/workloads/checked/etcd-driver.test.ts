@@ -4,11 +4,11 @@ import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { type Failure, type FakeEtcd, startFakeEtcd } from '../../systems/etcd/testing/fake-etcd.ts';
+import { type Failure, type FakeEtcd, startFakeEtcd } from '../../systems/kinds/etcd/testing/fake-etcd.ts';
 import { arrivals, scenarioOf } from '../../load/users/testing/fake-server.ts';
 import { connectDrivers, type Drivers } from '../../load/generators/connect.ts';
 import type { Call } from '../action.ts';
-import { external } from '../../systems/external/options.ts';
+import { external } from '../../systems/kinds/external/options.ts';
 
 const TIMEOUT_MS = 20_000;
 

@@ -12,8 +12,8 @@ import {
   type EtcdCallOptions,
   type KeyValue,
   type TxnResponse,
-} from '../../systems/etcd/api/etcd-api.ts';
-import { EtcdError } from '../../systems/etcd/api/etcd-errors.ts';
+} from '../../systems/kinds/etcd/api/etcd-api.ts';
+import { EtcdError } from '../../systems/kinds/etcd/api/etcd-errors.ts';
 import type { Call } from '../action.ts';
 import type { Invoke, KnownMember, MemberReader, SharedContext } from '../driver.ts';
 import type { CheckedParts } from './client-operation.ts';

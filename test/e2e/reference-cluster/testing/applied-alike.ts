@@ -1,8 +1,8 @@
 // Checks that all nodes of a cluster have applied and stored the same data.
 
 import { expect, vi } from 'vitest';
-import { checkRaftInvariants } from '../../../../src/harness/systems/reference/raft-invariants.ts';
-import type { NodeCluster } from '../../../../src/harness/systems/reference/node-cluster.ts';
+import { checkRaftInvariants } from '../../../../src/harness/systems/kinds/reference/raft-invariants.ts';
+import type { NodeCluster } from '../../../../src/harness/systems/kinds/reference/node-cluster.ts';
 
 const PATIENCE = { timeout: 120_000, interval: 50 };
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { settle, VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import { findSharedResource } from '../../../systems/compose/shared-resources.ts';
+import { findSharedResource } from '../../../systems/kinds/compose/shared-resources.ts';
 import { watchMachine } from './machine.ts';
 import { during, HANGS, type Model, testModel } from '../testing/model.ts';
 

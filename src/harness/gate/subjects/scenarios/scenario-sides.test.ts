@@ -7,7 +7,7 @@ import { loadScenarios } from '../../../scenario/discover.ts';
 import { containers, etcd, external, type System } from '../../../scenario/scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
 import { definition } from '../../../systems/services/options.ts';
-import type { ValidProcesses } from '../../../systems/processes/options.ts';
+import type { ValidProcesses } from '../../../systems/kinds/processes/options.ts';
 import { sidesOf } from './scenario-sides.ts';
 import type { Trees } from '../../trees/trees.ts';
 

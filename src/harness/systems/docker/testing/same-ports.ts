@@ -4,9 +4,9 @@
 
 import { systemClock } from '../../../../runtime/clock.ts';
 import { Random } from '../../../../runtime/random.ts';
-import { containers, containersSchema } from '../../containers/options.ts';
-import { launchContainerSystem } from '../../containers/system.ts';
-import { launchContainers } from '../../reference/in-containers.ts';
+import { containers, containersSchema } from '../../kinds/containers/options.ts';
+import { launchContainerSystem } from '../../kinds/containers/system.ts';
+import { launchContainers } from '../../kinds/reference/in-containers.ts';
 
 const [kind, image = '', logFolder = ''] = process.argv.slice(2);
 const command = ['node', '-e', `require('node:http').createServer().listen(80)`];

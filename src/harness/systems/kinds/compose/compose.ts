@@ -1,0 +1,145 @@
+import { resolve } from 'node:path';
+import { attempt } from '../../../../runtime/attempt.ts';
+import { withPackage } from '../../../../runtime/optional-package.ts';
+import { ScenarioError } from '../../../options/options.ts';
+import { shareBuilds } from '../../docker/share-builds.ts';
+import { metricsAt } from '../../found/metrics-paths.ts';
+import { LaunchError } from '../../running-system.ts';
+import { launchedServices } from '../../services/facts.ts';
+import { definition } from '../../services/options.ts';
+import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
+import { MissingError } from './compose-program.ts';
+import type { LaunchedCompose } from './launch.ts';
+import type { ComposeModel } from './model.ts';
+import { composeFileSchema, type ValidComposeFile } from './options.ts';
+import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort } from './outline.ts';
+import { type ReadProject, readProject } from './read-model.ts';
+import { relocateProject } from './relocation.ts';
+import { describeOutsideSettings } from './seal/outside-settings.ts';
+import { findKeptPort } from './seal/port-plan.ts';
+import { type ProjectSettings, readSettings } from './seal/settings.ts';
+import { findSharedResource } from './shared-resources.ts';
+
+export const composeFileKind: SystemKind<ValidComposeFile> = {
+  describes: 'system',
+  kind: 'compose-file',
+  summary: 'the services of a compose file, made with compose(FILE, ...) and started for the run',
+  schema: composeFileSchema,
+  read(system, { folder }, origin) {
+    let project: ReadProject;
+    try {
+      project = readOnce(system, folder);
+    } catch (error) {
+      if (!(error instanceof LaunchError)) throw error;
+      // A scenario that names its services can be listed and checked without Compose or the file.
+      if (Object.keys(system.services).length > 0 && error instanceof MissingError) return system;
+      throw new ScenarioError([`${origin}: system: ${error.message}`], { cause: error });
+    }
+    const outline = outlineOf(project.model, system[definition]);
+    const problems = outlineProblems(outline, system);
+    if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
+    const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
+    const shared = findSharedResource(project.model, system.ports !== 'free');
+    return { ...system, found: { ...found, ...(shared !== undefined && { shared }) } };
+  },
+  canRunTwice: (system, folder) => sharedBetweenRuns(system, folder) ?? true,
+  sharedBetweenRuns,
+  describeRisks: (system, folder) => inspectSettings(system, folder, describeOutsideSettings) ?? [],
+  facts(system) {
+    const named = Object.keys(system.services);
+    const { members, services } = system.found ?? {
+      members: named.map((id) => ({ id, service: id, hasRoles: system[definition][id]?.role !== undefined })),
+      services: named,
+    };
+    return {
+      name: 'compose-file',
+      isLaunched: true,
+      members,
+      services,
+      offers: {
+        processes: true,
+        pausing: true,
+        data: true,
+        disconnecting: true,
+        network: true,
+        ...offersOfLinks(system.network === 'packets' && "acts on links, so it needs a system without network: 'packets'"),
+        roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
+      },
+      comesFrom: 'folder',
+      needs: ['Docker Compose'],
+    };
+  },
+  describePrograms(system, folder) {
+    const project = attempt(() => readOnce(system, folder));
+    if (project === undefined) return undefined;
+    const services = Object.values(project.model.services ?? {});
+    const commands = services.map(({ image, entrypoint, command }) => [image?.replace(/[:@][^/]*$/, ''), entrypoint, command]);
+    const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
+    return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
+  },
+  shareBuilds,
+  relocate: relocateProject,
+  async launch(system, context) {
+    const load = () => import('./launch.ts');
+    const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
+    return addressed(await launchComposeFile({ ...context, system }), system, context.askedFor);
+  },
+};
+
+function sharedBetweenRuns(system: ValidComposeFile, folder?: string): string | undefined {
+  if (system.found?.shared !== undefined || folder === undefined) return system.found?.shared;
+  const keepsPorts = system.ports !== 'free';
+  return inspectSettings(
+    system,
+    folder,
+    (model, settings) => findSharedResource(model, keepsPorts) ?? findKeptPort(model, settings),
+  );
+}
+
+/** Cache of parsed compose files, because `windtunnel hunt` validates its scenario many times. A launch does not use it. */
+const projects = new Map<string, ReadProject>();
+
+function readOnce(system: ValidComposeFile, folder: string): ReadProject {
+  const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.without, system.env, system.envFile]);
+  const project = projects.get(key) ?? readProject(system, folder);
+  projects.set(key, project);
+  return project;
+}
+
+/** Returns undefined if the file cannot be read, which the launch reports. */
+function inspectSettings<Result>(
+  system: ValidComposeFile,
+  folder: string,
+  inspect: (model: ComposeModel, settings: ProjectSettings) => Result,
+): Result | undefined {
+  const project = attempt(() => readOnce(system, folder));
+  return project && inspect(project.model, readSettings(project, outlineOf(project.model, system[definition])));
+}
+
+function addressed(
+  { running, outline, front, movedPorts }: LaunchedCompose,
+  system: ValidComposeFile,
+  askedFor: AskedFor | undefined,
+): Launched {
+  const addressOf = (member: string): string => running.members.find(({ id }) => id === member)?.directEndpoint ?? '';
+  // Sorts the front service (the entry point) last, because requests that name only a path go to the last service.
+  const services = longRunning(outline)
+    .toSorted((a, b) => Number(a.name === front) - Number(b.name === front))
+    .map(({ name, members, settings: { role, metrics } }) => ({
+      name,
+      members: members.filter((member) => addressOf(member) !== ''),
+      hasRoles: role !== undefined,
+      metrics,
+    }));
+  const { addresses, ...rest } = launchedServices(running, { kind: system.kind, services });
+  const launched = { ...rest, addresses: { ...addresses, publishedPorts: servicesByPublishedPort(outline), movedPorts } };
+  if (system.metrics === undefined && launched.metrics.length > 0) return launched;
+  const places = services.flatMap(({ name: service, members }) =>
+    members.map((name) => ({ name, service, address: addressOf(name) })),
+  );
+  const httpEndpoints = services.at(-1)?.members.map(addressOf) ?? [];
+  const more = metricsAt({ members: places, httpEndpoints, metrics: system.metrics }, askedFor);
+  const isNew = ({ instance }: { readonly instance: string }): boolean =>
+    !launched.metrics.some((each) => each.instance === instance);
+  return { ...launched, metrics: [...launched.metrics, ...more.filter(isNew)] };
+}

@@ -1,0 +1,282 @@
+// Reads a compose file, turns it into a separate Compose project for this run, and starts that project.
+
+import { basename, join } from 'node:path';
+import type { ContainerRuntimeClient } from 'testcontainers';
+import { known } from '../../../../runtime/assert.ts';
+import { freshSeed, Random } from '../../../../runtime/random.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import { abortable } from '../../../../runtime/wait.ts';
+import { SwitchError } from '../../docker/container-switch.ts';
+import { removeMadeFor } from '../../docker/docker-cleanup.ts';
+import { dockerEngine, isPodman, labelsOf, thisHarness } from '../../docker/docker-engine.ts';
+import { uniqueName } from '../../docker/docker-network.ts';
+import { engineFiles } from '../../docker/engine-files.ts';
+import { enginePlace } from '../../docker/engine-place.ts';
+import { MountCopies } from '../../docker/mount-copies.ts';
+import { chooseNetwork, type NetworkChoice } from '../../docker/network-choice.ts';
+import { sharedImages, timeBuild } from '../../docker/shared-images.ts';
+import { Guard } from '../../members/guard.ts';
+import { isPortTaken, launchOnFreePorts, startedOrStopped } from '../../members/launched-system.ts';
+import { LaunchError } from '../../running-system.ts';
+import { definition } from '../../services/options.ts';
+import { GUESSED_FRONT, type LaunchContext } from '../../system-kind.ts';
+import { arrange } from './arrangement.ts';
+import { buildOrder } from './build-order.ts';
+import { ServiceContainer } from './container.ts';
+import { frontOf } from './front.ts';
+import { BuiltImages, withImagePorts } from './images.ts';
+import { isolate } from './isolation.ts';
+import { leadToLinks, mayConnectByAddress } from './linking.ts';
+import { type ComposeModel, mountsEngineSocket } from './model.ts';
+import { chooseObservedServices } from './observed-services.ts';
+import type { ValidComposeFile } from './options.ts';
+import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
+import { dropFixedPorts, explainTakenPort, listFixedPorts, publish } from './publishing.ts';
+import { ComposeProject } from './project.ts';
+import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
+import { describeBypasses, planSeal, type SealPlan } from './seal/plan.ts';
+import { Seal } from './seal/seal.ts';
+import { ComposeSystem, type Created } from './system.ts';
+
+export interface ComposeFileOptions extends Pick<
+  LaunchContext,
+  | 'systemId'
+  | 'folder'
+  | 'logFolder'
+  | 'clock'
+  | 'tracing'
+  | 'onStep'
+  | 'onNote'
+  | 'packetFaults'
+  | 'needsLinks'
+  | 'prefersLinks'
+  | 'callReading'
+  | 'observesCalls'
+  | 'faults'
+  | 'signal'
+> {
+  /** Seed for the jitter of faults. Default 0. */
+  readonly seed?: number;
+  readonly system: ValidComposeFile;
+}
+
+export interface LaunchedCompose {
+  readonly running: ComposeSystem;
+  /** The services, including the ports that their images expose. */
+  readonly outline: readonly ServiceOutline[];
+  /** The service that receives requests that name only a path. Undefined if no service has a port. */
+  readonly front: string | undefined;
+  /** See `SystemAddresses`. */
+  readonly movedPorts: Readonly<Record<string, string>>;
+}
+
+/**
+ * Starts the compose file's services, and resolves when all are ready.
+ * @throws LaunchError; everything that was started is then stopped
+ */
+export async function launchComposeFile(options: ComposeFileOptions): Promise<LaunchedCompose> {
+  const { system, systemId, folder, onNote = printNoteOnce } = options;
+  const name = uniqueName(systemId)
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-');
+  const read = readProject(system, folder, name);
+  for (const profile of read.unknownProfiles)
+    onNote(`no service has the profile '${profile}', so only these start: ${Object.keys(read.model.services ?? {}).join(', ')}`);
+  const outline = outlineOf(read.model, system[definition]);
+  const problems = outlineProblems(outline, system);
+  if (problems.length > 0) throw new LaunchError(problems.join('\n'));
+  const override = unusedOverride(system, folder);
+  if (override !== undefined)
+    onNote(`${basename(override)} is not used, as with \`docker compose -f\`. To use it, name both files, or only their folder`);
+  const engine = await dockerEngine();
+  const sealPlan = await planSeal(engine, read, outline, system.ports === 'free');
+  for (const note of sealPlan.notes) onNote(note);
+  const moved = new Set(sealPlan.moved.filter(({ protocol }) => protocol === 'tcp').map(({ published }) => Number(published)));
+  // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
+  const random = new Random(freshSeed());
+  const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
+  let launched: Omit<LaunchedCompose, 'running'> | undefined;
+  const launchWith = (network: NetworkChoice, whyNoLinks?: string, haveLinksFailed = false): Promise<ComposeSystem> =>
+    // Each moved port may need a free one, and may be among the chosen ones, where it would have two meanings.
+    launchOnFreePorts(most + 2 * moved.size, random, async (ports) => {
+      const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks, haveLinksFailed };
+      const usable = ports.filter((port) => !moved.has(port));
+      const attempt = await launchOn(usable, { ...common, read: structuredClone(read) });
+      launched = attempt;
+      return attempt.running;
+    });
+  const choice = chooseNetwork(system.network, { ...options, ...(mayConnectByAddress(read.model) && { prefersLinks: false }) });
+  const obstacle = choice === 'direct' ? await findObstacleToLinks(engine, options) : undefined;
+  const running = await launchWith(choice, obstacle).catch((error: unknown) => {
+    if (error instanceof StartWithLinksError) {
+      const reason = `the system did not start with links (${error.message.replace(/(?:\. |\n).*/s, '')})`;
+      onNote(`${reason}, so it starts again without them. \`readCalls: false\` in the scenario leaves them out at once`);
+      return launchWith('direct', reason, true);
+    }
+    if (!(error instanceof SwitchError) || choice !== 'packets or links') throw error;
+    onNote(error.message);
+    onNote("so faults act on links. `network: 'links'` in the third argument of compose() chooses them at once");
+    return launchWith('links');
+  });
+  return { ...known(launched, 'it was launched'), running };
+}
+
+/** The system did not start, and links that only read calls may be the cause. */
+class StartWithLinksError extends LaunchError {}
+
+async function findObstacleToLinks(
+  engine: ContainerRuntimeClient,
+  { faults = [] }: ComposeFileOptions,
+): Promise<string | undefined> {
+  if (faults.some(({ needs }) => needs.includes('disconnecting')))
+    return 'links would change what a disconnected member looks like to its callers';
+  return (await isPodman(engine)) ? 'links between containers do not work with Podman' : undefined;
+}
+
+const printedNotes = new Set<string>();
+
+/** The gate launches the same project in every round. */
+function printNoteOnce(note: string): void {
+  if (!printedNotes.has(note)) process.stderr.write(`windtunnel: ${note}\n`);
+  printedNotes.add(note);
+}
+
+interface Attempt extends ComposeFileOptions {
+  readonly onNote: (note: string) => void;
+  readonly engine: ContainerRuntimeClient;
+  /** Name of the Compose project. */
+  readonly name: string;
+  readonly random: Random;
+  readonly network: NetworkChoice;
+  readonly whyNoLinks: string | undefined;
+  readonly haveLinksFailed: boolean;
+  readonly read: ReadProject;
+  readonly sealPlan: SealPlan;
+  readonly outline: readonly ServiceOutline[];
+}
+
+async function launchOn(freePorts: number[], attempt: Attempt): Promise<LaunchedCompose> {
+  const { system, engine, name, read, onNote, onStep = () => {}, clock, signal } = attempt;
+  const { model } = read;
+  const labels = labelsOf(name);
+  const copies = new MountCopies(engineFiles(engine, labels), onNote);
+  const project = new ComposeProject(engine, name, read, join(copies.folder, 'compose.json'));
+  const shared = sharedImages();
+  const images = new BuiltImages(project, shared !== undefined);
+  const guard = new Guard();
+  const created: Created[] = [];
+  let removal: Promise<void> | undefined;
+  const remove = (): Promise<void> => {
+    for (const { container } of created) container.leave();
+    return (removal ??= removeMadeFor(engine, name, copies)
+      .then(() => images.remove())
+      .then(() => guard.close()));
+  };
+  const interruption = new LaunchError('the run was interrupted before its load began');
+  const interrupted = new AbortController();
+  const interrupt = (): void => {
+    project.cancel();
+    interrupted.abort(interruption);
+  };
+  signal?.addEventListener('abort', interrupt);
+  try {
+    signal?.throwIfAborted();
+    await guard.watchMark(name);
+    await guard.watchEngine(thisHarness());
+    if (system.ports === 'free') dropFixedPorts(model, attempt.sealPlan.kept);
+    const fixedPorts = listFixedPorts(model);
+    const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
+    await timeBuild(clock, () => images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep));
+    signal?.throwIfAborted();
+    const outline = await withImagePorts(attempt.outline, model, project, onStep);
+    const front = chosenFront(outline, system, onNote);
+    const places = await arrange(model, outline, freePorts, project, attempt);
+    const members = longRunning(outline).flatMap((service) => service.members);
+    const onlyObserves = attempt.network === 'direct' && attempt.observesCalls === true && attempt.whyNoLinks === undefined;
+    const observed = onlyObserves ? chooseObservedServices(model, outline, attempt.sealPlan.settings, front) : undefined;
+    const hasLinks = attempt.network === 'links' || (observed !== undefined && observed.targets.size > 0);
+    const linkNetworks = hasLinks ? leadToLinks(model, members, name, observed?.targets) : undefined;
+    const packetFaults = attempt.network === 'links' ? undefined : attempt.packetFaults;
+    if (attempt.network !== 'direct')
+      describeBypasses(attempt.sealPlan, attempt.network === 'links').forEach((note) => onNote(note));
+    const findMovedPorts = await publishMovedPorts(model, outline, freePorts, attempt);
+    const seal = new Seal(attempt.sealPlan, engine, name, clock);
+    await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])], observed?.targets);
+    await project.create(model);
+    const relayAddresses = await seal.startRelays();
+    for (const place of places) created.push({ ...place, container: await ServiceContainer.of(project, place.name, clock) });
+    signal?.throwIfAborted();
+    const isEngineWatched = Object.values(model.services ?? {}).some(mountsEngineSocket);
+    const running = new ComposeSystem(
+      {
+        ...attempt,
+        project,
+        front,
+        remove,
+        observed,
+        linkNetworks,
+        relayAddresses,
+        packetFaults,
+        isEngineWatched,
+        setup: system.setup,
+      },
+      created,
+    );
+    const start = () =>
+      abortable(running.start(), interrupted.signal).catch(async (error: Error) => {
+        const isSuspected = signal?.aborted !== true && !isPortTaken(error) && (await running.mayLinksHaveCaused(error));
+        if (isSuspected) throw new StartWithLinksError(error.message, { cause: error });
+        return explainTakenPort(error, fixedPorts);
+      });
+    return { running: await startedOrStopped(running, start), outline, front, movedPorts: findMovedPorts(running) };
+  } catch (error) {
+    await remove();
+    throw signal?.aborted === true ? interruption : error;
+  } finally {
+    signal?.removeEventListener('abort', interrupt);
+  }
+}
+
+/** Publishes the moved ports under free numbers. The returned function gives the load's address for each, once the system runs. */
+async function publishMovedPorts(
+  model: ComposeModel,
+  outline: readonly ServiceOutline[],
+  freePorts: number[],
+  { engine, sealPlan }: Attempt,
+): Promise<(running: ComposeSystem) => Record<string, string>> {
+  const place = await enginePlace(engine);
+  const addresses = sealPlan.moved.flatMap(({ service, published, target, protocol }) => {
+    const member = outline.find(({ name }) => name === service)?.members[0];
+    const port = member === undefined || protocol !== 'tcp' ? undefined : publish(model, member, target, place, freePorts);
+    return port === undefined ? [] : [[published, `${place.host}:${port}`] as const];
+  });
+  // Faults on the load's traffic act only at a member's `endpoint`.
+  return ({ members }) =>
+    Object.fromEntries(
+      addresses.map(([port, direct]) => [
+        port,
+        members.find(({ directEndpoint }) => directEndpoint === direct)?.endpoint ?? direct,
+      ]),
+    );
+}
+
+/**
+ * Returns the name of the service that receives requests that name only a path.
+ * @throws LaunchError if a service needs a port and has none
+ */
+function chosenFront(
+  outline: readonly ServiceOutline[],
+  system: ValidComposeFile,
+  onNote: Attempt['onNote'],
+): string | undefined {
+  const { service, isGuessed } = frontOf(outline, system.requestsTo, system[definition]) ?? {};
+  const portless = outline.find(({ name, ports, settings: { metrics, ready } }) => {
+    const isAsked = ready === 'tcp' || (typeof ready === 'object' && 'http' in ready);
+    return ports.length === 0 && (name === service?.name || metrics !== undefined || isAsked);
+  });
+  if (portless !== undefined)
+    throw new LaunchError(`neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\``);
+  if (service !== undefined && isGuessed === true)
+    onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service (requestsTo) chooses another service`);
+  return service?.name;
+}

@@ -1,0 +1,105 @@
+// The life cycle of a member, with a fake container in place of the Docker engine.
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { systemClock } from '../../../../runtime/clock.ts';
+import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
+import type { ProcessEnd } from '../../members/process-handle.ts';
+import type { SystemEvent } from '../../running-system.ts';
+import { type ComposeMemberOptions, ComposeServiceMember } from './member.ts';
+
+function fakeMember({ isReady = true, isBystander = false, restart = 'no', readyWithin = 60_000 }) {
+  const folder = makeTemporaryFolder('test');
+  const [events, notes]: [SystemEvent[], string[]] = [[], []];
+  let exit = (_end: ProcessEnd): void => {};
+  let isKilled = false;
+  const run = async () => {
+    const [stdout, stderr, ended] = [new PassThrough(), new PassThrough(), Promise.withResolvers<ProcessEnd>()];
+    isKilled = false;
+    exit = (end) => {
+      stdout.end();
+      stderr.end();
+      ended.resolve(end);
+    };
+    const kill = (signal: string): void => {
+      isKilled = true;
+      exit({ code: null, signal });
+    };
+    return { stdout, stderr, ended: ended.promise, kill };
+  };
+  const member = new ComposeServiceMember({
+    member: { name: 'db', endpoint: '' },
+    service: { readyWithin, stop: { signal: 'SIGTERM', grace: 1_000 } },
+    outline: { isBystander, portsFrom: isReady ? undefined : 'ports', settings: { ready: () => isReady } },
+    isFront: false,
+    container: {
+      created: { Config: {}, HostConfig: { RestartPolicy: { Name: restart } } },
+      hasRestartPolicy: restart !== 'no',
+      run,
+      endOf: async (end: ProcessEnd) => end,
+      restarted: async (signal: AbortSignal) => (restart === 'no' || isKilled || signal.aborted ? undefined : run()),
+    },
+    stopping: new AbortController().signal,
+    logFile: join(folder, 'db.log'),
+    clock: systemClock,
+    onEvent: (event: SystemEvent) => events.push(event),
+    onNote: (note: string) => notes.push(note),
+  } as unknown as ComposeMemberOptions);
+  onTestFinished(async () => {
+    await member.kill();
+    await member.closeLog();
+    rmSync(folder, { recursive: true });
+  });
+  return { member, events, notes, exit: (code: number) => exit({ code, signal: null }) };
+}
+
+test('a service that exits with 0 before it is ready counts as started, and no fault may act on it', async () => {
+  const { member, events, notes, exit } = fakeMember({ isReady: false });
+  const started = member.start();
+  exit(0);
+  await started;
+  expect(events).toMatchObject([{ type: 'exited', expected: true, mayBeDone: true }]);
+  expect(notes).toEqual([expect.stringContaining('give it `job: true`')]);
+  expect(() => member.assertWasSound()).toThrow('db had already ended by itself');
+});
+
+test('a service that fails before it is ready fails the start', async () => {
+  const { member, exit } = fakeMember({ isReady: false });
+  const started = member.start();
+  exit(1);
+  await expect(started).rejects.toThrow('db ended before it was ready (exit code 1)');
+});
+
+test('the launch goes on without a bystander that is not ready, and no fault may act on it', async () => {
+  // The launch gives up a second before `readyWithin`.
+  const { member, notes } = fakeMember({ isReady: false, isBystander: true, readyWithin: 1_000 });
+  await member.start();
+  expect(notes).toEqual([expect.stringMatching(/^db was not ready after .* so the run goes on$/)]);
+  expect(() => member.assertWasSound()).toThrow('db was not ready at the launch');
+});
+
+test('a member that a fault has killed stays down in spite of its restart policy, and starts again', async () => {
+  const { member, events } = fakeMember({ restart: 'always' });
+  await member.start();
+  await member.kill();
+  expect(member.isRunning).toBe(false);
+  member.assertWasSound();
+  await member.start();
+  expect(events.map(({ type }) => type)).toEqual(['started', 'exited', 'started']);
+});
+
+test('a bystander that the engine restarts is followed, and only its first exit is reported', async () => {
+  const { member, events, notes, exit } = fakeMember({ isBystander: true, restart: 'always' });
+  await member.start();
+  for (const length of [3, 5]) {
+    exit(1);
+    await vi.waitFor(() => expect(events).toHaveLength(length));
+  }
+  expect(events.map((event) => ('mayBeDone' in event ? 'first exit' : event.type)).join(', ')).toBe(
+    'started, first exit, started, exited, started',
+  );
+  expect(notes).toHaveLength(1);
+  member.assertWasSound();
+});

@@ -1,0 +1,184 @@
+// Options for the services of a compose file, as scenarios write them.
+
+import { z } from 'zod';
+import type { Duration } from '../../../../runtime/duration.ts';
+import { duration, integer, oneOf, options, text, trueOrFalse } from '../../../options/options.ts';
+import { type MetricsPaths, metricsPaths } from '../../found/metrics-paths.ts';
+import type { Member as KnownMember } from '../../running-system.ts';
+import {
+  type CommonService,
+  commonOptions,
+  definition,
+  environment,
+  type Member,
+  type Readiness,
+  serviceName,
+} from '../../services/options.ts';
+import type { CallableService } from '../../services/callable-service.ts';
+
+/** The member that the functions of a compose file's service receive. */
+export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
+
+/** Options of a service that add to the compose file, or override it for the run. */
+export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role' | 'metrics'> {
+  /** Port inside the container. Default: one of its `ports`, its `expose` or its image's EXPOSE. */
+  readonly port?: number;
+  /** Further ports inside the container that `ready` and `role` need, by name. */
+  readonly ports?: Readonly<Record<string, number>>;
+  /** Number of members, 1 to 32. Default: its `deploy.replicas` or `scale`, or else 1. */
+  readonly count?: number;
+  /** Environment variables that replace those of the file. `undefined` removes one. */
+  readonly env?: Readonly<Record<string, string | number | undefined>>;
+  /** When a member counts as started. Default: by its health check, or else by its ports. */
+  readonly ready?: Readiness<ComposeMember>;
+  /**
+   * Time that a member has to become ready, or a job to end. Default: a minute more than its health
+   * check may take, and ten minutes for a job.
+   */
+  readonly readyWithin?: Duration;
+  /**
+   * Whether the service runs once and exits, as a migration does. The load waits for that, and no fault acts
+   * on it. Default: true if a service waits for it with `service_completed_successfully`.
+   */
+  readonly job?: boolean;
+}
+
+/** A command that prepares a fresh system, such as a migration. */
+export interface SetupCommand {
+  /** The service in whose first container the command runs. */
+  readonly service: string;
+  /** A command line for `sh`. Plain words need no shell in the image. */
+  readonly command: string;
+}
+
+export interface ComposeFiles {
+  readonly kind: 'compose-file';
+  /**
+   * A file or several, relative to the folder of the scenario file. In a folder, Compose finds its
+   * file itself, and also compose.override.yaml. Default '.'.
+   */
+  readonly file?: string | readonly string[];
+  /** Options of services, or only the port inside the container. The file's other services run too. */
+  readonly services?: Readonly<Record<string, number | CallableService<ComposeService>>>;
+  /**
+   * The service that gets requests that name only a path. Default: the last service that is given as only a port, or else the
+   * service that looks like the system's entry point.
+   */
+  readonly requestsTo?: string;
+  /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
+  readonly profiles?: readonly string[];
+  /** Services that are not started. Other services do not wait for them. */
+  readonly without?: readonly string[];
+  /** Commands that run one after another before the load, for migrations and seed data. Each must end with 0 in ten minutes. */
+  readonly setup?: readonly SetupCommand[];
+  /** Values for the variables in the compose file, besides those of the harness's environment. */
+  readonly env?: Readonly<Record<string, string | number | undefined>>;
+  /**
+   * File with values for the compose file's variables, relative to the folder of the scenario file. Default: the project's .env.
+   */
+  readonly envFile?: string;
+  /**
+   * 'fixed': the ports that the file publishes keep their numbers, and the run is refused if one is in use. 'free': the run
+   * publishes free ports instead, and leads the file's numbers to them, so it works beside your own project. Default 'fixed'.
+   */
+  readonly ports?: 'fixed' | 'free';
+  /**
+   * How network faults are applied. 'packets': to all traffic between containers, by a privileged helper container. 'links': to
+   * TCP connections to the members' names, without privileges. Default: packets, or links where packets are not possible.
+   */
+  readonly network?: 'packets' | 'links';
+  /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
+  readonly metrics?: MetricsPaths;
+}
+
+/** The simple form: one file, and only a port for each service. */
+export interface ComposeFile extends ComposeFiles {
+  readonly file: string;
+  readonly services: Readonly<Record<string, number>>;
+}
+
+type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
+
+/**
+ * The services of a compose file, started for the run and then removed with their volumes. They
+ * get volumes and networks of their own, and copies of the folders that they may write to. Needs
+ * `docker compose` or docker-compose.
+ * @example
+ * ```ts
+ * import { compose } from '@windtunnel/harness/scenario';
+ * const system = compose('compose.yaml', { api: { metrics: '/metrics' } }, { profiles: ['cache'] });
+ * ```
+ */
+export function compose(file: string, services: ComposeFile['services'], more?: ProjectOptions): ComposeFile;
+export function compose(file?: ComposeFiles['file'], services?: ComposeFiles['services'], more?: ProjectOptions): ComposeFiles;
+export function compose(
+  file: ComposeFiles['file'] = '.',
+  services: ComposeFiles['services'] = {},
+  more: ProjectOptions = {},
+): ComposeFiles {
+  return { ...more, kind: 'compose-file', file, services };
+}
+
+const FILE = 'the path of a compose file, or a list of such paths';
+const SERVICE = "a port such as 8080, or options such as { ready: { http: '/healthz' } }";
+
+const port = () => integer(1, 65_535);
+const { count, ready, role, metrics } = commonOptions<ComposeMember>();
+
+const service = options(
+  {
+    port: port().optional(),
+    ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').optional(),
+    count: count.unwrap().optional(),
+    env: environment.optional(),
+    ready: ready.unwrap().optional(),
+    readyWithin: duration({ zero: 'refused' }).optional(),
+    job: trueOrFalse().optional(),
+    role,
+    metrics,
+  },
+  `${SERVICE}. Options of the whole system, such as profiles, are the third argument`,
+);
+
+export type ServiceSettings = z.output<typeof service>;
+
+/** Turns a bare port into `{ port }`. With a zod union instead, errors would not say which option of a service is wrong. */
+const portOrService = z.preprocess((input) => (typeof input === 'number' ? { port: input } : input), service);
+
+const written = options({
+  kind: z.literal('compose-file'),
+  file: z.union([text(FILE), z.array(text(FILE)).min(1, `must be ${FILE}`)], `must be ${FILE}`).default('.'),
+  services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
+  requestsTo: text('the name of a service').optional(),
+  profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
+  without: z.array(text('the name of a service'), "must be a list such as ['mail']").optional(),
+  setup: z
+    .array(
+      options({ service: text('the name of a service'), command: text('a command line') }),
+      "must be a list such as [{ service: 'api', command: 'npm run migrate' }]",
+    )
+    .optional(),
+  env: environment.optional(),
+  envFile: text('a path').optional(),
+  ports: oneOf('fixed', 'free').optional(),
+  network: oneOf('packets', 'links').optional(),
+  metrics: metricsPaths(),
+});
+
+export interface ValidComposeFile extends Omit<z.output<typeof written>, 'services'> {
+  /** The ports that the scenario specifies, by service name. */
+  readonly services: Readonly<Record<string, number>>;
+  readonly [definition]: Readonly<Record<string, ServiceSettings>>;
+  /**
+   * Member and service names, once the file has been read. The rest of the file is not stored, because it may contain secrets.
+   */
+  readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[]; readonly shared?: string };
+}
+
+export const composeFileSchema = written.transform(({ services, ...same }): ValidComposeFile => ({
+  ...same,
+  services: Object.fromEntries(
+    Object.entries(services).flatMap(([name, settings]) => (settings.port === undefined ? [] : [[name, settings.port]])),
+  ),
+  [definition]: services,
+}));

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { runSetupCommands } from './setup-commands.ts';
+
+/** @param exitCodes those of the first executions. Later ones succeed. */
+function setUp(commands: readonly string[], { isUnready = false, exitCodes = [0] } = {}) {
+  const [clock, start, executed] = [new VirtualClock(), Promise.withResolvers<void>(), [] as (readonly string[])[]];
+  const member = {
+    listensUnready: async () => isUnready,
+    execute: async (args: readonly string[]) => ({
+      exitCode: exitCodes[executed.push(args) - 1] ?? 0,
+      output: 'no such table\n',
+    }),
+  };
+  const outcome = runSetupCommands(
+    commands.map((command) => ({ service: 'api', command })),
+    { memberOf: () => member, started: start.promise, clock, signal: new AbortController().signal },
+  ).then(() => 'done', String);
+  return { wait: () => clock.advanceAsync(20_000), start, executed, outcome };
+}
+
+test('commands run in order after the start, and get a shell only if they need one', async () => {
+  const { wait, start, executed, outcome } = setUp(['./migrate --to=head', 'A=1 seed']);
+  await wait();
+  expect(executed).toEqual([]);
+  start.resolve();
+  await wait();
+  expect([await outcome, ...executed]).toEqual(['done', ['./migrate', '--to=head'], ['sh', '-c', 'A=1 seed']]);
+});
+
+test('a command that fails is reported with its output, and stops the others', async () => {
+  const { wait, start, executed, outcome } = setUp(['migrate', 'seed'], { exitCodes: [3] });
+  start.resolve();
+  await wait();
+  expect(await outcome).toMatch(/'migrate' in api failed with exit code 3:\s+no such table/);
+  expect(executed).toHaveLength(1);
+});
+
+test('a member that listens but stays unhealthy gets its command, until that succeeds', async () => {
+  const { wait, executed, outcome } = setUp(['migrate'], { isUnready: true, exitCodes: [1] });
+  await wait();
+  expect([executed.length, await outcome]).toEqual([2, 'done']);
+});

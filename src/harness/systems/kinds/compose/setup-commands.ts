@@ -1,0 +1,88 @@
+// Runs the commands that prepare a fresh system, such as migrations.
+
+import { known } from '../../../../runtime/assert.ts';
+import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { hideSecrets } from '../../../../runtime/secrets.ts';
+import { poll, withTimeout } from '../../../../runtime/wait.ts';
+import { LastLines } from '../../members/output-lines.ts';
+import { LaunchError } from '../../running-system.ts';
+import { indented } from '../../services/service-member.ts';
+import { JOB_WITHIN_MS } from './job.ts';
+import type { SetupCommand } from './options.ts';
+
+export interface CommandEnd {
+  readonly exitCode: number;
+  readonly output: string;
+}
+
+/** The member in which a service's commands run. */
+export interface SetupMember {
+  /** Whether the member accepts connections, but does not count as ready. */
+  listensUnready(): Promise<boolean>;
+  /** @throws LaunchError if the member does not run */
+  execute(args: readonly string[]): Promise<CommandEnd>;
+}
+
+export interface SetupSurroundings {
+  /** Returns undefined until the start of the member has begun. */
+  readonly memberOf: (service: string) => SetupMember | undefined;
+  /** Resolves when all members are ready, and all jobs have ended. */
+  readonly started: Promise<unknown>;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+const POLL_MS = 500;
+/** A member that listens for this long without becoming ready may be waiting for the command. */
+const UNREADY_MS = 3_000;
+const EARLY_RETRY_MS = 5_000;
+
+/**
+ * Runs the commands in their order, once the system has started. A health check may need the very tables that a command creates.
+ * So the commands also run if one of their members listens, but stays unready. A command that fails then is tried again.
+ * @throws LaunchError
+ */
+export async function runSetupCommands(commands: readonly SetupCommand[], surroundings: SetupSurroundings): Promise<void> {
+  const { memberOf, clock, signal } = surroundings;
+  if (commands.length === 0) return;
+  let hasStarted = false;
+  // The caller reports a failed start, and then aborts the signal.
+  surroundings.started.then(() => (hasStarted = true)).catch(() => {});
+  for (const [at, command] of commands.entries()) {
+    let unreadySinceMs = Infinity;
+    await poll(clock, { intervalMs: POLL_MS, signal }, async () => {
+      const isEarly = !hasStarted;
+      if (isEarly) {
+        const members = commands.slice(at).flatMap(({ service }) => memberOf(service) ?? []);
+        const isUnready = (await Promise.all(members.map((member) => member.listensUnready()))).includes(true);
+        unreadySinceMs = isUnready ? Math.min(unreadySinceMs, clock.now()) : Infinity;
+        if (clock.now() - unreadySinceMs < UNREADY_MS) return false;
+      }
+      try {
+        await runCommand(command, surroundings);
+        return true;
+      } catch (error) {
+        if (!isEarly) throw error;
+        await sleep(clock, EARLY_RETRY_MS, signal);
+        return false;
+      }
+    });
+  }
+}
+
+async function runCommand({ service, command }: SetupCommand, { memberOf, clock }: SetupSurroundings): Promise<void> {
+  const subject = hideSecrets(`the set-up command '${command}' in ${service}`);
+  // Plain words run without a shell, which some images lack.
+  const isPlain = /^[\w./-]+( [\w./:=@,+-]+)*$/.test(command) && !/^(\.|source|exec|exit|cd) /.test(command);
+  const running = known(memberOf(service), `${service} has started`).execute(
+    isPlain ? command.split(' ') : ['sh', '-c', command],
+  );
+  const { exitCode, output } = await withTimeout(clock, JOB_WITHIN_MS, running, () => {
+    throw new LaunchError(`${subject} has not ended after ${formatDuration(JOB_WITHIN_MS)}`);
+  });
+  if (exitCode === 0) return;
+  const tail = new LastLines();
+  for (const line of hideSecrets(output).split(/\r?\n/)) tail.add(line);
+  throw new LaunchError(`${subject} failed with exit code ${exitCode}${tail.text && `:\n${indented(tail.text)}`}`);
+}

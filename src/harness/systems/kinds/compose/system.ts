@@ -1,0 +1,383 @@
+// The running services of a compose file. Compose creates their containers, and the harness starts and watches them.
+
+import { join } from 'node:path';
+import { known } from '../../../../runtime/assert.ts';
+import { sleep } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import { poll, withTimeout } from '../../../../runtime/wait.ts';
+import { ContainerSwitch, type SwitchedMember } from '../../docker/container-switch.ts';
+import { ContainerLinks } from '../../docker/links/container-links.ts';
+import type { LinkNetwork } from '../../docker/links/link-container.ts';
+import { SWITCH_READS_NO_CALLS } from '../../docker/network-choice.ts';
+import type { MemberChange } from '../../../links/member-port.ts';
+import type { LocalSystemOptions } from '../../members/launched-system.ts';
+import type { DisconnectControl } from '../../parts.ts';
+import { LaunchError, memberAt } from '../../running-system.ts';
+import type { CommonDefinition, Member } from '../../services/options.ts';
+import { MAIN_PORT, type Place, ServiceSystem } from '../../services/service-system.ts';
+import type { PacketFaults } from '../../system-kind.ts';
+import type { ServiceContainer } from './container.ts';
+import { disconnectingOf } from './disconnecting.ts';
+import { hasHealthCheck, healthBudgetMs, healthOf } from './health.ts';
+import { Job, JOB_WITHIN_MS } from './job.ts';
+import { ComposeServiceMember } from './member.ts';
+import type { ObservedServices } from './observed-services.ts';
+import type { SetupCommand } from './options.ts';
+import type { ServiceOutline } from './outline.ts';
+import type { ComposeProject } from './project.ts';
+import { runSetupCommands } from './setup-commands.ts';
+import { type Needs, startInOrder } from './startup.ts';
+
+/** A member or a job whose container has been created. */
+export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' | 'ports'> {
+  readonly outline: ServiceOutline;
+  readonly container: ServiceContainer;
+  /** `isByCompose`: whether Compose must start the container. */
+  readonly start: { readonly needs: Needs; readonly isByCompose: boolean };
+}
+
+export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> {
+  readonly project: ComposeProject;
+  /** The service that receives requests that name only a path. */
+  readonly front: string | undefined;
+  readonly setup?: readonly SetupCommand[] | undefined;
+  /** Present if the members get the switch. */
+  readonly packetFaults?: PacketFaults | undefined;
+  /** Present if the members get links. Has the networks of each member's link container. */
+  readonly linkNetworks?: ReadonlyMap<string, readonly LinkNetwork[]> | undefined;
+  /** Present if no fault needs links, so that they only read calls. */
+  readonly observed?: ObservedServices | undefined;
+  /** Why the members get no links although their calls should be read. */
+  readonly whyNoLinks?: string | undefined;
+  /** Whether that reason is a failed start with links. */
+  readonly haveLinksFailed?: boolean;
+  /** See `ContainerLinksOptions`. */
+  readonly relayAddresses?: Readonly<Record<string, string>>;
+  /** See `ComposeMemberOptions`. */
+  readonly isEngineWatched: boolean;
+  /** Seed for the jitter of faults. Default 0. */
+  readonly seed?: number;
+  readonly onNote: (note: string) => void;
+  /** Removes everything that the run created in the engine. Never rejects. */
+  readonly remove: () => Promise<void>;
+}
+
+type ComposePlace = Place<Member, CommonDefinition> & Created;
+
+/** Default time for a member to become ready, beyond the time that its health check may take. */
+const READY_WITHIN_MS = 60_000;
+/** Time to start the containers, besides the waits for dependencies. */
+const COMPOSE_WITHIN_MS = 30_000;
+const HEALTH_POLL_MS = 100;
+/** Time to wait after a dependency has failed, so that the member's own, more specific error is reported first. */
+const REASON_WITHIN_MS = 3_000;
+
+export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
+  readonly disconnecting: DisconnectControl;
+  readonly #options: ComposeSystemOptions;
+  readonly #created: readonly Created[];
+  readonly #jobs: readonly Job[];
+  readonly #stopping = new AbortController();
+  /** The ports inside each member's container. */
+  readonly #ports: ReadonlyMap<string, Readonly<Record<string, number>>>;
+  /** The container name of each member. Names stay the same after a crash and a wipe. */
+  readonly #containers: ReadonlyMap<string, string>;
+  /** For each member with `network_mode: service:NAME`, the member whose network it uses. */
+  readonly #networkOwners: ReadonlyMap<string, string | undefined>;
+  /** Time limit for the start, which may wait for each member and job in turn. */
+  readonly #upWithinMs: number;
+  #switch: ContainerSwitch | undefined;
+  #links: ContainerLinks | undefined;
+  #networkStart: Promise<void> | undefined;
+
+  constructor(options: ComposeSystemOptions, created: readonly Created[]) {
+    const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
+    super({ ...options, links: undefined }, places);
+    const { clock, project } = options;
+    this.#options = options;
+    this.#created = created;
+    this.notes.push(...(options.observed?.notes ?? []));
+    this.linkGaps.push(...(options.observed?.gaps ?? []));
+    const whyNoLinks = options.packetFaults === undefined ? options.whyNoLinks : SWITCH_READS_NO_CALLS;
+    if (whyNoLinks !== undefined) this.noteUnreadCalls(whyNoLinks, options.haveLinksFailed);
+    this.#ports = new Map(places.map(({ name, outline }) => [name, insidePorts(outline)]));
+    this.#containers = new Map(places.map(({ name, container }) => [name, container.created.Name.replace(/^\//, '')]));
+    const modes = new Map(places.map(({ name, container }) => [`container:${container.created.Id}`, name]));
+    this.#networkOwners = new Map(
+      places.map(({ name, container }) => [name, modes.get(container.created.HostConfig.NetworkMode ?? '')]),
+    );
+    this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
+    const prepared = async (member: string): Promise<ComposeServiceMember> => {
+      const server = this.server(member);
+      server.assertWasSound();
+      await server.rememberPorts();
+      if (server.isRunning) await this.tellLinks(member, 'stopping');
+      return server;
+    };
+    this.processes = {
+      ...this.processes,
+      crash: async (member) => (await prepared(member)).kill(),
+      shutDown: async (member) => (await prepared(member)).stop(),
+      restart: async (member) => {
+        await this.server(member).start();
+        await this.tellLinks(member, 'started');
+        this.#noteSidecarsOf(member);
+      },
+      seenOfReturn: (member) => seenOfReturn(this.server(member).container),
+    };
+    const waitsMs = [
+      ...places.map(({ definition }) => definition.readyWithin),
+      ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
+    ];
+    // Cap the time, because Node fires a timer at once if its delay is too long.
+    this.#upWithinMs = Math.min(COMPOSE_WITHIN_MS + sum(waitsMs), 2 ** 30);
+    this.#jobs = created
+      .filter(({ outline }) => outline.isJob)
+      .map(({ name, container, outline }) => {
+        const [logFile, withinMs] = [this.#logOf(name), outline.settings.readyWithin];
+        return new Job({ container, logFile, clock, withinMs, stopping: this.#stopping.signal });
+      });
+  }
+
+  /** Name of a member's container. */
+  containerName(member: string): string {
+    return known(this.#containers.get(member), `no such member: ${member}`);
+  }
+
+  /** Resolves when all members are ready, and all jobs and set-up commands have succeeded. @throws LaunchError */
+  override async start(): Promise<void> {
+    await (this.#networkStart = this.#startSwitch().then(() => this.#startLinks()));
+    this.#stopping.signal.throwIfAborted();
+    const started = Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
+    await Promise.all([started, this.#setUp(started)]);
+    await this.#connectSwitch();
+    await this.#connectLinks();
+  }
+
+  /** After a failed start: whether links that only read calls may be the cause. Call this before `stop`. */
+  async mayLinksHaveCaused({ message }: Error): Promise<boolean> {
+    if (this.#options.observed === undefined || this.#options.linkNetworks === undefined) return false;
+    const report = await this.#links?.observed?.take().catch(() => undefined);
+    // A link opens a port a moment after its member.
+    return report === undefined || report.edges.length > 0 || /\n.*refused/is.test(message);
+  }
+
+  /** Kills all containers without a grace period: their data is removed anyway, and many containers ignore their stop signal. */
+  override async stop(): Promise<void> {
+    this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
+    this.#options.project.cancel();
+    await this.closeClients();
+    await this.#networkStart?.catch(() => {});
+    await this.#switch?.stop();
+    await Promise.all([...[...this.servers.values(), ...this.#jobs].map((server) => server.kill()), this.#links?.stop()]);
+    await this.#options.remove();
+    await super.stop();
+    await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
+  }
+
+  protected override async tellLinks(member: string, change: MemberChange): Promise<void> {
+    await this.#links?.follow(member, change);
+  }
+
+  protected memberOf(_place: ComposePlace, common: Member): Member {
+    return common;
+  }
+
+  protected portOf({ outline }: ComposePlace, port: string): number {
+    return known(insidePorts(outline)[port], `there is a port '${port}'`);
+  }
+
+  protected peerAddress(to: ComposePlace, port: string): string {
+    return `${to.name}:${this.portOf(to, port)}`;
+  }
+
+  protected makeServer({ name, definition, outline, container }: ComposePlace, member: Member): ComposeServiceMember {
+    const { project, front, onNote, isEngineWatched } = this.#options;
+    return new ComposeServiceMember({
+      member,
+      service: definition,
+      outline,
+      isFront: outline.name === front,
+      isEngineWatched,
+      project,
+      container,
+      stopping: this.#stopping.signal,
+      logFile: this.#logOf(name),
+      clock: this.clock,
+      onEvent: this.report,
+      onNote: (note) => {
+        this.notes.push(note);
+        onNote(note);
+      },
+    });
+  }
+
+  /**
+   * Starts the project with a time limit, because a member that has not started has no running timeout of its own.
+   * @throws LaunchError
+   */
+  async #up(): Promise<void> {
+    const problem = `the run has not started all services after ${formatDuration(this.#upWithinMs)}: it still waits for a condition in depends_on`;
+    const { project } = this.#options;
+    const startables = this.#created.map(({ name, container, start: { needs, isByCompose } }) => ({
+      name,
+      needs,
+      start: async () => {
+        this.#stopping.signal.throwIfAborted();
+        await container.start(isByCompose ? () => project.startAlone(name) : undefined);
+      },
+      reach: (condition: string) => this.#reach(container, condition),
+    }));
+    try {
+      await withTimeout(this.clock, this.#upWithinMs, startInOrder(startables), () => {
+        throw new LaunchError(problem);
+      });
+    } catch (error) {
+      if (errorMessage(error).includes('its dependency'))
+        await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
+      throw error;
+    }
+  }
+
+  #setUp(started: Promise<unknown>): Promise<void> {
+    const memberOf = (service: string) =>
+      this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? '');
+    return runSetupCommands(this.#options.setup ?? [], { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
+  }
+
+  /** See `Startable.reach`. */
+  async #reach(container: ServiceContainer, condition: string): Promise<string | undefined> {
+    const { signal } = this.#stopping;
+    if (condition === 'service_completed_successfully') {
+      const code = await container.exitCode(signal);
+      return code === 0 ? undefined : `ended with exit code ${code}`;
+    }
+    if (condition === 'service_healthy') {
+      if (!hasHealthCheck(container.created)) return 'has no health check, which the condition service_healthy requires';
+      const health = await poll(this.clock, { intervalMs: HEALTH_POLL_MS, signal }, async () => {
+        const now = await (this.servers.get(container.member)?.health.read() ?? container.inspect().then(healthOf));
+        return (now.status !== 'starting' || now.hasEnded) && now;
+      });
+      if (health?.status !== 'healthy') return health?.hasEnded === true ? 'has ended' : `is unhealthy: ${health?.last}`;
+    }
+    await this.tellLinks(container.member, 'started');
+    return undefined;
+  }
+
+  async #startLinks(): Promise<void> {
+    const { project, linkNetworks, seed = 0, logFolder, clock, callReading, observed } = this.#options;
+    if (linkNetworks === undefined) return;
+    this.#links = await ContainerLinks.start({
+      engine: project.engine,
+      owner: project.name,
+      members: this.#reachable().map((member) => ({ ...member, networks: linkNetworks.get(member.id) ?? [] })),
+      relayAddresses: this.#options.relayAddresses,
+      seed,
+      logFolder,
+      clock,
+      callReading,
+      observation: this.observation,
+      onlyTo: observed && new Set([...observed.targets.values()].flat()),
+      report: this.report,
+      signal: this.#stopping.signal,
+    });
+  }
+
+  async #connectLinks(): Promise<void> {
+    const links = this.#links;
+    if (links === undefined) return;
+    await Promise.all(this.members.map(({ id }) => links.follow(id, 'started')));
+    this.calls = links.observed;
+    this.readLinkTimes = () => links.readTimes();
+    if (this.#options.observed !== undefined) return;
+    this.network = links;
+    this.proxies = true;
+    if (this.#options.callReading !== undefined) this.requests = links;
+    this.#leadLoadThrough(links);
+  }
+
+  /** Returns the members, with the ports that the load may connect to. */
+  #reachable(): SwitchedMember[] {
+    return [...this.#ports].map(([id, { [MAIN_PORT]: port }]) => ({
+      id,
+      container: this.containerName(id),
+      ports: port === undefined ? [] : [port],
+    }));
+  }
+
+  async #startSwitch(): Promise<void> {
+    const { project, packetFaults: faults, seed = 0, logFolder, clock } = this.#options;
+    if (faults === undefined) return;
+    this.#switch = await ContainerSwitch.start({
+      engine: project.engine,
+      owner: project.name,
+      members: this.#reachable(),
+      faults,
+      seed,
+      logFolder,
+      clock,
+      signal: this.#stopping.signal,
+    });
+  }
+
+  /** Routes the load and the members' traffic through the switch, the helper container that applies network faults. */
+  async #connectSwitch(): Promise<void> {
+    const carrier = this.#switch;
+    if (carrier === undefined) return;
+    await carrier.connect(this.report);
+    this.network = carrier;
+    this.sockets = carrier.sockets;
+    this.processes = carrier.following(this.processes);
+    this.#leadLoadThrough(carrier);
+  }
+
+  #leadLoadThrough(carrier: ContainerSwitch | ContainerLinks): void {
+    this.members = this.members.map((member) => {
+      const entrance = carrier.endpointOf(member.id, this.#ports.get(member.id)?.[MAIN_PORT] ?? 0);
+      return entrance === undefined ? member : { ...member, ...memberAt(member.id, entrance, member.directEndpoint) };
+    });
+  }
+
+  /** A container gets a new network namespace at each start. A sidecar stays in the old one, as it does outside a run. */
+  #noteSidecarsOf(member: string): void {
+    for (const [sidecar, owner] of this.#networkOwners) {
+      const note = `${sidecar} shares the network of ${member}, and has had none since ${member} was started again. Restart ${sidecar} too, with a fault \`restart\` after that`;
+      if (owner !== member || this.notes.includes(note)) continue;
+      this.notes.push(note);
+      this.#options.onNote(note);
+    }
+  }
+
+  #logOf(name: string): string {
+    return join(this.#options.logFolder, `${name}.log`);
+  }
+}
+
+/** Describes a restart for a proof. Data in a tmpfs is lost when the container exits. */
+function seenOfReturn({ created: { HostConfig: config, Mounts: mounts } }: ServiceContainer): string {
+  const mounted = mounts.filter(({ Type: type }) => type === 'tmpfs').map(({ Destination: place }) => place);
+  const lost = [...new Set([...Object.keys(config.Tmpfs ?? {}), ...mounted])];
+  return lost.length === 0 ? 'came back on its data' : `came back without what it had in ${lost.join(', ')} (tmpfs)`;
+}
+
+/** Returns the ports inside a service's containers that the harness must reach, by name. */
+export function insidePorts({ ports: [main], settings, isJob }: ServiceOutline): Readonly<Record<string, number>> {
+  return isJob ? {} : { ...(main !== undefined && { [MAIN_PORT]: main }), ...settings.ports };
+}
+
+function placeOf(created: Created): ComposePlace {
+  const { name: service, members, settings } = created.outline;
+  const facts = created.container.created;
+  const { StopSignal: signal, StopTimeout: graceS = 10 } = facts.Config as { StopSignal?: string; StopTimeout?: number };
+  const definition: CommonDefinition = {
+    count: members.length,
+    after: [],
+    ready: 'started',
+    readyWithin: settings.readyWithin ?? READY_WITHIN_MS + healthBudgetMs(facts),
+    stop: { signal: signal === 'SIGINT' || signal === 'SIGQUIT' ? signal : 'SIGTERM', grace: graceS * 1_000 },
+    role: settings.role,
+  };
+  return { ...created, service, definition };
+}

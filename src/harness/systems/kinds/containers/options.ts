@@ -1,0 +1,101 @@
+// Options for systems of containers, as scenarios write them.
+
+import { z } from 'zod';
+import { aFunction, integer, oneOf, options, text } from '../../../options/options.ts';
+import {
+  COMMAND,
+  command,
+  type CommonService,
+  commonOptions,
+  forMember,
+  type ForMember,
+  type Member,
+  RESTART_POLICIES,
+  serviceName,
+  servicesSchema,
+  type SupervisedService,
+  type ValidService,
+} from '../../services/options.ts';
+import type { CallableService } from '../../services/callable-service.ts';
+
+/** The methods that the harness needs from a Testcontainers container. Modules such as PostgreSqlContainer have them too. */
+export interface TestContainer {
+  start(): Promise<unknown>;
+  withEnvironment(environment: Record<string, string>): unknown;
+}
+
+export interface ContainerService extends CommonService, SupervisedService {
+  /** Name of the image. It is pulled if it is missing. */
+  readonly image?: string;
+  /**
+   * Replaces `image`: `() => new PostgreSqlContainer('postgres:18')`. The harness sets the name,
+   * the network and the published ports.
+   */
+  readonly container?: (member: Member) => TestContainer;
+  /** Arguments for the image's entry point. Default: those of the image. */
+  readonly command?: ForMember<readonly string[]>;
+  /** Port on which the service listens inside its container. */
+  readonly port?: number;
+  /** Additional ports that other services or the load connect to, by name. */
+  readonly ports?: Readonly<Record<string, number>>;
+}
+
+export interface ContainerSettings {
+  /**
+   * How network faults are applied. 'packets': to all traffic between containers, by a privileged helper container. 'links': only
+   * to connections to `address()`, by proxies. Default: packets, or links where packets are not possible.
+   */
+  readonly network?: 'packets' | 'links';
+}
+
+export interface Containers extends ContainerSettings {
+  readonly kind: 'containers';
+  /** The containers, by the names of their services. */
+  readonly services: Readonly<Record<string, CallableService<ContainerService>>>;
+}
+
+/**
+ * A system of containers on its own network. Needs a Docker engine. The run starts them in the
+ * order in which they need one another, and then removes them with their volumes. The load's paths
+ * go to the last service.
+ * @example
+ * ```ts
+ * import { containers } from '@windtunnel/harness/scenario';
+ * const system = containers({ cache: { image: 'redis:8', port: 6379 } });
+ * ```
+ */
+export function containers(services: Readonly<Record<string, ContainerService>>, settings: ContainerSettings = {}): Containers {
+  return { ...settings, kind: 'containers', services };
+}
+
+const port = () => integer(1, 65_535);
+
+const service = options(
+  {
+    ...commonOptions<Member>(),
+    image: text('the name of an image').optional(),
+    container: aFunction<NonNullable<ContainerService['container']>>().optional(),
+    command: forMember(command, COMMAND).optional(),
+    restart: oneOf(...RESTART_POLICIES).default('no'),
+    port: port().optional(),
+    ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').default({}),
+  },
+  "a service such as { image: 'redis:8', port: 6379 }",
+).superRefine(({ image, container, port: main, ready }, context) => {
+  const refuse = (message: string) => context.addIssue({ code: 'custom', message });
+  if ((image === undefined) === (container === undefined))
+    refuse("needs either an image or a container, such as { image: 'redis:8' }");
+  if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
+    refuse("needs the port that it listens on, such as { port: 6379 }; for one that listens nowhere there is ready: 'started'");
+});
+
+export type ContainerServiceDefinition = z.output<typeof service>;
+
+export interface ValidContainers {
+  readonly kind: 'containers';
+  readonly network?: 'packets' | 'links' | undefined;
+  /** The services. There is at least one. */
+  readonly services: readonly ValidService<ContainerServiceDefinition>[];
+}
+
+export const containersSchema = servicesSchema('containers', service, { network: oneOf('packets', 'links').optional() });

@@ -1,0 +1,73 @@
+import { dirname, resolve } from 'node:path';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { readSavedTextSync } from '../../../../runtime/saved-text.ts';
+import { ScenarioError, text } from '../../../options/options.ts';
+import { defineSystem } from '../../made-system.ts';
+import { processes, type Service } from './options.ts';
+
+/** The platform sends requests to this process type. */
+const WEB = 'web';
+/** Runs once, before `web` starts. */
+const RELEASE = 'release';
+
+/**
+ * The programs of a Procfile, as Heroku, Foreman and Dokku start them: each line is a service with
+ * its port in PORT. Requests go to `web`, and `release` runs before it starts. The working
+ * directory is the folder of the Procfile.
+ * @example
+ * ```ts
+ * import { procfile } from '@windtunnel/harness/scenario';
+ * const system = procfile({});
+ * ```
+ */
+export const procfile = defineSystem({
+  kind: 'procfile',
+  summary: 'the programs of a Procfile, each line a service; requests go to `web`',
+  options: {
+    /** Path, relative to the folder of the scenario file. Default 'Procfile'. */
+    file: text('a path').default('Procfile'),
+  },
+  made({ file }, { folder }) {
+    const path = resolve(folder, file);
+    const lines = linesOf(path);
+    const commands = new Map(lines);
+    const release = commands.get(RELEASE);
+    const others = lines.filter(([name]) => name !== WEB && name !== RELEASE);
+    const web = commands.get(WEB);
+    const cwd = dirname(path);
+    return processes({
+      ...Object.fromEntries(others.map(([name, command]) => [name.replaceAll('_', '-'), serviceOf(command, cwd, 'started')])),
+      // `web` comes last, because requests that name only a path go to the last service.
+      ...(web !== undefined && {
+        [WEB]: { ...serviceOf(web, cwd, 'tcp'), ...(release !== undefined && { prepare: () => shell(release) }) },
+      }),
+    });
+  },
+});
+
+function serviceOf(command: string, cwd: string, ready: 'tcp' | 'started'): Service {
+  return { command: shell(command), cwd, ready };
+}
+
+const shell = (command: string) => ['/bin/sh', '-c', command];
+
+/** Parses a Procfile into pairs of process name and command. @throws ScenarioError */
+function linesOf(path: string): (readonly [string, string])[] {
+  const all = readLines(path).flatMap((line, at) => {
+    if (/^\s*(#|$)/.test(line)) return [];
+    const [, name, command] = /^([A-Za-z][\w-]*):\s*(\S.*)$/.exec(line) ?? [];
+    if (name === undefined || command === undefined)
+      throw new ScenarioError([`${path}:${at + 1}: must be a name and a command such as 'web: node server.js', not '${line}'`]);
+    return [[name.toLowerCase(), command] as const];
+  });
+  if (all.length === 0) throw new ScenarioError([`${path} names no program`]);
+  return all;
+}
+
+function readLines(path: string): string[] {
+  try {
+    return readSavedTextSync(path).split(/\r\n?|\n/);
+  } catch (error) {
+    throw new ScenarioError([`cannot read the Procfile: ${errorMessage(error)}`], { cause: error });
+  }
+}
