@@ -1,7 +1,7 @@
 // Compares two load generators round by round. A machine's speed drifts, but hardly within one round, so the ratios of single rounds
 // vary much less than the rates do.
 
-import { estimateDifference } from '../../src/harness/benchmarks/compare/signed-rank.ts';
+import { estimateDifference } from '../../src/harness/compare/statistics/signed-rank.ts';
 
 const CONFIDENCE = 0.95;
 /** The most rounds for which the interval can be computed. */

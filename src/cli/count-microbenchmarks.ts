@@ -4,7 +4,7 @@ import { systemClock } from '../runtime/clock.ts';
 import { inLanes } from '../runtime/lanes.ts';
 import { Random } from '../runtime/random.ts';
 import { hideSecrets } from '../runtime/secrets.ts';
-import { COUNT_SEEDS } from '../harness/benchmarks/compare/instructions.ts';
+import { COUNT_SEEDS } from '../harness/compare/figures/instructions.ts';
 import { listBenchmarks, type Selection } from '../harness/gate/subjects/benchmarks/benchmarks.ts';
 import { countingLanes, countInstructions } from '../harness/benchmarks/micro/instructions/count.ts';
 import { serveVitest } from '../harness/benchmarks/micro/runners/vitest-servers.ts';

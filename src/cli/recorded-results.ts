@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { applyRenamings } from '../harness/benchmarks/micro/renamings.ts';
-import type { Recorded } from '../harness/benchmarks/compare/trends.ts';
+import type { Recorded } from '../harness/compare/trends/trends.ts';
 import { withCurrentIds } from '../harness/benchmarks/micro/former-ids.ts';
 import { readRenamings } from '../harness/gate/subjects/benchmarks/pairing.ts';
 import { ResultError } from '../harness/result/storage/error.ts';

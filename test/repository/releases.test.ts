@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { allCommands } from '../../src/cli/main.ts';
 import { ADVICE, compareWithList, exportedValues, flagsOf, jsonFields } from './testing/public-names.ts';
 import { windtunnelHere } from '../../src/cli/testing/windtunnel.ts';
-import { loadOf } from '../../src/harness/benchmarks/compare/configurations.ts';
+import { loadOf } from '../../src/harness/compare/recorded/configurations.ts';
 import { readAccepted } from '../../src/harness/gate/lists/accepted.ts';
 import { listGates, readGate } from '../../src/harness/gate/gate-files.ts';
 import { readRenamings } from '../../src/harness/gate/subjects/benchmarks/pairing.ts';

@@ -2,10 +2,10 @@
 
 import { join, resolve } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
-import { type ComparedSide, pairScenarios } from '../../harness/benchmarks/compare/choose-results.ts';
-import { compareRuns } from '../../harness/benchmarks/compare/compare.ts';
-import { compareRecordings } from '../../harness/benchmarks/compare/recordings.ts';
-import type { ComparisonScope } from '../../harness/benchmarks/compare/scope.ts';
+import { type ComparedSide, pairScenarios } from '../../harness/compare/recorded/choose-results.ts';
+import { compareRuns } from '../../harness/compare/recorded/compare.ts';
+import { compareRecordings } from '../../harness/compare/recorded/recordings.ts';
+import type { ComparisonScope } from '../../harness/compare/recorded/scope.ts';
 import { readRecorded, type Recording } from '../../harness/benchmarks/formats/recording.ts';
 import { renderComparisonPage } from '../../harness/report/page/comparison-page.ts';
 import { writePageFile } from '../../harness/report/page/write-page.ts';

@@ -5,7 +5,7 @@ import { every, systemClock } from '../../runtime/clock.ts';
 import { formatDuration, parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
-import type { GateProgress } from '../../harness/gate/rounds/play-rounds.ts';
+import type { GateProgress } from '../../harness/compare/rounds/play-rounds.ts';
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
 import type { Shard } from '../../harness/gate/shard.ts';

@@ -1,8 +1,8 @@
 // `windtunnel history`: shows all recorded results as series over time.
 
 import { join } from 'node:path';
-import { listCommitsSince, readCommitGraph } from '../../harness/benchmarks/compare/commit-graph.ts';
-import { commitOf, type Recorded, trendsOf } from '../../harness/benchmarks/compare/trends.ts';
+import { listCommitsSince, readCommitGraph } from '../../harness/compare/trends/commit-graph.ts';
+import { commitOf, type Recorded, trendsOf } from '../../harness/compare/trends/trends.ts';
 import { readRecorded } from '../../harness/benchmarks/formats/recording.ts';
 import { listGates, readGate } from '../../harness/gate/gate-files.ts';
 import { renderTrendsPage } from '../../harness/report/page/trends-page.ts';

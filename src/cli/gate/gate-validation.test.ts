@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { RULE } from '../../harness/benchmarks/compare/gate-validation.ts';
+import { RULE } from '../../harness/compare/rounds/gate-validation.ts';
 import type { Validation } from '../../harness/result/documents/gate-validation.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 

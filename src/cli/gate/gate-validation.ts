@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { RULE, summariseValidation } from '../../harness/benchmarks/compare/gate-validation.ts';
+import { RULE, summariseValidation } from '../../harness/compare/rounds/gate-validation.ts';
 import { readValidations, validateGate } from '../../harness/gate/validation/validation.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { renderValidation } from '../../harness/report/text/gate/validation-text.ts';

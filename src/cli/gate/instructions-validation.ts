@@ -7,7 +7,7 @@ import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { judgeInstructions } from '../../harness/benchmarks/compare/instructions.ts';
+import { judgeInstructions } from '../../harness/compare/figures/instructions.ts';
 import { CORPUS_NAMES, validateInstructions } from '../../harness/gate/validation/instructions-validation.ts';
 import { renderCountingTries } from '../../harness/report/text/gate/instructions-validation-text.ts';
 import { plainDeep } from '../../harness/report/text/layout/text.ts';

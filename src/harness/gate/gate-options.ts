@@ -1,7 +1,7 @@
 // The options of one gate.
 
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { PlayOptions } from './rounds/play-rounds.ts';
+import type { PlayOptions } from '../compare/rounds/play-rounds.ts';
 import type { Shard } from './shard.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
 

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { GateSubject } from '../result/documents/gate.ts';
 import { sampleServiceGate } from '../report/text/testing/sample-gate.ts';
-import type { Experiment } from './rounds/experiment.ts';
+import type { Experiment } from '../compare/rounds/experiment.ts';
 import { concludeGate } from './gate-verdict.ts';
 import { budgetFor } from './gate.ts';
-import { subjectsOf } from './rounds/judge-series.ts';
+import { subjectsOf } from '../compare/rounds/judge-series.ts';
 import { doubtIfDiluted } from './subjects/benchmarks/benchmark-subjects.ts';
-import type { Series } from './rounds/play-rounds.ts';
+import type { Series } from '../compare/rounds/play-rounds.ts';
 
 /** Ten rounds, all close to a ratio of HEAD to BASE. */
 const rounds = (ratio: number) => Array.from({ length: 10 }, (_, at) => Math.log(ratio) + (at - 4.5) / 1_000);

@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { compareRuns } from '../../../src/harness/benchmarks/compare/compare.ts';
+import { compareRuns } from '../../../src/harness/compare/recorded/compare.ts';
 import { known } from '../../../src/runtime/assert.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { formatLatency, formatRate } from '../../../src/runtime/numbers.ts';

@@ -4,8 +4,8 @@
 import { z } from 'zod';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { MIN_CHANGE } from '../../benchmarks/compare/gate-rule.ts';
-import { MIN_COUNTED_CHANGE } from '../../benchmarks/compare/instructions.ts';
+import { MIN_CHANGE } from '../../compare/rounds/gate-rule.ts';
+import { MIN_COUNTED_CHANGE } from '../../compare/figures/instructions.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';

@@ -9,7 +9,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { HARNESS_SERVICE } from '../../../telemetry/resource.ts';
-import { estimateDifference } from '../../benchmarks/compare/signed-rank.ts';
+import { estimateDifference } from '../../compare/statistics/signed-rank.ts';
 import { type Observer, type ObserverCost, OBSERVERS, type RatioEstimate } from '../../result/schema.ts';
 import type { TraceOptions } from '../../run/run-traces.ts';
 import { runRound, type VariantRun } from './round.ts';

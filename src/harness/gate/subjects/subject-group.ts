@@ -6,7 +6,7 @@ import type { Question } from '../../result/parts/questions.ts';
 import type { GateOptions } from '../gate-options.ts';
 import type { AcceptedGap } from '../lists/accepted.ts';
 import type { GateLists } from '../lists/listed-ids.ts';
-import type { Experiment } from '../rounds/experiment.ts';
+import type { Experiment } from '../../compare/rounds/experiment.ts';
 import type { Trees } from '../trees/trees.ts';
 import type { Renaming } from './benchmarks/pairing.ts';
 

@@ -10,7 +10,7 @@ import { serveVitest } from '../../benchmarks/micro/runners/vitest-servers.ts';
 import { markUnread, showsReads, wasRead } from './access-times.ts';
 import type { CommonBenchmark } from '../subjects/benchmarks/benchmarks.ts';
 import { type ChangedPath, findChangedPaths } from './changed-files.ts';
-import type { Surroundings } from '../rounds/experiment.ts';
+import type { Surroundings } from '../../compare/rounds/experiment.ts';
 import { isWithin } from './copy-folder.ts';
 import { type Side, SIDES } from '../subjects/benchmarks/paired-round.ts';
 import { BenchmarkProcess } from '../subjects/benchmarks/benchmark-process.ts';

@@ -12,7 +12,7 @@ import { countingLanes, countInstructions, requireValgrind } from '../../benchma
 import type { InstructionCount } from '../../benchmarks/micro/instructions/protocol.ts';
 import { captureEnvironment } from '../../result/environment.ts';
 import type { InstructionsValidation } from '../../result/documents/instructions-validation.ts';
-import { ExperimentError } from '../rounds/experiment.ts';
+import { ExperimentError } from '../../compare/rounds/experiment.ts';
 import { countSides } from '../subjects/benchmarks/counted-subjects.ts';
 import { makeGateFolder } from '../gate-folder.ts';
 import { CORPUS, CORPUS_FILE, ITEMS, writeCorpusTree } from './instructions-corpus.ts';

@@ -10,7 +10,7 @@ import { sourcePath } from '../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../runtime/program.ts';
 import { Random } from '../../../runtime/random.ts';
 import { createCleanup } from '../../../runtime/clean-up.ts';
-import { RULE } from '../../benchmarks/compare/gate-validation.ts';
+import { RULE } from '../../compare/rounds/gate-validation.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { captureEnvironment } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
@@ -21,12 +21,12 @@ import {
   type ValidationGate,
   validationSchema,
 } from '../../result/documents/gate-validation.ts';
-import { pinnableCores, pinned } from '../rounds/cores.ts';
+import { pinnableCores, pinned } from '../subjects/cores.ts';
 import type { PairedSamples, Projects } from '../subjects/benchmarks/paired-round.ts';
 import { BenchmarkExperiment } from '../subjects/benchmarks/benchmark-experiment.ts';
 import { listBenchmarks } from '../subjects/benchmarks/benchmarks.ts';
 import { makeGateFolder } from '../gate-folder.ts';
-import { playRounds } from '../rounds/play-rounds.ts';
+import { playRounds } from '../../compare/rounds/play-rounds.ts';
 import type { Injection } from '../subjects/benchmarks/injection.ts';
 import { prepareTrees } from '../trees/trees.ts';
 

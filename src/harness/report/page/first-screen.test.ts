@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { compareRuns } from '../../benchmarks/compare/compare.ts';
+import { compareRuns } from '../../compare/recorded/compare.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { latencyOf } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { trendsOf } from '../../benchmarks/compare/trends.ts';
+import { trendsOf } from '../../compare/trends/trends.ts';
 import type { Run } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import type { PageData } from './client/chart-data.ts';

@@ -5,8 +5,8 @@ import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
 import { pathForTree } from '../../../../runtime/tree-path.ts';
 import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
-import { moveToCore, pinned } from '../../rounds/cores.ts';
-import { ExperimentError } from '../../rounds/experiment.ts';
+import { moveToCore, pinned } from '../cores.ts';
+import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkReply, BenchmarkCommand } from './benchmark-protocol.ts';
 
 /** A benchmark threw, or its process exited or stopped responding. The message names the side. */

@@ -5,7 +5,7 @@ import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
 import { leastChangeFor } from '../../lists/thresholds.ts';
-import { ExperimentError } from '../../rounds/experiment.ts';
+import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { isInShard } from '../../shard.ts';
 import { findUnaffected } from '../../trees/affected.ts';
 import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';

@@ -7,7 +7,7 @@ import type { Counts } from '../../../benchmarks/micro/benchmark.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
-import { IdleError, type Surroundings } from '../../rounds/experiment.ts';
+import { IdleError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, BenchmarkSide, Projects, Side } from './paired-round.ts';
 import { BenchmarkProcessError, BenchmarkProcess } from './benchmark-process.ts';
 import type { BenchmarkReply } from './benchmark-protocol.ts';

@@ -3,15 +3,15 @@
 import { known } from '../../../../runtime/assert.ts';
 import { inLanes } from '../../../../runtime/lanes.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { HARMLESS } from '../../../benchmarks/compare/gate-rule.ts';
-import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../benchmarks/compare/instructions.ts';
+import { HARMLESS } from '../../../compare/rounds/gate-rule.ts';
+import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../compare/figures/instructions.ts';
 import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
 import type { InstructionCount } from '../../../benchmarks/micro/instructions/protocol.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import type { BenchmarkExperiment } from './benchmark-experiment.ts';
-import { ExperimentError, IdleError } from '../../rounds/experiment.ts';
+import { ExperimentError, IdleError } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from './paired-round.ts';
-import type { PlayOptions } from '../../rounds/play-rounds.ts';
+import type { PlayOptions } from '../../../compare/rounds/play-rounds.ts';
 
 export interface CountedSides extends Readonly<Record<Side, readonly number[]>> {
   readonly judgement: CountJudgement;

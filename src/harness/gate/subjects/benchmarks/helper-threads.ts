@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../../runtime/attempt.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { processTree, threadsOf } from '../../rounds/cores.ts';
+import { processTree, threadsOf } from '../cores.ts';
 
 /**
  * Finds the current helpers, except V8's background threads, which normally run on other cores.

@@ -3,7 +3,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { Surroundings } from '../../rounds/experiment.ts';
+import type { Surroundings } from '../../../compare/rounds/experiment.ts';
 import { BenchmarkProcess } from './benchmark-process.ts';
 import type { Injected, Sample } from './benchmark-protocol.ts';
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
 import { sum } from '../../../../runtime/sum.ts';
 import type { GrownFunction } from '../../../result/documents/gate.ts';
-import type { Surroundings } from '../../rounds/experiment.ts';
+import type { Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, Side } from './paired-round.ts';
 import { BenchmarkProcess } from './benchmark-process.ts';
 

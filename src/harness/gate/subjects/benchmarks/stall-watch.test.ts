@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { medianOf } from '../../../../runtime/median.ts';
 import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import { subjectsOf } from '../../rounds/judge-series.ts';
-import type { Experiment } from '../../rounds/experiment.ts';
-import { playRounds } from '../../rounds/play-rounds.ts';
+import { subjectsOf } from '../../../compare/rounds/judge-series.ts';
+import type { Experiment } from '../../../compare/rounds/experiment.ts';
+import { playRounds } from '../../../compare/rounds/play-rounds.ts';
 import { meanOf, samplesFor } from './paired-round.ts';
 import { StallWatch } from './stall-watch.ts';
 

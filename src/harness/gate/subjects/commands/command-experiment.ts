@@ -3,12 +3,12 @@
 // because its benchmarks may use several.
 
 import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { LOOKS } from '../../../benchmarks/compare/gate-rule.ts';
+import { LOOKS } from '../../../compare/rounds/gate-rule.ts';
 import { CARGO_BENCH } from '../../../benchmarks/formats/cargo.ts';
 import type { Figure, Figures } from '../../../benchmarks/formats/figures.ts';
 import { figureId, makeCommonNames } from '../../../benchmarks/formats/names.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
-import { type Experiment, ExperimentError, type Metric, type Pair } from '../../rounds/experiment.ts';
+import { type Experiment, ExperimentError, type Metric, type Pair } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import type { Renaming } from '../benchmarks/pairing.ts';
 import { type CommandOptions, NoFiguresError, runCommand } from './run-command.ts';

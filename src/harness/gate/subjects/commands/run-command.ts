@@ -18,7 +18,7 @@ import {
   readFigures,
 } from '../../../benchmarks/formats/figures.ts';
 import { ResultError } from '../../../result/storage/error.ts';
-import { ExperimentError } from '../../rounds/experiment.ts';
+import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import type { Tree } from '../../trees/trees.ts';
 
 /** Placeholder for the file that a command writes its figures to. */

@@ -1,7 +1,7 @@
 // Runs work on the sides of a scenario, and names the side that fails.
 
 import { errorMessage } from '../../../../runtime/error-message.ts';
-import { ExperimentError, type Surroundings } from '../../rounds/experiment.ts';
+import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 
 /** Awaits the work of one side. @throws ExperimentError that names the side; the signal's reason when aborted */

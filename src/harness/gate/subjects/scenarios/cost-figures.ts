@@ -1,8 +1,8 @@
 // Computes what a request costs each service: CPU time, memory, statements and calls.
 
 import { sum } from '../../../../runtime/sum.ts';
-import { countLimit } from '../../../benchmarks/compare/count-rule.ts';
-import { GROWN } from '../../../benchmarks/compare/gate-rule.ts';
+import { countLimit } from '../../../compare/figures/count-rule.ts';
+import { GROWN } from '../../../compare/rounds/gate-rule.ts';
 import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
-import { ExperimentError, type Surroundings } from '../../rounds/experiment.ts';
+import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';

@@ -1,8 +1,8 @@
 // Selects the times and failures that the gate compares from a scenario's result.
 
 import { sum } from '../../../../runtime/sum.ts';
-import { HUGE } from '../../../benchmarks/compare/gate-rule.ts';
-import { mergeTimes, type RequestRow, requestRows } from '../../../benchmarks/compare/request-rows.ts';
+import { HUGE } from '../../../compare/rounds/gate-rule.ts';
+import { mergeTimes, type RequestRow, requestRows } from '../../../compare/figures/request-rows.ts';
 import { tally } from '../../../result/parts/subjects.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';

@@ -11,7 +11,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { blamesSystem } from '../../../verdict/blame.ts';
 import { findFailedSubject, isWarning, reasonsFor } from '../../../verdict/decide.ts';
 import { findSpoiled } from '../../../verdict/lateness.ts';
-import { DisturbedError, ExperimentError, ViolationError } from '../../rounds/experiment.ts';
+import { DisturbedError, ExperimentError, ViolationError } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 
 type RouteId = Pick<SentRequest, 'load' | 'operation'>;

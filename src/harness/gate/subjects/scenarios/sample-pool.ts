@@ -3,7 +3,7 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { aggregate } from '../../../load/statistics/aggregate.ts';
-import type { Pair } from '../../rounds/experiment.ts';
+import type { Pair } from '../../../compare/rounds/experiment.ts';
 import type { Figure } from './figure.ts';
 
 export class SamplePool {

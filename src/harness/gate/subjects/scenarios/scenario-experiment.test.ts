@@ -13,7 +13,7 @@ import { sampleRun } from '../../../result/testing/sample-run.ts';
 import type { RunScenarioOptions } from '../../../run/run.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
 import { REASON_KINDS, withReason } from '../../../verdict/testing/every-reason.ts';
-import { ExperimentError, DisturbedError, ViolationError } from '../../rounds/experiment.ts';
+import { ExperimentError, DisturbedError, ViolationError } from '../../../compare/rounds/experiment.ts';
 import { explainSlower } from './explain-slower.ts';
 import { ScenarioExperiment } from './scenario-experiment.ts';
 import { SHOP } from './testing/simulated-service.ts';

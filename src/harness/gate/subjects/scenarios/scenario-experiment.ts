@@ -17,7 +17,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { cleanUp, createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
-import { growthOf } from '../../../benchmarks/compare/grown-parts.ts';
+import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -37,7 +37,7 @@ import {
   type Pair,
   type RoundKind,
   type Surroundings,
-} from '../../rounds/experiment.ts';
+} from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from './both-sides.ts';
 import { CallCounter } from './call-counter.ts';

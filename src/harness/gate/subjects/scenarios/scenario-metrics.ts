@@ -2,13 +2,13 @@
 
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { HUGE, type Leap } from '../../../benchmarks/compare/gate-rule.ts';
+import { HUGE, type Leap } from '../../../compare/rounds/gate-rule.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import type { PlannedQuestion } from '../../../result/parts/questions.ts';
 import { idWithPath } from '../../../result/shown-names.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
-import { isClearSlowdown, type Metric, type Pair } from '../../rounds/experiment.ts';
-import { FIRST_LOOK } from '../../rounds/play-rounds.ts';
+import { isClearSlowdown, type Metric, type Pair } from '../../../compare/rounds/experiment.ts';
+import { FIRST_LOOK } from '../../../compare/rounds/play-rounds.ts';
 import type { LateRoute } from './counts/late-routes.ts';
 import type { Figure } from './figure.ts';
 import { expectedMedian } from './request-figures.ts';

@@ -10,7 +10,7 @@ import { isBlocking } from '../../../verdict/questions.ts';
 import type { FailingRequest } from '../../gate-options.ts';
 import { accept } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
-import { ExperimentError } from '../../rounds/experiment.ts';
+import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { isInShard } from '../../shard.ts';
 import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
 import { alwaysFails, type CountedRoute, isCompared } from './counts/counted-routes.ts';

@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import { sum } from '../../../../runtime/sum.ts';
-import { selectLargest } from '../../../benchmarks/compare/count-rule.ts';
+import { selectLargest } from '../../../compare/figures/count-rule.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 

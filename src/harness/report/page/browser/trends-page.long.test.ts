@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { trendsOf } from '../../../benchmarks/compare/trends.ts';
+import { trendsOf } from '../../../compare/trends/trends.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { isThereChromium, startChromium, WITHIN } from '../testing/chromium.ts';
 import { renderTrendsPage } from '../trends-page.ts';

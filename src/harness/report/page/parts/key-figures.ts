@@ -6,7 +6,7 @@ import { subjectNoun } from '../../text/figures/figure-row.ts';
 import { figureRows } from '../../text/figures/figure-rows.ts';
 import { asRequests } from '../../text/figures/request-view.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
-import { mergeTimes } from '../../../benchmarks/compare/request-rows.ts';
+import { mergeTimes } from '../../../compare/figures/request-rows.ts';
 import type { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import { percentilesMs } from '../../../result/parts/latency.ts';
 import type { Headline, ScenarioResult, Second } from '../../../result/schema.ts';

@@ -2,7 +2,7 @@
 
 import { formatBytes, formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { meanResponseBytes } from '../../../benchmarks/compare/request-rows.ts';
+import { meanResponseBytes } from '../../../compare/figures/request-rows.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from '../../text/figures/figure-row.ts';
 import { figureRows } from '../../text/figures/figure-rows.ts';

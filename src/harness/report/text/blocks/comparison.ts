@@ -2,7 +2,7 @@
 
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import type { Allocation, Comparison, Measurement } from '../../../result/documents/comparison.ts';
-import { COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
+import { COUNT_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
 import { describeComparisonCoverage } from '../comparison/comparison-coverage.ts';
 import { describeGaps, listFailures, listRemedies, outcomeBlock } from '../comparison/answers.ts';
 import {

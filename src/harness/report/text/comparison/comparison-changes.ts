@@ -1,6 +1,6 @@
 // Describes the rows of a comparison as changes.
 
-import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
+import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import {
   type Comparison,
   type CountComparison,

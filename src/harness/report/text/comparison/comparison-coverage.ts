@@ -1,7 +1,7 @@
 // The last line of a comparison, which says how much was compared and judged.
 
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
-import { isCompared, UNCHECKED_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
+import { isCompared, UNCHECKED_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
 import type { Comparison } from '../../../result/documents/comparison.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
 

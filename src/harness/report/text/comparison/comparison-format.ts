@@ -1,9 +1,9 @@
 // Formats the numbers and sentences of a comparison, for its blocks and its page.
 
-import { isCompared } from '../../../benchmarks/compare/comparison-questions.ts';
-import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
+import { isCompared } from '../../../compare/recorded/comparison-questions.ts';
+import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
-import { levelsAround } from '../../../benchmarks/compare/regressions.ts';
+import { levelsAround } from '../../../compare/trends/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
 import { QUANTITY_WORDS } from './change.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { compareRuns } from '../../../benchmarks/compare/compare.ts';
-import { emptyRun, sample } from '../../../benchmarks/compare/testing/recordings.ts';
-import { trendsOf } from '../../../benchmarks/compare/trends.ts';
+import { compareRuns } from '../../../compare/recorded/compare.ts';
+import { emptyRun, sample } from '../../../compare/testing/recordings.ts';
+import { trendsOf } from '../../../compare/trends/trends.ts';
 import type { Measurement } from '../../../result/documents/comparison.ts';
 import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';

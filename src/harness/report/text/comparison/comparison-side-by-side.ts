@@ -1,8 +1,8 @@
 // Makes one report of several comparisons with the same BASE: one verdict, and one table with a column for each side.
 
 import { plural } from '../../../../runtime/numbers.ts';
-import { COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
-import { CLOSELY } from '../../../benchmarks/compare/judge.ts';
+import { COUNT_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
+import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import type { Comparison } from '../../../result/documents/comparison.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { describeComparisonCoverage } from './comparison-coverage.ts';

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { concludeComparison, COUNT_TOPIC } from '../../../benchmarks/compare/comparison-questions.ts';
+import { concludeComparison, COUNT_TOPIC } from '../../../compare/recorded/comparison-questions.ts';
 import { COMPARISON_VERSION, type Comparison, type Measurement } from '../../../result/documents/comparison.ts';
 import { renderComparisonMarkdown } from '../../formats/comparison-markdown.ts';
 import { renderComparison } from './comparison-text.ts';

@@ -1,9 +1,9 @@
 // `compare` and `history` on the requests of a script, whose iterations succeed whatever its requests do.
 
 import { expect, test } from 'vitest';
-import { compareRuns } from '../../../benchmarks/compare/compare.ts';
-import { findRegressions } from '../../../benchmarks/compare/regressions.ts';
-import { trendsOf } from '../../../benchmarks/compare/trends.ts';
+import { compareRuns } from '../../../compare/recorded/compare.ts';
+import { findRegressions } from '../../../compare/trends/regressions.ts';
+import { trendsOf } from '../../../compare/trends/trends.ts';
 import { comparisonSchema } from '../../../result/documents/comparison.ts';
 import { trendsSchema } from '../../../result/documents/trends.ts';
 import type { RouteCalls } from '../../../result/parts/calls.ts';

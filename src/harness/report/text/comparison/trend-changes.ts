@@ -1,8 +1,8 @@
 // Describes the changes of level in a history, and sums them up.
 
 import { plural } from '../../../../runtime/numbers.ts';
-import { judgeStep, levelsAround } from '../../../benchmarks/compare/regressions.ts';
-import { isMuchMore } from '../../../benchmarks/compare/request-counts.ts';
+import { judgeStep, levelsAround } from '../../../compare/trends/regressions.ts';
+import { isMuchMore } from '../../../compare/figures/request-counts.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { type Change, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { askWithoutRange } from '../../../benchmarks/compare/trend-questions.ts';
+import { askWithoutRange } from '../../../compare/trends/trend-questions.ts';
 import { type Trend, type Trends, TRENDS_VERSION } from '../../../result/documents/trends.ts';
 import { renderTrends } from './trends-text.ts';
 

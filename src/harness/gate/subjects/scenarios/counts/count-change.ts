@@ -2,8 +2,8 @@
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
-import type { CountedQuantity } from '../../../../benchmarks/compare/count-rule.ts';
-import { mannWhitney } from '../../../../benchmarks/compare/mann-whitney.ts';
+import type { CountedQuantity } from '../../../../compare/figures/count-rule.ts';
+import { mannWhitney } from '../../../../compare/statistics/mann-whitney.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import type { Edge } from '../../../../links/call-report.ts';

@@ -2,7 +2,7 @@
 
 import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
-import { findCountCauses } from '../../../../benchmarks/compare/count-rule.ts';
+import { findCountCauses } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
 import type { RequestWithTraffic } from '../../../../observe/calls/round-trips.ts';

@@ -2,7 +2,7 @@
 
 import { plural } from '../../../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../../../runtime/secrets.ts';
-import { countLimit, selectLargest } from '../../../../benchmarks/compare/count-rule.ts';
+import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
 import { linkName } from '../../../../result/parts/calls.ts';

@@ -5,7 +5,7 @@ import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { isRoute } from '../../../../links/route-names.ts';
-import { ExperimentError, type Surroundings } from '../../../rounds/experiment.ts';
+import { ExperimentError, type Surroundings } from '../../../../compare/rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { RunningSide } from '../running-side.ts';
 import { nameRoute } from './count-questions.ts';

@@ -5,7 +5,7 @@ import type { Clock } from '../../../../../runtime/clock.ts';
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
-import type { Surroundings } from '../../../rounds/experiment.ts';
+import type { Surroundings } from '../../../../compare/rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
 import type { RunningSide } from '../running-side.ts';

@@ -3,7 +3,7 @@
 import { lengthOf, totalMs, unionOf } from '../../../../../runtime/intervals.ts';
 import { medianOf } from '../../../../../runtime/median.ts';
 import { hideSecrets } from '../../../../../runtime/secrets.ts';
-import { selectLargest } from '../../../../benchmarks/compare/count-rule.ts';
+import { selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import { callKey } from '../../../../result/parts/calls.ts';

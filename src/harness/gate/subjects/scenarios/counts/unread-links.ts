@@ -1,7 +1,7 @@
 // Compares the round trips and bytes of a route on the links that could not be read.
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
-import { countLimit } from '../../../../benchmarks/compare/count-rule.ts';
+import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
 import type { RequestTraffic, RequestWithTraffic, TrafficAmount } from '../../../../observe/calls/round-trips.ts';

@@ -1,0 +1,163 @@
+import { expect, test } from 'vitest';
+import { renderComparisonMarkdown } from '../../report/formats/comparison-markdown.ts';
+import { renderComparisonPage } from '../../report/page/comparison-page.ts';
+import { renderComparison } from '../../report/text/comparison/comparison-text.ts';
+import { comparisonSchema } from '../../result/documents/comparison.ts';
+import { LatencyHistogram } from '../../result/statistics/histogram.ts';
+import type { CriticalPath, Run, ScenarioResult, Statistic } from '../../result/schema.ts';
+import { sampleRun } from '../../result/testing/sample-run.ts';
+import { compareRuns } from '../recorded/compare.ts';
+
+type Parts = Record<`${string}: ${string}`, readonly [ms: number, calls?: number]>;
+
+const SAMPLE = sampleRun();
+
+/** A run whose requests all spent their time like this. */
+function runOf(parts: Parts, more: Partial<ScenarioResult> = {}): Run {
+  const scenario = SAMPLE.scenarios[0] as ScenarioResult;
+  const ms = Object.values(parts).reduce((sum, [each]) => sum + each, 0);
+  const histogram = new LatencyHistogram();
+  for (let count = 0; count < 5_000; count++) histogram.record(ms * 1_000);
+  const statistic = scenario.statistics.at(-1) as Statistic;
+  const shares = Object.entries(parts).map(([part, [own, calls = 1]]) => ({ part, share: own / ms, calls }));
+  // Traces lie only near their percentile.
+  const criticalPaths = ['p50', 'p90', 'p99'].map(
+    (bucket) => ({ load: 'registers', phase: 'baseline', bucket, traces: 5, responseMs: 1.1 * ms, shares }) as CriticalPath,
+  );
+  const own: ScenarioResult = {
+    ...scenario,
+    statistics: [{ ...statistic, responseTime: { ...statistic.responseTime, histogram: histogram.encode() } }],
+    headline: [{ phase: 'baseline', ended: 5_000, failed: 0, dropped: 0, okPerSecond: 500, p50: ms, p99: ms }],
+    traces: { kept: 0, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, list: [], criticalPaths },
+    diagnosis: { findings: [], notKnown: [], summary: '' },
+    ...more,
+  };
+  return { ...SAMPLE, microbenchmarks: [], scenarios: [own] };
+}
+
+const BASE = runOf({ 'shop: SELECT ?': [7], 'pricing: GET /': [3] });
+const SLOW: Parts = { 'shop: SELECT ?': [10], 'pricing: GET /': [95] };
+const renderAgainstBase = (head: Run) =>
+  renderComparison(comparisonSchema.parse(compareRuns(BASE, head)), { colour: false, width: 140 });
+
+test('a large slowdown opens the comparison, with the part that grew', () => {
+  const text = renderAgainstBase(runOf(SLOW));
+  expect(text).toMatch(/^ {2}! up to 1[01] times slower; times are not gated \(exit code 0\)$/m);
+  expect(text).toContain('    - `steady` p99 +95.0ms: 92.0ms in `pricing: GET /`\n');
+  expect(text).not.toMatch(/✓|p90/);
+});
+
+test('one that cannot be judged gets no tick either', () => {
+  expect(renderAgainstBase(runOf(SLOW, { invalid: ['arrivals were dropped'] }))).toMatch(
+    /\? nothing gated got worse, but no time can be compared \(exit code 0\)/,
+  );
+  expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain(
+    '? nothing gated got worse, but no time',
+  );
+  expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [19], 'pricing: GET /': [3] }))).toContain(
+    '? up to 2.2 times slower, which two',
+  );
+});
+
+test('many more failures open the comparison, also where no threshold forbids them', () => {
+  const failing = (fail: number, parts: Parts = { 'shop: SELECT ?': [7], 'pricing: GET /': [3] }) =>
+    runOf(parts, { totals: { ...(BASE.scenarios[0] as ScenarioResult).totals, ok: 1_000 - fail, fail, info: 0 } });
+  const text = (base: Run, head: Run) =>
+    renderComparison(comparisonSchema.parse(compareRuns(base, head)), { colour: false, width: 140 });
+  expect(text(failing(0), failing(320))).toContain(
+    '! many more requests fail; failures are not gated (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
+  );
+  expect(text(failing(0), failing(320, SLOW))).toMatch(/! many more requests fail; up to 1[01] times slower; neither/);
+  expect(text(failing(400), failing(600))).toContain('! many more');
+  expect(renderComparisonMarkdown(compareRuns(failing(0), failing(20)))).toMatch(/^\*\*Windtunnel ⚠️ many more/);
+  for (const [base, head] of [
+    [0, 5],
+    [300, 320],
+    [320, 0],
+  ] as const)
+    expect(text(failing(base), failing(head))).toContain('✓');
+});
+
+test('a scenario that cannot be compared is named, also beside one that can', () => {
+  const beside = (run: Run): Run => ({
+    ...run,
+    scenarios: [...run.scenarios, { ...(BASE.scenarios[0] as ScenarioResult), name: 'other' }],
+  });
+  const few = new LatencyHistogram();
+  few.record(2_000_000);
+  const statistics = (BASE.scenarios[0] as ScenarioResult).statistics.map((each) => ({
+    ...each,
+    responseTime: { ...each.responseTime, histogram: few.encode() },
+  }));
+  for (const [more, reason, opening] of [
+    [
+      { invalid: ['late'] },
+      'INVALID in HEAD: late',
+      'nothing gated got worse, but not every scenario can be compared (exit code 0)',
+    ],
+    [
+      { statistics },
+      'too few samples in HEAD',
+      'up to 200 times slower, which two recordings cannot prove (exit code 0)\n    `steady cas` p50: 10.0ms → 2.0s (x200)',
+    ],
+  ] satisfies [Partial<ScenarioResult>, string, string][]) {
+    const comparison = compareRuns(beside(BASE), beside(runOf({ 'shop: SELECT ?': [10] }, more)));
+    expect(renderComparison(comparison, { colour: false, width: 140 })).toContain(
+      `? ${opening}\n    - \`steady\` cannot be compared: ${reason}\n`,
+    );
+  }
+});
+
+test("the machine's speed only weakens a scenario's change, and leaves a fixed rate alone", () => {
+  const compared = (ms: number, machine: number, executor = 'constant-arrival-rate') => {
+    const on = (time: number, speed: number): Run => ({
+      ...runOf({ 'shop: SELECT ?': [time] }, { configuration: { loads: { registers: { executor } } } }),
+      yardstick: {
+        version: 1,
+        arithmetic: speed,
+        allocation: speed,
+        memory: speed,
+        systemCall: speed,
+        fsync: speed,
+        loopback: speed,
+      },
+    });
+    const { measurements } = compareRuns(on(10, 1), on(ms, machine));
+    return { p50: measurements[0], rate: measurements.find(({ metric }) => metric === 'successes') };
+  };
+  for (const [ms, machine, corrected, verdict] of [
+    [80, 0.4, 8, 'slower'],
+    [80, 2, 4, 'slower'],
+    [30, 10, 1, 'inconclusive'],
+    [10, 0.4, 1, 'same'],
+    [2, 2, 0.2, 'faster'],
+  ] as const)
+    expect(compared(ms, machine).p50).toMatchObject({ corrected: expect.closeTo(corrected, 1) as number, verdict });
+  expect(compared(10, 0.4).rate).not.toHaveProperty('corrected');
+  expect(compared(10, 0.4, 'constant-vus').rate?.corrected).toBe(1);
+});
+
+test('the same times and quicker ones name no part', () => {
+  for (const ms of [8, 1]) {
+    const text = renderAgainstBase(runOf({ 'shop: SELECT ?': [ms], 'pricing: GET /': [3] }));
+    expect(text).toContain('✓ nothing gated got worse');
+    expect(text).not.toContain(' - ');
+  }
+});
+
+test('more calls and new findings are said, and stay text in markdown', () => {
+  const link = { to: 'log', member: 'shop' } as const;
+  const findings = [{ kind: 'n-plus-one', service: 'shop', sentence: '`shop` runs @all 60 times.', evidence: [], link }];
+  const head = runOf(
+    { 'shop: SELECT ?': [70, 60], 'pricing: GET /': [3] },
+    { diagnosis: { findings, notKnown: [], summary: '' } },
+  );
+  expect(renderAgainstBase(head)).toMatch(
+    /63\.0ms in `shop: SELECT \?` \(60 calls, 1 before\)\n {4}- new in HEAD: `shop` runs @all/,
+  );
+  const markdown = renderComparisonMarkdown(compareRuns(BASE, head));
+  expect(markdown).toMatch(/^\*\*Windtunnel ⚠️ up to 7\.3 times slower/);
+  expect(markdown).not.toContain('@all');
+  expect(renderComparisonPage([compareRuns(BASE, head)])).toContain('new in HEAD: <code>shop</code> runs');
+  expect(compareRuns(head, head).newFindings).toBeUndefined();
+});

@@ -1,0 +1,184 @@
+// Compares two results. Differences in time are only reported. Only wrong responses and exact counts, such as messages, can fail the comparison.
+
+import {
+  COMPARISON_VERSION,
+  type Comparison,
+  type CorrectnessComparison,
+  type Measurement,
+} from '../../result/documents/comparison.ts';
+import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts';
+import {
+  type ComparedSide,
+  type FromRun,
+  type Paired,
+  pairMicrobenchmarks,
+  pairScenarios,
+  splitPairs,
+} from './choose-results.ts';
+import {
+  askAboutBenchmark,
+  askAboutFiltered,
+  askAboutResults,
+  askAboutScenario,
+  combineVerdicts,
+  concludeComparison,
+  explainVerdict,
+} from './comparison-questions.ts';
+import { findLinkedSide } from './configurations.ts';
+import { environmentDifferences } from './environments.ts';
+import { growthOf } from '../figures/grown-parts.ts';
+import { CLEARLY, CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutChange } from './judge.ts';
+import { machineRatio, speedRatio } from './machine-speed.ts';
+import {
+  compareAllocations,
+  compareCounts,
+  compareInstructions,
+  compareMicrobenchmark,
+  countsMissing,
+  mayBeNeighbours,
+} from './microbenchmarks.ts';
+import { compareScenario, moreFailuresOf } from './scenarios.ts';
+import { acceptSkipped, type ComparisonScope } from './scope.ts';
+
+export function describeNoise(factor: number): string {
+  return `Times are reported, never gated. These runs were recorded separately, so differences below a factor of ${factor} may be noise.`;
+}
+
+/**
+ * If response times grew by at least this factor, the comparison lists the parts of a request that got slower. Two runs of the
+ * same code often differ by a smaller factor.
+ */
+const MIN_GROWTH = 1.5;
+
+/** Compares two runs, or all runs of two commits. They must come from `readRun`, which refuses other schemas. */
+export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSide, scope: ComparisonScope = {}): Comparison {
+  const [base, head] = [toSide(before), toSide(after)];
+  const [scenarios, benchmarks] = [pairScenarios(base, head), pairMicrobenchmarks(base, head)];
+  const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(scope.filter ?? '');
+  const questions = [
+    ...[base, head].flatMap(askAboutResults),
+    ...scenarios.map((each) => (isChosen(each) ? askAboutScenario(each, head) : askAboutFiltered(each.name))),
+    ...benchmarks.flatMap((each) => (isChosen(each) ? askAboutBenchmark(each, head) : askAboutFiltered(each.name))),
+  ];
+  const chosen = [...scenarios, ...benchmarks].filter(isChosen);
+  const common = chosen.filter((each) => each.base !== undefined && each.head !== undefined);
+  const [baseRun = base.runs[0], ...moreOfBase] = new Set(common.flatMap((each) => each.base?.run ?? []));
+  const [headRun = head.runs[0], ...moreOfHead] = new Set([...common, ...chosen].flatMap((each) => each.head?.run ?? []));
+  const machine = machineRatio(baseRun, headRun);
+  return concludeComparison(
+    {
+      schema: 'windtunnel-comparison',
+      schemaVersion: COMPARISON_VERSION,
+      base: sideOf(baseRun, moreOfBase),
+      head: sideOf(headRun, moreOfHead),
+      differences: environmentDifferences(baseRun.environment, headRun.environment),
+      onTimes: describeNoise(chooseFactor(baseRun, headRun)),
+      ...(machine !== undefined && { machine }),
+      ...compareFigures(scenarios.filter(isChosen), benchmarks.filter(isChosen)),
+    },
+    acceptSkipped(questions, scope.skip),
+  );
+}
+
+function toSide(side: Run | ComparedSide): ComparedSide {
+  return 'runs' in side ? side : { runs: [side] };
+}
+
+/** Returns the factor that a change must exceed to be called slower or faster. */
+function chooseFactor(base: Run, head: Run): number {
+  const isOtherMachine = environmentDifferences(base.environment, head.environment).some(({ matters }) => matters === 'much');
+  return isOtherMachine || machineRatio(base, head) === undefined ? CLEARLY_WITHOUT_YARDSTICK : CLEARLY;
+}
+
+function judgeBenchmark(
+  both: readonly [FromRun<Microbenchmark>, FromRun<Microbenchmark>],
+  drift: Comparison['drift'],
+): Measurement[] {
+  const [base, head] = both;
+  const machine = machineRatio(base.run, head.run);
+  const speed: MachineSpeed | undefined =
+    machine === undefined
+      ? drift && { ratio: drift.ratio, by: 'benchmarks' }
+      : { ratio: speedRatio(base.speed, head.speed) ?? machine, by: 'yardstick' };
+  const judged = compareMicrobenchmark(both).map((each) => judge(each, speed, chooseFactor(base.run, head.run)));
+  return mayBeNeighbours(both) ? judged.map(withoutChange) : judged;
+}
+
+type ComparedFigures = Omit<Comparison, 'schema' | 'schemaVersion' | 'base' | 'head' | 'differences' | 'onTimes' | 'exit'>;
+
+function compareFigures(
+  ofScenarios: readonly Paired<ScenarioResult>[],
+  ofMicro: readonly Paired<Microbenchmark>[],
+): ComparedFigures {
+  const [scenarios, micro] = [splitPairs(ofScenarios), splitPairs(ofMicro)];
+  const drift = driftOf(micro.both.flatMap(compareMicrobenchmark));
+  const ofBenchmarks = micro.both.flatMap((both) => judgeBenchmark(both, drift));
+  const compared = scenarios.both.map(([one, other]) => {
+    const ratio = machineRatio(one.run, other.run);
+    return compareScenario(
+      one,
+      other,
+      ratio === undefined ? undefined : { ratio, by: 'yardstick' },
+      chooseFactor(one.run, other.run),
+    );
+  });
+  const counts = micro.both.flatMap(([one, other]) => [
+    ...compareCounts([one, other]),
+    ...compareInstructions([one, other], [one.run.environment, other.run.environment]),
+  ]);
+  const correctness = scenarios.both.flatMap(compareCorrectness);
+  // Links add time and reveal calls. Neither is a change of the code.
+  const alike = scenarios.both.filter(([one, other]) => findLinkedSide(one, other) === undefined);
+  const growth = alike.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
+  const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
+  const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
+  const newFindings = alike.flatMap(newFindingsOf);
+  return {
+    ...(drift !== undefined && { drift }),
+    correctness,
+    measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],
+    ...(compared.length > 0 && { requests: compared.flatMap(({ requests }) => requests) }),
+    ...(uncounted.length > 0 && { uncounted }),
+    ...(growth.length > 0 && { growth }),
+    ...(moreFailures.length > 0 && { moreFailures }),
+    ...(newFindings.length > 0 && { newFindings }),
+    counts,
+    allocations: micro.both.flatMap(compareAllocations),
+    onlyInBase: [
+      ...micro.onlyInBase,
+      ...micro.both.flatMap(([one, other]) => countsMissing(one, other)),
+      ...scenarios.onlyInBase,
+      ...compared.flatMap((each) => each.onlyInBase),
+    ],
+    onlyInHead: [
+      ...micro.onlyInHead,
+      ...micro.both.flatMap(([one, other]) => countsMissing(other, one)),
+      ...scenarios.onlyInHead,
+      ...compared.flatMap((each) => each.onlyInHead),
+    ],
+  };
+}
+
+function compareCorrectness([base, head]: readonly [ScenarioResult, ScenarioResult]): CorrectnessComparison[] {
+  const [before, after] = [combineVerdicts(base), combineVerdicts(head)];
+  if (before === after && after !== 'violated') return [];
+  const reason = explainVerdict(head);
+  return [{ scenario: head.name, base: before, head: after, ...(reason !== undefined && { reason }) }];
+}
+
+/** Returns the findings that only HEAD has. Empty if BASE was recorded by a version without findings. */
+function newFindingsOf([base, head]: readonly [ScenarioResult, ScenarioResult]): NonNullable<Comparison['newFindings']> {
+  const known = base.diagnosis?.findings;
+  return (head.diagnosis?.findings ?? [])
+    .filter(({ kind, service }) => known?.every((each) => each.kind !== kind || each.service !== service) === true)
+    .map(({ kind, sentence }) => ({ scenario: head.name, kind, sentence }));
+}
+
+function sideOf({ id, startedAt, environment: { git } }: Run, others: readonly Run[]): Comparison['base'] {
+  return {
+    id,
+    startedAt,
+    ...(git !== undefined && { commit: git.commit, dirty: git.dirty }),
+    ...(others.length > 0 && { others: others.map((each) => each.id) }),
+  };
+}

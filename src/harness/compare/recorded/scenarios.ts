@@ -1,0 +1,180 @@
+// Compares one scenario between two results: the rows of its requests, and the figures that have a single value per run.
+
+import type { Comparison, Measurement, Quantity, RequestComparison } from '../../result/documents/comparison.ts';
+import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.ts';
+import { PERCENTILES } from '../../result/parts/latency.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { findFailedSubject } from '../../verdict/decide.ts';
+import { configurationDifferences, findLinkedSide, loadOf } from './configurations.ts';
+import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
+import { sides } from './microbenchmarks.ts';
+import { compareRequestCounts, isMuchMore } from '../figures/request-counts.ts';
+import { mergeTimes } from '../figures/request-rows.ts';
+import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
+
+/** Maximum number of configuration differences that are listed in the message about two incomparable runs. */
+const MAX_DIFFERENCES = 3;
+
+const SUCCESSES = 'successes';
+
+export interface ScenarioComparison {
+  readonly measurements: readonly Measurement[];
+  readonly requests: readonly RequestComparison[];
+  /** Whether calls changed, and a request that may have made them has no count of its own in both results. */
+  readonly hasUncounted: boolean;
+  /** Rows that only one result has, such as 'shop GET /cart'. */
+  readonly onlyInBase: readonly string[];
+  readonly onlyInHead: readonly string[];
+}
+
+/**
+ * Compares one scenario of two results.
+ * @param clearly the factor that a change must exceed; see `judge`
+ */
+export function compareScenario(
+  base: ScenarioResult,
+  head: ScenarioResult,
+  machine: MachineSpeed | undefined,
+  clearly: number | undefined,
+): ScenarioComparison {
+  const why = obstacleOf(base, head);
+  const [before, after] = [byId(base), byId(head)];
+  const rows = [...before].flatMap(([id, row]) => {
+    const other = after.get(id);
+    if (other === undefined) return [];
+    return [{ row, times: responseTimes(base.name, row, other), counts: compareRequestCounts(base.name, row, other) }];
+  });
+  const requests = rows.flatMap(({ counts }) => counts);
+  const machineFor = ({ metric }: Compared) => (metric === SUCCESSES && hasFixedRate(head) ? undefined : machine);
+  const judgeOne = (each: Compared): Measurement => judge(relate(each, why), machineFor(each), clearly);
+  const times = rows.flatMap(({ row, counts, times: own }) =>
+    own.map((each) => doubtImprovement(judgeOne(each), row.kind === 'request' ? counts : requests)),
+  );
+  // Older results lack some totals, which is no difference between the runs.
+  const onlyIn = (one: typeof before, other: typeof before): string[] =>
+    [...one.values()]
+      .filter(({ id, load, name }) => load !== undefined && name !== undefined && !other.has(id))
+      .map(({ label, labelWithPath = label }) => `${base.name} ${labelWithPath}`);
+  return {
+    measurements: [...times, ...singles(base, head).map(judgeOne)],
+    requests,
+    hasUncounted:
+      requests.some(({ causes }) => causes !== undefined) &&
+      rows.some(
+        ({ row: { id, kind, load, name, route } }) => kind === 'request' && load && name && !(route && after.get(id)?.route),
+      ),
+    onlyInBase: onlyIn(before, after),
+    onlyInHead: onlyIn(after, before),
+  };
+}
+
+/** A request that fails quickly shortens its iteration, and a slow one that times out leaves only the fast ones to be timed. */
+function doubtImprovement(measurement: Measurement, counts: readonly RequestComparison[]): Measurement {
+  const failsMore = counts.some(({ quantity, verdict }) => quantity === 'failures' && verdict === 'more');
+  if (measurement.verdict !== 'faster' || !failsMore) return measurement;
+  return { ...measurement, verdict: 'inconclusive', reason: 'many more requests fail in HEAD' };
+}
+
+/** Whether any load starts operations at a configured rate, which does not depend on the machine's speed. */
+function hasFixedRate({ configuration }: ScenarioResult): boolean {
+  const loads = (configuration['loads'] ?? {}) as Record<string, { readonly executor?: string } | null>;
+  return Object.values(loads).some((load) => String(load?.executor).endsWith('arrival-rate'));
+}
+
+/** Returns both failure rates if HEAD's is much higher, regardless of the scenario's thresholds. */
+export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonNullable<Comparison['moreFailures']> {
+  const ofOperations = ({ totals: { ok, fail, info } }: ScenarioResult): number => (fail + info) / (ok + fail + info || 1);
+  const ofRequests = ({ requests: [all] = [] }: ScenarioResult): number => (all ? all.failed / (all.count || 1) : NaN);
+  // An iteration may succeed although its requests fail, and the other way round.
+  return [ofRequests, ofOperations]
+    .map((shareOf) => ({ scenario: head.name, base: shareOf(base), head: shareOf(head) }))
+    .filter((each) => isMuchMore('failures', 100 * each.base, 100 * each.head))
+    .slice(0, 1);
+}
+
+/** Whether the run's own verdict found too many failures. */
+export function hasTooManyFailures(scenario: ScenarioResult): boolean {
+  return scenario.thresholds.some((each) => !each.passed && isAboutFailures(each)) || findFailedSubject(scenario) !== undefined;
+}
+
+/** Returns why the times of a run cannot be compared with any other. */
+export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
+  const { status, invalid, thresholds, casualties } = scenario;
+  if (status !== 'complete') return `${status} in ${side}`;
+  const [casualty] = unexcusedMemberFailures({ casualties });
+  if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
+  if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
+  if (scenario.lateness !== undefined) return `unreliable times in ${side}: ${scenario.lateness[0]}`;
+  // Only successes are timed, so a system that rejects much of its load would look fast.
+  const failures = thresholds.find((each) => !each.passed && isAboutFailures(each));
+  if (failures !== undefined) return `too many failures in ${side}: ${failures.metric} ${failures.threshold} did not hold`;
+  if (findFailedSubject(scenario) !== undefined) return `too many failures of one operation in ${side}`;
+  return undefined;
+}
+
+/** Why the results cannot be compared, whatever machines they come from. */
+function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefined {
+  const flaw = findFlaw(base, 'BASE') ?? findFlaw(head, 'HEAD');
+  if (flaw !== undefined) return flaw;
+  // A system that returns wrong responses can look fast too.
+  const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');
+  if (before && after) return 'responses were wrong in both';
+  if (before !== after) return `responses were wrong in ${after ? 'HEAD' : 'BASE'}`;
+  const differences = configurationDifferences(loadOf(base), loadOf(head));
+  const linked = findLinkedSide(base, head);
+  if (differences.length === 0)
+    return (
+      linked &&
+      `only the times of ${linked} went through links, which slow each call; record ${linked} with --read-calls off, or both again in the same way`
+    );
+  const more = differences.length - MAX_DIFFERENCES;
+  return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+}
+
+function byId(scenario: ScenarioResult): Map<string, IdentifiedRow> {
+  return new Map(identifyRows(scenario).map((row) => [row.id, row]));
+}
+
+function responseTimes(name: string, base: IdentifiedRow, head: IdentifiedRow): Compared[] {
+  const [before, after] = [percentilesOf(base), percentilesOf(head)];
+  return COMPARED_PERCENTILES.flatMap((word, at): Compared[] => {
+    const both = sides(before[at], after[at]);
+    if (both.base === undefined && both.head === undefined) return [];
+    return [{ kind: 'scenario', name, metric: `${head.id} ${word}`, ...nameRow(head), unit: 'ms', better: 'lower', ...both }];
+  });
+}
+
+/** A percentile needs enough samples for an interval. Without them only the median is kept, which then gets no verdict. */
+function percentilesOf({ cells, responseTime }: IdentifiedRow): (Quantity | undefined)[] {
+  const histogram = mergeTimes(cells);
+  return COMPARED_PERCENTILES.map((word) => {
+    const us = histogram.percentile(PERCENTILES[word]);
+    const interval = histogram.interval95(PERCENTILES[word]);
+    const value = responseTime?.[word];
+    if (us === undefined || interval === undefined) return word === 'p50' && value !== undefined ? { value } : undefined;
+    return { value: value ?? us / 1_000, interval95: [interval[0] / 1_000, interval[1] / 1_000] };
+  });
+}
+
+/** Returns the figures that have a single value per run. They have no confidence interval, and so get no verdict. */
+function singles(base: ScenarioResult, head: ScenarioResult): Compared[] {
+  const both = (metric: string, unit: 'ms' | 'per second', before?: number, after?: number): Compared[] => {
+    if (before === undefined || after === undefined) return [];
+    const better = unit === 'ms' ? 'lower' : 'higher';
+    return [{ kind: 'scenario', name: base.name, metric, unit, better, base: { value: before }, head: { value: after } }];
+  };
+  const ofHead = faultTimes(head.faults);
+  return [
+    ...both(SUCCESSES, 'per second', base.totals.okPerSecond, head.totals.okPerSecond),
+    ...both('knee', 'per second', base.saturation?.knee, head.saturation?.knee),
+    ...faultTimes(base.faults).flatMap(([metric, ms], at) => both(metric, 'ms', ms, ofHead[at]?.[1])),
+  ];
+}
+
+export function faultTimes(faults: ScenarioResult['faults']): (readonly [metric: string, ms: number | undefined])[] {
+  return faults.flatMap(({ kind, electionMs, firstWriteMs, recoveredMs }, at) => [
+    [`${kind} ${at + 1}: election`, electionMs],
+    [`${kind} ${at + 1}: first write`, firstWriteMs],
+    [`${kind} ${at + 1}: recovered`, recoveredMs],
+  ]);
+}

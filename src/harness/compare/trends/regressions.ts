@@ -1,0 +1,43 @@
+// Selects the changes in a history that `history --since` fails on.
+
+import { medianOf } from '../../../runtime/median.ts';
+import type { Trend, Trends } from '../../result/documents/trends.ts';
+import { isMuchMore } from '../figures/request-counts.ts';
+
+/** Smaller steps of measured values do not count, because among many series some always show one by chance. */
+const MIN_WORSENING = 1.1;
+
+/** @param isRecent whether a commit, as a result records it, is in the range of interest */
+export function findRegressions(
+  series: readonly Trend[],
+  isRecent: (commit: string) => boolean,
+): NonNullable<Trends['since']>['regressions'] {
+  return series.flatMap((trend, index) =>
+    (trend.changes ?? []).flatMap(({ at }, change) => {
+      const commit = trend.points[at]?.commit;
+      return judgeStep(trend, change) === 'worse' && commit !== undefined && isRecent(commit) ? [{ series: index, change }] : [];
+    }),
+  );
+}
+
+/** @param change an index into the changes of the series */
+export function judgeStep(trend: Trend, change: number): 'worse' | 'better' | 'small' {
+  const { quantity, better, unit } = trend;
+  if (quantity !== undefined) {
+    const [before, after] = levelsAround(trend, change);
+    return isMuchMore(quantity, before, after) ? 'worse' : isMuchMore(quantity, after, before) ? 'better' : 'small';
+  }
+  const ratio = trend.changes?.[change]?.ratio ?? 1;
+  const worsening = better === 'lower' ? ratio : 1 / ratio;
+  const limit = unit === 'per operation' ? 1 : MIN_WORSENING;
+  return worsening > limit ? 'worse' : worsening < 1 / limit ? 'better' : 'small';
+}
+
+/** Returns the medians before and after a change, as far as the neighbouring changes. An exact level is its first point. */
+export function levelsAround({ points, changes = [], exact }: Trend, change: number): [before: number, after: number] {
+  const level = (stretch: number): number => {
+    const values = points.slice(changes[stretch - 1]?.at, changes[stretch]?.at).map(({ value }) => value);
+    return medianOf(exact === true ? values.slice(0, 1) : values);
+  };
+  return [level(change), level(change + 1)];
+}
