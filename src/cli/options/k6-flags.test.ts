@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openPointFiles } from '../../harness/load/statistics/point-files.ts';
+import { openPointFiles } from '../../harness/load/statistics/files/point-files.ts';
 import { SCRIPT_FLAGS } from '../../harness/scenario/k6/given-variables.ts';
 import { loadScript, writeFiles } from '../../harness/scenario/k6/testing/run-script.ts';
 import { known } from '../../runtime/assert.ts';

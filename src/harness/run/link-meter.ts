@@ -4,7 +4,7 @@ import { type Clock, sleep } from '../../runtime/clock.ts';
 import { sum } from '../../runtime/sum.ts';
 import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
-import { RequestFilter } from '../load/statistics/request-filter.ts';
+import { RequestFilter } from '../load/statistics/timelines/request-filter.ts';
 import type { LinkCost } from '../result/parts/links.ts';
 import type { LinkTimes } from '../links/link-times.ts';
 

@@ -6,7 +6,7 @@ import { formatPercent } from '../../runtime/numbers.ts';
 import type { EndedRequest } from '../load/generators/single-requests.ts';
 import type { Ended } from '../load/statistics/ended.ts';
 import type { Listener } from '../load/statistics/recorder.ts';
-import { RequestFilter } from '../load/statistics/request-filter.ts';
+import { RequestFilter } from '../load/statistics/timelines/request-filter.ts';
 import { type CallAnalysis, analyseCalls } from '../observe/calls/call-analysis.ts';
 import { CallSums, type UnreadLink } from '../observe/calls/call-totals.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';

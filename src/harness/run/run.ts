@@ -12,8 +12,8 @@ import { checkHistories, checkInvariants, uncheckedHistories } from '../check/ch
 import { writeViolations } from '../check/output/violation-files.ts';
 import { findMemberFailures } from '../faults/members/member-failures.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
-import { openPointFiles } from '../load/statistics/point-files.ts';
-import { scriptNotes } from '../load/statistics/script-result.ts';
+import { openPointFiles } from '../load/statistics/files/point-files.ts';
+import { scriptNotes } from '../load/statistics/thresholds/script-result.ts';
 import { NO_LINKS } from '../observe/calls/call-threshold.ts';
 import type { Part } from '../systems/parts.ts';
 import { COUNTING_ONLY, packetFaultsOf } from '../faults/network/on-packets.ts';

@@ -6,22 +6,27 @@ import { sum } from '../../runtime/sum.ts';
 import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
 import type { FaultRecord } from '../faults/scheduling/schedule.ts';
 import { withUnseenLoad } from '../faults/proofs/unseen-load.ts';
-import { scriptResultOf } from '../load/statistics/script-result.ts';
+import { scriptResultOf } from '../load/statistics/thresholds/script-result.ts';
 import type { LoadSummary } from '../load/users/running-load.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import { observeCalls } from '../observe/calls/call-threshold.ts';
 import type { SystemWatch } from '../systems/watch.ts';
-import { UNAVAILABLE_GAP_MS } from '../load/statistics/availability.ts';
-import type { FaultFigures } from '../load/statistics/fault-figures.ts';
-import { headlineOf } from '../load/statistics/headline.ts';
-import { loadResults } from '../load/statistics/load-results.ts';
+import { UNAVAILABLE_GAP_MS } from '../load/statistics/faults/availability.ts';
+import type { FaultFigures } from '../load/statistics/faults/fault-figures.ts';
+import { headlineOf } from '../load/statistics/figures/headline.ts';
+import { loadResults } from '../load/statistics/figures/load-results.ts';
 import type { LoadTimes } from '../load/statistics/load-times.ts';
 import type { PlannedOperation } from '../workloads/operation.ts';
-import type { NetworkRecorder } from '../load/statistics/network-recorder.ts';
+import type { NetworkRecorder } from '../load/statistics/requests/network-recorder.ts';
 import { lengthOf } from '../load/statistics/rates.ts';
-import { requestFiguresOf } from '../load/statistics/request-figures.ts';
+import { requestFiguresOf } from '../load/statistics/figures/request-figures.ts';
 import type { Recorder } from '../load/statistics/recorder.ts';
-import { allThresholds, evaluateThresholds, type Knee, type LiveThresholds } from '../load/statistics/threshold-verdicts.ts';
+import {
+  allThresholds,
+  evaluateThresholds,
+  type Knee,
+  type LiveThresholds,
+} from '../load/statistics/thresholds/threshold-verdicts.ts';
 import { memberMetrics } from '../observe/metrics/member-charts.ts';
 import { figuresOf, type MemberSeries } from '../observe/metrics/member-metrics.ts';
 import { resourceFiguresOf } from '../observe/resources/resource-figures.ts';
@@ -52,7 +57,7 @@ import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
 import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInput } from '../verdict/lateness.ts';
-import { asRequests } from '../load/statistics/flow-figures.ts';
+import { asRequests } from '../load/statistics/figures/flow-figures.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {

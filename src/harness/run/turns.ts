@@ -3,8 +3,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Random } from '../../runtime/random.ts';
-import { type SampleSet, selectSamples } from '../load/statistics/threshold-samples.ts';
-import type { AnyThreshold } from '../load/statistics/threshold-verdicts.ts';
+import { type SampleSet, selectSamples } from '../load/statistics/thresholds/threshold-samples.ts';
+import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { givenNames } from '../scenario/k6/given-variables.ts';

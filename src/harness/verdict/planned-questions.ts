@@ -1,7 +1,7 @@
 // Lists the questions that a scenario asks, before it runs.
 
 import { subjectOf } from '../faults/scheduling/begin-fault.ts';
-import { allThresholds } from '../load/statistics/threshold-verdicts.ts';
+import { allThresholds } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import type { PlannedQuestion } from '../result/parts/questions.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { ScenarioTopics } from './scenario-topics.ts';

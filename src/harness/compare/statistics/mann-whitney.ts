@@ -3,7 +3,7 @@
 // depend on each other.
 
 import { assert } from '../../../runtime/assert.ts';
-import { upperTail } from '../../load/statistics/normal-distribution.ts';
+import { upperTail } from '../../load/statistics/distributions/normal-distribution.ts';
 
 /** Two-sided p, by the normal approximation with corrections for ties and continuity. */
 export function mannWhitney(one: readonly number[], other: readonly number[]): number {

@@ -4,7 +4,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { NetworkRecorder } from '../statistics/network-recorder.ts';
+import { NetworkRecorder } from '../statistics/requests/network-recorder.ts';
 import { Recorder } from '../statistics/recorder.ts';
 import { HarnessMetrics } from '../../observe/metrics/harness-metrics.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';

@@ -18,10 +18,10 @@ import type {
 import type { Tags } from '../../workloads/tags.ts';
 import type { LoadRecorder } from '../users/run-loads.ts';
 import { countedAs, type Ended } from '../statistics/ended.ts';
-import { MAX_MESSAGES } from '../statistics/failure-counts.ts';
+import { MAX_MESSAGES } from '../statistics/failures/failure-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
-import { SeenTags } from '../statistics/seen-tags.ts';
-import type { TagFilters } from '../statistics/tag-filters.ts';
+import { SeenTags } from '../statistics/tags/seen-tags.ts';
+import type { TagFilters } from '../statistics/tags/tag-filters.ts';
 
 /** The text fields of an ended operation. Operations that ended the same way share one label, which events refer to by index. */
 export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'code' | 'message' | 'stack'>;

@@ -28,7 +28,7 @@ import type { Recorder } from '../statistics/recorder.ts';
 import type { GeneratorInstrument, Second, WarmUp } from '../../result/schema.ts';
 import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
-import type { ActiveUsers } from '../statistics/user-counts.ts';
+import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import { EventBatchReader } from './event-batch.ts';
 import type { Agent } from './agents/agent.ts';
 import { withPackageAdvice } from './agents/agent-packages.ts';

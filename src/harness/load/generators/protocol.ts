@@ -18,7 +18,7 @@ import type { InitialData } from '../users/initial-reads.ts';
 import type { LoadSummary } from '../users/running-load.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
-import type { ActiveUsers } from '../statistics/user-counts.ts';
+import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import type { EndedRequest } from './single-requests.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';

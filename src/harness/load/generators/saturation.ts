@@ -6,7 +6,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { InstrumentLimits } from '../users/instrument.ts';
 import { perSecond } from '../statistics/rates.ts';
 import { percentilesMs } from '../../result/parts/latency.ts';
-import type { MeasuredStep } from '../statistics/step-recorder.ts';
+import type { MeasuredStep } from '../statistics/arrivals/step-recorder.ts';
 import { formatShare } from '../../../runtime/numbers.ts';
 import type { GeneratorInstrument, Saturation, ThresholdResult } from '../../result/schema.ts';
 import type { ValidSaturation } from '../../scenario/valid-scenario.ts';

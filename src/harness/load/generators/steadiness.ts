@@ -3,7 +3,7 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { medianOf } from '../../../runtime/median.ts';
-import { trendOf } from '../statistics/mann-kendall.ts';
+import { trendOf } from '../statistics/distributions/mann-kendall.ts';
 import type { Ended } from '../statistics/ended.ts';
 import type { Listener } from '../statistics/recorder.ts';
 import type { Steadiness } from '../../result/schema.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Phase } from '../../result/schema.ts';
-import { loadResults } from './load-results.ts';
+import { loadResults } from './figures/load-results.ts';
 import { LoadTimes } from './load-times.ts';
 import { Recorder } from './recorder.ts';
 import { scenarioOf } from '../users/testing/fake-server.ts';

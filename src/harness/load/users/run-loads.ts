@@ -12,7 +12,7 @@ import type { Invoke, Driver } from '../../workloads/driver.ts';
 import { LATE_FAILURE_WAIT_MS } from '../../workloads/late-failures.ts';
 import type { LoadEvent, PlannedOperation } from '../../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
-import type { ActiveUsers } from '../statistics/user-counts.ts';
+import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import { RunningLoad } from './running-load.ts';
 import type { LoadSummary, RunContext } from './running-load.ts';

@@ -2,7 +2,7 @@
 
 import { quantileOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
+import type { Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import type { Dependency } from '../../result/parts/calls.ts';
 import type { Aggregation, ThresholdTags } from '../../scenario/thresholds.ts';
 import type { LinkGap } from '../../links/call-report.ts';

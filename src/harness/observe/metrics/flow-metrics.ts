@@ -2,7 +2,7 @@
 
 import type { Series } from '../../../telemetry/histogram.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
-import type { Sample } from '../../load/statistics/sample-recorder.ts';
+import type { Sample } from '../../load/statistics/requests/sample-recorder.ts';
 import type { SeriesReaders } from './series-readers.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const;

@@ -4,7 +4,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { plural } from '../../../runtime/numbers.ts';
-import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
+import type { Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import { holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
 import { growthOf, type Step, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, valuesOf } from './member-series.ts';

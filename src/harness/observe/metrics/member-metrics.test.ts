@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { Observation } from '../../load/statistics/threshold-verdicts.ts';
+import type { Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import { holds, parseExpression, parseMetric, type Threshold } from '../../scenario/thresholds.ts';
 import { parseExposition } from './exposition.ts';
 import { memberMetrics } from './member-charts.ts';

@@ -1,6 +1,6 @@
 // Selects the members' metric series that thresholds refer to, and those that the report page may chart.
 
-import type { MemberFigures, Observation } from '../../load/statistics/threshold-verdicts.ts';
+import type { MemberFigures, Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import type { Threshold, ThresholdTags } from '../../scenario/thresholds.ts';

@@ -4,7 +4,7 @@ import { hideSecrets } from '../../../runtime/secrets.ts';
 import { HARNESS_METRICS } from '../../../telemetry/harness-metrics.ts';
 import type { Histogram, Series } from '../../../telemetry/histogram.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
-import { MAX_CODES } from '../../load/statistics/failure-counts.ts';
+import { MAX_CODES } from '../../load/statistics/failures/failure-counts.ts';
 import { NameLimit } from '../../load/statistics/name-limit.ts';
 import type { Outcome } from '../../result/schema.ts';
 import type { SeriesReaders } from './series-readers.ts';

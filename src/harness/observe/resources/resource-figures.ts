@@ -6,7 +6,7 @@ import type { MemberResources } from '../../result/parts/members.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import { RESOURCE_METRICS } from '../../scenario/resource-metrics.ts';
 import { type Aggregation, holds } from '../../scenario/thresholds.ts';
-import type { ResourceFigures } from '../../load/statistics/threshold-verdicts.ts';
+import type { ResourceFigures } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 
 interface Sample {
   readonly atMs: number;

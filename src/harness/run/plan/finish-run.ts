@@ -6,7 +6,7 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import { shortPath } from '../../../runtime/folders.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
-import type { RequestLog } from '../../load/statistics/request-log.ts';
+import type { RequestLog } from '../../load/statistics/files/request-log.ts';
 import { screen } from '../../report/formats/screen.ts';
 import { text } from '../../report/formats/text.ts';
 import type { Run } from '../../result/schema.ts';

@@ -3,7 +3,7 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { AgentsOptions } from '../../load/generators/agents/agents.ts';
-import type { RequestLog } from '../../load/statistics/request-log.ts';
+import type { RequestLog } from '../../load/statistics/files/request-log.ts';
 import type { MetricsServer } from '../../observe/metrics/metrics-server.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';

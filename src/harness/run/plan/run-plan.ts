@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { systemClock } from '../../../runtime/clock.ts';
 import { shortPath } from '../../../runtime/folders.ts';
 import { createCleanup } from '../../../runtime/clean-up.ts';
-import { RequestLog } from '../../load/statistics/request-log.ts';
+import { RequestLog } from '../../load/statistics/files/request-log.ts';
 import { serveMetrics } from '../../observe/metrics/metrics-server.ts';
 import { LiveUi } from '../display/live-ui.ts';
 import { enterNamespaces } from '../process/enter-namespaces.ts';

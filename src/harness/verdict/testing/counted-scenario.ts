@@ -5,7 +5,7 @@ import { isOperation, type SubjectId, tally } from '../../result/parts/subjects.
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { PhaseTracker } from '../../scenario/phases.ts';
 import { NOTHING_JUDGED } from '../../load/statistics/name-limit.ts';
-import { SubjectRecorder } from '../../load/statistics/subject-recorder.ts';
+import { SubjectRecorder } from '../../load/statistics/failures/subject-recorder.ts';
 import { defaultThresholds } from '../default-thresholds.ts';
 
 /** Tries of one subject, spread evenly over a time. The failures come first. */

@@ -1,7 +1,7 @@
 // A figure is one value that a round reads from one side of a scenario, with the rule by which the gate judges it.
 
 import { HUGE } from '../../../compare/rounds/gate-rule.ts';
-import type { SampleSet } from '../../../load/statistics/threshold-samples.ts';
+import type { SampleSet } from '../../../load/statistics/thresholds/threshold-samples.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { PlayedTurn } from '../../../run/turns.ts';
 import type { Aggregation } from '../../../scenario/thresholds.ts';

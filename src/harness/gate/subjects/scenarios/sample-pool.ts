@@ -2,7 +2,7 @@
 // stay independent.
 
 import { sum } from '../../../../runtime/sum.ts';
-import { aggregate } from '../../../load/statistics/aggregate.ts';
+import { aggregate } from '../../../load/statistics/distributions/aggregate.ts';
 import type { Pair } from '../../../compare/rounds/experiment.ts';
 import type { Figure } from './figure.ts';
 

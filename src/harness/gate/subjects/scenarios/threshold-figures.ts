@@ -2,9 +2,9 @@
 // apply their limits, which were written for another machine and a whole run.
 
 import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { aggregate } from '../../../load/statistics/aggregate.ts';
-import { isOnDistribution } from '../../../load/statistics/threshold-samples.ts';
-import { allThresholds, type AnyThreshold } from '../../../load/statistics/threshold-verdicts.ts';
+import { aggregate } from '../../../load/statistics/distributions/aggregate.ts';
+import { isOnDistribution } from '../../../load/statistics/thresholds/threshold-samples.ts';
+import { allThresholds, type AnyThreshold } from '../../../load/statistics/thresholds/threshold-verdicts.ts';
 import { isTime } from '../../../result/metric-names.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import type { Aggregation } from '../../../scenario/thresholds.ts';

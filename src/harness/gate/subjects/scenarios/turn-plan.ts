@@ -2,8 +2,8 @@
 
 import { formatRate, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { isOnDistribution } from '../../../load/statistics/threshold-samples.ts';
-import type { AnyThreshold } from '../../../load/statistics/threshold-verdicts.ts';
+import { isOnDistribution } from '../../../load/statistics/thresholds/threshold-samples.ts';
+import type { AnyThreshold } from '../../../load/statistics/thresholds/threshold-verdicts.ts';
 import { hasShare, isTime } from '../../../result/metric-names.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ScriptThreshold } from '../../../scenario/k6/valid-script.ts';
