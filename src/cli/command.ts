@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { known } from '../runtime/assert.ts';
-import { ExpectedError } from '../runtime/exit-code.ts';
+import { UsageError } from '../runtime/exit-code.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { didYouMeanFlag } from '../runtime/did-you-mean.ts';
 import { readSavedText } from '../runtime/saved-text.ts';
@@ -131,11 +131,6 @@ export interface CommandDefinition<Specs extends OptionSpecs> {
 }
 
 export type Command = Synopsis & CommandDefinition<OptionSpecs>;
-
-/** The command line is wrong. Exit code 1. */
-export class UsageError extends ExpectedError {
-  override readonly name = 'UsageError';
-}
 
 /**
  * Parses a command's arguments.

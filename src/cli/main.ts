@@ -1,10 +1,10 @@
 // The command line: finds the command, parses its flags, prints errors and sets the exit code.
 
 import '../runtime/node-22.ts';
-import { EXIT, ExpectedError } from '../runtime/exit-code.ts';
+import { EXIT, ExpectedError, UsageError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { version } from '../runtime/package-files.ts';
-import { beforeDashes, type Command, parseInvocation, UsageError } from './command.ts';
+import { beforeDashes, type Command, parseInvocation } from './command.ts';
 import { COMMANDS } from './commands/registry.ts';
 import { endProcess } from './end-process.ts';
 import { type HelpScope, helpOf } from './help.ts';

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { startProgram } from '../runtime/program.ts';
-import { UsageError } from './command.ts';
+import { UsageError } from '../runtime/exit-code.ts';
 
 /** Programs that open a file with the user's preferred application. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> = {

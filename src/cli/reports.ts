@@ -3,7 +3,8 @@
 import { basename, resolve } from 'node:path';
 import { REPORTERS } from '../harness/report/formats/registry.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
-import { type Invocation, list, type OptionSpec, UsageError } from './command.ts';
+import { type Invocation, list, type OptionSpec } from './command.ts';
+import { UsageError } from '../runtime/exit-code.ts';
 import { isPrinted, type Report } from '../harness/run/display/make-report.ts';
 
 const FORMATS = REPORTERS.map(({ name, makes, defaultFile = 'printed' }) => `${name} (${makes}, ${defaultFile})`);

@@ -2,14 +2,14 @@
 
 import { formatDuration, parseDuration } from '../runtime/duration.ts';
 import { freshSeed } from '../runtime/random.ts';
-import { EXIT } from '../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../runtime/exit-code.ts';
 import type { External, GrpcWorkload, HttpWorkload, ThresholdInput } from '../harness/scenario/scenario.ts';
 import { metricNameOf } from '../harness/result/metric-names.ts';
 import { hasSecrets } from '../harness/result/storage/secrets.ts';
 import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
-import { firstGiven, flag, grouped, type Invocation, list, type OptionSpecs, text, UsageError, wholeNumber } from './command.ts';
+import { firstGiven, flag, grouped, type Invocation, list, type OptionSpecs, text, wholeNumber } from './command.ts';
 import type { CONNECTION_OPTIONS } from './options/connection-options.ts';
 import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_TIMEOUT, durationOf, LOAD_SHAPE_OPTIONS, loadOf } from './options/load-options.ts';

@@ -25,3 +25,8 @@ export class ConfigurationError extends ExpectedError {
     return EXIT.configuration;
   }
 }
+
+/** The command line is wrong. Exit code 1. */
+export class UsageError extends ExpectedError {
+  override readonly name = 'UsageError';
+}

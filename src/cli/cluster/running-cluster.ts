@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClientAccess } from '../../runtime/grpc-access.ts';
 import { type AccessFiles, readAccess } from '../../reference/rpc/access-files.ts';
-import { type Invocation, type OptionSpec, text, type TextSpec, UsageError } from '../command.ts';
+import { type Invocation, type OptionSpec, text, type TextSpec } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 /** File in the data folder in which `cluster up` records the addresses. */
 export const ENDPOINTS_FILE = 'endpoints.json';

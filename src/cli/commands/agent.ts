@@ -2,12 +2,12 @@
 
 import { aborted } from 'node:util';
 import { AgentServer } from '../../harness/load/generators/agents/agent-server.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { version } from '../../runtime/package-files.ts';
 import { readSecret, userSecret } from '../../runtime/shared-secret.ts';
-import { type CommandDefinition, flag, type OptionSpecs, readNamedFile, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs, readNamedFile, text } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 const LISTEN = '127.0.0.1:7480';

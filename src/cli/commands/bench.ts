@@ -13,9 +13,9 @@ import {
   type Invocation,
   optionNames,
   type OptionSpecs,
-  UsageError,
   wholeNumber,
 } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import type { CommandPlan } from '../measure.ts';
 import {
   BENCHMARKS_OPTION,

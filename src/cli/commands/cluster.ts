@@ -1,7 +1,7 @@
 // `windtunnel cluster`: a cluster for experiments that keeps its data, and its operator's commands.
 
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { formatBytes } from '../../runtime/numbers.ts';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -16,7 +16,7 @@ import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
 import { prepareTls } from '../cluster/cluster-access.ts';
 import { bringBack } from '../cluster/cluster-restart.ts';
-import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import {
   ACCESS_OPTIONS,

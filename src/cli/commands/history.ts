@@ -12,7 +12,8 @@ import { renderSince, renderTrends } from '../../harness/report/text/comparison/
 import { ResultError } from '../../harness/result/storage/error.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { listRuns } from '../../harness/result/storage/find.ts';
-import { choice, type CommandDefinition, flag, type OptionSpecs, text, list, UsageError } from '../command.ts';
+import { choice, type CommandDefinition, flag, type OptionSpecs, text, list } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
 import { type LoadedResults, readEach, SKIP_OPTION, unifyIds } from '../recorded-results.ts';

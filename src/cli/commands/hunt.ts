@@ -13,9 +13,9 @@ import {
   type OptionName,
   type OptionSpecs,
   text,
-  UsageError,
   wholeNumber,
 } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { scenarioNameOf } from '../init/scenario-file.ts';

@@ -10,19 +10,11 @@ import { userImports } from '../../harness/systems/packaging/user-imports.ts';
 import { loadScenarios } from '../../harness/scenario/discover.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
-import {
-  type CommandDefinition,
-  type Invocation,
-  list,
-  type OptionName,
-  type OptionSpecs,
-  text,
-  UsageError,
-} from '../command.ts';
+import { type CommandDefinition, type Invocation, list, type OptionName, type OptionSpecs, text } from '../command.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 

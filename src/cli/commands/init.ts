@@ -1,7 +1,7 @@
 // `windtunnel init`: writes a scenario to start from, with comments on its options.
 
-import { EXIT } from '../../runtime/exit-code.ts';
-import { type CommandDefinition, firstGiven, flag, list, optionNames, parseInvocation, text, UsageError } from '../command.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
+import { type CommandDefinition, firstGiven, flag, list, optionNames, parseInvocation, text } from '../command.ts';
 import { grpc, grpcRequest } from './grpc.ts';
 import { http, httpRequest } from './http.ts';
 import { LOAD_OPTIONS, type Request, requestScenario, saveRequest } from '../request-scenario.ts';

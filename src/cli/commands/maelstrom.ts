@@ -5,22 +5,14 @@ import { join } from 'node:path';
 import { judge } from '../../harness/check/judge.ts';
 import { NodeProcess } from '../../maelstrom/node-process.ts';
 import { testNodes, type TestOutcome } from '../../maelstrom/test-run.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { Guard } from '../../harness/systems/members/guard.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { windtunnelProgram } from '../../runtime/package-files.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { exitOf } from './check.ts';
-import {
-  type CommandDefinition,
-  type Invocation,
-  type OptionName,
-  type OptionSpecs,
-  text,
-  UsageError,
-  wholeNumber,
-} from '../command.ts';
+import { type CommandDefinition, type Invocation, type OptionName, type OptionSpecs, text, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { formatCount } from '../../runtime/numbers.ts';

@@ -2,7 +2,8 @@
 
 import { parseDuration } from '../../runtime/duration.ts';
 import { requireValgrind } from '../../harness/benchmarks/micro/instructions/count.ts';
-import { type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
 
 const TIME = '1s';

@@ -1,7 +1,7 @@
 // `windtunnel node`: runs one node of a cluster. Launchers and the container image start it.
 
 import { createInterface } from 'node:readline';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { freshSeed, Random } from '../../runtime/random.ts';
 import { canariesOf } from '../../reference/node/canary.ts';
@@ -25,7 +25,6 @@ import {
   type OptionSpecs,
   readNamedFile,
   text,
-  UsageError,
   wholeNumber,
 } from '../command.ts';
 import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../cluster/node-trace-receiver.ts';

@@ -1,12 +1,12 @@
 // `windtunnel query 'SQL'`: runs SQL on a running cluster and prints a table or JSON.
 
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { createClient } from '../../reference/rpc/client.ts';
 import type { SqlValue } from '../../reference/store/bytes.ts';
 import type { ResultSet } from '../../reference/store/outcome.ts';
-import { type CommandDefinition, flag, type OptionSpecs, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type OptionSpecs, text } from '../command.ts';
 import { ACCESS_OPTIONS, clusterOf, DEFAULT_DATA_FOLDER } from '../cluster/running-cluster.ts';
 
 const TIMEOUT = '5s';

@@ -3,14 +3,14 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { html } from '../../harness/report/formats/html.ts';
 import { json } from '../../harness/report/formats/json.ts';
 import { openMetrics } from '../../harness/report/formats/openmetrics.ts';
 import { text as summary } from '../../harness/report/formats/text.ts';
 import { readRun } from '../../harness/result/storage/files.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
-import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { openPage } from '../open-page.ts';
 import { isPrinted, makeReport, prepareFiles, type Report } from '../../harness/run/display/make-report.ts';

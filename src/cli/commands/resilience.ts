@@ -11,9 +11,9 @@ import {
   type OptionName,
   type OptionSpecs,
   text,
-  UsageError,
   wholeNumber,
 } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { CURL_OPTIONS } from '../options/curl-options.ts';
 import { INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION } from '../inputs/input-options.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';

@@ -2,7 +2,7 @@
 
 import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
 import { checkFiles, listScenarios } from '../../harness/scenario/discover.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
@@ -16,7 +16,6 @@ import {
   groupsFirst,
   type Invocation,
   text,
-  UsageError,
   wholeNumber,
 } from '../command.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag } from '../inputs/input-options.ts';

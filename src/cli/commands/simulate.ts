@@ -3,10 +3,10 @@
 import { MUTANTS, type Mutant } from '../../simulate/mutants.ts';
 import { search, type SearchResult } from '../../simulate/search.ts';
 import { INVARIANTS } from '../../simulate/violation.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { freshSeed } from '../../runtime/random.ts';
-import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 
 const DEFAULT_SEEDS = 300;

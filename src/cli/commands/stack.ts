@@ -17,10 +17,10 @@ import {
 import { composeProgram } from '../../harness/systems/kinds/compose/compose-program.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { describeEnd, startProgram } from '../../runtime/program.ts';
 import { poll } from '../../runtime/wait.ts';
-import { type CommandDefinition, type OptionSpecs, UsageError, wholeNumber } from '../command.ts';
+import { type CommandDefinition, type OptionSpecs, wholeNumber } from '../command.ts';
 import { shortPath } from '../../runtime/folders.ts';
 
 const ACTIONS = ['up', 'write', 'status', 'down'];

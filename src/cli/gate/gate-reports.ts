@@ -14,7 +14,8 @@ import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
 import { isPrinted, prepareFiles, type Report } from '../../harness/run/display/make-report.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
-import { choice, UsageError } from '../command.ts';
+import { choice } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { reportsOf } from '../reports.ts';
 import { FORMATS, type GateInvocation, REPORTS } from './gate-options.ts';
 

@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { judgeInstructions } from '../../harness/compare/figures/instructions.ts';
 import { CORPUS_NAMES, validateInstructions } from '../../harness/gate/validation/instructions-validation.ts';
@@ -18,7 +18,7 @@ import {
   instructionsValidationSchema,
 } from '../../harness/result/documents/instructions-validation.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
-import { text, UsageError, wholeNumber } from '../command.ts';
+import { text, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { DEFAULT_TURNS, type GateInvocation } from './gate-options.ts';

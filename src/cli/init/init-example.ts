@@ -3,9 +3,8 @@
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { PACKAGE_ROOT } from '../../runtime/package-files.ts';
-import { UsageError } from '../command.ts';
 import { isInstalledFor } from './scenario-file.ts';
 
 /** An entry of examples/needs.json. */

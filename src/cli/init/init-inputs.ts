@@ -1,9 +1,8 @@
 // `windtunnel init SYSTEM LOAD`: writes the scenario that the other commands would run with the same arguments.
 
 import { existsSync } from 'node:fs';
-import { EXIT, ExpectedError } from '../../runtime/exit-code.ts';
+import { EXIT, ExpectedError, UsageError } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
-import { UsageError } from '../command.ts';
 import { nameScenario, writeInputSource } from '../inputs/input-source.ts';
 import { type DescribedInputs, findSizeOverrides } from '../inputs/inputs.ts';
 import { printNote } from '../inputs/load-inputs.ts';

@@ -1,6 +1,7 @@
 // The flags of `windtunnel init`.
 
-import { firstGiven, type Invocation, optionNames, type OptionSpecs, UsageError } from '../command.ts';
+import { firstGiven, type Invocation, optionNames, type OptionSpecs } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
 
 /** The flags that only `init` has. */

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { IS_CHECKOUT, PACKAGE_ROOT, sourcePath } from '../../runtime/package-files.ts';
 import { pathFromModule, realPath } from '../../runtime/real-path.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 /** Import path for projects that have installed the package. */
 export const PACKAGE = '@windtunnel/harness/scenario';

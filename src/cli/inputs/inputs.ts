@@ -2,7 +2,6 @@
 
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
 import type { SetupCommand } from '../../harness/systems/kinds/compose/options.ts';
-import type { OpenApiChoices } from '../options/openapi-options.ts';
 
 export interface ComposeInput {
   readonly kind: 'compose';
@@ -20,6 +19,16 @@ export interface ComposeInput {
 export type SystemInput = ComposeInput | { readonly kind: 'running'; readonly baseUrl: string };
 
 export type RequestHeaders = Readonly<Record<string, string>>;
+
+export interface OpenApiChoices {
+  readonly include?: readonly string[];
+  readonly exclude?: readonly string[];
+  /** Values of parameters and body fields, by name. */
+  readonly params?: ReadonlyMap<string, string>;
+  readonly login?: string | undefined;
+  readonly register?: string | undefined;
+  readonly writes?: boolean;
+}
 
 export interface OpenApiInput {
   readonly kind: 'openapi';

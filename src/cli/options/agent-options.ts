@@ -3,16 +3,8 @@
 import type { AgentsSource } from '../../harness/load/generators/agents/agents.ts';
 import { version } from '../../runtime/package-files.ts';
 import { userSecret } from '../../runtime/shared-secret.ts';
-import {
-  firstGiven,
-  grouped,
-  type Invocation,
-  type OptionName,
-  optionNames,
-  readNamedFile,
-  text,
-  UsageError,
-} from '../command.ts';
+import { firstGiven, grouped, type Invocation, type OptionName, optionNames, readNamedFile, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { KUBERNETES_OPTIONS, podsOf } from './kubernetes-options.ts';
 
 export const AGENT_OPTIONS = {

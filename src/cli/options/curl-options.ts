@@ -3,7 +3,8 @@
 
 import { isIP } from 'node:net';
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { grouped, type Invocation, type OptionSpecs, text, UsageError } from '../command.ts';
+import { grouped, type Invocation, type OptionSpecs, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 const IGNORED = 'changes nothing; for pasted commands';
 

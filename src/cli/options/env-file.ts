@@ -5,7 +5,8 @@ import { formatBytes } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { rememberTokens } from '../../runtime/secrets.ts';
 import { findTokens } from '../../runtime/tokens.ts';
-import { type Invocation, list, type OptionSpec, readNamedFile, UsageError } from '../command.ts';
+import { type Invocation, list, type OptionSpec, readNamedFile } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 export const ENV_FILE_OPTION = {
   multiple: true,

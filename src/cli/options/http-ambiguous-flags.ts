@@ -1,7 +1,8 @@
 // Refuses flags of `windtunnel http` that mean one thing in curl and another in load generators. With curl's meaning, they could
 // send unintended requests. Long flag names are not ambiguous.
 
-import { findUses, type Invocation, UsageError } from '../command.ts';
+import { findUses, type Invocation } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import type { CURL_OPTIONS } from './curl-options.ts';
 
 /** Matches the durations that autocannon, wrk and k6 take after -d: '10', '1.5s', '1m30s', '2 minutes'. */

@@ -3,7 +3,7 @@
 import { errorMessage } from '../../runtime/error-message.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { readSavedText } from '../../runtime/saved-text.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 /** Returns undefined if no cookie applies to this URL. @throws UsageError */
 export async function cookieHeaderOf(values: readonly string[], url: URL): Promise<string | undefined> {

@@ -2,7 +2,7 @@
 
 import { basename, extname } from 'node:path';
 import { encodeMultipart, type FormPart } from '../../harness/workloads/http/multipart.ts';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 export interface FormField {
   /** The flag's value, such as 'photo=@tea.png;type=image/png'. */

@@ -10,16 +10,8 @@ import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../runtime/clean-up.ts';
-import {
-  firstGiven,
-  flag,
-  grouped,
-  type Invocation,
-  optionNames,
-  type OptionSpecs,
-  readNamedFile,
-  UsageError,
-} from '../command.ts';
+import { firstGiven, flag, grouped, type Invocation, optionNames, type OptionSpecs, readNamedFile } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 /** A switch of k6 may have a value, as in --no-setup=false. */
 const SWITCH = { placeholder: 'true|false', valueIfMatches: /^(true|false)$/ } as const;

@@ -8,16 +8,8 @@ import { systemClock } from '../../runtime/clock.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { version } from '../../runtime/package-files.ts';
-import {
-  type Invocation,
-  list,
-  type OptionName,
-  type OptionSpecs,
-  text,
-  type TextSpec,
-  UsageError,
-  wholeNumber,
-} from '../command.ts';
+import { type Invocation, list, type OptionName, type OptionSpecs, text, type TextSpec, wholeNumber } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 const [CPU, MEMORY, START_LIMIT] = ['1', '512Mi', '5m'];
 

@@ -5,17 +5,8 @@ import { attempt } from '../../runtime/attempt.ts';
 import { parseDuration } from '../../runtime/duration.ts';
 import { plural } from '../../runtime/numbers.ts';
 import type { GrpcWorkload, HttpWorkload, Load } from '../../harness/scenario/scenario.ts';
-import {
-  firstGiven,
-  grouped,
-  type Invocation,
-  list,
-  type OptionName,
-  type OptionSpecs,
-  text,
-  UsageError,
-  wholeNumber,
-} from '../command.ts';
+import { firstGiven, grouped, type Invocation, list, type OptionName, type OptionSpecs, text, wholeNumber } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 export const DEFAULT_RATE = 100;
 export const DEFAULT_DURATION = '20s';

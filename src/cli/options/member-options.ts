@@ -2,7 +2,8 @@
 
 import { isMetricsUrl } from '../../harness/systems/found/metrics-paths.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { type Invocation, list, type OptionSpec, UsageError } from '../command.ts';
+import { type Invocation, list, type OptionSpec } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 export const CPU_PROFILE_OPTION = {
   aliases: ['profile'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { UsageError } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { metricsAddressOf } from './metrics-option.ts';
 
 const addressOf = (word?: string) => metricsAddressOf({ options: { 'metrics-port': word }, positionals: [] });

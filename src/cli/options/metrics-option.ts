@@ -2,7 +2,8 @@
 
 import type { ListenAddress } from '../../harness/observe/metrics/metrics-server.ts';
 import { shownUrl } from '../../runtime/hidden-values.ts';
-import { type Invocation, type OptionSpec, text, UsageError } from '../command.ts';
+import { type Invocation, type OptionSpec, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 const LOOPBACK = '127.0.0.1';
 

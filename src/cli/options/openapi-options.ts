@@ -1,6 +1,8 @@
 // The flags that shape a load from an OpenAPI document.
 
-import { flag, grouped, type Invocation, list, text, UsageError } from '../command.ts';
+import { flag, grouped, type Invocation, list, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
+import type { OpenApiChoices } from '../inputs/inputs.ts';
 
 export const OPENAPI_OPTIONS = grouped('OpenAPI', {
   include: {
@@ -18,16 +20,6 @@ export const OPENAPI_OPTIONS = grouped('OpenAPI', {
   register: { placeholder: 'PATH', description: 'operation that creates the account first' },
   writes: { description: 'also write to a system that the run did not start' },
 });
-
-export interface OpenApiChoices {
-  readonly include?: readonly string[];
-  readonly exclude?: readonly string[];
-  /** Values of parameters and body fields, by name. */
-  readonly params?: ReadonlyMap<string, string>;
-  readonly login?: string | undefined;
-  readonly register?: string | undefined;
-  readonly writes?: boolean;
-}
 
 /** @throws UsageError */
 export function readOpenApiOptions(invocation: Invocation<typeof OPENAPI_OPTIONS>): OpenApiChoices {

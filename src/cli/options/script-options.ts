@@ -6,7 +6,8 @@ import { findTokens } from '../../runtime/tokens.ts';
 import { GIVEN_NAMES, givenNames } from '../../harness/scenario/k6/given-variables.ts';
 import { isK6Script } from '../../harness/scenario/k6/recognise.ts';
 import type { LoadOverrides } from '../../harness/scenario/load-overrides.ts';
-import { firstGiven, grouped, type Invocation, list, type OptionSpec, UsageError, wholeNumber } from '../command.ts';
+import { firstGiven, grouped, type Invocation, list, type OptionSpec, wholeNumber } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 const MAX_ITERATIONS = 1_000_000_000;
 

@@ -1,7 +1,8 @@
 // Flags that replace the scenario's system.
 
 import { etcd, external, reference, type System } from '../../harness/scenario/scenario.ts';
-import { choice, firstGiven, flag, grouped, type Invocation, list, type OptionName, text, UsageError } from '../command.ts';
+import { choice, firstGiven, flag, grouped, type Invocation, list, type OptionName, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 
 const KINDS = ['process', 'docker', 'compose', 'etcd', 'external'] as const;
 /** For each value of --target, the flags that are valid only with that value. */

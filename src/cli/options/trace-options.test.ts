@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { parseInvocation, UsageError } from '../command.ts';
+import { parseInvocation } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { TRACE_OPTIONS, tracesOf } from './trace-options.ts';
 
 let warnings: string[] = [];

@@ -6,7 +6,8 @@ import { isSecretName, shownUrl } from '../../runtime/hidden-values.ts';
 import { findTokens } from '../../runtime/tokens.ts';
 import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
 import { parseTraceDestination, traceDestinationOf } from '../../telemetry/trace-destination.ts';
-import { grouped, type Invocation, text, UsageError } from '../command.ts';
+import { grouped, type Invocation, text } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { listenAddressOf } from './metrics-option.ts';
 
 export const TRACE_OPTIONS = grouped('Traces', {

@@ -10,7 +10,8 @@ import { renderForTerminal } from '../../harness/report/text/layout/terminal-ren
 import { readChecked } from '../../harness/result/storage/checked-json.ts';
 import { findRun } from '../../harness/result/storage/find.ts';
 import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/documents/resilience.ts';
-import { flag, type Invocation, type OptionSpec, text, type TextSpec, UsageError } from '../command.ts';
+import { flag, type Invocation, type OptionSpec, text, type TextSpec } from '../command.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 export const RESILIENCE_OPTION = {

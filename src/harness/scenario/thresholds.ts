@@ -5,6 +5,7 @@ import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { perSecondOf, readRate } from '../../runtime/amount.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import { parseDuration } from '../../runtime/duration.ts';
+import type { Aggregation, ThresholdExpression, ThresholdOperator } from '../options/threshold-expression.ts';
 import { hasShare, isBytes, isTime, K6_METRICS } from '../result/metric-names.ts';
 import { PHASE_NAMES } from './phases.ts';
 import type { PhaseName } from './phases.ts';
@@ -14,20 +15,6 @@ import { isResourceMetric } from './resource-metrics.ts';
 export class ThresholdError extends ConfigurationError {
   override readonly name = 'ThresholdError';
   readonly code = 'invalid-threshold';
-}
-
-/** A function of a metric's values. Times are in milliseconds. */
-export type Aggregation =
-  | { readonly kind: 'percentile'; /** 0 to 100. */ readonly percentile: number }
-  | { readonly kind: 'avg' | 'min' | 'max' | 'med' | 'count' | 'rate' | 'value' };
-
-const OPERATORS = ['<', '<=', '>', '>=', '==', '!='] as const;
-type ThresholdOperator = (typeof OPERATORS)[number];
-
-export interface ThresholdExpression {
-  readonly aggregation: Aggregation;
-  readonly operator: ThresholdOperator;
-  readonly limit: number;
 }
 
 const TAG_VALUES = {
@@ -283,24 +270,6 @@ export function parseExpression(text: string, metric: MetricName): ThresholdExpr
   const problem = metric === 'metric' || metric === 'trend' ? undefined : limitProblem(expression, metric);
   if (problem !== undefined) throw new ThresholdError(`'${text}': ${problem}`);
   return expression;
-}
-
-/** Whether an observed value meets the expression. */
-export function holds(observed: number, { operator, limit }: ThresholdExpression): boolean {
-  switch (operator) {
-    case '<':
-      return observed < limit;
-    case '<=':
-      return observed <= limit;
-    case '>':
-      return observed > limit;
-    case '>=':
-      return observed >= limit;
-    case '==':
-      return observed === limit;
-    case '!=':
-      return observed !== limit;
-  }
 }
 
 /** Reports expressions whose result does not depend on measurements, such as a share above 1. */

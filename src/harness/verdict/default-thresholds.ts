@@ -4,7 +4,8 @@
 import { isAboutFailures } from '../result/evidence.ts';
 import type { LoadResult, ThresholdResult } from '../result/schema.ts';
 import { isOperation, type Period, type Subject, tally } from '../result/parts/subjects.ts';
-import { holds, parseExpression } from '../scenario/thresholds.ts';
+import { parseExpression } from '../scenario/thresholds.ts';
+import { holds } from '../options/threshold-expression.ts';
 import { baselineLimit, DEFAULT_SHARE, findLimits, isNamed, isPartial, leftToDefaults, type Limit, limitsOn } from './limits.ts';
 
 const FEW_FAILURES = `rate<${DEFAULT_SHARE}`;

@@ -6,7 +6,8 @@ import { countsFailures, selectsName } from '../result/metric-names.ts';
 import type { Phase, ThresholdResult } from '../result/schema.ts';
 import { isDisturbed, isOperation, type Period, type SubjectId } from '../result/parts/subjects.ts';
 import { codesMeantBy } from '../scenario/code-tag.ts';
-import { holds, parseExpression, parseMetric, type Threshold } from '../scenario/thresholds.ts';
+import { parseExpression, parseMetric, type Threshold } from '../scenario/thresholds.ts';
+import { holds } from '../options/threshold-expression.ts';
 
 /** A threshold that limits failures. */
 export type Limit = Pick<Threshold, 'threshold' | 'selector' | 'expression'>;

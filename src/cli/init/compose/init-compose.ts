@@ -3,8 +3,8 @@
 import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { longRunning, outlineOf } from '../../../harness/systems/kinds/compose/outline.ts';
 import { readProject, unusedOverride } from '../../../harness/systems/kinds/compose/read-model.ts';
-import { EXIT } from '../../../runtime/exit-code.ts';
-import { list, UsageError } from '../../command.ts';
+import { EXIT, UsageError } from '../../../runtime/exit-code.ts';
+import { list } from '../../command.ts';
 import { asArgument, asScenarioName, chooseNewFile, createFile, moduleFor, scenarioNameOf } from '../scenario-file.ts';
 import { composeSource } from './compose-source.ts';
 import { type InitInvocation, refuseOtherFlags } from '../init-options.ts';

@@ -3,7 +3,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { decodeSavedText } from '../../../runtime/saved-text.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 import { readRecording, type Recording } from './recording.ts';
 
 const MAX_BYTES = 256 * 2 ** 20;

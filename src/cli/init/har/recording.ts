@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { type HtmlElement, parseElements } from '../../../harness/workloads/clients/html/elements.ts';
 import { REDIRECTS } from '../../../harness/workloads/http/redirect-rules.ts';
 import { attempt } from '../../../runtime/attempt.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 
 const text = z
   .string()

@@ -10,7 +10,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { decodeSavedText } from '../../../runtime/saved-text.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 
 const MAX_BYTES = 32 << 20;
 /** YAML has a lower limit, because it is parsed about a hundred times more slowly than JSON. */

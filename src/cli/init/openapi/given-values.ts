@@ -3,7 +3,7 @@
 import { attempt } from '../../../runtime/attempt.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { plain } from '../../../runtime/plain-text.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 import { quote } from '../scenario-source.ts';
 import { isCredentialName } from './credentials.ts';
 

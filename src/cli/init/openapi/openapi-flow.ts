@@ -2,7 +2,7 @@
 
 import { MAX_OPERATIONS } from '../../../harness/load/statistics/name-limit.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 import { asList, type DocumentHeaders, type JsonObject, parseDocumentUrl, readDocument } from './document.ts';
 import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';

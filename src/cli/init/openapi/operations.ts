@@ -2,7 +2,7 @@
 
 import { attempt } from '../../../runtime/attempt.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 import { asList, asObject, asText, type JsonObject } from './document.ts';
 import { LeftOutError, type Schemas } from './schemas.ts';
 

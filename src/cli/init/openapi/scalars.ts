@@ -4,7 +4,7 @@ import { createContext, Script } from 'node:vm';
 import { generateSync } from 'json-schema-faker';
 import { attempt } from '../../../runtime/attempt.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 import { quote } from '../scenario-source.ts';
 import { asText, type JsonObject } from './document.ts';
 import { singular, splitWords } from './names.ts';

@@ -1,7 +1,7 @@
 // Follows the references within a document, and reduces a JSON Schema to one alternative.
 
 import { unescape } from 'node:querystring';
-import { UsageError } from '../../command.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
 import { asList, asObject, asText, isObject, type JsonObject } from './document.ts';
 import { FILES_FIELD } from './referenced-files.ts';
 

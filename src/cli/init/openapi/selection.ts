@@ -2,8 +2,8 @@
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { plain } from '../../../runtime/plain-text.ts';
-import { UsageError } from '../../command.ts';
-import type { OpenApiChoices } from '../../options/openapi-options.ts';
+import { UsageError } from '../../../runtime/exit-code.ts';
+import type { OpenApiChoices } from '../../inputs/inputs.ts';
 import { asList, asText } from './document.ts';
 import type { ListedOperation } from './operations.ts';
 import { routeOf } from './routes.ts';

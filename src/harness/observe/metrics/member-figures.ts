@@ -5,7 +5,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import type { Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
-import { holds, type ThresholdExpression } from '../../scenario/thresholds.ts';
+import { holds, type ThresholdExpression } from '../../options/threshold-expression.ts';
 import { growthOf, type Step, stepsOf } from './counter-growth.ts';
 import { type MemberSeries, valuesOf } from './member-series.ts';
 import { TIMEOUT_MS } from './scraper.ts';

@@ -5,7 +5,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { MemberResources } from '../../result/parts/members.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import { RESOURCE_METRICS } from '../../scenario/resource-metrics.ts';
-import { type Aggregation, holds } from '../../scenario/thresholds.ts';
+import { type Aggregation, holds } from '../../options/threshold-expression.ts';
 import type { ResourceFigures } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 
 interface Sample {

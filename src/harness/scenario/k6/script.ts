@@ -7,7 +7,7 @@ import { stackOf } from '../../workloads/function-errors.ts';
 import { ScriptAddresses } from './addresses.ts';
 import { givenNames, optionVariables, scriptFlagsOf } from './given-variables.ts';
 import { readJobSettings } from './job-settings.ts';
-import type { K6ScriptOptions } from './k6-script.ts';
+import type { K6ScriptOptions } from './script-options.ts';
 import { ScriptFiles } from './loading/files.ts';
 import { ScriptError } from './loading/parse.ts';
 import { deriveScenarios, readLoads, type ScriptLoad, overrideOptions } from './loads.ts';

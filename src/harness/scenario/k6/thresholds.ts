@@ -2,7 +2,7 @@
 
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import type { Aggregation, ThresholdExpression } from '../thresholds.ts';
+import type { Aggregation, ThresholdExpression } from '../../options/threshold-expression.ts';
 import { parseK6Duration } from './duration.ts';
 import type { MetricKind } from '../../result/parts/script.ts';
 import type { ScriptThreshold, Series } from './valid-script.ts';

@@ -5,7 +5,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { Share } from '../../workloads/executors/share.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
-import type { ValidLoad, ValidScenario } from '../valid-scenario.ts';
+import type { AnyLoad } from '../../workloads/executors/registry.ts';
 import { withPlace } from './loading/parse.ts';
 import type { ScriptLoad } from './loads.ts';
 import { BUILT_INS } from './modules/registry.ts';
@@ -39,8 +39,8 @@ export class UserPool {
   }
 
   /** Loads the users of a generator, and yields from time to time. Throws if the script's top-level code does. */
-  *prepare(loads: ValidScenario['loads'], share: Share, setup: unknown): Generator<PreparedUsers, PreparedUsers> {
-    const peakOf = (load: ValidLoad): number => executorOf(load).demand(load).users;
+  *prepare(loads: Readonly<Record<string, AnyLoad>>, share: Share, setup: unknown): Generator<PreparedUsers, PreparedUsers> {
+    const peakOf = (load: AnyLoad): number => executorOf(load).demand(load).users;
     const needed = this.#idsOf(loads, share, (load) => ('preAllocatedVUs' in load ? Number(load.preAllocatedVUs) : peakOf(load)));
     const ids = new Set([...needed, ...this.#idsOf(loads, share, peakOf)]);
     let [prepared, spareMs, fastestMs, reportedMs] = [0, 0, Infinity, systemClock.now()];
@@ -74,7 +74,7 @@ export class UserPool {
     return taken;
   }
 
-  #idsOf(loads: ValidScenario['loads'], { index, of }: Share, countOf: (load: ValidLoad) => number): Set<number> {
+  #idsOf(loads: Readonly<Record<string, AnyLoad>>, { index, of }: Share, countOf: (load: AnyLoad) => number): Set<number> {
     const ids = new Set<number>();
     for (const { name, firstUser } of this.#loads) {
       const count = loads[name] === undefined ? 0 : countOf(loads[name]);

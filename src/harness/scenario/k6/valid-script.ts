@@ -1,7 +1,7 @@
 // What a run knows about its k6 script, as plain data, and the samples that the script's users report.
 
 import type { MetricKind } from '../../result/parts/script.ts';
-import type { ThresholdExpression } from '../thresholds.ts';
+import type { ThresholdExpression } from '../../options/threshold-expression.ts';
 import type { SampleOutput } from './job-settings.ts';
 
 export type Tags = Readonly<Record<string, string | number | boolean | undefined>>;

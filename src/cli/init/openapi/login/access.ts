@@ -1,7 +1,7 @@
 // Decides where each credential of a flow comes from: the user's headers, a variable, or a login.
 
 import { attempt } from '../../../../runtime/attempt.ts';
-import type { OpenApiChoices } from '../../../options/openapi-options.ts';
+import type { OpenApiChoices } from '../../../inputs/inputs.ts';
 import { type AvailableCredentials, chooseCredentials, type Credential } from '../credentials.ts';
 import type { FlowAccess } from '../flow-source.ts';
 import type { ApiOperation } from '../operations.ts';

@@ -3,7 +3,7 @@
 
 import { attempt } from '../../../../runtime/attempt.ts';
 import { plain } from '../../../../runtime/plain-text.ts';
-import { UsageError } from '../../../command.ts';
+import { UsageError } from '../../../../runtime/exit-code.ts';
 import { listSecuritySchemes } from '../credentials.ts';
 import { asList, asObject, asText } from '../document.ts';
 import type { ApiOperation } from '../operations.ts';

@@ -1,7 +1,7 @@
 // Writes the requests that log in and register.
 
 import { plain } from '../../../../runtime/plain-text.ts';
-import { UsageError } from '../../../command.ts';
+import { UsageError } from '../../../../runtime/exit-code.ts';
 import { type Field, objectOf } from '../../literals.ts';
 import { quote } from '../../scenario-source.ts';
 import { writeBasic } from '../credentials.ts';

@@ -2,8 +2,8 @@
 
 import { attempt } from '../../../../runtime/attempt.ts';
 import { plain } from '../../../../runtime/plain-text.ts';
-import { UsageError } from '../../../command.ts';
-import type { OpenApiChoices } from '../../../options/openapi-options.ts';
+import { UsageError } from '../../../../runtime/exit-code.ts';
+import type { OpenApiChoices } from '../../../inputs/inputs.ts';
 import { type Field, listOf, objectOf } from '../../literals.ts';
 import { quote } from '../../scenario-source.ts';
 import type { Credential } from '../credentials.ts';

@@ -4,7 +4,7 @@ import { HUGE } from '../../../compare/rounds/gate-rule.ts';
 import type { SampleSet } from '../../../load/statistics/thresholds/threshold-samples.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { PlayedTurn } from '../../../run/turns.ts';
-import type { Aggregation } from '../../../scenario/thresholds.ts';
+import type { Aggregation } from '../../../options/threshold-expression.ts';
 import type { Metric } from '../../../compare/rounds/experiment.ts';
 import type { RouteCalls } from './call-counter.ts';
 

@@ -7,7 +7,7 @@ import { isOnDistribution } from '../../../load/statistics/thresholds/threshold-
 import { allThresholds, type AnyThreshold } from '../../../load/statistics/thresholds/threshold-verdicts.ts';
 import { isTime } from '../../../result/metric-names.ts';
 import type { Question } from '../../../result/parts/questions.ts';
-import type { Aggregation } from '../../../scenario/thresholds.ts';
+import type { Aggregation } from '../../../options/threshold-expression.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { type Figure, MEDIAN, type SideRound, TAIL } from './figure.ts';
 import { isLeftToComparison } from './turn-plan.ts';

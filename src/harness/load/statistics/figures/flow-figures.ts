@@ -2,7 +2,8 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import { selectsName } from '../../../result/metric-names.ts';
-import type { Aggregation, ThresholdTags } from '../../../scenario/thresholds.ts';
+import type { ThresholdTags } from '../../../scenario/thresholds.ts';
+import type { Aggregation } from '../../../options/threshold-expression.ts';
 import type { SampleKind } from '../../../workloads/measures.ts';
 import type { Measured } from '../ended.ts';
 import type { RunningTime } from '../load-times.ts';

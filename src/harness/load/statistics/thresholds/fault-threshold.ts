@@ -2,7 +2,8 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { type Aggregation, type FaultMetric, holds, type ThresholdExpression } from '../../../scenario/thresholds.ts';
+import type { FaultMetric } from '../../../scenario/thresholds.ts';
+import { type Aggregation, holds, type ThresholdExpression } from '../../../options/threshold-expression.ts';
 import type { FaultFigures } from '../faults/fault-figures.ts';
 import type { Observation } from '../figures/operation-figures.ts';
 

@@ -2,15 +2,8 @@
 
 import type { ThresholdResult } from '../../../result/schema.ts';
 import type { ScriptThreshold } from '../../../scenario/k6/valid-script.ts';
-import {
-  type Aggregation,
-  type FaultMetric,
-  holds,
-  isFaultMetric,
-  type Threshold,
-  type ThresholdExpression,
-  type ThresholdTags,
-} from '../../../scenario/thresholds.ts';
+import { type FaultMetric, isFaultMetric, type Threshold, type ThresholdTags } from '../../../scenario/thresholds.ts';
+import { type Aggregation, holds, type ThresholdExpression } from '../../../options/threshold-expression.ts';
 import { isResourceMetric, type ResourceMetric } from '../../../scenario/resource-metrics.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { aggregate } from '../distributions/aggregate.ts';
