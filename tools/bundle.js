@@ -53,7 +53,7 @@ const STAGES = [
   ['harness/report/page/page.ts', 'harness/report/page/traces/read-spans.ts', 'harness/report/text/screen.ts'],
   ['harness/workloads/http/driver.ts'],
   ['harness/workloads/function/driver.ts', 'harness/workloads/clients/clients.ts'],
-  ['harness/scenario/k6/to-scenario.ts'],
+  ['harness/scenario/script/to-scenario.ts'],
 ].map((files) => files.map((file) => resolve('src', file)));
 const GENERATOR = resolve('src/harness/load/generators/generator-worker.ts');
 

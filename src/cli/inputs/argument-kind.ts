@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isK6Script } from '../../harness/scenario/k6/recognise.ts';
+import { isK6Script } from '../../harness/k6/recognise.ts';
 import { attempt, jsonObjectIn } from '../../runtime/attempt.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';

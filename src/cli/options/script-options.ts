@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { rememberTokens } from '../../runtime/secrets.ts';
 import { findTokens } from '../../runtime/tokens.ts';
-import { GIVEN_NAMES, givenNames } from '../../harness/scenario/k6/given-variables.ts';
-import { isK6Script } from '../../harness/scenario/k6/recognise.ts';
+import { GIVEN_NAMES, givenNames } from '../../harness/k6/given-variables.ts';
+import { isK6Script } from '../../harness/k6/recognise.ts';
 import type { LoadOverrides } from '../../harness/scenario/load-overrides.ts';
 import { firstGiven, grouped, type Invocation, list, type OptionSpec, wholeNumber } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';

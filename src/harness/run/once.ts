@@ -12,7 +12,7 @@ import { routeLines } from '../report/text/causes/call-lines.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
 import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { givenNames } from '../scenario/k6/given-variables.ts';
+import { givenNames } from '../k6/given-variables.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';

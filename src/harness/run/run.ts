@@ -47,7 +47,7 @@ import {
   needsSimulatedDisks,
   type ValidScenario,
 } from '../scenario/valid-scenario.ts';
-import { givenNames } from '../scenario/k6/given-variables.ts';
+import { givenNames } from '../k6/given-variables.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { LaunchError } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';

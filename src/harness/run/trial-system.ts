@@ -8,7 +8,7 @@ import { connectDrivers } from '../load/generators/connect.ts';
 import { followMovedPorts } from '../load/generators/moved-ports.ts';
 import { planOf } from '../load/users/plan.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
-import { givenNames } from '../scenario/k6/given-variables.ts';
+import { givenNames } from '../k6/given-variables.ts';
 import { secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import type { Launched } from '../systems/system-kind.ts';

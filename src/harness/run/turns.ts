@@ -7,7 +7,7 @@ import { type SampleSet, selectSamples } from '../load/statistics/thresholds/thr
 import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf } from '../result/storage/secrets.ts';
-import { givenNames } from '../scenario/k6/given-variables.ts';
+import { givenNames } from '../k6/given-variables.ts';
 import { lasting, secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';

@@ -14,7 +14,7 @@ import type { Check } from '../workloads/checks.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { problemsOf, ScenarioError } from '../options/options.ts';
 import { bareNumberWarnings } from './bare-numbers.ts';
-import type { PreparedUsers } from './k6/valid-script.ts';
+import type { PreparedUsers } from '../k6/valid-script.ts';
 import { percentileWarning } from './thresholds.ts';
 import { checkLoadFiles } from './data-consistency.ts';
 import { modernised } from './old-options.ts';
@@ -23,10 +23,10 @@ import { type Workload, workloadKind, workloadKinds } from '../workloads/registr
 import { validateScenario } from './validate.ts';
 import { hasFunctions, type ValidScenario } from './valid-scenario.ts';
 import { isVariant, varied } from './variant.ts';
-import type { SummaryInput } from './k6/handle-summary.ts';
-import { isScriptReference } from './k6/k6-script.ts';
-import { isK6Script } from './k6/recognise.ts';
-import type { ScriptScenario } from './k6/to-scenario.ts';
+import type { SummaryInput } from './script/handle-summary.ts';
+import { isScriptReference } from './script/k6-script.ts';
+import { isK6Script } from '../k6/recognise.ts';
+import type { ScriptScenario } from './script/to-scenario.ts';
 
 /** Matches scenario modules: TypeScript in a checkout, JavaScript in the built package. Excludes declarations and tests. */
 const MODULE = /^(?!.*\.(?:d|test)\.[cm]?[jt]s$)(.+)\.[jt]s$/;
@@ -172,7 +172,7 @@ export async function scenarioIn(module: string): Promise<Scenario> {
 /** Calls the `handleSummary` of the scenario's k6 script, and returns notes for the run. */
 export async function handleScriptSummary({ module = '' }: ValidScenario, input: SummaryInput): Promise<string[]> {
   const { loaded } = await importScenario(module, module);
-  return loaded === undefined ? [] : (await import('./k6/handle-summary.ts')).handleSummary(loaded, input);
+  return loaded === undefined ? [] : (await import('./script/handle-summary.ts')).handleSummary(loaded, input);
 }
 
 /** Returns the steps that load one generator's users of the scenario's k6 script. @param setup the result of `setup` */
@@ -198,12 +198,12 @@ interface ImportedScenario extends Partial<Omit<ScriptScenario, 'exported'>> {
 
 /** Imports a scenario module. A variant is applied to its base scenario. @param variants the variant files that led here */
 async function importScenario(path: string, origin: string, variants: readonly string[] = []): Promise<ImportedScenario> {
-  if (isK6Script(path)) return (await import('./k6/to-scenario.ts')).scenarioOfScript(path);
+  if (isK6Script(path)) return (await import('./script/to-scenario.ts')).scenarioOfScript(path);
   const exported = await importDefault(path, origin);
   if (!isVariant(exported)) {
     const hasScript = Object.values((exported as Partial<Scenario> | null)?.loads ?? {}).some(isScriptReference);
     return hasScript
-      ? (await import('./k6/to-scenario.ts')).expandScript(exported as Scenario, await realpath(path), origin)
+      ? (await import('./script/to-scenario.ts')).expandScript(exported as Scenario, await realpath(path), origin)
       : { exported };
   }
   if (typeof exported.basedOn !== 'string')

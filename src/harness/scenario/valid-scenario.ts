@@ -12,7 +12,7 @@ import type { ValidLoadFiles } from '../workloads/users/options.ts';
 import type { ValidResilience } from './resilience-options.ts';
 import type { Threshold } from './thresholds.ts';
 import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
-import type { ValidScript } from './k6/valid-script.ts';
+import type { ValidScript } from '../k6/valid-script.ts';
 
 declare const checked: unique symbol;
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LONG_TIMEOUT, scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { openServer } from '../../../src/harness/scenario/k6/testing/run-script.ts';
+import { openServer } from '../../../src/harness/k6/testing/run-script.ts';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
 import { nightly } from '../../../src/runtime/testing/nightly.ts';
 

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { scenarioFolder } from '../../../src/cli/testing/scenario-folder.ts';
-import { openServer } from '../../../src/harness/scenario/k6/testing/run-script.ts';
+import { openServer } from '../../../src/harness/k6/testing/run-script.ts';
 import { EXIT } from '../../../src/runtime/exit-code.ts';
 import { nightly } from '../../../src/runtime/testing/nightly.ts';
 

@@ -1,7 +1,7 @@
 // Plays the runs without faults: the survey, and longer ones if the system is slow to start.
 
 import { formatDuration } from '../../../runtime/duration.ts';
-import { INVALID_URL } from '../../scenario/k6/modules/http/invalid-url.ts';
+import { INVALID_URL } from '../../k6/modules/http/invalid-url.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { GUESSED_FRONT } from '../../systems/system-kind.ts';
 import { findJobs } from './jobs.ts';

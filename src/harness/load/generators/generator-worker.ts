@@ -17,7 +17,7 @@ import { GENERATOR_METRICS } from '../../../telemetry/harness-metrics.ts';
 import { DistributedMetrics } from '../../../telemetry/metrics.ts';
 import { sendContext } from '../../../telemetry/sent-context.ts';
 import { watchTracing } from '../../../telemetry/trace-metrics.ts';
-import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
+import type { PreparedUsers } from '../../k6/valid-script.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import { type Slices, waitForSlice } from '../../workloads/executors/slices.ts';
 import { runLoads } from '../users/run-loads.ts';

@@ -15,7 +15,7 @@ import type { Span } from '../../../telemetry/span.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { mergeHistories } from '../../history/merge.ts';
-import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
+import type { PreparedUsers } from '../../k6/valid-script.ts';
 import { withoutRepetitions } from '../users/run-loads.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Slices } from '../../workloads/executors/slices.ts';

@@ -5,7 +5,7 @@ import type { Span } from '../../../telemetry/span.ts';
 import type { SentContext } from '../../../telemetry/sent-context.ts';
 import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
-import type { PreparedUsers } from '../../scenario/k6/valid-script.ts';
+import type { PreparedUsers } from '../../k6/valid-script.ts';
 import type { KnownMember } from '../../workloads/driver.ts';
 import type { Point } from '../../workloads/measures.ts';
 import type { PlannedOperation } from '../../workloads/operation.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { Distribution } from '../../result/statistics/distribution.ts';
 import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { Phase } from '../../result/schema.ts';
-import type { ValidScript } from '../../scenario/k6/valid-script.ts';
+import type { ValidScript } from '../../k6/valid-script.ts';
 import type { EndEvent, PlannedOperation } from '../../workloads/operation.ts';
 import { Recorder } from './recorder.ts';
 

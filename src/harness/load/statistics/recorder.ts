@@ -6,7 +6,7 @@ import { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import { latencyOf } from '../../result/parts/latency.ts';
 import { PHASES } from '../../result/schema.ts';
 import type { Failure, Outcome, Phase, ScenarioResult, Second, Statistic } from '../../result/schema.ts';
-import { OUTSIDE_LOADS, type Tags, type ValidScript } from '../../scenario/k6/valid-script.ts';
+import { OUTSIDE_LOADS, type Tags, type ValidScript } from '../../k6/valid-script.ts';
 import { ArrivalCounts } from './arrivals/arrival-counts.ts';
 import { Availability } from './faults/availability.ts';
 import { countedAs, type Dropped, type Ended, type Measured } from './ended.ts';

@@ -5,7 +5,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { LatencyHistogram } from '../../result/statistics/histogram.ts';
 import type { GeneratorInstrument, GeneratorMoment, Instrument } from '../../result/schema.ts';
-import { SCRIPT_TIMEOUT_MS } from '../../scenario/k6/valid-script.ts';
+import { SCRIPT_TIMEOUT_MS } from '../../k6/valid-script.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 
 /**

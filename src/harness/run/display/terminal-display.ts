@@ -7,7 +7,7 @@ import { screen } from '../../report/formats/screen.ts';
 import { text } from '../../report/formats/text.ts';
 import { createProgress } from '../../report/text/progress.ts';
 import type { Phase } from '../../result/schema.ts';
-import type { JobSettings } from '../../scenario/k6/job-settings.ts';
+import type { JobSettings } from '../../k6/job-settings.ts';
 import type { ProgressDisplay, RunDisplay } from './display.ts';
 import { makeReport } from './make-report.ts';
 

@@ -6,7 +6,7 @@ import { isOnDistribution } from '../../../load/statistics/thresholds/threshold-
 import type { AnyThreshold } from '../../../load/statistics/thresholds/threshold-verdicts.ts';
 import { hasShare, isTime } from '../../../result/metric-names.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import type { ScriptThreshold } from '../../../scenario/k6/valid-script.ts';
+import type { ScriptThreshold } from '../../../k6/valid-script.ts';
 import { namespaceNeeds } from '../../../scenario/namespace-needs.ts';
 import type { Threshold } from '../../../scenario/thresholds.ts';
 import { isChecked, isFlow, type ValidLoad, type ValidScenario } from '../../../scenario/valid-scenario.ts';

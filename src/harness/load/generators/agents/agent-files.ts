@@ -19,7 +19,7 @@ import { loadFilesAt, pathsOfLoad } from '../../../workloads/users/options.ts';
 import { GeneratorError } from '../generator.ts';
 import { MAX_MESSAGE_BYTES, type ShippedFile, type ShippedPackage } from './agent-protocol.ts';
 import { filesOfScript } from '../../../scenario/discover.ts';
-import { variablesForAgents } from '../../../scenario/k6/given-variables.ts';
+import { variablesForAgents } from '../../../k6/given-variables.ts';
 
 /** Prefix that marks a path as relative to the run's folder on the agent. Only the agent knows where that folder is. */
 const RUN_FOLDER = 'run-folder:';

@@ -3,7 +3,7 @@
 import { restsOnFewSamples } from '../../../result/parts/latency.ts';
 import type { ThresholdResult } from '../../../result/schema.ts';
 import type { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import { parseStatistic } from '../../../scenario/k6/thresholds.ts';
+import { parseStatistic } from '../../../k6/thresholds.ts';
 import { type Aggregation, holds, type ThresholdExpression } from '../../../options/threshold-expression.ts';
 
 export type Ranked = Pick<LatencyHistogram, 'count' | 'min' | 'mean' | 'max' | 'nearestRank' | 'enclosing95'>;

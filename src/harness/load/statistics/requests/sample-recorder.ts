@@ -3,7 +3,7 @@
 import { sum } from '../../../../runtime/sum.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { Phase } from '../../../result/schema.ts';
-import type { Series, ValidScript } from '../../../scenario/k6/valid-script.ts';
+import type { Series, ValidScript } from '../../../k6/valid-script.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../../workloads/measures.ts';
 import { chosenFigures } from '../distributions/aggregate.ts';
 import type { RunningTime } from '../load-times.ts';

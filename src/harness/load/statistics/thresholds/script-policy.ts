@@ -6,7 +6,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { isTime, metricNameOf } from '../../../result/metric-names.ts';
 import { CUT_OFF } from '../../../result/parts/subjects.ts';
 import type { ThresholdResult } from '../../../result/schema.ts';
-import { OUTSIDE_LOADS, type ScriptThreshold, type Series } from '../../../scenario/k6/valid-script.ts';
+import { OUTSIDE_LOADS, type ScriptThreshold, type Series } from '../../../k6/valid-script.ts';
 import { type Aggregation, holds } from '../../../options/threshold-expression.ts';
 import { aggregate } from '../distributions/aggregate.ts';
 import { asRequests } from '../figures/flow-figures.ts';

@@ -3,8 +3,8 @@
 import { known } from '../../../../runtime/assert.ts';
 import type { ScriptMetric, ScriptResult } from '../../../result/parts/script.ts';
 import type { ThresholdResult } from '../../../result/schema.ts';
-import { parseStatistic, STATISTICS } from '../../../scenario/k6/thresholds.ts';
-import { SAMPLE_PREFIX, type ValidScript } from '../../../scenario/k6/valid-script.ts';
+import { parseStatistic, STATISTICS } from '../../../k6/thresholds.ts';
+import { SAMPLE_PREFIX, type ValidScript } from '../../../k6/valid-script.ts';
 import type { Measurements } from '../figures/operation-figures.ts';
 import { type SampleCell, totalOf } from '../requests/sample-recorder.ts';
 import { cellsOfSeries, observeSeries } from './script-policy.ts';

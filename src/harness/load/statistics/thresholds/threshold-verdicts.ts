@@ -1,7 +1,7 @@
 // Judges measurements by the thresholds of a scenario and of its k6 script, at the end and during the run.
 
 import type { ThresholdResult } from '../../../result/schema.ts';
-import type { ScriptThreshold } from '../../../scenario/k6/valid-script.ts';
+import type { ScriptThreshold } from '../../../k6/valid-script.ts';
 import { type FaultMetric, isFaultMetric, type Threshold, type ThresholdTags } from '../../../scenario/thresholds.ts';
 import { type Aggregation, holds, type ThresholdExpression } from '../../../options/threshold-expression.ts';
 import { isResourceMetric, type ResourceMetric } from '../../../scenario/resource-metrics.ts';

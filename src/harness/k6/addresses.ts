@@ -1,0 +1,102 @@
+// Decides where the requests of a script go. A script names fixed addresses, such as localhost:3000, but a system that the run has
+// started listens on others.
+
+import { isIP } from 'node:net';
+import { isLoopback } from '../../runtime/loopback.ts';
+import { inTurn, servicesOf } from '../workloads/addresses.ts';
+import type { SharedContext } from '../workloads/driver.ts';
+import { portOf } from '../workloads/http/redirect-scope.ts';
+
+/** Limit on remembered origins. A script may make a new host name for each request. */
+const MAX_ORIGINS = 1_000;
+
+interface Reporter {
+  note(text: string): void;
+  refuse(problem: string): Error;
+}
+
+export class ScriptAddresses {
+  readonly #services: Readonly<Record<string, string>>;
+  readonly #hosts: Readonly<Record<string, string>>;
+  readonly #routes = new Map<string, () => string>();
+  /** The address on this machine that goes to the default service, because no service is known to have its port. */
+  #guessed: string | undefined;
+
+  /**
+   * @param services the service for each 'host:port' or 'host' of the script, as the scenario has named them
+   * @param hosts the script's option `hosts`
+   */
+  constructor(services: Readonly<Record<string, string>>, hosts: Readonly<Record<string, string>>) {
+    this.#services = services;
+    this.#hosts = hosts;
+  }
+
+  /** Returns the origin to connect to. The members of a service take turns. */
+  route(url: URL, system: SharedContext, reporter: Reporter): string {
+    let route = this.#routes.get(url.origin);
+    if (route === undefined) {
+      const members = this.#membersFor(url, system, reporter);
+      route = inTurn(
+        members === undefined ? [this.#outsideOrigin(url, reporter)] : members.map((member) => `${url.protocol}//${member}`),
+      );
+      if (this.#routes.size < MAX_ORIGINS) this.#routes.set(url.origin, route);
+    }
+    return route();
+  }
+
+  #membersFor(url: URL, system: SharedContext, reporter: Reporter): readonly string[] | undefined {
+    const services = servicesOf(system);
+    const all = Object.values(services).flat();
+    if (all.length === 0) return undefined;
+    const port = portOf(url);
+    const address = `${url.hostname}:${port}`;
+    const isLocal = isLoopback(address) || ['0.0.0.0', 'host.docker.internal'].includes(url.hostname);
+    const named = this.#services[address] ?? this.#services[url.hostname];
+    if (
+      named === undefined &&
+      (all.includes(address) || (isLocal && all.some((member) => isLoopback(member) && member.endsWith(`:${port}`))))
+    )
+      return undefined;
+    const service =
+      named ?? (Object.hasOwn(services, url.hostname) ? url.hostname : isLocal ? system.publishedPorts?.[port] : undefined);
+    if (service === undefined && !isLocal) {
+      reporter.note(
+        `the script's requests to ${url.host} do not go to the scenario's system; the option addresses of k6Script sends them there`,
+      );
+      return undefined;
+    }
+    if (service === undefined && (this.#guessed ??= port) !== port)
+      throw reporter.refuse(
+        `the script sends requests to the ports ${this.#guessed} and ${port} of this machine; name the service of each, as in k6Script(path, { addresses: { '${address}': 'api' } })`,
+      );
+    const [owner, sidePort] = named === undefined ? (service?.split(':') ?? []) : [];
+    if (sidePort !== undefined)
+      throw reporter.refuse(
+        `the script's requests to ${address} are for the port ${sidePort} of ${owner}, but a run loads only one port of a service; choose it with --service ${owner} --port ${sidePort}, or with the service's option port`,
+      );
+    const members = service === undefined ? system.httpEndpoints : (services[service] ?? []);
+    const name = service ?? Object.keys(services).find((each) => services[each]?.includes(members[0] ?? ''));
+    if (members.length === 0)
+      throw reporter.refuse(
+        `the script's requests to ${address} have no service with a port to go to; there are ${Object.keys(services).join(', ')}`,
+      );
+    if (named === undefined) reporter.note(`the script's requests to ${address} go to ${name ?? 'the system'}`);
+    return members;
+  }
+
+  /** Applies the option `hosts`. */
+  #outsideOrigin(url: URL, reporter: Reporter): string {
+    if (url.protocol === 'https:') reporter.note("the script's requests over TLS use HTTP/1.1, where k6 prefers HTTP/2");
+    const port = portOf(url);
+    const wildcard = Object.keys(this.#hosts).find(
+      (key) => key.startsWith('*') && [url.hostname, `${url.hostname}:${port}`].some((each) => each.endsWith(key.slice(1))),
+    );
+    const target = this.#hosts[`${url.hostname}:${port}`] ?? this.#hosts[url.hostname] ?? this.#hosts[wildcard ?? ''];
+    if (target === undefined) return url.origin;
+    if (url.protocol === 'http:')
+      return `http://${isIP(target) === 0 ? target : `${isIP(target) === 6 ? `[${target}]` : target}:${port}`}`;
+    // The transport connects to the address itself, so that the certificate is still checked against the name.
+    if (isIP(target) !== 0 && wildcard === undefined) return url.origin;
+    throw reporter.refuse(`for https://${url.host}, options.hosts must name the host itself, and an IP address without a port`);
+  }
+}

@@ -1,0 +1,196 @@
+// Sends a script's request with the connections of its flow. As in k6, a status throws nothing, and each redirect is a request of
+// its own.
+
+import { SETUP_FAILURE } from '../../../result/parts/script.ts';
+import { sleep } from '../../../../runtime/clock.ts';
+import { shownUrl } from '../../../../runtime/hidden-values.ts';
+import type { RequestTimeout } from '../../../workloads/clients/client-use.ts';
+import { Hop } from '../../../workloads/clients/hop.ts';
+import { ANSWER_TOO_LARGE, RAISE_THE_LIMIT } from '../../../workloads/http/answer-limits.ts';
+import { Outgoing } from '../../../workloads/http/outgoing.ts';
+import { isContentHeader, REDIRECTS, resolveLocation } from '../../../workloads/http/redirect-rules.ts';
+import type { Answer } from '../../../workloads/operation.ts';
+import { findCertificate } from '../../tls-auth.ts';
+import type { ScriptUser, UserHost } from '../../user.ts';
+import { SCRIPT_TIMEOUT_MS } from '../../valid-script.ts';
+import { STORE } from './cookie-jar.ts';
+import { ExpectedStatuses, type ScriptRequest } from './request.ts';
+import { INVALID_URL } from './invalid-url.ts';
+import { ScriptResponse, withOwnProperties } from './response.ts';
+
+const MAX_BODY_BYTES = 128 * 2 ** 20;
+const TOO_LARGE_ADVICE = "; responseType: 'none' or the option discardResponseBodies reads a body of any size";
+const TIMEOUT_OPTION = 'the parameter timeout of the request';
+const ANY_STATUS = new ExpectedStatuses([{ min: 200, max: 999 }]);
+const TIMINGS = ['blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
+const DOT_SEGMENT = /\/(\.|%2e){1,2}([/?#]|$)/i;
+const CREDENTIALS = /^(authorization|cookie|www-authenticate)$/;
+
+/** Resolves with the last response. Rejects only if the script has asked for that with the option `throw`. */
+export async function send(user: ScriptUser, first: ScriptRequest): Promise<ScriptResponse> {
+  const host = user.requireRunning('a request');
+  const { shared, use, pools, clock } = host;
+  const { script } = user;
+  const timeout: RequestTimeout = { ms: first.timeoutMs ?? host.timeoutMs ?? SCRIPT_TIMEOUT_MS, option: TIMEOUT_OPTION };
+  for (let request = first, redirects = 0; ; redirects++) {
+    if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn();
+    if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
+    if (user.hasEnded) return user.abandon();
+    const url = /^https?:\/\//i.test(request.url) ? shared.parseUrl(request.url) : null;
+    const name = (request.name?.trim() || undefined) ?? shared.nameOf(request.method, url?.pathname ?? '(invalid URL)');
+    const startMs = clock.now();
+    let hop: Hop | undefined;
+    let answer: Answer;
+    if (url === null) {
+      // Yield to the event loop, or a script with a wrong address would block its thread.
+      await sleep(clock, 1);
+      answer = {
+        outcome: 'fail',
+        code: INVALID_URL,
+        message: `'${shownUrl(request.url)}' is not a URL with http:// or https://`,
+      };
+    } else {
+      const outgoing = toOutgoing(user, host, request, url);
+      const body = request.responseType === 'none' ? 'never' : 'always';
+      const options = {
+        name,
+        timeout,
+        maxAnswerBytes: MAX_BODY_BYTES,
+        follows: false,
+        stream: undefined,
+        keepsBody: body,
+      } as const;
+      hop = new Hop(shared, pools.connectionsTo(outgoing.origin), outgoing, options);
+      use.underWay.add(hop);
+      answer = await hop.answer;
+      use.underWay.delete(hop);
+      if (answer.outcome !== 'ok' && answer.code === ANSWER_TOO_LARGE)
+        answer = { ...answer, message: `${answer.message?.replace(RAISE_THE_LIMIT, '')}${TOO_LARGE_ADVICE}` };
+    }
+    const endMs = hop?.endMs ?? clock.now();
+    if (!user.countRequest(host, name, startMs, endMs, answer)) return user.abandonIn(host);
+    const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
+    if (user.load === undefined) noteSetupFailure(user, request, response.status);
+    if (script.series.watchesRequests) recordRequest(user, request, response, hop);
+    if (response.status === 0 && script.options.throw)
+      throw new Error(`${request.method} ${shownUrl(request.url)}: ${response.error}`);
+    if (url === null || hop === undefined || response.status === 0) return withOwnProperties(response);
+    const cookies = hop.headers['set-cookie'];
+    if (cookies !== undefined) request.jar[STORE].receive(cookies, url.origin + url.pathname);
+    const next = redirects < request.redirects && REDIRECTS.has(hop.status) ? redirected(request, url, hop) : undefined;
+    if (next === undefined) return withOwnProperties(response);
+    request = next;
+  }
+}
+
+/** Returns the origin to connect to, and adds the headers Host, Authorization and Cookie. A WebSocket begins in the same way. */
+export function routeRequest(
+  user: ScriptUser,
+  { shared }: UserHost,
+  request: ScriptRequest,
+  url: URL,
+  headers: Record<string, string>,
+): string {
+  const origin = user.script.addresses.route(url, shared.context, user);
+  const { tlsAuth } = user.script.options;
+  if (tlsAuth.length > 0 && url.protocol === 'https:')
+    shared.transport.chooseCertificate(origin, () => findCertificate(tlsAuth, url.hostname, user));
+  if (origin !== url.origin) headers['host'] ??= url.host;
+  if (url.username !== '')
+    headers['authorization'] ??= `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`;
+  const cookies = cookieHeader(request, url);
+  if (cookies !== '') headers['cookie'] = headers['cookie'] === undefined ? cookies : `${headers['cookie']}; ${cookies}`;
+  return origin;
+}
+
+function toOutgoing(user: ScriptUser, host: UserHost, request: ScriptRequest, url: URL): Outgoing {
+  const { method, body = null, expected } = request;
+  const { shared } = host;
+  const headers = { ...request.headers };
+  const origin = routeRequest(user, host, request, url, headers);
+  const expectStatus = (expected ?? ANY_STATUS).statuses;
+  const path = writtenPath(request.url, url);
+  if (body === null && origin === url.origin && path === url.pathname)
+    return shared.plainRequest(method, url, headers, expectStatus);
+  return new Outgoing({
+    method,
+    expectStatus,
+    transport: shared.transport.options,
+    origin,
+    path: path + url.search,
+    headers,
+    body,
+  });
+}
+
+/** Returns the path with its segments '.' and '..', which `URL` resolves and k6 sends. */
+function writtenPath(written: string, url: URL): string {
+  const path = DOT_SEGMENT.test(written) ? /^https?:\/\/[^/?#]*(\/[^?#]*)/i.exec(written)?.[1] : undefined;
+  return path?.replaceAll(/[^!-~]+/g, (text) => encodeURIComponent(text.toWellFormed())) ?? url.pathname;
+}
+
+function cookieHeader({ jar, cookies }: ScriptRequest, url: URL): string {
+  if (cookies.length === 0) return jar[STORE].headerFor(url.origin, url.pathname);
+  const kept = jar[STORE].sentTo(url.href).filter(({ key }) => !cookies.some(({ name, replace }) => replace && name === key));
+  return [...kept.map(({ key, value }) => `${key}=${value}`), ...cookies.map(({ name, value }) => `${name}=${value}`)].join('; ');
+}
+
+/** Returns the request that follows a redirect. Credentials go only to the same host and its subdomains. */
+function redirected(request: ScriptRequest, from: URL, { status, headers }: Hop): ScriptRequest | undefined {
+  const [location] = [headers['location']].flat();
+  if (location === undefined || !/^https?:$/.test(URL.parse(location, from.href)?.protocol ?? '')) return undefined;
+  const to = resolveLocation(location, from);
+  const keepsBody = status >= 307;
+  const isTrusted = to.hostname === from.hostname || to.hostname.endsWith(`.${from.hostname}`);
+  const isKept = (name: string): boolean =>
+    (keepsBody || !isContentHeader(name)) && (isTrusted || !CREDENTIALS.test(name)) && (name !== 'host' || to.host === from.host);
+  return {
+    ...request,
+    method: keepsBody || request.method === 'HEAD' ? request.method : 'GET',
+    url: to.href,
+    headers: Object.fromEntries(Object.entries(request.headers).filter(([name]) => isKept(name))),
+    body: keepsBody ? request.body : undefined,
+    cookies: isTrusted ? request.cookies : [],
+  };
+}
+
+/** Notes the first failure in `setup`. No table has its requests, although a failed login makes all later ones fail. */
+function noteSetupFailure(user: ScriptUser, { method, url, group, expected }: ScriptRequest, status: number): void {
+  if (!group.startsWith('::setup') || expected?.statuses.includes(status) !== false || !user.script.isNewNote(SETUP_FAILURE))
+    return;
+  user.note(
+    `${SETUP_FAILURE}: ${method} ${URL.parse(url)?.pathname ?? ''} got ${status === 0 ? 'no response' : `status ${status}`}`,
+  );
+}
+
+function recordRequest(user: ScriptUser, request: ScriptRequest, response: ScriptResponse, hop: Hop | undefined): void {
+  const { method, url, name = url, group, expected } = request;
+  const { status, timings, error_code: errorCode } = response;
+  const isExpected = expected?.statuses.includes(status);
+  const tags = user.script.series.hasTags
+    ? {
+        method,
+        url: name,
+        name,
+        group,
+        status,
+        proto: response.proto,
+        expected_response: isExpected,
+        error: response.error || undefined,
+        error_code: errorCode || undefined,
+        ...request.tags,
+      }
+    : undefined;
+  user.record('http_reqs', 1, tags);
+  if (isExpected !== undefined) user.record('http_req_failed', Number(!isExpected), tags);
+  user.record('http_req_duration', timings.duration, tags);
+  if (!user.script.series.watchesRequestDetails) return;
+  for (const part of TIMINGS) user.record(TIMING_METRICS[part], timings[part], tags);
+  user.record('data_sent', hop?.measured?.bytesSent ?? 0, tags);
+  user.record('data_received', hop?.measured?.bytesReceived ?? 0, tags);
+}
+
+const TIMING_METRICS = Object.fromEntries(TIMINGS.map((part) => [part, `http_req_${part}`])) as Record<
+  (typeof TIMINGS)[number],
+  string
+>;
