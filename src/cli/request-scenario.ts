@@ -15,8 +15,8 @@ import { manifestsOf } from './options/kubernetes-options.ts';
 import { DEFAULT_TIMEOUT, durationOf, LOAD_SHAPE_OPTIONS, loadOf } from './options/load-options.ts';
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
 import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
-import { asArgument, createFile, moduleFor, scenarioNameOf } from './init/scenario-file.ts';
-import { type PlainScenario, scenarioSource } from './init/scenario-source.ts';
+import { asArgument, createFile, moduleFor, scenarioNameOf } from '../harness/inputs/source/scenario-file.ts';
+import { type PlainScenario, scenarioSource } from '../harness/inputs/source/scenario-source.ts';
 
 /** The everyday flags come first in the help text. */
 export const REQUEST_GROUPS = ['Request', 'Load', 'Result', 'Connection', 'Metrics and profiles', 'Traces'];

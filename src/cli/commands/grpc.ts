@@ -10,7 +10,7 @@ import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, li
 import { UsageError } from '../../runtime/exit-code.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../init/scenario-file.ts';
+import { asScenarioName } from '../../harness/inputs/source/scenario-file.ts';
 
 const OPTIONS = groupsFirst(REQUEST_GROUPS, {
   ...grouped('Request', {

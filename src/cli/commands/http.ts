@@ -11,7 +11,7 @@ import { CURL_OPTIONS, EXPECT_STATUS_OPTION, hostsOf, proxyOf, ROUTE_OPTIONS } f
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../init/scenario-file.ts';
+import { asScenarioName } from '../../harness/inputs/source/scenario-file.ts';
 
 const OPTIONS = groupsFirst(REQUEST_GROUPS, {
   ...CURL_OPTIONS,

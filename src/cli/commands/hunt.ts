@@ -18,9 +18,9 @@ import {
 import { UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
-import { scenarioNameOf } from '../init/scenario-file.ts';
+import { scenarioNameOf } from '../../harness/inputs/source/scenario-file.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
-import { findSizeOverrides } from '../inputs/inputs.ts';
+import { findSizeOverrides } from '../../harness/inputs/inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
 
 const DEFAULT_BUDGET_MS = 10 * 60_000;

@@ -6,10 +6,17 @@ import { grpc, grpcRequest } from './grpc.ts';
 import { http, httpRequest } from './http.ts';
 import { LOAD_OPTIONS, type Request, requestScenario, saveRequest } from '../request-scenario.ts';
 import { INIT_OPTIONS, type InitInvocation, refuseOtherFlags } from '../init/init-options.ts';
-import { asArgument, chooseNewFile, createFile, moduleFor, PACKAGE, scenarioNameOf } from '../init/scenario-file.ts';
-import type { PlainScenario } from '../init/scenario-source.ts';
-import { referenceTemplate, serviceTemplate } from '../init/scenario-template.ts';
-import { classifyArgument } from '../inputs/argument-kind.ts';
+import {
+  asArgument,
+  chooseNewFile,
+  createFile,
+  moduleFor,
+  PACKAGE,
+  scenarioNameOf,
+} from '../../harness/inputs/source/scenario-file.ts';
+import type { PlainScenario } from '../../harness/inputs/source/scenario-source.ts';
+import { referenceTemplate, serviceTemplate } from '../../harness/inputs/source/scenario-template.ts';
+import { classifyArgument } from '../../harness/inputs/argument-kind.ts';
 import { EVERYDAY_INPUTS, TRAFFIC_OPTIONS } from '../inputs/input-options.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
 import { loadEnvFiles } from '../options/env-file.ts';
@@ -66,10 +73,10 @@ Examples:
 /** Writes a scenario to edit, for arguments that lack a system or a load. */
 async function writeTemplate(invocation: InitInvocation): Promise<number> {
   const { openapi, compose, har } = invocation.options;
-  if (openapi !== undefined) return (await import('../init/openapi/init-openapi.ts')).initFromOpenApi(openapi, invocation);
-  if (compose !== undefined) return (await import('../init/compose/init-compose.ts')).initFromCompose(invocation);
+  if (openapi !== undefined) return (await import('../init/init-openapi.ts')).initFromOpenApi(openapi, invocation);
+  if (compose !== undefined) return (await import('../init/init-compose.ts')).initFromCompose(invocation);
   if (invocation.options['compose-profile'] !== undefined) throw new UsageError('--compose-profile requires --compose');
-  if (har !== undefined) return (await import('../init/har/init-har.ts')).initFromHar(har, invocation);
+  if (har !== undefined) return (await import('../init/init-har.ts')).initFromHar(har, invocation);
   refuseOtherFlags(invocation, undefined, ['http', 'grpc', 'proto', 'reference']);
   const request = await requestOf(invocation);
   const files = invocation.positionals.filter((word) => word !== request?.method);

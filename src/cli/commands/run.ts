@@ -19,8 +19,8 @@ import {
   wholeNumber,
 } from '../command.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag } from '../inputs/input-options.ts';
-import { findSizeOverrides, listPossibleScripts } from '../inputs/inputs.ts';
-import { loadInputs, printCoverage } from '../inputs/load-inputs.ts';
+import { findSizeOverrides, listPossibleScripts } from '../../harness/inputs/inputs.ts';
+import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
 import { K6_FLAGS, OTHER_FLAGS_OF_K6, passFlagsToScripts, prepareScriptOutput, saveStandardInput } from '../options/k6-flags.ts';
 import { passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { PACKAGE_ROOT } from '../../runtime/package-files.ts';
-import { isInstalledFor } from './scenario-file.ts';
+import { isInstalledFor } from '../../harness/inputs/source/scenario-file.ts';
 
 /** An entry of examples/needs.json. */
 interface Needs {

@@ -3,11 +3,11 @@
 import { existsSync } from 'node:fs';
 import { EXIT, ExpectedError, UsageError } from '../../runtime/exit-code.ts';
 import { plural } from '../../runtime/numbers.ts';
-import { nameScenario, writeInputSource } from '../inputs/input-source.ts';
-import { type DescribedInputs, findSizeOverrides } from '../inputs/inputs.ts';
-import { printNote } from '../inputs/load-inputs.ts';
-import { resolveInputs } from '../inputs/resolve-inputs.ts';
-import { asArgument, chooseNewFile, createFile, moduleFor } from './scenario-file.ts';
+import { nameScenario, writeInputSource } from '../../harness/inputs/source/input-source.ts';
+import { type DescribedInputs, findSizeOverrides } from '../../harness/inputs/inputs.ts';
+import { printNote } from '../../harness/inputs/load-inputs.ts';
+import { resolveInputs } from '../../harness/inputs/resolve-inputs.ts';
+import { asArgument, chooseNewFile, createFile, moduleFor } from '../../harness/inputs/source/scenario-file.ts';
 
 /** @param files the arguments that name the new module. Resolves with the exit code. @throws ExpectedError */
 export async function initFromInputs(inputs: DescribedInputs, files: readonly string[]): Promise<number> {

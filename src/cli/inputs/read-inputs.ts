@@ -17,8 +17,8 @@ import { countOf, rateOf } from '../options/load-options.ts';
 import { OPENAPI_OPTIONS, readOpenApiOptions } from '../options/openapi-options.ts';
 import { setVariables } from '../options/script-options.ts';
 import { recordCommand } from '../recorded-command.ts';
-import { classifyArgument } from './argument-kind.ts';
-import { adviseScenario, describeMisnamedFile, isFolder } from './compose-files.ts';
+import { classifyArgument } from '../../harness/inputs/argument-kind.ts';
+import { adviseScenario, describeMisnamedFile, isFolder } from '../../harness/inputs/compose/compose-files.ts';
 import {
   COMPOSE_OPTIONS,
   HEADER_OPTIONS,
@@ -27,7 +27,7 @@ import {
   TRAFFIC_OPTIONS,
   URL_OPTIONS,
 } from './input-options.ts';
-import type { ComposeInput, DescribedInputs, Inputs, SizeInput, TrafficInput } from './inputs.ts';
+import type { ComposeInput, DescribedInputs, Inputs, SizeInput, TrafficInput } from '../../harness/inputs/inputs.ts';
 
 const REQUEST_FLAGS = optionNames({ ...HEADER_OPTIONS, ...URL_OPTIONS });
 

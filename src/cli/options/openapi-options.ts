@@ -2,7 +2,7 @@
 
 import { flag, grouped, type Invocation, list, text } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
-import type { OpenApiChoices } from '../inputs/inputs.ts';
+import type { OpenApiChoices } from '../../harness/inputs/inputs.ts';
 
 export const OPENAPI_OPTIONS = grouped('OpenAPI', {
   include: {

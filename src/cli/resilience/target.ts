@@ -13,7 +13,7 @@ import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
 import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-scenario.ts';
 import { variablesOf } from '../../harness/scenario/variables.ts';
 import { factsOf } from '../../harness/systems/registry.ts';
-import type { Inputs } from '../inputs/inputs.ts';
+import type { Inputs } from '../../harness/inputs/inputs.ts';
 import { UNTESTED } from '../../harness/explore/resilience/questions.ts';
 
 export interface TargetOrder {

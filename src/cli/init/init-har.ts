@@ -1,0 +1,34 @@
+// `windtunnel init --har`: writes a flow that repeats a browser's recording.
+
+import { basename } from 'node:path';
+import { EXIT } from '../../runtime/exit-code.ts';
+import {
+  asArgument,
+  asScenarioName,
+  chooseNewFile,
+  createFile,
+  moduleFor,
+  scenarioNameOf,
+} from '../../harness/inputs/source/scenario-file.ts';
+import { flowSource } from '../../harness/inputs/har/flow-source.ts';
+import { readHarFile } from '../../harness/inputs/har/har-file.ts';
+import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
+
+/** Resolves with the exit code. @throws UsageError */
+export async function initFromHar(har: string, invocation: InitInvocation): Promise<number> {
+  refuseOtherFlags(invocation, 'har');
+  const file = chooseNewFile(invocation.positionals, asScenarioName(basename(har).replace(/\.(har|json)$/i, '')) || 'recorded');
+  const name = scenarioNameOf(file, 'init');
+  const { recording, warnings } = await readHarFile(har);
+  const { source, variables } = flowSource(recording, name, moduleFor(file));
+  await createFile(file, source);
+  process.stdout.write(
+    [
+      `wrote ${file}, with ${recording.visits.length} of the ${recording.recorded} recorded requests`,
+      ...(variables.length === 0 ? [] : [`secrets are left out: set ${variables.join(', ')} in the environment`]),
+      ...warnings,
+      `try it: npx --no-install windtunnel run ${asArgument(file)} --once\n`,
+    ].join('\n'),
+  );
+  return EXIT.passed;
+}

@@ -1,0 +1,83 @@
+// `windtunnel init --openapi`: writes a flow that calls the operations of an OpenAPI document.
+
+import { basename } from 'node:path';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { plural } from '../../runtime/numbers.ts';
+import { optionNames } from '../command.ts';
+import { OPENAPI_OPTIONS, readOpenApiOptions } from '../options/openapi-options.ts';
+import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
+import {
+  asArgument,
+  asScenarioName,
+  chooseNewFile,
+  createFile,
+  moduleFor,
+  scenarioNameOf,
+} from '../../harness/inputs/source/scenario-file.ts';
+import { quote } from '../../harness/inputs/source/scenario-source.ts';
+import { parseDocumentUrl } from '../../harness/inputs/openapi/document.ts';
+import { indent, writeVariables } from '../../harness/inputs/openapi/flow-source.ts';
+import { type OpenApiFlow, readOpenApiFlow } from '../../harness/inputs/openapi/openapi-flow.ts';
+
+/** Number of left-out operations that are printed. The file lists all. */
+const MAX_PRINTED = 20;
+
+/** Resolves with the exit code. @throws UsageError */
+export async function initFromOpenApi(place: string, invocation: InitInvocation): Promise<number> {
+  refuseOtherFlags(invocation, 'openapi', optionNames(OPENAPI_OPTIONS));
+  const stem = parseDocumentUrl(place) === undefined ? asScenarioName(basename(place).replace(/\.(json|ya?ml)$/i, '')) : '';
+  const file = chooseNewFile(invocation.positionals, stem || 'api');
+  const name = scenarioNameOf(file, 'init');
+  const flow = await readOpenApiFlow(place, { ...readOpenApiOptions(invocation), isTypeScript: file.endsWith('ts') });
+  await createFile(file, writeScenario(flow, name, moduleFor(file)));
+  const { operations, leftOut, origin, variables, warnings } = flow;
+  process.stdout.write(
+    [
+      `wrote ${file}, with ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')}`,
+      ...leftOut.slice(0, MAX_PRINTED).map(({ operation, reason }) => `left out ${operation}: ${reason}`),
+      ...(leftOut.length > MAX_PRINTED ? [`left out ${leftOut.length - MAX_PRINTED} more, which the end of the file lists`] : []),
+      ...warnings.map((warning) => `warning: ${warning}`),
+      origin === undefined
+        ? 'the document names no server: set API_URL in the environment, such as http://localhost:3000'
+        : `requests go to ${origin}, unless you set API_URL`,
+      ...(variables.length === 0 ? [] : [`credentials: set ${variables.join(', ')} in the environment`]),
+      `try it: npx --no-install windtunnel run ${asArgument(file)} --once\n`,
+    ].join('\n'),
+  );
+  return EXIT.passed;
+}
+
+/** @param module import path of `defineScenario` */
+export function writeScenario(
+  { imports, declarations, workload, origin, leftOut }: OpenApiFlow,
+  name: string,
+  module: string,
+): string {
+  const top = [declarations, ...(origin === undefined ? writeVariables(['API_URL']) : [])].filter((source) => source !== '');
+  return [
+    '// Made from an OpenAPI document. Each iteration creates its own objects, reads and updates them, and deletes them.',
+    '',
+    `import { ${['defineScenario', 'external', ...imports].join(', ')} } from ${quote(module)};`,
+    ...(declarations.startsWith('import') ? [] : ['']),
+    ...top.map((source) => `${source}\n`),
+    'export default defineScenario({',
+    `  name: ${quote(name)},`,
+    "  description: 'Users call the operations of an OpenAPI document.',",
+    '  system: external(),',
+    '  // API_URL is the scheme, host and port. The requests have the whole path.',
+    `  clients: { http: { baseUrl: ${origin === undefined ? 'API_URL' : `process.env['API_URL'] ?? ${quote(origin)}`}, timeout: '10s', redirectOrigins: [] } },`,
+    '  loads: {',
+    '    users: {',
+    "      executor: 'per-vu-iterations',",
+    '      vus: 1,',
+    '      iterations: 3,',
+    `${indent(`workload: ${workload}`, 6)},`,
+    '    },',
+    '  },',
+    '});',
+    ...(leftOut.length === 0
+      ? []
+      : ['', '// Left out:', ...leftOut.map(({ operation, reason }) => `// - ${operation}: ${reason}`)]),
+    '',
+  ].join('\n');
+}

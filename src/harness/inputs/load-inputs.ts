@@ -1,0 +1,79 @@
+// Turns the inputs of a command into its scenarios.
+
+import { join } from 'node:path';
+import { loadScenarios } from '../scenario/discover.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { shareBuilds } from '../systems/docker/share-builds.ts';
+import type { SharedBuilds } from '../systems/system-kind.ts';
+import { attempt } from '../../runtime/attempt.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { plural } from '../../runtime/numbers.ts';
+import { packageFolder } from '../../runtime/package-files.ts';
+import { plain } from '../../runtime/plain-text.ts';
+import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
+import { discardFolder } from '../../runtime/clean-up.ts';
+import type { OpenApiFlow } from './openapi/openapi-flow.ts';
+import type { LeftOutOperation } from './openapi/operations.ts';
+import type { Inputs } from './inputs.ts';
+import type { ResolveOptions } from './resolve-inputs.ts';
+
+export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate'>> {
+  /** The folder for a generated scenario. Default: a temporary one. */
+  readonly folder?: string;
+}
+
+/** Disposing removes the temporary folder and the shared images. */
+export interface LoadedInputs extends AsyncDisposable {
+  readonly scenarios: readonly ValidScenario[];
+  /** Present for a load from an OpenAPI document. */
+  readonly flow?: OpenApiFlow | undefined;
+  readonly builds?: SharedBuilds | undefined;
+  /** Takes operations out of `flow`, and returns its new scenario. Undefined for other loads, or if nothing would be left. */
+  planWithout?(operations: readonly LeftOutOperation[]): Promise<ValidScenario | undefined>;
+}
+
+export function printNote(line: string): void {
+  process.stderr.write(`${plain(line)}\n`);
+}
+
+/** For an OpenAPI document, this starts the system once. @throws ExpectedError */
+export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}): Promise<LoadedInputs> {
+  if (inputs.kind === 'scenarios')
+    return { scenarios: await loadScenarios(inputs.names, packageFolder('scenarios')), async [Symbol.asyncDispose]() {} };
+  const { leavesOut = 'failing', say = printNote } = options;
+  const { resolveInputs } = await import('./resolve-inputs.ts');
+  const { loadGeneratedScenario } = await import('./source/generated-scenario.ts');
+  await using cleanup = new AsyncDisposableStack();
+  const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
+  const builds = startsTwice ? cleanup.use(await shareBuilds()) : undefined;
+  const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true });
+  const folder = options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => discardFolder(path));
+  const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
+  const { traffic } = resolved;
+  let flow = traffic.kind === 'openapi' ? traffic.flow : undefined;
+  const kept = cleanup.move();
+  return {
+    scenarios: [scenario],
+    get flow() {
+      return flow;
+    },
+    builds,
+    async planWithout(operations) {
+      if (traffic.kind !== 'openapi') return undefined;
+      const smaller = attempt(() => traffic.flow.without(operations));
+      if (smaller === undefined || smaller.operations.join() === flow?.operations.join()) return undefined;
+      flow = smaller;
+      const file = join(folder, `without-${operations.length}.scenario.ts`);
+      return loadGeneratedScenario({ ...resolved, traffic: { ...traffic, flow } }, file);
+    },
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
+}
+
+/** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
+export function printCoverage({ flow }: LoadedInputs, exitCode: number): void {
+  if (flow === undefined || exitCode === EXIT.error || exitCode === EXIT.interrupted) return;
+  const { operations, leftOut, secured } = flow;
+  const behindLogin = secured.length === 0 ? '' : `, ${new Set(secured).size} of them behind the login`;
+  printNote(`The load tested ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')}${behindLogin}.`);
+}
