@@ -16,7 +16,7 @@ import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import { RunningLoad } from './running-load.ts';
 import type { LoadSummary, RunContext } from './running-load.ts';
-import { shareOfLoad } from '../statistics/share-of-load.ts';
+import { shareOfLoad } from './share-of-load.ts';
 
 /** Receives events in order. Without `finishSecond`, the caller closes the seconds of the timeline itself. */
 export type LoadRecorder = Pick<Recorder, 'record' | 'scheduled' | 'dropped'> &

@@ -8,7 +8,7 @@ import type { LoadEvent } from '../operation.ts';
 import { stepsOfShare, userSteps } from './ramping-vus.ts';
 import { executorOf } from './registry.ts';
 import { partOf } from './share.ts';
-import { shareOfLoad } from '../../load/statistics/share-of-load.ts';
+import { shareOfLoad } from '../../load/users/share-of-load.ts';
 import {
   arrivals,
   type Carried,

@@ -4,8 +4,8 @@ import padjust from '@stdlib/stats-padjust';
 import wilcoxon from '@stdlib/stats-wilcoxon';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { holm } from '../statistics/holm.ts';
-import { estimateDifference, signedRankTest } from '../statistics/signed-rank.ts';
+import { holm } from './holm.ts';
+import { estimateDifference, signedRankTest } from './signed-rank.ts';
 import { normal } from '../testing/recordings.ts';
 
 function draws(random: Random, n: number, shift: number): number[] {
