@@ -1,7 +1,7 @@
 // Checks the code against the layers in ARCHITECTURE.md. Imports go only downwards, every file is
 // used, and only runtime/ accesses time, timers and chance. The linter looks for import cycles.
 
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
 
@@ -9,7 +9,7 @@ const ROOT = resolve(import.meta.dirname, '../..');
 
 /** The folders of `src/harness`, from the top down. */
 const HARNESS =
-  'gate explore run report benchmarks verdict observe load check scenario faults workloads systems history result options'.split(
+  'gate inputs explore run report compare benchmarks verdict observe load check scenario k6 faults workloads systems links history result options'.split(
     ' ',
   );
 
@@ -84,7 +84,8 @@ describe('layers', () => {
 
   test.each([
     ['report', 'formats page text'],
-    ['benchmarks', 'micro compare formats'],
+    ['compare', 'trends recorded rounds figures statistics'],
+    ['benchmarks', 'micro formats'],
     ['observe', 'findings calls profiles resources stack traces otlp logs metrics'],
     ['load', 'generators users statistics'],
   ])('the folders of %s import each other in the order %s', (layer, order) => {
@@ -212,40 +213,30 @@ describe('a workload owns its driver', () => {
 });
 
 describe('systems', () => {
-  const SYSTEMS = 'src/harness/systems/';
-  /** Folders that kinds of systems share. Every other folder is a kind, whose client in `api/` anybody may use. */
-  const SHARED = [
-    'members',
-    'sockets',
-    'services',
-    'docker',
-    'found',
-    'namespaces',
-    'network',
-    'disk',
-    'links',
-    'packaging',
-    'testing',
-  ];
-  const kindOf = (file: string) => {
-    const [folder = '', inside] = file.slice(SYSTEMS.length).split('/');
-    return file.startsWith(SYSTEMS) && inside !== undefined && inside !== 'api' && !SHARED.includes(folder) ? folder : undefined;
-  };
+  const KINDS = 'src/harness/systems/kinds';
+  /** Anybody may use the client in a kind's `api/`. */
+  const kindOf = (file: string) => new RegExp(`^${KINDS}/([^/]+)/(?!api/)`).exec(file)?.[1];
   const importsWhere = (isWrong: (file: string, imported: string) => boolean) =>
     files
       .filter((file) => /^src\/(harness|cli)\//.test(file) && !isTest(file))
       .flatMap((file) => importsOf(file).flatMap((imported) => (isWrong(file, imported) ? [`${file} imports ${imported}`] : [])));
 
+  test('the folder of kinds has the kinds of the registry, and nothing else', () => {
+    const registered = new Set(importsOf('src/harness/systems/registry.ts').flatMap((file) => kindOf(file) ?? []));
+    expect(new Set(readdirSync(join(ROOT, KINDS)))).toEqual(registered);
+  });
+
   test('nothing generic imports Raft, our RPC, our nodes or their store', () => {
     const mayImport =
-      /^src\/(harness\/(systems\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|cluster\/(running-cluster|cluster-access))\.ts)/;
+      /^src\/(harness\/(systems\/kinds\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|cluster\/(running-cluster|cluster-access))\.ts)/;
     expect(
       importsWhere((file, imported) => /^src\/reference\/(raft|rpc|node|store)\//.test(imported) && !mayImport.test(file)),
     ).toEqual([]);
   });
 
-  test('a kind imports no other kind, and in the harness only the registry and the scenario API import a kind', () => {
-    const mayImport = /^src\/(cli\/|harness\/(systems\/registry|scenario\/(scenario|released-types|discover))\.ts)/;
+  test('a kind imports no other kind, and in the harness only the registry, the inputs and the scenario API import a kind', () => {
+    const mayImport =
+      /^src\/(cli\/|harness\/inputs\/|harness\/(systems\/registry|scenario\/(scenario|released-types|discover))\.ts)/;
     expect(
       importsWhere(
         (file, imported) => kindOf(imported) !== undefined && kindOf(imported) !== kindOf(file) && !mayImport.test(file),

@@ -1,4 +1,4 @@
-// A whole run against a compose file. Needs what systems/compose/launch.long.test.ts needs.
+// A whole run against a compose file. Needs what systems/kinds/compose/launch.long.test.ts needs.
 
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
