@@ -1,7 +1,7 @@
 // Reads the results that `compare` and `history` judge.
 
 import { join } from 'node:path';
-import { applyRenamings } from '../harness/compare/recorded/renamings.ts';
+import { applyRenamings } from '../harness/compare/trends/renamings.ts';
 import type { Recorded } from '../harness/compare/trends/trends.ts';
 import { withCurrentIds } from '../harness/benchmarks/micro/former-ids.ts';
 import { readRenamings } from '../harness/gate/subjects/benchmarks/pairing.ts';

@@ -4,7 +4,7 @@ import type { Microbenchmark, Run, ScenarioResult } from '../../result/schema.ts
 import { describeCoverage } from '../../verdict/questions.ts';
 import type { ComparedSide } from './choose-results.ts';
 import { compareRuns } from './compare.ts';
-import { applyRenamings } from './renamings.ts';
+import { applyRenamings } from '../trends/renamings.ts';
 import { emptyRun, recorded, sample } from '../testing/recordings.ts';
 
 const [STEADY] = sample().scenarios as [ScenarioResult];

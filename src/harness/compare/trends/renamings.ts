@@ -1,7 +1,7 @@
 // Applies results/renamed.json to recorded results.
 
 import { renameIn } from '../../benchmarks/micro/former-ids.ts';
-import type { Recorded } from '../trends/trends.ts';
+import type { Recorded } from './trends.ts';
 
 /** Gives a benchmark its new id in the results that lack this id, if any other result has it. */
 export function applyRenamings<T extends Recorded>(
