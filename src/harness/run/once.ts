@@ -21,11 +21,11 @@ import { type Answer, isRefusal, type PlannedOperation } from '../workloads/oper
 import { workloadKind } from '../workloads/registry.ts';
 import { frozen } from '../workloads/users/frozen.ts';
 import type { SetupResult } from '../workloads/users/load-users.ts';
-import { RunCalls } from './run-calls.ts';
-import { RunMembers } from './run-members.ts';
+import { RunCalls } from './observers/links/run-calls.ts';
+import { RunMembers } from './observers/run-members.ts';
 import { type RunScenarioOptions, startSystem } from './run.ts';
 import { SingleRequests } from '../load/generators/single-requests.ts';
-import { countSuccesses, toChecks, verifyRules } from './verification.ts';
+import { countSuccesses, toChecks, verifyRules } from './steps/verification.ts';
 import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
 import type { LoadEvidence } from '../scenario/verify.ts';

@@ -23,21 +23,21 @@ import { type AgentsOptions, agentProblems, checkReach, connectAgents, withCause
 import { Generators, type Histories } from '../load/generators/generators.ts';
 import { withDiagnosis } from '../observe/findings/diagnose.ts';
 import { SpanLog } from '../observe/findings/span-log.ts';
-import { checkClientSources } from './client-check.ts';
-import { countCalls } from './count-calls.ts';
-import { LinkMeter } from './link-meter.ts';
-import { findLinkNeed, recordLinkUse } from './link-need.ts';
-import { measure, type MeasurementOptions } from './measurement.ts';
+import { checkClientSources } from './steps/client-check.ts';
+import { countCalls } from './observers/links/count-calls.ts';
+import { LinkMeter } from './observers/links/link-meter.ts';
+import { findLinkNeed, recordLinkUse } from './observers/links/link-need.ts';
+import { measure, type MeasurementOptions } from './steps/measurement.ts';
 import { unexcusedMemberFailures } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
 import { rememberSecretsOf, withoutTokens } from '../result/storage/secrets.ts';
-import { RunCalls } from './run-calls.ts';
+import { RunCalls } from './observers/links/run-calls.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
-import { RunMembers } from './run-members.ts';
-import { RunTraces, type TraceOptions, withLosses } from './run-traces.ts';
+import { RunMembers } from './observers/run-members.ts';
+import { RunTraces, type TraceOptions, withLosses } from './observers/run-traces.ts';
 import type { StepListener } from './stage.ts';
-import { knownMembers } from './known-members.ts';
-import { withLeader } from './with-leader.ts';
+import { knownMembers } from './steps/known-members.ts';
+import { withLeader } from './steps/with-leader.ts';
 import { askedFor } from '../scenario/asked-for.ts';
 import {
   secretOptions,
@@ -56,7 +56,7 @@ import { factsOf } from '../systems/registry.ts';
 import type { LaunchContext, Launched } from '../systems/system-kind.ts';
 import { generatorSource, otlpSource } from '../observe/traces/span-sources.ts';
 import { handleScriptSummary } from '../scenario/discover.ts';
-import { countSuccesses, toChecks, verifyRules } from './verification.ts';
+import { countSuccesses, toChecks, verifyRules } from './steps/verification.ts';
 
 export interface RunScenarioOptions extends MeasurementOptions {
   /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */

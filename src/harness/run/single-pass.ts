@@ -12,7 +12,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { CallSource, Edge, LinkGap } from '../links/call-report.ts';
 import { factsOf } from '../systems/registry.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
-import { RunCalls } from './run-calls.ts';
+import { RunCalls } from './observers/links/run-calls.ts';
 
 export interface PassReading {
   readonly rounds: number;

@@ -13,7 +13,7 @@ import { secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts
 import { variablesOf } from '../scenario/variables.ts';
 import type { Launched } from '../systems/system-kind.ts';
 import type { Measures } from '../workloads/measures.ts';
-import { RunMembers } from './run-members.ts';
+import { RunMembers } from './observers/run-members.ts';
 import { type RunScenarioOptions, startSystem } from './run.ts';
 
 export interface TrialFailure {

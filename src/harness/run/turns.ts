@@ -12,8 +12,8 @@ import { lasting, secretOptions, type ValidScenario } from '../scenario/valid-sc
 import { variablesOf } from '../scenario/variables.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
-import { measure } from './measurement.ts';
-import { RunMembers } from './run-members.ts';
+import { measure } from './steps/measurement.ts';
+import { RunMembers } from './observers/run-members.ts';
 import { type RunScenarioOptions, startGenerators, startSystem } from './run.ts';
 import { resultOf } from './scenario-result.ts';
 import { beginSinglePass, type SinglePass } from './single-pass.ts';

@@ -1,11 +1,11 @@
 // Records the members' part of details.json: their exits, and what their readiness checks say while operations fail. The checks
 // are not polled at other times, because a check that calls a dependency would be taken for traffic of the system itself.
 
-import type { Ended } from '../load/statistics/ended.ts';
-import type { Listener } from '../load/statistics/recorder.ts';
-import type { Details, MemberReadiness } from '../result/documents/details.ts';
-import type { RunningSystem } from '../systems/running-system.ts';
-import { findOutsideUse } from '../systems/sockets/outside-use.ts';
+import type { Ended } from '../../load/statistics/ended.ts';
+import type { Listener } from '../../load/statistics/recorder.ts';
+import type { Details, MemberReadiness } from '../../result/documents/details.ts';
+import type { RunningSystem } from '../../systems/running-system.ts';
+import { findOutsideUse } from '../../systems/sockets/outside-use.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Limit for the polls of one member. */

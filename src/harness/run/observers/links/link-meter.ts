@@ -1,12 +1,12 @@
 // Estimates the time that links add to a request, from the CPU time of their processes during the baseline.
 
-import { type Clock, sleep } from '../../runtime/clock.ts';
-import { sum } from '../../runtime/sum.ts';
-import type { Ended } from '../load/statistics/ended.ts';
-import type { Listener } from '../load/statistics/recorder.ts';
-import { RequestFilter } from '../load/statistics/timelines/request-filter.ts';
-import type { LinkCost } from '../result/parts/links.ts';
-import type { LinkTimes } from '../links/link-times.ts';
+import { type Clock, sleep } from '../../../../runtime/clock.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { Ended } from '../../../load/statistics/ended.ts';
+import type { Listener } from '../../../load/statistics/recorder.ts';
+import { RequestFilter } from '../../../load/statistics/timelines/request-filter.ts';
+import type { LinkCost } from '../../../result/parts/links.ts';
+import type { LinkTimes } from '../../../links/link-times.ts';
 
 /** Time after the load in which the traffic of timers and workers shows. */
 const IDLE_MS = 200;

@@ -1,9 +1,9 @@
-import { hideSecrets } from '../../runtime/secrets.ts';
-import { sum } from '../../runtime/sum.ts';
-import type { LinkResult } from '../result/parts/links.ts';
-import { settleRoutes } from '../links/requests/settle-routes.ts';
-import type { RouteNames } from '../links/route-names.ts';
-import type { Parts } from '../systems/parts.ts';
+import { hideSecrets } from '../../../../runtime/secrets.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { LinkResult } from '../../../result/parts/links.ts';
+import { settleRoutes } from '../../../links/requests/settle-routes.ts';
+import type { RouteNames } from '../../../links/route-names.ts';
+import type { Parts } from '../../../systems/parts.ts';
 
 /** Returns the calls that each link has carried. Empty if the links do not read calls. */
 export async function readLinkResults(

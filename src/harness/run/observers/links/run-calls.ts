@@ -1,23 +1,23 @@
 // Collects the calls that the links read during one scenario, and the requests that may have caused them.
 
-import { type Cancel, type Clock, every, sleep } from '../../runtime/clock.ts';
-import { errorMessage } from '../../runtime/error-message.ts';
-import { formatPercent } from '../../runtime/numbers.ts';
-import type { EndedRequest } from '../load/generators/single-requests.ts';
-import type { Ended } from '../load/statistics/ended.ts';
-import type { Listener } from '../load/statistics/recorder.ts';
-import { RequestFilter } from '../load/statistics/timelines/request-filter.ts';
-import { type CallAnalysis, analyseCalls } from '../observe/calls/call-analysis.ts';
-import { CallSums, type UnreadLink } from '../observe/calls/call-totals.ts';
-import { routeKey, type SentRequest } from '../observe/calls/call.ts';
-import { TrafficLog } from '../observe/calls/traffic-log.ts';
-import { isRareRoute, LiveRoutes, nameTraffic } from '../observe/calls/call-names.ts';
-import { RouteNames } from '../links/route-names.ts';
-import type { CallFigures } from '../result/parts/calls.ts';
-import { requestLine } from '../scenario/request-line.ts';
-import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { CallReport, CallSource, LinkGap, UnreadTraffic } from '../links/call-report.ts';
-import type { SystemFacts } from '../systems/system-kind.ts';
+import { type Cancel, type Clock, every, sleep } from '../../../../runtime/clock.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import { formatPercent } from '../../../../runtime/numbers.ts';
+import type { EndedRequest } from '../../../load/generators/single-requests.ts';
+import type { Ended } from '../../../load/statistics/ended.ts';
+import type { Listener } from '../../../load/statistics/recorder.ts';
+import { RequestFilter } from '../../../load/statistics/timelines/request-filter.ts';
+import { type CallAnalysis, analyseCalls } from '../../../observe/calls/call-analysis.ts';
+import { CallSums, type UnreadLink } from '../../../observe/calls/call-totals.ts';
+import { routeKey, type SentRequest } from '../../../observe/calls/call.ts';
+import { TrafficLog } from '../../../observe/calls/traffic-log.ts';
+import { isRareRoute, LiveRoutes, nameTraffic } from '../../../observe/calls/call-names.ts';
+import { RouteNames } from '../../../links/route-names.ts';
+import type { CallFigures } from '../../../result/parts/calls.ts';
+import { requestLine } from '../../../scenario/request-line.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import type { CallReport, CallSource, LinkGap, UnreadTraffic } from '../../../links/call-report.ts';
+import type { SystemFacts } from '../../../systems/system-kind.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Time without requests in which the calls of timers and workers show. */

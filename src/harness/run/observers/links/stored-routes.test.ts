@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { Project } from '../benchmarks/micro/testing/project.ts';
-import { DetailLog } from '../load/statistics/files/detail-log.ts';
-import { shareRouteNames } from '../observe/calls/call-names.ts';
-import { RouteNames } from '../links/route-names.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { Project } from '../../../benchmarks/micro/testing/project.ts';
+import { DetailLog } from '../../../load/statistics/files/detail-log.ts';
+import { shareRouteNames } from '../../../observe/calls/call-names.ts';
+import { RouteNames } from '../../../links/route-names.ts';
 import { readLinkResults } from './link-results.ts';
 import { RunCalls } from './run-calls.ts';
 

@@ -1,13 +1,13 @@
 // Repeats the scenario's `verify` until its rules hold, and turns what hooks have found into checks of the result.
 
-import { type Clock, sleep } from '../../runtime/clock.ts';
-import { formatDuration } from '../../runtime/duration.ts';
-import { formatBytes } from '../../runtime/numbers.ts';
-import type { Measured } from '../load/statistics/ended.ts';
-import type { CheckResult } from '../result/schema.ts';
-import type { HookOutcome } from '../scenario/hooks.ts';
-import type { LoadEvidence, RuleOutcome } from '../scenario/verify.ts';
-import { type Acknowledged, MAX_ACKNOWLEDGED_BYTES } from '../workloads/acknowledgements.ts';
+import { type Clock, sleep } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { formatBytes } from '../../../runtime/numbers.ts';
+import type { Measured } from '../../load/statistics/ended.ts';
+import type { CheckResult } from '../../result/schema.ts';
+import type { HookOutcome } from '../../scenario/hooks.ts';
+import type { LoadEvidence, RuleOutcome } from '../../scenario/verify.ts';
+import { type Acknowledged, MAX_ACKNOWLEDGED_BYTES } from '../../workloads/acknowledgements.ts';
 
 const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;

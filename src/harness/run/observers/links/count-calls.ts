@@ -1,15 +1,15 @@
 // Makes a short pass of single requests, which shows the calls of each route. No statistic of the load counts these requests.
 
-import type { Clock } from '../../runtime/clock.ts';
-import { Random } from '../../runtime/random.ts';
-import { abortable } from '../../runtime/wait.ts';
-import { createCleanup } from '../../runtime/clean-up.ts';
-import { connectDrivers, type Drivers, type RunAddresses } from '../load/generators/connect.ts';
-import { followMovedPorts, refuseEarlyConnections } from '../load/generators/moved-ports.ts';
-import { planRounds, SingleRequests } from '../load/generators/single-requests.ts';
-import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
-import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { frozen } from '../workloads/users/frozen.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { Random } from '../../../../runtime/random.ts';
+import { abortable } from '../../../../runtime/wait.ts';
+import { createCleanup } from '../../../../runtime/clean-up.ts';
+import { connectDrivers, type Drivers, type RunAddresses } from '../../../load/generators/connect.ts';
+import { followMovedPorts, refuseEarlyConnections } from '../../../load/generators/moved-ports.ts';
+import { planRounds, SingleRequests } from '../../../load/generators/single-requests.ts';
+import { MIN_REQUESTS } from '../../../observe/calls/attribution.ts';
+import { isChecked, type ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { frozen } from '../../../workloads/users/frozen.ts';
 import type { RunCalls } from './run-calls.ts';
 
 const MAX_ROUNDS = 10;

@@ -1,6 +1,6 @@
 // Waits for a leader before the load begins. Some systems have a leader only after a client's `setup` has run.
 
-import type { Roles } from '../systems/parts.ts';
+import type { Roles } from '../../systems/parts.ts';
 
 const LEADER_TIMEOUT_MS = 30_000;
 /** How long clients wait for a leader before their `setup` is tried without one. */

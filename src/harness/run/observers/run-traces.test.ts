@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { systemClock } from '../../runtime/clock.ts';
-import { Random } from '../../runtime/random.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { Random } from '../../../runtime/random.ts';
 import { RunTraces, type RunTracesOptions } from './run-traces.ts';
 
 test('when no span arrives, the note names both variables that a service needs', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { describeLinkCost } from '../report/text/figures/link-cost.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { describeLinkCost } from '../../../report/text/figures/link-cost.ts';
 import { LinkMeter } from './link-meter.ts';
 
 /** Plays a baseline of 10 s between a costly warm-up and a costly fault. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { Verification } from '../scenario/verify.ts';
-import { Acknowledgements, MAX_ACKNOWLEDGED_BYTES, mergeAcknowledged } from '../workloads/acknowledgements.ts';
+import { VirtualClock } from '../../../runtime/virtual-clock.ts';
+import { Verification } from '../../scenario/verify.ts';
+import { Acknowledgements, MAX_ACKNOWLEDGED_BYTES, mergeAcknowledged } from '../../workloads/acknowledgements.ts';
 import { verifyRules } from './verification.ts';
 
 const holding = { rules: [{ name: 'shipped', holds: true }] };

@@ -1,6 +1,6 @@
-import type { RunningSystem } from '../systems/running-system.ts';
-import type { SystemFacts } from '../systems/system-kind.ts';
-import type { KnownMember } from '../workloads/driver.ts';
+import type { RunningSystem } from '../../systems/running-system.ts';
+import type { SystemFacts } from '../../systems/system-kind.ts';
+import type { KnownMember } from '../../workloads/driver.ts';
 
 /** Returns the members and whether each is running now. Other checks report members that have exited or left. */
 export function knownMembers({ members, events, membership }: RunningSystem, facts: SystemFacts): KnownMember[] {

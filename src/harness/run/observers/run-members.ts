@@ -1,25 +1,25 @@
 // Observes the members during a run: their resource usage, metrics, logs and CPU profiles.
 
 import { join } from 'node:path';
-import { type Clock, every } from '../../runtime/clock.ts';
-import { poll } from '../../runtime/wait.ts';
-import { logPatternsOf } from '../observe/logs/log-patterns.ts';
-import type { Family } from '../observe/metrics/exposition.ts';
-import { type MemberSeries, readMemberSeries } from '../observe/metrics/member-metrics.ts';
-import type { TargetName } from '../observe/metrics/record.ts';
-import { HARNESS_JOB, type MetricsEndpoint, type RunMetrics } from '../observe/metrics/run-metrics.ts';
-import type { Scrape } from '../observe/metrics/scraper.ts';
-import { pprofOrigins } from '../observe/profiles/pprof-origins.ts';
-import { Profiler } from '../observe/profiles/profiler.ts';
-import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../observe/resources/member-resources.ts';
-import { ResourceWatch } from '../observe/resources/resource-watch.ts';
-import type { MemberProfile, MemberResources } from '../result/parts/members.ts';
-import type { ScenarioResult } from '../result/schema.ts';
-import { askedFor } from '../scenario/asked-for.ts';
-import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import { MemberSignals } from '../observe/otlp/member-signals.ts';
-import { factsOf } from '../systems/registry.ts';
-import type { RunningSystem } from '../systems/running-system.ts';
+import { type Clock, every } from '../../../runtime/clock.ts';
+import { poll } from '../../../runtime/wait.ts';
+import { logPatternsOf } from '../../observe/logs/log-patterns.ts';
+import type { Family } from '../../observe/metrics/exposition.ts';
+import { type MemberSeries, readMemberSeries } from '../../observe/metrics/member-metrics.ts';
+import type { TargetName } from '../../observe/metrics/record.ts';
+import { HARNESS_JOB, type MetricsEndpoint, type RunMetrics } from '../../observe/metrics/run-metrics.ts';
+import type { Scrape } from '../../observe/metrics/scraper.ts';
+import { pprofOrigins } from '../../observe/profiles/pprof-origins.ts';
+import { Profiler } from '../../observe/profiles/profiler.ts';
+import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../../observe/resources/member-resources.ts';
+import { ResourceWatch } from '../../observe/resources/resource-watch.ts';
+import type { MemberProfile, MemberResources } from '../../result/parts/members.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { askedFor } from '../../scenario/asked-for.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { MemberSignals } from '../../observe/otlp/member-signals.ts';
+import { factsOf } from '../../systems/registry.ts';
+import type { RunningSystem } from '../../systems/running-system.ts';
 
 export interface RunMembersOptions {
   /** Folder of run.json. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../../runtime/virtual-clock.ts';
-import { observeCalls } from '../observe/calls/call-threshold.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { observeCalls } from '../../../observe/calls/call-threshold.ts';
 import { RunCalls } from './run-calls.ts';
 
 const MEMBERS = ['api-1', 'api-2'].map((id) => ({ id, service: 'api' }));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { SeenMember } from '../systems/members/seen-member.ts';
+import type { SeenMember } from '../../systems/members/seen-member.ts';
 import { MemberDetails } from './member-details.ts';
 
 test('readiness is polled once a second, and only while operations fail after a fault has begun', async () => {
