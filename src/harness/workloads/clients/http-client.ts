@@ -4,36 +4,30 @@ import { isSecretName, shownUrl } from '../../../runtime/hidden-values.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import { markSource } from '../error-sources.ts';
-import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
-import { CANCELLED, unanswered } from '../http/answer.ts';
-import { decodeBodyText } from '../http/decoding.ts';
+import { CANCELLED } from '../http/answer.ts';
 import { statusesOf } from '../http/options.ts';
 import { Outgoing, sentBody } from '../http/outgoing.ts';
-import { RedirectChain, type RequestTarget } from '../http/redirect-chain.ts';
-import { isContentHeader, MAX_REDIRECTS } from '../http/redirect-rules.ts';
-import { type Answer, isRetryable } from '../operation.ts';
-import { nameIn } from '../tags.ts';
-import { withTags } from '../measures.ts';
+import { isContentHeader } from '../http/redirect-rules.ts';
+import type { RequestTarget } from '../http/redirect-chain.ts';
+import type { Answer } from '../operation.ts';
 import type { FlowWebSocket, WebSocketOptions } from '../websocket/inputs.ts';
 import { ClientUse } from './client-use.ts';
 import { ClientWebSocket } from './client-websocket.ts';
 import { UserCookies } from './cookies.ts';
-import { EventStream, FORMATS } from './event-stream.ts';
-import { findRedirectProblem, isOrdinaryRedirect, UNEXPECTED_REDIRECT } from './expected-redirect.ts';
+import { FORMATS } from './event-stream.ts';
 import { IS_FORM_ACTION } from './form-action.ts';
-import { findGraphqlError, findOperationName, GRAPHQL_ERROR, GRAPHQL_HINT, hasUnjudgedErrors } from './graphql.ts';
-import { Hop } from './hop.ts';
+import type { Hop } from './hop.ts';
 import type { Cookies, FlowHttp, FlowReply, RequestOptions, StreamOptions, StreamReply } from './inputs.ts';
 import { LOG_IN, type LoginClient, type LoginOptions } from './login/log-in.ts';
-import { asksForLogin, LoginSession } from './login/session.ts';
-import { findMediaTypeProblem, UNEXPECTED_MEDIA_TYPE } from './media-type.ts';
+import { LoginSession } from './login/session.ts';
 import { OPEN_WEBSOCKET, type WebSocketOpener } from './open-websocket.ts';
 import { ClientReply, toTimings } from './reply.ts';
 import { refuseUnknown, RequestError, unsendable, unsent } from './request-error.ts';
 import { addHeaders, addQuery, bodyOf } from './request-parts.ts';
 import type { SharedHttp } from './shared-http.ts';
-import { StreamTimes } from './stream-times.ts';
 import { CLIENT_PARTS, type ClientParts } from './client-parts.ts';
+import { ClientRequest } from './client-request.ts';
+import type { Grant } from './login/grant.ts';
 
 const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'name',
@@ -75,14 +69,14 @@ const WEBSOCKET_OPTIONS: ReadonlySet<string> = new Set<keyof WebSocketOptions>([
 
 /** Methods that need no check and no change of case. */
 const USUAL_METHODS: ReadonlySet<string> = new Set(['GET', 'POST', 'PUT', 'PATCH', 'DELETE']);
-const STREAM_TIMEOUT_MS = 120_000;
 /** Limit on the origins that one user remembers. */
 const MAX_NAMED_ORIGINS = 100;
 const NO_OPTIONS: RequestOptions = {};
 
-interface Received {
-  readonly hop: Hop;
-  readonly stream: EventStream | undefined;
+interface PreparedHop {
+  readonly outgoing: Outgoing;
+  /** The URL to which the cookies of the response belong. */
+  readonly cookieUrl: string;
 }
 
 export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
@@ -150,132 +144,61 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
     return this.#use.keep(new ClientWebSocket(this.#shared, this.#use, url, headers, options).open());
   }
 
-  /** Follows redirects, and measures all of them as one request. Rejects with RequestError. */
+  /** Rejects with RequestError. @param isRepeated whether the server has refused the login of this request before */
   async #send<T>(
     method: string,
     given: string,
     ownOptions: StreamOptions,
     isStream: boolean,
-    reply: (received: Received) => T,
+    reply: (hop: Hop, request: ClientRequest) => T,
     isRepeated = false,
   ): Promise<T> {
     // A whole URL may name another site, which must not get the login.
     const session = this.#session !== undefined && typeof given === 'string' && given.startsWith('/') ? this.#session : undefined;
     const grant = session?.takeGrant();
     const options = (grant && session?.authorize(ownOptions, grant)) ?? ownOptions;
-    const use = this.#use;
-    const { clock, clients, awaitTurn } = this.#shared.context;
-    let target = this.#firstTarget(method, given, options, isStream);
-    const first = target;
-    const measures = withTags(this.#shared.context.measures, options.tags);
-    const name = nameIn(options) ?? (use.isFlow ? nameOf(this.#shared, target, options) : undefined);
-    const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MAX_REDIRECTS : 0 } = options;
-    const timeout = use.chooseTimeout(
-      'http',
-      options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined),
-      clients?.http?.timeoutMs,
-    );
+    const first = this.#firstTarget(method, given, options, isStream);
+    const { awaitTurn } = this.#shared.context;
     if (awaitTurn !== undefined) await awaitTurn();
-    const times = isStream ? new StreamTimes(measures, use.load, name ?? target.method, clock) : undefined;
-    const stream = times && new EventStream(options, times, maxAnswerBytes);
-    const hopOptions = { name, timeout, maxAnswerBytes, follows: redirects > 0, stream };
-    const startMs = clock.now();
-    let chain: RedirectChain | undefined;
-    let missingValue: string | undefined;
-    for (;;) {
-      if (use.isCancelled) throw unsent('the request was not sent, because its operation was cancelled', CANCELLED);
-      const { origin, pathname } = target.url;
-      const headers = this.#headersOf(target, options, isStream);
-      if (chain === undefined && target.isForeign) addHeaders(headers, withoutCredentials(options.headers));
-      const site = this.#siteOf(origin, headers['host']);
-      // A later response, such as that to a sign-up, must not replace the cookies of the login.
-      for (const cookie in grant?.cookies) this.#jar.remove(site + pathname, cookie);
-      const outgoing = this.#outgoingOf(target, options, headers, this.#jar.headerFor(site, pathname));
-      if (chain === undefined) missingValue = outgoing.findMissingValue();
-      const hop = new Hop(this.#shared, this.#pools.connectionsTo(origin), outgoing, hopOptions);
-      use.underWay.add(hop);
-      let answer = await hop.answer;
-      use.underWay.delete(hop);
-      const cookies = hop.headers['set-cookie'];
-      if (cookies !== undefined && (clients?.http?.cookies ?? use.isFlow)) this.#jar.receive(cookies, site + pathname);
-      if (hop.location === undefined) answer = chain?.finish(answer) ?? answer;
-      else {
-        const { canResendBody } = outgoing;
-        const { isSameSite, isInScope } = this.#shared;
-        chain ??= new RedirectChain(target, { maxRedirects: redirects, canResendBody, isSameSite, isInScope });
-        try {
-          target = chain.follow(hop.status, hop.location, answer.exchange ?? {});
-          const last = chain.endIfOutside(outgoing);
-          if (last === undefined) continue;
-          answer = last;
-        } catch (error) {
-          answer = chain.fail(error);
-        }
-      }
-      use.mayHaveWritten ||=
-        chain?.mayHaveWritten === true || answer.outcome === 'info' || (answer.outcome === 'ok' && target.method !== 'GET');
-      use.mayHaveWritten ||= answer.outcome === 'fail' && (chain !== undefined || mayHaveActed(hop));
-      if (answer.outcome === 'ok' && options !== NO_OPTIONS) answer = this.#judge(answer, hop, options, first.url, chain);
-      if (session !== undefined && grant !== undefined) {
-        const key = name ?? first.method;
-        const isRefused = answer.outcome !== 'ok' && asksForLogin(hop.status, chain?.target.url);
-        if (answer.outcome === 'ok') session.noteSuccess(key);
-        else if (isRefused && isRepeated) session.noteSecondRefusal(key);
-        else if (isRefused && (await session.replaceGrant(grant, key)) && outgoing.canResendBody)
-          return this.#send(method, given, ownOptions, isStream, reply, true);
-        if (isRepeated && !isRefused)
-          use.hints?.add(key, 'the server refused the login, so the flow logged in again and repeated the request', 'login');
-      }
-      if (name !== undefined) this.#addHints(name, first, options, { hop, stream }, missingValue);
-      if (chain !== undefined && use.isFlow) answer = withRedirects(answer, chain, first, options, outgoing);
-      use.hasRetryableRequest ||= isRetryable(answer);
-      if (name !== undefined && use.load !== undefined) measures?.request(use.load, name, startMs, hop.endMs, answer);
-      if (answer.outcome === 'ok') return reply({ hop, stream });
-      if (missingValue !== undefined && use.hints === undefined)
-        answer = { ...answer, message: `${answer.message ?? answer.code}; ${missingValue}` };
-      const error =
-        stream?.thrown?.error ??
-        new RequestError('Http', `${method} ${shownUrl(typeof given === 'string' ? given : outgoing.line.url)}`, answer);
-      throw markSource(error, 'uncaught-request', name);
-    }
+
+    const request = new ClientRequest(this.#shared, this.#use, first, options, isStream);
+    let hop: Hop;
+    let answer: Answer | undefined;
+    do {
+      const { outgoing, cookieUrl } = this.#prepareHop(request, grant);
+      hop = request.sendHop(this.#pools.connectionsTo(request.target.url.origin), outgoing);
+      answer = request.endHop(hop, await hop.answer);
+      this.#keepCookies(hop, cookieUrl);
+    } while (answer === undefined);
+
+    const response = { answer, status: hop.status, redirectedTo: request.redirectedTo, isRepeated };
+    const renewal = grant && session?.review(grant, request.name ?? first.method, response, this.#use.hints);
+    if (renewal !== undefined && (await renewal) && hop.outgoing.canResendBody)
+      return this.#send(method, given, ownOptions, isStream, reply, true);
+
+    answer = request.record(hop, answer);
+    if (answer.outcome === 'ok') return reply(hop, request);
+    const line = `${method} ${shownUrl(typeof given === 'string' ? given : hop.outgoing.line.url)}`;
+    throw markSource(request.stream?.thrown?.error ?? new RequestError('Http', line, answer), 'uncaught-request', request.name);
   }
 
-  #addHints(
-    name: string,
-    { url }: RequestTarget,
-    options: RequestOptions,
-    { hop, stream }: Received,
-    missingValue: string | undefined,
-  ): void {
-    const { hints } = this.#use;
-    if (hints === undefined) return;
-    hints.addMissingValue(name, missingValue);
-    if (stream?.hint !== undefined) hints.add(name, stream.hint);
-    if (options.graphql === undefined && hasUnjudgedErrors(url, options.json, hop.body)) hints.add(name, GRAPHQL_HINT);
+  /** Adds the user's headers and cookies to the request's next hop. */
+  #prepareHop({ target, options, stream, redirectedTo }: ClientRequest, grant: Grant | undefined): PreparedHop {
+    if (this.#use.isCancelled) throw unsent('the request was not sent, because its operation was cancelled', CANCELLED);
+    const { origin, pathname } = target.url;
+    const headers = this.#headersOf(target, options, stream !== undefined);
+    if (redirectedTo === undefined && target.isForeign) addHeaders(headers, withoutCredentials(options.headers));
+    const site = this.#siteOf(origin, headers['host']);
+    const cookieUrl = site + pathname;
+    // A later response, such as that to a sign-up, must not replace the cookies of the login.
+    for (const cookie in grant?.cookies) this.#jar.remove(cookieUrl, cookie);
+    return { outgoing: this.#outgoingOf(target, options, headers, this.#jar.headerFor(site, pathname)), cookieUrl };
   }
 
-  /** Applies the options `expectRedirect`, `expectType` and `graphql` to a response with an expected status. */
-  #judge(
-    answer: Answer,
-    hop: Hop,
-    { expectRedirect, expectType, graphql }: RequestOptions,
-    firstUrl: URL,
-    chain: RedirectChain | undefined,
-  ): Answer {
-    const fail = (code: string, message: string): Answer => {
-      const failure = { ...answer, ...unanswered(hop.outgoing, code, true, message) } as Exclude<Answer, { outcome: 'ok' }>;
-      return chain?.mayHaveWritten === true ? { ...failure, outcome: 'info' } : failure;
-    };
-    if (expectRedirect !== undefined) {
-      const last = chain?.target.url;
-      const ownOrigin = last !== undefined && this.#shared.isSameSite(firstUrl, last) ? last.origin : firstUrl.origin;
-      const problem = findRedirectProblem(expectRedirect, last, ownOrigin);
-      if (problem !== undefined) return fail(UNEXPECTED_REDIRECT, problem);
-    }
-    const mismatch = expectType === undefined ? undefined : findMediaTypeProblem(expectType, hop);
-    if (mismatch !== undefined) return fail(UNEXPECTED_MEDIA_TYPE, mismatch);
-    const error = graphql === true ? findGraphqlError(decodeBodyText(hop.body, hop.headers)) : undefined;
-    return error === undefined ? answer : fail(GRAPHQL_ERROR, error);
+  #keepCookies({ headers }: Hop, url: string): void {
+    const cookies = headers['set-cookie'];
+    if (cookies !== undefined && (this.#shared.context.clients?.http?.cookies ?? this.#use.isFlow))
+      this.#jar.receive(cookies, url);
   }
 
   #firstTarget(method: string, given: string, options: StreamOptions, isStream: boolean): RequestTarget {
@@ -362,48 +285,20 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   }
 }
 
-function nameOf(shared: SharedHttp, { method, url }: RequestTarget, { graphql, json }: RequestOptions): string {
-  const name = shared.nameOf(method, url.pathname);
-  const operation = graphql === true ? findOperationName(json ?? Object.fromEntries(url.searchParams)) : undefined;
-  return operation === undefined ? name : `${name} ${operation}`;
-}
-
 function withoutCredentials(headers: RequestOptions['headers'] = {}): Record<string, string> {
   return Object.fromEntries(
     Object.entries(headers).filter(([name]) => !isSecretName(name.replaceAll('-', '_')) && !/^host$/i.test(name)),
   );
 }
 
-/** Adds the redirects to a request's measurements. Their end is named only if it may surprise the user. */
-function withRedirects(
-  answer: Answer,
-  chain: RedirectChain,
-  first: RequestTarget,
-  options: RequestOptions,
-  last: Outgoing,
-): Answer {
-  const isExpected = options.expectRedirect !== undefined || isOrdinaryRedirect(first.method, first.url, chain.target.url);
-  const redirected = isExpected || answer.outcome !== 'ok' ? { count: chain.count, place: undefined } : chain.describe(last);
-  return { ...answer, exchange: { ...answer.exchange, redirected } };
-}
-
-/**
- * Whether a server may have carried out a failed request, whatever its method, because some services write by GET. Frameworks
- * respond to a form with 302 or 303. A server may respond with 503 after a timeout of its own, while its query still runs.
- */
-function mayHaveActed({ status, measured }: Hop): boolean {
-  if (status === 0) return measured?.sendMs !== undefined;
-  return status < 307 || (status >= 500 && status !== 501 && status !== 505);
-}
-
 function addCookies(headers: Record<string, string>, cookies: string): void {
   if (cookies !== '') headers['cookie'] = headers['cookie'] === undefined ? cookies : `${headers['cookie']}; ${cookies}`;
 }
 
-function replyOf({ hop }: Received): FlowReply {
+function replyOf(hop: Hop): FlowReply {
   return new ClientReply(hop);
 }
 
-function streamReplyOf({ hop: { status, headers, outgoing, measured }, stream }: Received): StreamReply {
+function streamReplyOf({ status, headers, outgoing, measured }: Hop, { stream }: ClientRequest): StreamReply {
   return { status, headers: { ...headers }, url: outgoing.line.url, timings: toTimings(measured), events: stream?.kept ?? [] };
 }

@@ -12,6 +12,8 @@ import type { FlowHttp, FlowReply, RequestOptions } from '../inputs.ts';
 import { RequestError } from '../request-error.ts';
 import { type Grant, readGrant } from './grant.ts';
 import type { LoginOptions } from './log-in.ts';
+import type { Answer } from '../../operation.ts';
+import type { ClientUse } from '../client-use.ts';
 
 const SCHEMES = ['Bearer', 'Token', '', 'JWT'];
 const REFUSALS = new Set([400, 401, 403, 404, 405, 409, 415, 422]);
@@ -20,6 +22,14 @@ const RETRY_MS = 1_000;
 /** The same for a request that has never succeeded, which the account is probably not allowed to send. */
 const FORBIDDEN_RETRY_MS = 30_000;
 const MAX_NAMES = 5_000;
+
+interface ReviewedResponse {
+  readonly answer: Answer;
+  readonly status: number;
+  readonly redirectedTo: URL | undefined;
+  /** Whether the request was sent for the second time, with a new grant. */
+  readonly isRepeated: boolean;
+}
 
 export class LoginSession {
   readonly #options: LoginOptions;
@@ -70,19 +80,31 @@ export class LoginSession {
     };
   }
 
+  /** Learns from the response to the request `name`. If it asks for a login, the promise says whether to repeat the request. */
+  review(grant: Grant, name: string, response: ReviewedResponse, hints: ClientUse['hints']): Promise<boolean> | undefined {
+    const { answer, status, redirectedTo, isRepeated } = response;
+    const isRefused = answer.outcome !== 'ok' && asksForLogin(status, redirectedTo);
+    if (isRefused && !isRepeated) return this.#replaceGrant(grant, name);
+    if (answer.outcome === 'ok') this.#noteSuccess(name);
+    if (isRefused) this.#noteSecondRefusal(name);
+    else if (isRepeated)
+      hints?.add(name, 'the server refused the login, so the flow logged in again and repeated the request', 'login');
+    return undefined;
+  }
+
   /** Resolves with whether there is a newer grant than the one with which the request `name` was refused. */
-  async replaceGrant(refused: Grant, name: string): Promise<boolean> {
+  async #replaceGrant(refused: Grant, name: string): Promise<boolean> {
     if (this.#options.token) return false;
     if (this.#grant === refused && this.#clock.now() >= (this.#requests.get(name)?.retryAtMs ?? -Infinity)) await this.#renew();
     return this.#grant !== refused;
   }
 
-  noteSuccess(name: string): void {
+  #noteSuccess(name: string): void {
     if (this.#requests.size < MAX_NAMES) this.#requests.set(name, { hasSucceeded: true, retryAtMs: -Infinity });
   }
 
   /** Records that a new grant did not help the request `name`. */
-  noteSecondRefusal(name: string): void {
+  #noteSecondRefusal(name: string): void {
     const hasSucceeded = this.#requests.get(name)?.hasSucceeded ?? false;
     if (this.#requests.size < MAX_NAMES)
       this.#requests.set(name, { hasSucceeded, retryAtMs: this.#clock.now() + (hasSucceeded ? RETRY_MS : FORBIDDEN_RETRY_MS) });
@@ -178,7 +200,7 @@ function describe(error: unknown): string {
 }
 
 /** Whether a response asks for a login. Many frameworks use 403 for that, or redirect to their login page. */
-export function asksForLogin(status: number, redirectedTo: URL | undefined): boolean {
+function asksForLogin(status: number, redirectedTo: URL | undefined): boolean {
   return (
     status === 401 || status === 403 || (redirectedTo !== undefined && /\/(log|sign)[_-]?in\/?$/i.test(redirectedTo.pathname))
   );
