@@ -28,6 +28,7 @@ import { makeReport } from '../display/make-report.ts';
 import type { PlannedQuestion } from '../../result/parts/questions.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { planQuestions } from '../../verdict/planned-questions.ts';
+import { RESULT_FOLDER_VARIABLE } from '../run-file.ts';
 
 /** Tells which of the result's files were written successfully. */
 export interface Saved {
@@ -78,7 +79,9 @@ export class RunRecord {
     rememberSecrets(secretsOfEnvironment(process.env));
     const startedWallMs = clock.wallTime();
     const environment = await captureEnvironment(clock);
-    const { id, folder } = await createResultFolder(results, resultId(startedWallMs, environment.git));
+    const name = resultId(startedWallMs, environment.git);
+    const isFinal = process.env[RESULT_FOLDER_VARIABLE] === results;
+    const { id, folder } = isFinal ? { id: name, folder: results } : await createResultFolder(results, name);
     const known = {
       id,
       startedAt: new Date(startedWallMs).toISOString(),
@@ -87,6 +90,10 @@ export class RunRecord {
       environment,
     };
     return new RunRecord(folder, known, scenarios.flatMap(planQuestions), clock);
+  }
+
+  get id(): string {
+    return this.#known.id;
   }
 
   /** Path of run.json. */
