@@ -1,7 +1,7 @@
 // Flags for traces.
 
 import { DEFAULT_SAMPLE, resolveTraceOptions } from '../../harness/run/plan/trace-settings.ts';
-import type { TraceOptions } from '../../harness/run/observers/run-traces.ts';
+import type { TraceOptions } from '../../harness/run/run-options.ts';
 import { isSecretName, shownUrl } from '../../runtime/hidden-values.ts';
 import { findTokens } from '../../runtime/tokens.ts';
 import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';

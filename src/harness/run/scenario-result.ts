@@ -41,8 +41,6 @@ import type {
   LoadResult,
   Saturation,
   ScenarioResult,
-  ScenarioTraces,
-  SimulatedDisksResult,
   SkippedFault,
   ThresholdResult,
   WarmUp,
@@ -91,8 +89,6 @@ export interface Measured {
   /** Effects of the faults, in the order in which the faults began. */
   readonly figures: readonly FaultFigures[];
   readonly instrument: Instrument;
-  readonly simulatedDisks?: SimulatedDisksResult | undefined;
-  readonly links?: ScenarioResult['links'];
   /** Reasons why the measurement is invalid. */
   readonly invalid: string[];
   /** A further such reason for each fault without a proof. */
@@ -108,8 +104,6 @@ export interface ResultParts extends Measured {
   readonly checks: CheckResult[];
   readonly casualties: readonly MemberFailure[];
   readonly interrupted: boolean;
-  /** The kept traces. Absent if nothing was traced. */
-  readonly traces?: ScenarioTraces;
   /** Why a generator stopped early. Absent if none did. */
   readonly failure?: string;
   /** Paths relative to the folder of run.json. */
@@ -117,15 +111,15 @@ export interface ResultParts extends Measured {
   /** Path relative to the folder of run.json. */
   readonly metricsFile: string;
   readonly calls?: CallAnalysis | undefined;
-  readonly memberSeries: readonly MemberSeries[];
-  readonly resources: readonly MemberResources[];
+  readonly memberSeries?: readonly MemberSeries[];
+  readonly resources?: readonly MemberResources[];
 }
 
 export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioResult {
   const { recorder, tracker, durationMs, saturation, checks } = parts;
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
-  const metrics = memberMetrics(parts.memberSeries, scenario.thresholds);
+  const metrics = memberMetrics(parts.memberSeries ?? [], scenario.thresholds);
   const counted = countedOf(scenario, parts, phases);
   const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
@@ -168,9 +162,6 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     faults: parts.faults.map((fault) => withUnseenLoad(windowOf(fault, parts), factsOf(scenario.system))),
     ...((scenario.nemesis || parts.skippedFaults.length > 0) && { skippedFaults: [...parts.skippedFaults] }),
     ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
-    ...(parts.links !== undefined && parts.links.length > 0 && { links: parts.links }),
-    ...(parts.calls?.result && { calls: parts.calls.result }),
-    ...(parts.simulatedDisks && { simulatedDisks: parts.simulatedDisks }),
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
     roles: parts.watch.roles(parts.startedWallMs),
@@ -178,7 +169,6 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     failures: recorder.failures(),
     ...(lost !== undefined && { operationsLost: lost }),
     instrument: parts.instrument,
-    ...(parts.traces && { traces: parts.traces }),
     thresholds,
     ...(scenario.script && { script: scriptResultOf(scenario.script, recorder, own, durationMs) }),
     checks,
@@ -284,8 +274,8 @@ function judgeThresholds(
     operationsLost: operationsLost(checks),
     calls: observeCalls.bind(undefined, parts.calls?.counted),
     knee: saturation && kneeOf(saturation),
-    members: figuresOf(parts.memberSeries, phases),
-    resources: resourceFiguresOf(parts.resources, phases),
+    members: figuresOf(parts.memberSeries ?? [], phases),
+    resources: resourceFiguresOf(parts.resources ?? [], phases),
   };
   const own = evaluateThresholds(allThresholds(scenario), recorder, times.during(phases), findings, parts.live.aborted);
   const isWhole = failure === undefined && !parts.interrupted && !parts.aborted;

@@ -13,8 +13,8 @@ import { secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts
 import { variablesOf } from '../scenario/variables.ts';
 import type { Launched } from '../systems/system-kind.ts';
 import type { Measures } from '../workloads/measures.ts';
-import { RunMembers } from './observers/run-members.ts';
-import { type RunScenarioOptions, startSystem } from './run.ts';
+import { startSystem } from './steps/launch.ts';
+import type { RunScenarioOptions } from './run-options.ts';
 
 export interface TrialFailure {
   readonly code?: string | undefined;
@@ -51,9 +51,8 @@ export async function startTrialSystem(scenario: ValidScenario, options: TrialOp
   rememberSecrets(scenario);
   await using cleanup = createCleanup();
   const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
-  const members = cleanup.adopt(new RunMembers(scenario, runOptions), (each) => each.close());
   const direct = { ...scenario, readCalls: false };
-  const { addresses } = await startSystem(direct, options.folder, runOptions, { traces: undefined, members }, cleanup);
+  const { addresses } = await startSystem(direct, options.folder, runOptions, cleanup);
   cleanup.use(followMovedPorts(addresses.movedPorts));
   const kept = cleanup.move();
   return {

@@ -2,7 +2,6 @@
 
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Random } from '../../runtime/random.ts';
 import { type SampleSet, selectSamples } from '../load/statistics/thresholds/threshold-samples.ts';
 import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import type { ScenarioResult } from '../result/schema.ts';
@@ -12,11 +11,12 @@ import { lasting, secretOptions, type ValidScenario } from '../scenario/valid-sc
 import { variablesOf } from '../scenario/variables.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
-import { measure } from './steps/measurement.ts';
 import { RunMembers } from './observers/run-members.ts';
-import { type RunScenarioOptions, startGenerators, startSystem } from './run.ts';
+import { startGenerators, startSystem } from './steps/launch.ts';
+import type { RunScenarioOptions } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
 import { beginSinglePass, type SinglePass } from './single-pass.ts';
+import { loadAndBreak } from './steps/measurement.ts';
 
 export interface PlayedTurn {
   readonly result: ScenarioResult;
@@ -46,22 +46,10 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using starting = new AsyncDisposableStack();
-  const atStart = starting.adopt(new RunMembers(scenario, options), (members) => members.close());
-  const launched = await startSystem(
-    scenario,
-    folder,
-    { ...options, keepsLinks: true },
-    { traces: undefined, members: atStart },
-    starting,
-  );
-  const { system, metrics, watch } = launched;
-  const generators = await startGenerators(
-    { ...scenario, countCalls: true },
-    folder,
-    { ...options, traces: undefined },
-    [],
-    launched,
-  );
+  const { settings } = starting.use(new RunMembers(scenario, options));
+  const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true }, starting, settings);
+  const { system, watch } = launched;
+  const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched);
   starting.defer(() => generators.terminate());
   starting.defer(async () => {
     const { problem } = await generators.hooks.tearDown();
@@ -74,16 +62,16 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   async function play(slices?: Slices): Promise<PlayedTurn> {
     const played = slices === undefined ? scenario : lasting(scenario, slices.periodMs);
     await using turn = new AsyncDisposableStack();
-    const members = turn.adopt(new RunMembers(played, options), (each) => each.close());
+    const members = turn.use(new RunMembers(played, options));
     await generators.reset(slices);
-    const parts = { system, metrics, folder, watch, generators, members, random: new Random(options.seed) };
-    const measured = await measure(played, options, { ...parts, traces: undefined, spanSources: [], warmUp: undefined });
+    const run = await loadAndBreak({ ...launched, scenario: played, options, folder, generators, agents: [] }, [members]);
+    const { measured } = run;
     turn.defer(() => rm(measured.metricsPath, { force: true }));
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '));
-    const seen = await members.figures(measured.metricsPath, measured);
+    const { evidence } = await members.finish(run);
     const result = resultOf(played, {
       ...measured,
-      ...seen,
+      ...evidence,
       seed: options.seed,
       members: system.members.map(({ id }) => id),
       watch,
@@ -95,7 +83,7 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
       metricsFile: '',
     });
     return {
-      result: { ...result, memberResources: seen.resources },
+      result: { ...result, memberResources: evidence.resources?.slice() },
       selectSamples: (threshold) => selectSamples(threshold, measured.recorder),
     };
   }

@@ -11,7 +11,7 @@ import { sum } from '../../../runtime/sum.ts';
 import { HARNESS_SERVICE } from '../../../telemetry/resource.ts';
 import { estimateDifference } from '../../compare/statistics/signed-rank.ts';
 import { type Observer, type ObserverCost, OBSERVERS, type RatioEstimate } from '../../result/schema.ts';
-import type { TraceOptions } from '../../run/observers/run-traces.ts';
+import type { TraceOptions } from '../../run/run-options.ts';
 import { runRound, type VariantRun } from './round.ts';
 import { timeWithin } from './turns.ts';
 

@@ -8,7 +8,7 @@ import { Random } from '../../../runtime/random.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { type ChildRun, startChildRun } from '../../run/child-run.ts';
-import type { TraceOptions } from '../../run/observers/run-traces.ts';
+import type { TraceOptions } from '../../run/run-options.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import { type Period, takeTurns, TURN_MS } from './turns.ts';
 import type { VariantMessage, VariantOrder } from './variant-process.ts';

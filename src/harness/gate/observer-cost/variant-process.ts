@@ -6,7 +6,7 @@ import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { runScenario } from '../../run/run.ts';
-import type { TraceOptions } from '../../run/observers/run-traces.ts';
+import type { TraceOptions } from '../../run/run-options.ts';
 import { serveOrder } from '../../run/serve-order.ts';
 import type { RunStage } from '../../run/stage.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';

@@ -39,8 +39,6 @@ export class ResponseMedians implements Listener {
     windows.median.add(atMs, atMs - scheduledMs);
   }
 
-  dropped(): void {}
-
   /** Medians in milliseconds, for the windows between two instants. */
   between(load: string, fromMs: number, toMs: number): number[] {
     const windows = this.#windows.get(load)?.known ?? [];

@@ -43,8 +43,8 @@ export interface RecorderSnapshot {
 export interface Listener {
   scheduled?(atMs: number): void;
   started?(scheduledMs: number, sentMs: number): void;
-  ended(event: Ended, phase: Phase): void;
-  dropped(load: string, atMs: number): void;
+  ended?(event: Ended, phase: Phase): void;
+  dropped?(load: string, atMs: number): void;
   /** Called when a request inside an operation has ended. Its name is its `operation`. */
   requestEnded?(request: Ended): void;
   /** Called when a step or a request inside an operation has ended. */
@@ -143,7 +143,7 @@ export class Recorder {
     this.#timeline.dropped(atMs);
     this.arrivals.dropped(load, atMs);
     this.availability.settled(atMs);
-    for (const listener of this.#listeners) listener.dropped(load, atMs);
+    for (const listener of this.#listeners) listener.dropped?.(load, atMs);
     const phase = this.#phaseAt(atMs);
     const same = this.#dropped.find((dropped) => dropped.load === load && dropped.phase === phase);
     if (same === undefined) this.#dropped.push({ load, phase, count: 1 });
@@ -231,7 +231,7 @@ export class Recorder {
     const event = known === undefined ? this.#withLimitedName(given) : given;
     const { load, outcome, code, scheduledMs, sentMs, atMs, pausedMs = 0 } = event;
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
-    for (const listener of this.#listeners) listener.ended(event, phase);
+    for (const listener of this.#listeners) listener.ended?.(event, phase);
     const group = (known ?? this.#groupsOf(event))[OUTCOMES.indexOf(outcome)] as Group;
     const cell = (group[PHASES.indexOf(phase)] ??= this.#createCell(event, phase));
     this.arrivals.due(load, scheduledMs);

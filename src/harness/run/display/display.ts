@@ -1,7 +1,7 @@
 // The interface through which a run shows its progress, its summary and its messages.
 
 import type { Run } from '../../result/schema.ts';
-import type { ScenarioProgress } from '../steps/measurement.ts';
+import type { ScenarioProgress } from '../run-options.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report, ResultPaths } from './make-report.ts';
 

@@ -5,7 +5,7 @@ import type { Listen } from '../../../runtime/listen.ts';
 import type { RunningState } from '../../report/page/parts/live-part.ts';
 import { LiveServer } from '../../report/page/live-server.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
-import type { ScenarioProgress } from '../steps/measurement.ts';
+import type { ScenarioProgress } from '../run-options.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 
 /** Returns the run as it would be written now, including unfinished scenarios. */

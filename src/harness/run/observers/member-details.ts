@@ -37,10 +37,6 @@ export class MemberDetails implements Listener {
     this.ended(step);
   }
 
-  dropped(): void {
-    // A dropped arrival says nothing about the members.
-  }
-
   /** Ends the polls, and returns what was recorded. @param startedWallMs the start of the scenario */
   finish(startedWallMs: number): Pick<Details, 'exits' | 'readiness' | 'starts' | 'outside'> {
     this.#finished.abort();

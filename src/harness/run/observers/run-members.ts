@@ -4,10 +4,9 @@ import { join } from 'node:path';
 import { type Clock, every } from '../../../runtime/clock.ts';
 import { poll } from '../../../runtime/wait.ts';
 import { logPatternsOf } from '../../observe/logs/log-patterns.ts';
-import type { Family } from '../../observe/metrics/exposition.ts';
 import { type MemberSeries, readMemberSeries } from '../../observe/metrics/member-metrics.ts';
 import type { TargetName } from '../../observe/metrics/record.ts';
-import { HARNESS_JOB, type MetricsEndpoint, type RunMetrics } from '../../observe/metrics/run-metrics.ts';
+import { HARNESS_JOB } from '../../observe/metrics/run-metrics.ts';
 import type { Scrape } from '../../observe/metrics/scraper.ts';
 import { pprofOrigins } from '../../observe/profiles/pprof-origins.ts';
 import { Profiler } from '../../observe/profiles/profiler.ts';
@@ -19,7 +18,8 @@ import { askedFor } from '../../scenario/asked-for.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { MemberSignals } from '../../observe/otlp/member-signals.ts';
 import { factsOf } from '../../systems/registry.ts';
-import type { RunningSystem } from '../../systems/running-system.ts';
+import type { LaunchedRun, MeasuredRun } from '../run-state.ts';
+import type { LoadWatch, Observation, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
 
 export interface RunMembersOptions {
   /** Folder of run.json. */
@@ -30,25 +30,14 @@ export interface RunMembersOptions {
   readonly profiles?: boolean | undefined;
 }
 
-/** The context of the running load. */
-export interface WatchedLoad {
-  readonly system: RunningSystem;
-  readonly endpoints: readonly MetricsEndpoint[];
-  readonly metrics: RunMetrics;
-  readonly startedWallMs: number;
-  readonly isWarmingUp: () => boolean;
-}
-
 /** Time to wait for the members' last metrics. Longer than the export interval that the members are configured with. */
 const LAST_METRICS_MS = 2_500;
 const POLL_INTERVAL_MS = 50;
 
-export class RunMembers {
-  /** Notes that say which data of the members is missing, and why. */
-  readonly notes = new Set<string>();
-  /** Returns a member's NODE_OPTIONS for profiling. Undefined if no profiles are taken. */
-  readonly nodeOptions: ((member: string) => string) | undefined;
+export class RunMembers implements Observer {
+  readonly settings: ObserverSettings;
   readonly onSignal: MemberSignals['receive'] = (signal, body, format) => this.#signals.receive(signal, body, format);
+  readonly #notes = new Set<string>();
   readonly #scenario: ValidScenario;
   readonly #options: RunMembersOptions;
   readonly #services: Map<string, string>;
@@ -67,7 +56,7 @@ export class RunMembers {
   constructor(scenario: ValidScenario, options: RunMembersOptions) {
     const { clock, signal } = options;
     const { members } = factsOf(scenario.system);
-    const [folder, onNote] = [join(options.folder, scenario.name), (note: string) => void this.notes.add(note)];
+    const [folder, onNote] = [join(options.folder, scenario.name), (note: string) => void this.#notes.add(note)];
     this.#scenario = scenario;
     this.#options = options;
     this.#services = new Map(members.map(({ id, service }) => [id, service || id]));
@@ -87,24 +76,35 @@ export class RunMembers {
         })
       : undefined;
     this.#profiler = profiler;
-    this.nodeOptions = profiler && ((member) => profiler.nodeOptions(member));
+    this.settings = { profiling: profiler && ((member) => profiler.nodeOptions(member)) };
   }
 
-  /** Starts to sample the members' resource usage. Call before the scenario's clock starts, because the first sample is slow. */
-  attach(system: RunningSystem, endpoints: readonly MetricsEndpoint[]): void {
+  watch({ system, metrics: endpoints }: LaunchedRun): LoadWatch {
     for (const { instance, job } of endpoints) if (job !== undefined && job !== 'external') this.#services.set(instance, job);
     if (this.#profiler !== undefined) this.#pprofOrigins = pprofOrigins(system, endpoints);
-    this.#resources = new ResourceWatch({ members: system.seen ?? [], serviceOf: this.#serviceOf, clock: this.#options.clock });
-    this.#resources.start();
+    const resources = new ResourceWatch({ members: system.seen ?? [], serviceOf: this.#serviceOf, clock: this.#options.clock });
+    this.#resources = resources;
+    resources.start();
     this.#stops.push(system.onEvent(({ type, member }) => type === 'exited' && this.#signals.exited(member)));
+    return {
+      metrics: {
+        members: () => resources.families(),
+        onScrape({ job, instance }, { atMs, answer }) {
+          if (job !== HARNESS_JOB) resources.reported(instance, atMs, 'families' in answer ? answer.families : undefined);
+        },
+      },
+      begin: (load) => this.#begin(load),
+      soFar: (times) => describeResources(this.#resourcesOf([], times)),
+      end: () => this.#end(),
+    };
   }
 
-  begin(load: WatchedLoad): void {
+  #begin(load: WatchedLoad): void {
     this.#load = load;
     for (const [member, scrape] of this.#pushed) load.metrics.pushed(this.#targetOf(member), scrape);
     if (this.#profiler === undefined) return;
     const stop = every(this.#options.clock, POLL_INTERVAL_MS, () => {
-      if (load.isWarmingUp() || this.#warmWallMs !== undefined) return;
+      if (load.phase() === 'warmup' || this.#warmWallMs !== undefined) return;
       this.#warmWallMs = this.#options.clock.wallTime();
       const leftMs = () => load.startedWallMs + this.#scenario.totalDurationMs - this.#options.clock.wallTime();
       for (const [member, origins] of this.#pprofOrigins) this.#profiler?.beginGo(member, origins, leftMs);
@@ -112,18 +112,8 @@ export class RunMembers {
     this.#stops.push(stop);
   }
 
-  /** Receives every scrape, and the metrics that members push. */
-  scraped({ job, instance }: TargetName, { atMs, answer }: Scrape): void {
-    if (job !== HARNESS_JOB) this.#resources?.reported(instance, atMs, 'families' in answer ? answer.families : undefined);
-  }
-
-  /** Returns the members' resource usage, for Prometheus. */
-  families(): Family[] {
-    return this.#resources?.families() ?? [];
-  }
-
-  /** Stops sampling and profiling, and waits for the members' last metrics if a threshold needs them. Call it after the load. */
-  async end(): Promise<void> {
+  /** Stops sampling and profiling, and waits for the members' last metrics if a threshold needs them. */
+  async #end(): Promise<void> {
     const { clock, signal } = this.#options;
     const toWallMs = clock.wallTime();
     this.#stop();
@@ -143,29 +133,27 @@ export class RunMembers {
       this.#load?.metrics.pushed(this.#targetOf(member), { atMs: clock.wallTime(), answer });
   }
 
-  /** Resolves with the CPU profiles. The members must keep running until then. */
-  profiles(): Promise<MemberProfile[]> {
-    return this.#profiles;
+  /** The members must keep running until their CPU profiles are written. */
+  async probe(): Promise<void> {
+    await this.#profiles;
   }
 
-  /** Returns the members' figures, against which thresholds are judged. */
-  async figures(metricsPath: string, times: RunTimes): Promise<{ memberSeries: MemberSeries[]; resources: MemberResources[] }> {
-    const targets = [...(this.#load?.endpoints ?? []), ...[...this.#pushed.keys()].map((member) => this.#targetOf(member))];
-    const memberSeries = await readMemberSeries(metricsPath, targets, this.#scenario.thresholds, times.startedWallMs);
-    return { memberSeries, resources: this.#resourcesOf(memberSeries, times) };
+  async finish(run: MeasuredRun): Promise<Required<Observation>> {
+    const { metricsPath, startedWallMs } = run.measured;
+    const targets = [...run.metrics, ...[...this.#pushed.keys()].map((member) => this.#targetOf(member))];
+    const memberSeries = await readMemberSeries(metricsPath, targets, this.#scenario.thresholds, startedWallMs);
+    const resources = this.#resourcesOf(memberSeries, run.measured);
+    return {
+      evidence: { memberSeries, resources },
+      describe: async (result) => ({ ...describeResources(resources), ...(await this.#describe(run, result)) }),
+      notes: this.#notes,
+    };
   }
 
-  /** Returns the members' resource usage so far, for the live page. */
-  soFar(times: RunTimes): Pick<ScenarioResult, 'memberResources'> {
-    const memberResources = this.#resourcesOf([], times).map(thinned);
-    return memberResources.length > 0 ? { memberResources } : {};
-  }
-
-  /** Adds the members' data to the result. The system must have stopped, so that its logs are complete. */
-  async addedTo(result: ScenarioResult, resources: readonly MemberResources[]): Promise<ScenarioResult> {
+  async #describe({ system, measured }: MeasuredRun, result: ScenarioResult): Promise<Partial<ScenarioResult>> {
     await this.#signals.close();
-    const times = { startedWallMs: this.#load?.startedWallMs ?? 0, durationMs: result.durationMs };
-    const printed = (this.#load?.system.seen ?? []).map(({ id, logFile }) => ({ member: id, path: logFile }));
+    const times = { startedWallMs: measured.startedWallMs, durationMs: result.durationMs };
+    const printed = (system.seen ?? []).map(({ id, logFile }) => ({ member: id, path: logFile }));
     const logPatterns = await logPatternsOf([...printed, ...this.#signals.logs], {
       ...result,
       ...times,
@@ -173,15 +161,13 @@ export class RunMembers {
     });
     const [machineUse, profiles] = [machineUseOf(this.#resources?.machine ?? [], times), await this.#profiles];
     return {
-      ...result,
-      ...(resources.length > 0 && { memberResources: resources.map(thinned) }),
       ...(machineUse && { machineUse }),
       ...(logPatterns.length > 0 && { logPatterns }),
       ...(profiles.length > 0 && { profiles }),
     };
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.#stop();
     await Promise.all([this.#signals.close(), this.#profiler?.close()]);
   }
@@ -199,4 +185,8 @@ export class RunMembers {
   #targetOf(member: string): TargetName {
     return { job: `${this.#serviceOf(member)}/otlp`, instance: member };
   }
+}
+
+function describeResources(resources: readonly MemberResources[]): Partial<ScenarioResult> {
+  return resources.length > 0 ? { memberResources: resources.map(thinned) } : {};
 }

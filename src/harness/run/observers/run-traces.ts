@@ -8,7 +8,7 @@ import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { outgoingSpan, type Resource, type ResourceAttributes, resourceOf } from '../../../telemetry/readable-span.ts';
+import { outgoingSpan, type Resource, resourceOf } from '../../../telemetry/readable-span.ts';
 import { generatorResource } from '../../../telemetry/resource.ts';
 import type { Span } from '../../../telemetry/span.ts';
 import { SpanExport } from '../../../telemetry/span-export.ts';
@@ -17,19 +17,16 @@ import { createExporter, shownDestination, type TraceDestination } from '../../.
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { droppedDatagrams, SPANS_IN_DATAGRAM } from '../../../telemetry/udp-drops.ts';
 import type { OperationTrace } from '../../load/generators/generators.ts';
-import type { GeneratorTracing } from '../../load/generators/protocol.ts';
 import type { OperationIds } from '../../load/users/operation-ids.ts';
 import type { CallAnalysis } from '../../observe/calls/call-analysis.ts';
-import type { ListenAddress } from '../../observe/metrics/metrics-server.ts';
 import { askedFor } from '../../scenario/asked-for.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
-import { type MetFault, operationSpans } from '../../load/users/operation-spans.ts';
+import { operationSpans } from '../../load/users/operation-spans.ts';
 import type { Phase, ScenarioTraces, Statistic } from '../../result/schema.ts';
 import { runsUserCode, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { workloadKind } from '../../workloads/registry.ts';
 import { factsOf } from '../../systems/registry.ts';
-import type { LaunchContext } from '../../systems/system-kind.ts';
-import { type CollectionOptions, type FinishOptions, TraceCollection } from '../../observe/traces/collection.ts';
+import { type CollectionOptions, TraceCollection } from '../../observe/traces/collection.ts';
 import { FetchSchedule, TICK_MS } from '../../observe/traces/fetch-schedule.ts';
 import { JaegerReader } from '../../observe/traces/jaeger-reader.ts';
 import { outgoingSpans } from '../../observe/traces/otlp-json.ts';
@@ -37,48 +34,17 @@ import { LINK_SCOPE, type ReceivedSpan, receivedSpans, withoutSecrets } from '..
 import { RoundTrips } from '../../observe/traces/round-trips.ts';
 import type { EndedOperation } from '../../observe/traces/selection.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
-import { type SpanSource, SpanSources } from '../../observe/traces/span-sources.ts';
+import { SpanSources, generatorSource, otlpSource } from '../../observe/traces/span-sources.ts';
+import type { LaunchedRun, MeasuredRun, CheckedRun } from '../run-state.ts';
+import type { LoadWatch, Observation, ObservedEvidence, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
+import type { RunningSystem } from '../../systems/running-system.ts';
+import { SpanLog } from '../../observe/findings/span-log.ts';
+import type { TraceOptions } from '../run-options.ts';
 
-export interface TraceOptions {
-  /** Receives sampled traces while the load runs, and the kept traces after it. */
-  readonly destination: TraceDestination | undefined;
-  /** Whether the run has found the destination by itself. A system that was already running is then not asked to trace. */
-  readonly isUnasked?: boolean;
-  /** Share of the requests that are sampled, 0 to 1. */
-  readonly sample: number;
-  /** Describes the process that runs the load: see `resourceFrom`. */
-  readonly resource: ResourceAttributes;
-  /** Address of a page that shows a trace. {traceId} stands for the trace's id. */
-  readonly page?: string | undefined;
-  /** Additional addresses on which to receive OTLP, for services that the run does not start. */
-  readonly receive?: readonly ListenAddress[] | undefined;
-  /** Address of the Jaeger that has the system's spans. */
-  readonly readFrom?: string | undefined;
-}
-
-export interface RunTracesOptions extends TraceOptions, Pick<CollectionOptions, 'onSpans' | 'onSignal'> {
+export interface RunTracesOptions extends TraceOptions, Pick<CollectionOptions, 'onSignal'> {
   readonly clock: Clock;
   readonly random: Random;
-  /** Folder of run.json. */
-  readonly folder: string;
   readonly scenario: ValidScenario;
-}
-
-/** The facts about the run that tracing needs. */
-export interface TraceSurroundings {
-  /** Processes that record spans. */
-  readonly sources: readonly SpanSource[];
-  readonly startedWallMs: number;
-  /** Planned starts of faults, in milliseconds from the start of the scenario. */
-  readonly faultsAtMs: readonly number[];
-  /** Returns the faults that have begun so far. */
-  readonly faults: () => readonly MetFault[];
-}
-
-export interface FinishedLoad {
-  readonly statistics: readonly Statistic[];
-  /** Whether the user pressed Ctrl-C. Collection then gets less time. */
-  readonly isAborted: boolean;
 }
 
 const FINISH_TIMEOUT_MS = 10_000;
@@ -129,7 +95,7 @@ interface Parts {
   readonly dropsBefore: number;
 }
 
-export class RunTraces {
+export class RunTraces implements Observer {
   readonly #options: RunTracesOptions;
   readonly #collection: TraceCollection;
   /** Exports this thread's spans of sampled operations, and the kept traces. */
@@ -139,7 +105,11 @@ export class RunTraces {
   readonly #roundTrips = new RoundTrips();
   /** The OpenTelemetry resource of each generator, by the generator's number. */
   readonly #resources: Resource[] = [];
-  #surroundings: TraceSurroundings | undefined;
+  readonly #spanLog = new SpanLog();
+  readonly #notes: string[] = [];
+  #runId = '';
+  #load: WatchedLoad | undefined;
+  #memberSpans: Awaited<ReturnType<NonNullable<RunningSystem['spans']>>> = [];
   #sources = new SpanSources([], () => {});
   #schedule: FetchSchedule | undefined;
   #cancel: Cancel = () => {};
@@ -172,52 +142,79 @@ export class RunTraces {
     const traces: RunTraces = new RunTraces(options, { collection, spanExport, jaeger, dropsBefore });
     for (const { host, port } of receive)
       await collection.listenAt(host, port).catch(async (error: unknown) => {
-        await traces.close();
+        await traces[Symbol.asyncDispose]();
         throw new ConfigurationError(`--receive cannot listen at ${host}:${port}: ${errorMessage(error)}`, { cause: error });
       });
     return traces;
   }
 
   /**
-   * Tracing options for the generators. Requests are marked as sampled only if the service's spans can reach the harness or the
-   * user's destination. Otherwise the service would record spans that nobody receives.
+   * Requests are marked as sampled only if the service's spans can reach the harness or the user's destination.
+   * Otherwise the service would record spans that nobody receives.
    */
-  get generatorTracing(): Omit<GeneratorTracing, 'seed'> {
+  get settings(): ObserverSettings {
     const { scenario, destination, sample, resource, receive = [], readFrom, isUnasked = false } = this.#options;
     const isAsked = !isUnasked && (destination ?? readFrom) !== undefined;
     const wantsSpans = factsOf(scenario.system).isLaunched || receive.length > 0 || isAsked;
     const hasOurNodes = askedFor(scenario).protocol && factsOf(scenario.system).store?.protocol === 'sql';
-    return { destination, sample, resource, sentContext: hasOurNodes ? 'as sampled' : wantsSpans ? 'always sampled' : 'none' };
+    const sentContext = hasOurNodes ? 'as sampled' : wantsSpans ? 'always sampled' : 'none';
+    return {
+      generatorTracing: { destination, sample, resource, sentContext },
+      tracing: {
+        destination: isUnasked && sample === 0 ? undefined : destination,
+        receiver: this.#collection.url,
+        receiverAt: (host) => this.#collection.listenAt(host),
+      },
+    };
   }
 
-  /** Registers the generators' trace IDs. Call this before the load, so that members' spans of sampled requests are exported. */
-  follow(ids: readonly OperationIds[]): void {
-    this.#ids = ids;
+  async attach({ scenario, options, system, generators }: LaunchedRun): Promise<void> {
+    this.#runId = options.runId ?? basename(options.folder);
+    this.#ids = generators.operationIds;
+    if (askedFor(scenario).protocol) this.#memberSpans = (await system.spans?.()) ?? [];
   }
 
-  get systemTracing(): LaunchContext['tracing'] {
-    const { isUnasked = false, sample } = this.#options;
-    const destination = isUnasked && sample === 0 ? undefined : this.#options.destination;
-    return { destination, receiver: this.#collection.url, receiverAt: (host) => this.#collection.listenAt(host) };
+  watch({ generators }: LaunchedRun): LoadWatch {
+    const sources = [...generators.spans.map(generatorSource), ...this.#memberSpans.map(otlpSource)];
+    this.#sources = new SpanSources(sources, (spans) => this.#collection.add(spans));
+    return { begin: (load) => this.#begin(load), traced: (event, trace, phase) => this.#ended(event, trace, phase) };
   }
 
-  /** Call this when the load begins. Starts to fetch the spans of interesting traces. */
-  begin(surroundings: TraceSurroundings): void {
-    this.#surroundings = surroundings;
+  async collect({ options, measured }: MeasuredRun): Promise<void> {
+    options.onStep('collecting traces', 'collecting-traces');
+    await this.#gather(measured.recorder.statistics(), options.signal.aborted).catch(this.#noteFailure);
+  }
+
+  async finish(run: CheckedRun, { calls }: ObservedEvidence): Promise<Observation> {
+    const kept = await this.#keep(run, calls).catch(this.#noteFailure);
+    const ofMembers = run.system.events.filter((event) => event.type === 'traces');
+    const counts = [...(await this.#sent()), ...run.histories.traces, ...ofMembers];
+    return {
+      evidence: { spanLog: this.#spanLog },
+      describe: () => (kept ? { traces: withLosses(kept, counts, this.#options) } : {}),
+      notes: [...this.#notes, ...(kept ? this.notesOn(kept) : [])],
+    };
+  }
+
+  readonly #noteFailure = (error: unknown): undefined =>
+    void this.#notes.push(`the traces could not be kept: ${errorMessage(error)}`);
+
+  /** Starts to fetch the spans of interesting traces. */
+  #begin(load: WatchedLoad): void {
+    this.#load = load;
     const { clock, scenario } = this.#options;
-    const { startedWallMs, faultsAtMs, faults } = surroundings;
+    const { startedWallMs, plannedFaults, recorder } = load;
     const hasUnknownWork = runsUserCode(scenario) || !factsOf(scenario.system).isLaunched;
-    const schedule = new FetchSchedule({ faultsAtMs, hasUnknownWork });
+    const schedule = new FetchSchedule({ faultsAtMs: plannedFaults.map(({ fault }) => fault.atMs), hasUnknownWork });
     this.#schedule = schedule;
-    this.#sources = new SpanSources(surroundings.sources, (spans) => this.#collection.add(spans));
     this.#cancel = every(clock, TICK_MS, () => {
-      const isFaultLasting = faults().some(({ endMs }) => endMs === undefined);
+      const isFaultLasting = recorder.faults.all().some(({ endMs }) => endMs === undefined);
       if (schedule.isDue(clock.wallTime() - startedWallMs, isFaultLasting)) void this.#sources.ask(this.#collection.takeWanted());
       else this.#collection.keepCandidates();
     });
   }
 
-  ended(event: Ended, trace: OperationTrace, phase: Phase): void {
+  #ended(event: Ended, trace: OperationTrace, phase: Phase): void {
     const offered = new OfferedOperation(event, trace, phase);
     this.#collection.offer(offered);
     this.#schedule?.operationEnded();
@@ -230,7 +227,7 @@ export class RunTraces {
   }
 
   /** Chooses the traces to keep, and waits for their spans. Processes that hold spans must still run. */
-  async gather({ statistics, isAborted }: FinishedLoad): Promise<void> {
+  async #gather(statistics: readonly Statistic[], isAborted: boolean): Promise<void> {
     this.#cancel();
     const { resource, receive = [] } = this.#options;
     const jaeger = this.#jaeger;
@@ -247,9 +244,9 @@ export class RunTraces {
     });
   }
 
-  /** Stores and exports the traces that `gather` chose. Call it when the system has stopped. */
-  async finish(faults: FinishOptions['faults'], calls?: CallAnalysis): Promise<ScenarioTraces> {
-    const { folder, scenario, destination } = this.#options;
+  /** Stores and exports the traces that `#gather` chose. Call it when the system has stopped. */
+  async #keep({ measured: { faults }, options: { folder } }: MeasuredRun, calls?: CallAnalysis): Promise<ScenarioTraces> {
+    const { scenario, destination } = this.#options;
     const jaeger = this.#jaeger;
     const traces = await this.#collection.finish({
       faults,
@@ -297,7 +294,7 @@ export class RunTraces {
    * Returns this process's export counts and the receiver's dropped datagrams. Call it when all
    * other processes have sent their spans.
    */
-  async sent(): Promise<TraceCounts[]> {
+  async #sent(): Promise<TraceCounts[]> {
     await this.#export?.close(FINISH_TIMEOUT_MS);
     const dropped = (await dropsAt(this.#options.destination)) - this.#dropsBefore;
     return [
@@ -308,7 +305,8 @@ export class RunTraces {
     ];
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const member of this.#memberSpans) member.close();
     this.#cancel();
     this.#jaeger?.close();
     await Promise.all([this.#collection.close(), this.#export?.close(0)]);
@@ -317,7 +315,7 @@ export class RunTraces {
   /** Members send their spans only to the harness, which forwards those of sampled traces to the destination. */
   #received(spans: readonly ReceivedSpan[]): void {
     this.#hasForeignSpans ||= spans.length > 0;
-    this.#options.onSpans?.(spans);
+    this.#spanLog.add(spans);
     this.#export?.addOutgoing(outgoingSpans(withoutSecrets(spans.filter(({ traceId }) => this.#isSampled(traceId)))));
   }
 
@@ -344,14 +342,14 @@ export class RunTraces {
   }
 
   #spansOf({ traceId, event, phase }: OfferedOperation): readonly Span[] {
-    const { folder, scenario } = this.#options;
-    const { startedWallMs = 0, faults } = this.#surroundings ?? {};
+    const { scenario } = this.#options;
+    const { startedWallMs = 0, recorder } = this.#load ?? {};
     return operationSpans(traceId, event, {
-      run: basename(folder),
+      run: this.#runId,
       scenario: scenario.name,
       startedWallMs,
       phase,
-      faults: faults?.() ?? [],
+      faults: recorder?.faults.all() ?? [],
       roundTripMs: event.exchange && this.#roundTrips.msOf(event.load, event.exchange),
       requestSpan: workloadKind(known(scenario.loads[event.load], 'a load').workload.kind).requestSpan,
     });
@@ -374,11 +372,7 @@ async function dropsAt(destination: TraceDestination | undefined): Promise<numbe
 }
 
 /** Returns `traces` with the number of spans that were dropped during export, and the reason. */
-export function withLosses(
-  traces: ScenarioTraces,
-  counts: readonly TraceCounts[],
-  { destination }: TraceOptions,
-): ScenarioTraces {
+function withLosses(traces: ScenarioTraces, counts: readonly TraceCounts[], { destination }: TraceOptions): ScenarioTraces {
   const lost = sum(counts, ({ dropped }) => dropped);
   if (lost === 0) return traces;
   const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'unknown reason';

@@ -5,7 +5,7 @@ import { findJaegerPage } from '../../../telemetry/jaeger-page.ts';
 import { fileLimitProblems, fitToFileLimit } from '../../load/generators/file-limit.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { codeProblems } from '../error-codes.ts';
-import type { TraceOptions } from '../observers/run-traces.ts';
+import type { TraceOptions } from '../run-options.ts';
 import type { Plan } from './plan.ts';
 
 export interface CheckedPlan {

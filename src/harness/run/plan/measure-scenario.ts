@@ -42,6 +42,7 @@ export async function measureScenario(
   try {
     return await runScenario(scenario, {
       folder: record.folder,
+      runId: record.id,
       seed: plan.seed,
       clock: systemClock,
       signal,

@@ -6,7 +6,7 @@ import type { TargetName } from '../../observe/metrics/record.ts';
 import type { Scrape } from '../../observe/metrics/scraper.ts';
 import { describeCheckoutStack, isUp, SCRAPED_PORT } from '../../observe/stack/checkout-stack.ts';
 import { isInside } from '../../systems/namespaces/namespaces.ts';
-import type { TraceOptions } from '../observers/run-traces.ts';
+import type { TraceOptions } from '../run-options.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { type Link, liveLink, runLinks } from '../../observe/stack/links.ts';
 import { MetricsPush } from '../../observe/stack/metrics-push.ts';

@@ -3,7 +3,7 @@
 import type { AgentsSource } from '../../load/generators/agents/agents.ts';
 import type { ListenAddress } from '../../observe/metrics/metrics-server.ts';
 import type { Microbenchmark, ObserverCost } from '../../result/schema.ts';
-import type { TraceOptions } from '../observers/run-traces.ts';
+import type { TraceOptions } from '../run-options.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report } from '../display/make-report.ts';
 

@@ -1,6 +1,5 @@
 // Carries out a whole run: enters its namespaces, opens what it needs, handles interrupts, measures and saves.
 
-import { basename } from 'node:path';
 import { systemClock } from '../../../runtime/clock.ts';
 import { shortPath } from '../../../runtime/folders.ts';
 import { createCleanup } from '../../../runtime/clean-up.ts';
@@ -50,7 +49,7 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
   const { signal } = interruption;
   for (const note of notes) progress.note(note);
   if (metrics) progress.note(`the harness's own metrics: ${metrics.url}`);
-  for (const line of tools.begin(basename(record.folder), systemClock.wallTime())) progress.note(line);
+  for (const line of tools.begin(record.id, systemClock.wallTime())) progress.note(line);
   if (ui !== undefined) {
     ui.show((underWay) => record.soFar('interrupted', underWay));
     progress.note(`live page: ${ui.address}`);

@@ -3,7 +3,7 @@
 import { OtelVariables, otlpSettingsOf, sampledShareOf, type Warn } from '../../../telemetry/otel-variables.ts';
 import { HARNESS_SERVICE, resourceFrom } from '../../../telemetry/resource.ts';
 import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
-import type { TraceOptions } from '../observers/run-traces.ts';
+import type { TraceOptions } from '../run-options.ts';
 
 export const DEFAULT_SAMPLE = 0.01;
 

@@ -1,8 +1,7 @@
-// Runs the load and the faults of a scenario on one clock, and returns what was measured.
+// The second step of a run: applies the load and the faults on one clock, and returns what was measured.
 
-import { type Clock, every } from '../../../runtime/clock.ts';
-import type { Random } from '../../../runtime/random.ts';
-import type { PointFile } from '../../load/statistics/files/point-files.ts';
+import { every } from '../../../runtime/clock.ts';
+import { Random } from '../../../runtime/random.ts';
 import { hasScriptStopped } from '../../load/statistics/thresholds/script-result.ts';
 import { hasExecutor } from '../../workloads/executors/executor-kind.ts';
 import { rampingArrivalRate } from '../../workloads/executors/ramping-arrival-rate.ts';
@@ -10,120 +9,61 @@ import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../../faults/scheduling/schedule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../../load/generators/generator-verdict.ts';
-import type { GenerateOptions, GenerateReport, Generators } from '../../load/generators/generators.ts';
+import type { GenerateReport } from '../../load/generators/generators.ts';
 import { saturationOf } from '../../load/generators/saturation.ts';
 import { ScheduledWarmUp } from '../../load/generators/scheduled-warm-up.ts';
 import { ResponseMedians } from '../../load/generators/steadiness.ts';
-import { DetailLog } from '../../load/statistics/files/detail-log.ts';
-import { DiskRecorder } from '../../load/statistics/timelines/disk-recorder.ts';
 import { droppedProblems, findShortfalls, unfinishedProblems } from '../../load/statistics/arrivals/dropped-arrivals.ts';
 import { faultFigures } from '../../load/statistics/faults/fault-figures.ts';
 import { defaultLimits } from '../../load/users/instrument.ts';
 import { LoadTimes } from '../../load/statistics/load-times.ts';
 import { NetworkRecorder } from '../../load/statistics/requests/network-recorder.ts';
 import { judgedBy } from '../../load/statistics/figures/operation-figures.ts';
-import { Recorder, type RecorderSnapshot } from '../../load/statistics/recorder.ts';
-import type { RequestLog } from '../../load/statistics/files/request-log.ts';
+import { Recorder } from '../../load/statistics/recorder.ts';
 import { RequestTimeline } from '../../load/statistics/timelines/request-timeline.ts';
 import { StepRecorder } from '../../load/statistics/arrivals/step-recorder.ts';
 import { SubjectRecorder } from '../../load/statistics/failures/subject-recorder.ts';
 import { TagFilters } from '../../load/statistics/tags/tag-filters.ts';
 import { allThresholds, LiveThresholds } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import { UserCounts } from '../../load/statistics/timelines/user-counts.ts';
-import type { MetricsSource } from '../../observe/metrics/metrics-server.ts';
-import type { ScraperOptions } from '../../observe/metrics/scraper.ts';
-import { type MetricsEndpoint, RunMetrics, withFirstScrapes } from '../../observe/metrics/run-metrics.ts';
-import type { Phase, ScenarioResult, Second, SkippedFault, WarmUp } from '../../result/schema.ts';
-import type { RunCalls } from '../observers/links/run-calls.ts';
+import { RunMetrics, withFirstScrapes } from '../../observe/metrics/run-metrics.ts';
+import type { ScenarioResult, Second, SkippedFault } from '../../result/schema.ts';
 import { type Measured, provisionalResult } from '../scenario-result.ts';
-import type { LinkMeter } from '../observers/links/link-meter.ts';
-import { readLinkResults } from '../observers/links/link-results.ts';
-import { MemberDetails } from '../observers/member-details.ts';
-import type { RunMembers } from '../observers/run-members.ts';
-import type { RunTraces } from '../observers/run-traces.ts';
 import { faultsOf } from '../../scenario/nemesis.ts';
 import { phaseOfOperation, PhaseTracker } from '../../scenario/phases.ts';
 import { rateStepsOf } from '../../scenario/rate-steps.ts';
 import { impossibleOn } from '../../scenario/system-consistency.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../../scenario/valid-scenario.ts';
-import { RouteNames } from '../../links/route-names.ts';
-import type { RunningSystem } from '../../systems/running-system.ts';
 import { SystemWatch } from '../../systems/watch.ts';
 import { factsOf } from '../../systems/registry.ts';
-import type { SpanSource } from '../../observe/traces/span-sources.ts';
 import { workloadKind } from '../../workloads/registry.ts';
 import { describeUnproven } from '../../result/evidence.ts';
-
-export interface ScenarioProgress {
-  readonly elapsedMs: number;
-  readonly phase: Phase;
-  /** Kind and target of the fault that is active now. */
-  readonly fault: string | undefined;
-  /** The member that the current fault is waiting for, if the system reports it. */
-  readonly awaited?: string | undefined;
-  readonly snapshot: RecorderSnapshot;
-  /** Builds a result from everything known so far. This is slow: call it once a second at most. */
-  readonly soFar: () => ScenarioResult;
-}
-
-export interface MeasurementOptions {
-  readonly seed: number;
-  readonly clock: Clock;
-  /** When aborted, the load ends, and what has been measured becomes the result. */
-  readonly signal: AbortSignal;
-  /** Called every 100 ms while the load runs. */
-  readonly onProgress: (progress: ScenarioProgress) => void;
-  readonly onUtilization?: GenerateOptions['onUtilization'];
-  /** Receives the source of the metrics to expose. The source keeps its last values after the load has ended. */
-  readonly onMetrics?: (source: MetricsSource) => void;
-  /** Receives every scrape of the harness and of the members. */
-  readonly onScrape?: ScraperOptions['onScrape'];
-  /** Receives every request. Default: requests are not logged. */
-  readonly requests?: RequestLog | undefined;
-}
-
-/** The running system, and the components that generate load, inject faults and observe the system. */
-export interface MeasuredParts {
-  readonly system: RunningSystem;
-  /** Endpoints of the system's metrics. */
-  readonly metrics: readonly MetricsEndpoint[];
-  /** Folder of the scenario's files. */
-  readonly folder: string;
-  readonly watch: SystemWatch;
-  readonly generators: Generators;
-  readonly random: Random;
-  readonly traces: RunTraces | undefined;
-  readonly members: RunMembers;
-  readonly calls?: RunCalls | undefined;
-  readonly linkMeter?: LinkMeter | undefined;
-  readonly spanSources: readonly SpanSource[];
-  readonly warmUp: WarmUp | undefined;
-  readonly pointFiles?: readonly PointFile[];
-}
+import type { LaunchedRun, MeasuredRun } from '../run-state.ts';
+import type { LoadWatch, WatchedLoad, Observer } from '../observers/observer.ts';
+import type { RunScenarioOptions } from '../run-options.ts';
 
 const PROGRESS_EVERY_MS = 100;
 
 /** Runs load and faults to their end. The scenario's clock starts after a first scrape. */
-export async function measure(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts): Promise<Measured> {
-  const metrics = await withFirstScrapes(parts.metrics, options.clock);
-  parts.members.attach(parts.system, metrics);
-  await parts.calls?.read();
-  const measurement = new Measurement(scenario, options, { ...parts, metrics });
-  return measurement.run();
+export async function loadAndBreak(run: LaunchedRun, observers: readonly Observer[]): Promise<MeasuredRun> {
+  const metrics = await withFirstScrapes(run.metrics, run.options.clock);
+  const watches: LoadWatch[] = [];
+  for (const observer of observers) watches.push((await observer.watch?.(run, () => measurement.elapsedMs)) ?? {});
+  const measurement: Measurement = new Measurement({ ...run, metrics }, watches);
+  return { ...run, measured: await measurement.run() };
 }
 
 class Measurement {
   readonly #scenario: ValidScenario;
-  readonly #options: MeasurementOptions;
-  readonly #parts: MeasuredParts;
+  readonly #options: RunScenarioOptions;
+  readonly #parts: LaunchedRun;
+  readonly #watches: readonly LoadWatch[];
   readonly #startedWallMs: number;
   readonly #originMs: number;
   readonly #planned: readonly PlannedFault[];
   readonly #tracker: PhaseTracker;
   readonly #warmUp: ScheduledWarmUp;
   readonly #steps: StepRecorder | undefined;
-  readonly #details: DetailLog | undefined;
-  readonly #memberDetails: MemberDetails | undefined;
   readonly #metrics: RunMetrics;
   readonly #times: LoadTimes;
   readonly #medians = new ResponseMedians();
@@ -142,22 +82,19 @@ class Measurement {
   /** The active faults, with their labels for the progress line. */
   readonly #lasting = new Map<ScheduledFault, string>();
 
-  constructor(scenario: ValidScenario, options: MeasurementOptions, parts: MeasuredParts) {
+  constructor(parts: LaunchedRun, watches: readonly LoadWatch[]) {
+    const { scenario, options } = parts;
     const { clock, signal } = options;
     this.#scenario = scenario;
     this.#options = options;
     this.#parts = parts;
+    this.#watches = watches;
     this.#planned = faultsOf(scenario, options.seed);
     const tracker = new PhaseTracker(scenario);
     const phaseAt = (ms: number) => tracker.phaseAt(ms);
     this.#tracker = tracker;
     this.#warmUp = new ScheduledWarmUp(scenario, tracker);
     this.#steps = stepRecorderOf(scenario);
-    this.#details =
-      scenario.recordDetails === true
-        ? new DetailLog(parts.system.network, () => this.#elapsedMs, parts.system.requests)
-        : undefined;
-    this.#memberDetails = this.#details && new MemberDetails(parts.system, () => this.#elapsedMs);
     this.#metrics = this.#makeMetrics();
     this.#times = new LoadTimes(scenario);
     this.#network = new NetworkRecorder(phaseAt);
@@ -171,22 +108,13 @@ class Measurement {
     const mayHaveRequests = flows.size > 0 || loads.some(([, { workload }]) => isChecked(workload));
     this.#requestTimeline = mayHaveRequests ? new RequestTimeline(phaseAt) : undefined;
     this.#subjects = subjectRecorderOf(scenario, tracker);
-    const listeners = [
-      this.#steps,
-      this.#metrics.harness,
-      this.#medians,
-      this.#network,
-      this.#subjects,
-      requests,
-      this.#details,
-      this.#memberDetails,
-      parts.calls,
-      parts.linkMeter,
-    ];
+    const listeners = [this.#steps, this.#metrics.harness, this.#medians, this.#network, this.#subjects, requests];
     this.#recorder = new Recorder(
       phaseAt,
       scenario.recoveryMs,
-      [...listeners, this.#requestTimeline, ...(parts.pointFiles ?? [])].filter((listener) => listener !== undefined),
+      [...listeners, this.#requestTimeline, ...watches.flatMap((watch) => watch.listeners ?? [])].filter(
+        (listener) => listener !== undefined,
+      ),
       this.#times,
       judgedBy(scenario.thresholds),
       new TagFilters(scenario),
@@ -200,45 +128,30 @@ class Measurement {
     const wallOffsetMs = Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
     this.#originMs = clock.now();
     this.#startedWallMs = this.#originMs + wallOffsetMs;
-    this.#stop.addEventListener('abort', () => this.#times.stopped(this.#elapsedMs), { once: true });
+    this.#stop.addEventListener('abort', () => this.#times.stopped(this.elapsedMs), { once: true });
   }
 
   async run(): Promise<Measured> {
-    const { traces, spanSources } = this.#parts;
     const { clock, onMetrics } = this.#options;
-    traces?.begin({
-      sources: spanSources,
+    const watched: WatchedLoad = {
+      originMs: this.#originMs,
       startedWallMs: this.#startedWallMs,
-      faultsAtMs: this.#planned.map(({ fault }) => fault.atMs),
-      faults: () => this.#recorder.faults.all(),
-    });
-    this.#parts.members.begin({
-      system: this.#parts.system,
-      endpoints: this.#parts.metrics,
+      plannedFaults: this.#planned,
+      recorder: this.#recorder,
       metrics: this.#metrics,
-      startedWallMs: this.#startedWallMs,
-      isWarmingUp: () => this.#tracker.phaseAt(this.#elapsedMs) === 'warmup',
-    });
-    this.#parts.calls?.beginLoad(this.#startedWallMs);
+      phase: () => this.#tracker.phaseAt(this.elapsedMs),
+    };
+    await using ends = new AsyncDisposableStack();
+    ends.defer(() => this.#metrics.stop());
+    for (const watch of this.#watches) {
+      watch.begin?.(watched);
+      ends.defer(() => watch.end?.(watched));
+    }
     this.#metrics.start(this.#startedWallMs);
     onMetrics?.((accept) => this.#metrics.expose(accept));
     this.#report();
-    const endReports = every(clock, PROGRESS_EVERY_MS, () => this.#report());
-    const disks = DiskRecorder.start(this.#parts.system.simulatedDisks, clock, this.#originMs);
-    try {
-      const [load, outcome] = await this.#together(this.#generate(), this.#disturb());
-      const simulatedDisks = await disks?.finish(this.#recorder.writes.count);
-      const routeNames = this.#parts.calls?.routeNames ?? new RouteNames();
-      await this.#details?.write(this.#parts.folder, this.#memberDetails?.finish(this.#startedWallMs), routeNames);
-      return { ...this.#measured(load, outcome), simulatedDisks, links: await readLinkResults(this.#parts.system, routeNames) };
-    } finally {
-      disks?.stop();
-      endReports();
-      this.#parts.linkMeter?.setBaseline(false);
-      await this.#parts.calls?.endLoad(this.#scenario.countCalls);
-      await this.#parts.members.end();
-      await this.#metrics.stop();
-    }
+    ends.defer(every(clock, PROGRESS_EVERY_MS, () => this.#report()));
+    return this.#measured(...(await this.#together(this.#generate(), this.#disturb())));
   }
 
   /**
@@ -255,7 +168,7 @@ class Measurement {
     }
   }
 
-  get #elapsedMs(): number {
+  get elapsedMs(): number {
     return this.#options.clock.now() - this.#originMs;
   }
 
@@ -267,14 +180,13 @@ class Measurement {
       loads: Object.fromEntries(loads) as Record<string, readonly string[]>,
       faults: this.#planned.map(({ fault }) => ({ kind: fault.kind, target: subjectOf(fault) })),
       phaseAt: (ms) => this.#tracker.phaseAt(ms),
-      elapsedMs: () => this.#elapsedMs,
-      readLinks: network && (() => this.#details?.readTraffic() ?? network.counters()),
-      calls: () => this.#parts.calls?.totals() ?? [],
+      elapsedMs: () => this.elapsedMs,
+      readLinks: network && (() => network.counters()),
       generators: () => generators.metrics,
       users: (load) => this.#users.latest(load),
-      members: () => this.#parts.members.families(),
+      ...this.#watches.reduce((all, watch) => ({ ...all, ...watch.metrics }), {}),
       onScrape: (target, scrape) => {
-        this.#parts.members.scraped(target, scrape);
+        for (const watch of this.#watches) watch.metrics?.onScrape?.(target, scrape);
         this.#options.onScrape?.(target, scrape);
       },
       folder,
@@ -285,10 +197,10 @@ class Measurement {
   }
 
   #report(): void {
-    const elapsedMs = this.#elapsedMs;
+    const elapsedMs = this.elapsedMs;
     const snapshot = this.#recorder.snapshot();
     const phase = this.#tracker.phaseAt(elapsedMs);
-    this.#parts.linkMeter?.setBaseline(phase === 'baseline');
+    const times = { startedWallMs: this.#startedWallMs, durationMs: elapsedMs };
     this.#options.onProgress({
       elapsedMs,
       phase,
@@ -297,7 +209,7 @@ class Measurement {
       // Like the summary, the progress line shows the rate and the times of requests.
       snapshot: { ...snapshot, second: this.#requestTimeline?.last ?? snapshot.second },
       soFar: () => ({
-        ...this.#parts.members.soFar({ startedWallMs: this.#startedWallMs, durationMs: elapsedMs }),
+        ...this.#watches.reduce((all, watch) => ({ ...all, ...watch.soFar?.(times) }), {}),
         ...provisionalResult(this.#scenario, {
           seed: this.#options.seed,
           members: this.#parts.system.members.map(({ id }) => id),
@@ -315,14 +227,15 @@ class Measurement {
   }
 
   async #generate(): Promise<GenerateReport> {
-    const { generators, traces } = this.#parts;
+    const { generators } = this.#parts;
+    const tracing = this.#watches.filter((watch) => 'traced' in watch);
     const phaseAt = (ms: number) => this.#tracker.phaseAt(ms);
     const report = await generators.run({
       originMs: this.#originMs,
       recorder: this.#recorder,
-      ...(traces && {
-        onTrace: (event, trace) => traces.ended(event, trace, phaseOfOperation(phaseAt, event.scheduledMs, event.atMs)),
-      }),
+      onTrace(event, trace) {
+        for (const watch of tracing) watch.traced?.(event, trace, phaseOfOperation(phaseAt, event.scheduledMs, event.atMs));
+      },
       onUsers: (generator, atMs, users) => this.#users.add(generator, atMs, users),
       onSecond: (second) => this.#finishSecond(second),
       onUtilization: this.#options.onUtilization,
@@ -337,11 +250,11 @@ class Measurement {
   #finishSecond(second: Second): void {
     const untilMs = second.atMs + 1_000;
     this.#requestTimeline?.finishSecond();
-    this.#warmUp.second(second, this.#elapsedMs);
+    this.#warmUp.second(second, this.elapsedMs);
     // Generators have reported some ends of the next second too, so the rates must cover their time.
     const loadTimes = this.#times.during(this.#tracker.windows(Math.max(untilMs, this.#times.lastEndMs)));
     // In the last, incomplete second, the users have already left.
-    if (second.atMs === 0 || untilMs <= this.#elapsedMs)
+    if (second.atMs === 0 || untilMs <= this.elapsedMs)
       this.#recorder.countedUsers(this.#users.inSecond(second.atMs / 1_000), second.atMs);
     if (this.#live.crossed(untilMs, loadTimes, () => this.#figures(untilMs)).length > 0 || hasScriptStopped(this.#recorder))
       this.#crossed.abort(new Error('a threshold ended the run'));
@@ -353,7 +266,7 @@ class Measurement {
 
   #disturb(): Promise<FaultsOutcome> {
     const { system } = this.#scenario;
-    const { system: running, watch, random } = this.#parts;
+    const { system: running, watch } = this.#parts;
     const { clock } = this.#options;
     const { faults } = this.#recorder;
     return runFaults({
@@ -368,7 +281,7 @@ class Measurement {
           operationsSucceeded: () => this.#recorder.snapshot().ok,
           highestLeaderTerm: () => watch.highestLeaderTerm,
         },
-        random: random.fork('faults'),
+        random: new Random(this.#options.seed).fork('faults'),
         interrupted: factsOf(system).isLaunched ? this.#options.signal : undefined,
       },
       clock,
@@ -384,7 +297,7 @@ class Measurement {
     this.#tracker.faultStarted(atMs);
     this.#recorder.faults.began(fault, atMs);
     this.#metrics.faultBegan(fault);
-    this.#memberDetails?.faultBegan();
+    for (const watch of this.#watches) watch.faultBegan?.();
     this.#lasting.set(fault, `${fault.kind} ${fault.target === 'isolate-leader' ? 'of the leader' : fault.target}`);
   }
 

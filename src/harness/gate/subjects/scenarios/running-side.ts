@@ -1,7 +1,7 @@
 // One side of a scenario whose system keeps running between rounds.
 
 import type { ScenarioResult } from '../../../result/schema.ts';
-import type { RunScenarioOptions } from '../../../run/run.ts';
+import type { RunScenarioOptions } from '../../../run/run-options.ts';
 import { startTurns, type Turns } from '../../../run/turns.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../../links/rule.ts';

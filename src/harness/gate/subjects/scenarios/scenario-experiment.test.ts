@@ -10,7 +10,7 @@ import type { GateSubject } from '../../../result/documents/gate.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
-import type { RunScenarioOptions } from '../../../run/run.ts';
+import type { RunScenarioOptions } from '../../../run/run-options.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
 import { REASON_KINDS, withReason } from '../../../verdict/testing/every-reason.ts';
 import { ExperimentError, DisturbedError, ViolationError } from '../../../compare/rounds/experiment.ts';

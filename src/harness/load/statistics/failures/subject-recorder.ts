@@ -100,10 +100,6 @@ export class SubjectRecorder implements Listener {
     period.uncaught = (period.uncaught ?? 0) + 1;
   }
 
-  dropped(): void {
-    // A dropped arrival was never sent, so it is neither a success nor a failure of any operation.
-  }
-
   subjects(): Subject[] {
     const all = [this.#operations, this.#parts, this.#checks].flatMap((byLoad) => [...byLoad.values()]);
     return all

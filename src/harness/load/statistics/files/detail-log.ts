@@ -48,10 +48,6 @@ export class DetailLog implements Listener {
     if (kind === 'check') this.#add(this.#checks, { load, name: hideSecrets(name), atMs: Math.round(atMs), passed: value !== 0 });
   }
 
-  dropped(): void {
-    // A dropped arrival was never sent.
-  }
-
   /** Reads, records and returns the network's counters. Directions that never had traffic are left out. */
   async readTraffic(): Promise<readonly DirectionCounters[]> {
     const atMs = Math.round(this.#elapsedMs());

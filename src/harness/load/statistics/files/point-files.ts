@@ -102,14 +102,6 @@ export class PointFile implements Listener {
     this.add([[metric, systemClock.wallTime(), value, toTexts(tags)]]);
   }
 
-  ended(): void {
-    // The script's users report their iterations themselves, with their tags.
-  }
-
-  dropped(): void {
-    // `sampledForScript` gets these, with their tags.
-  }
-
   #write(text: string, flag: 'w' | 'a'): void {
     const path = this.#path;
     if (path === '-') return text === '' ? undefined : this.#print(text.slice(0, -1));

@@ -76,8 +76,6 @@ export class NetworkRecorder implements Listener {
     this.ended(request);
   }
 
-  dropped(): void {}
-
   /** Returns a result for each load that has used the network. */
   results(): NetworkResult[] {
     return [...this.#loads].map(([load, { times, redirects, statuses, bytesBySecond, tlsHandshakes, ...counts }]) => ({

@@ -25,10 +25,6 @@ export class RequestTimeline implements Listener {
     this.#add(request);
   }
 
-  dropped(): void {
-    // A dropped arrival sent no request.
-  }
-
   /** Closes the next second. Call it whenever the run closes one. */
   finishSecond(): void {
     this.#timeline.finishNext();

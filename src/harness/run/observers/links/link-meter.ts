@@ -50,8 +50,6 @@ export class LinkMeter implements Listener {
     this.#count(request);
   }
 
-  dropped(): void {}
-
   /** Watches the idle system for a moment. Undefined if the baseline had too few requests, or if the links have ended. */
   async finish(signal: AbortSignal): Promise<LinkCost | undefined> {
     const baseline = subtract(await this.#end, await this.#start);

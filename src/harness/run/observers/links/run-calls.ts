@@ -121,8 +121,6 @@ export class RunCalls implements Listener {
     this.addRequest(request);
   }
 
-  dropped(): void {}
-
   addRequest({ load, operation, outcome, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest): void {
     const offsetMs = this.#startedWallMs - this.#originWallMs;
     const isAbandoned = outcome === 'info' && exchange?.status === undefined;

@@ -1,0 +1,33 @@
+// Lists the observers of a run, and connects those that depend on each other.
+
+import { Random } from '../../../runtime/random.ts';
+import { openPointFiles } from '../../load/statistics/files/point-files.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { RunScenarioOptions } from '../run-options.ts';
+import { RunLinks } from './links/run-links.ts';
+import type { Observer } from './observer.ts';
+import { observeDetails, observeDisks, observePoints } from './recorders.ts';
+import { RunMembers } from './run-members.ts';
+import { RunTraces } from './run-traces.ts';
+
+/** @throws ExpectedError if a file or a port of an observer cannot be opened */
+export async function startObservers(
+  scenario: ValidScenario,
+  options: RunScenarioOptions,
+  cleanup: AsyncDisposableStack,
+): Promise<Observer[]> {
+  const { print, traces, clock, seed } = options;
+  const points = scenario.script && print && observePoints(openPointFiles(scenario.script, print));
+  const members = cleanup.use(new RunMembers(scenario, options));
+  const links = new RunLinks();
+  const [random, { onSignal }] = [new Random(seed).fork('traces'), members];
+  return [
+    members,
+    points,
+    links,
+    scenario.recordDetails === true ? observeDetails(links) : undefined,
+    observeDisks(),
+    // The kept traces include the calls that the links have read.
+    traces && cleanup.use(await RunTraces.start({ ...traces, clock, random, scenario, onSignal })),
+  ].filter((observer) => observer !== undefined);
+}

@@ -1,0 +1,90 @@
+// The options of one scenario's run, and the progress that it reports.
+
+import type { Clock } from '../../runtime/clock.ts';
+import type { AgentsOptions } from '../load/generators/agents/agents.ts';
+import type { GenerateOptions } from '../load/generators/generators.ts';
+import type { RequestLog } from '../load/statistics/files/request-log.ts';
+import type { RecorderSnapshot } from '../load/statistics/recorder.ts';
+import type { MetricsSource, ListenAddress } from '../observe/metrics/metrics-server.ts';
+import type { ScraperOptions } from '../observe/metrics/scraper.ts';
+import type { Phase } from '../result/fields.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import type { LaunchContext } from '../systems/system-kind.ts';
+import type { StepListener } from './stage.ts';
+import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
+import type { TraceDestination } from '../../telemetry/trace-destination.ts';
+
+export interface ScenarioProgress {
+  readonly elapsedMs: number;
+  readonly phase: Phase;
+  /** Kind and target of the fault that is active now. */
+  readonly fault: string | undefined;
+  /** The member that the current fault is waiting for, if the system reports it. */
+  readonly awaited?: string | undefined;
+  readonly snapshot: RecorderSnapshot;
+  /** Builds a result from everything known so far. This is slow: call it once a second at most. */
+  readonly soFar: () => ScenarioResult;
+}
+
+export interface TraceOptions {
+  /** Receives sampled traces while the load runs, and the kept traces after it. */
+  readonly destination: TraceDestination | undefined;
+  /** Whether the run has found the destination by itself. A system that was already running is then not asked to trace. */
+  readonly isUnasked?: boolean;
+  /** Share of the requests that are sampled, 0 to 1. */
+  readonly sample: number;
+  /** Describes the process that runs the load: see `resourceFrom`. */
+  readonly resource: ResourceAttributes;
+  /** Address of a page that shows a trace. {traceId} stands for the trace's id. */
+  readonly page?: string | undefined;
+  /** Additional addresses on which to receive OTLP, for services that the run does not start. */
+  readonly receive?: readonly ListenAddress[] | undefined;
+  /** Address of the Jaeger that has the system's spans. */
+  readonly readFrom?: string | undefined;
+}
+
+export interface RunScenarioOptions {
+  readonly seed: number;
+  readonly clock: Clock;
+  /** When aborted, the load ends, and what has been measured becomes the result. */
+  readonly signal: AbortSignal;
+  /** Called every 100 ms while the load runs. */
+  readonly onProgress: (progress: ScenarioProgress) => void;
+  readonly onUtilization?: GenerateOptions['onUtilization'];
+  /** Receives the source of the metrics to expose. The source keeps its last values after the load has ended. */
+  readonly onMetrics?: (source: MetricsSource) => void;
+  /** Receives every scrape of the harness and of the members. */
+  readonly onScrape?: ScraperOptions['onScrape'];
+  /** Receives every request. Default: requests are not logged. */
+  readonly requests?: RequestLog | undefined;
+  /** Folder of run.json. Histories and logs go into a folder below it, named after the scenario. */
+  readonly folder: string;
+  /** Names the run in its spans. Default: the name of `folder`. */
+  readonly runId?: string;
+  readonly onStep: StepListener;
+  readonly onNote?: LaunchContext['onNote'];
+  /** Awaited when system and generators are ready. Delays the start of the scenario. */
+  readonly beforeLoad?: () => Promise<void>;
+  /** Returns extra environment variables for a member. Used to start deliberately faulty variants of a node. */
+  readonly environment?: (member: string) => Readonly<Record<string, string>>;
+  /** Tracing options. Default: nothing is traced. */
+  readonly traces?: TraceOptions | undefined;
+  /** Marks the system's processes. Systems that run at the same time need different ones. Default: scenario and seed. */
+  readonly systemId?: string;
+  /** Where the members send their spans if the run itself traces nothing. Default: nowhere. */
+  readonly memberTracing?: LaunchContext['tracing'];
+  /** Whether the caller reads the links' counters, so that `readCalls: false` must not remove them. Default false. */
+  readonly keepsLinks?: boolean;
+  /** Whether to take CPU profiles of the members. Default false. */
+  readonly profiles?: boolean | undefined;
+  /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */
+  readonly program?: string | undefined;
+  /** Base of the system's relative paths. Default: the folder of the scenario's file. */
+  readonly systemFolder?: string | undefined;
+  /** Machines that generate the load instead of this one. */
+  readonly agents?: AgentsOptions | undefined;
+  /** Prints the output of a k6 script's `handleSummary`. Without it, that function is not called, and --out writes nothing. */
+  readonly print?: (text: string, stream: 'stdout' | 'stderr') => void;
+  /** Limit for checking one history, milliseconds. Default 60,000. */
+  readonly checkTimeLimitMs?: number;
+}

@@ -1,0 +1,119 @@
+// The third step of a run: reads everything back, stops the system, and gives the histories to the checkers.
+
+import { relative } from 'node:path';
+import { sleep } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { checkHistories, checkInvariants, uncheckedHistories } from '../../check/check-histories.ts';
+import { writeViolations } from '../../check/output/violation-files.ts';
+import { findMemberFailures } from '../../faults/members/member-failures.ts';
+import { unexcusedMemberFailures } from '../../result/evidence.ts';
+import type { CheckResult } from '../../result/parts/judgements.ts';
+import { type ValidScenario, isChecked } from '../../scenario/valid-scenario.ts';
+import { factsOf } from '../../systems/registry.ts';
+import { SystemWatch } from '../../systems/watch.ts';
+import type { Observer } from '../observers/observer.ts';
+import { isWhole, type MeasuredRun, type CheckedRun } from '../run-state.ts';
+import { withFault } from '../scenario-result.ts';
+import { knownMembers } from './known-members.ts';
+import { countSuccesses, toChecks, verifyRules } from './verification.ts';
+
+/** How long the system may take to serve again before a final read counts as failed. */
+const FINAL_TIMEOUT_MS = 30_000;
+/** Shorter timeout for the final reads, used if all members have exited and will not restart. */
+const HOPELESS_TIMEOUT_MS = 1_000;
+const CHECK_TIME_LIMIT_MS = 60_000;
+
+export async function checkRun(run: MeasuredRun, observers: readonly Observer[]): Promise<CheckedRun> {
+  const { scenario, options, system, generators } = run;
+  await Promise.all(observers.map(async (observer) => observer.collect?.(run)));
+  const notes = isWhole(run) ? await readBack(run) : [];
+  const verified = isWhole(run) ? await verify(run) : [];
+  for (const observer of observers) await observer.probe?.(run);
+  const { checks: asserted, teardownProblem } = await tearDown(run);
+  options.onStep('completing the history', 'completing-history');
+  const histories = await generators.close().catch((error: unknown): CheckedRun['histories'] => ({
+    files: [],
+    complete: false,
+    traces: [],
+    problem: `the histories could not be completed: ${errorMessage(error)}`,
+  }));
+  if (factsOf(scenario.system).isLaunched) options.onStep('stopping the system', 'stopping');
+  await system.stop();
+  options.onStep('checking the history', 'checking');
+  const historyFiles = histories.files.map((path) => relative(options.folder, path));
+  const checks = [...(await checkAnswers(run, histories, historyFiles)), ...verified, ...asserted];
+  return { ...run, histories, historyFiles, checks, teardownProblem, notes };
+}
+
+/** Makes the final reads, and returns notes. A read that fails without an explanation makes the measurement invalid. */
+async function readBack({ scenario, options, system, watch, generators, measured }: MeasuredRun): Promise<string[]> {
+  options.onStep('reading everything back', 'reading-back');
+  const facts = factsOf(scenario.system);
+  const isGone = facts.isLaunched && system.members.every(({ id }) => watch.fallen.includes(id));
+  const timeoutMs = isGone ? HOPELESS_TIMEOUT_MS : FINAL_TIMEOUT_MS;
+  const problem = await generators.readBack(measured.finalReads, timeoutMs, knownMembers(system, facts));
+  if (problem === undefined) return [];
+  // If a crashed member explains the failed read, the crash is the finding, and the run stays valid.
+  const lost = unexcusedMemberFailures(findMemberFailures(system.events, measured.faults, measured.startedWallMs));
+  if (lost.some(({ member }) => watch.fallen.includes(member))) return [problem];
+  measured.invalid.push(problem);
+  return [];
+}
+
+/** Runs the scenario's `verify`, when the system has had its time to recover from the last fault. */
+async function verify({ scenario: { hooks, recoveryMs }, options, generators, measured }: MeasuredRun): Promise<CheckResult[]> {
+  if (hooks?.convergeWithinMs === undefined) return [];
+  const { clock, signal, onStep } = options;
+  const { faults, originMs, recorder } = measured;
+  onStep('verifying', 'verifying');
+  const recoveredMs = Math.max(0, ...faults.map(({ endMs }) => endMs + recoveryMs));
+  await sleep(clock, Math.max(0, originMs + recoveredMs - clock.now()), signal).catch(() => {});
+  // A generator that fails now makes the run fail, with its own reason.
+  const acknowledged = await generators.hooks.takeAcknowledged().catch(() => undefined);
+  if (acknowledged === undefined) return [];
+  const successes = countSuccesses([...recorder.measured(), ...recorder.steps()]);
+  const { convergeWithinMs } = hooks;
+  return verifyRules({
+    clock,
+    signal,
+    convergeWithinMs,
+    acknowledged,
+    successes,
+    attempt: (evidence) => generators.hooks.verify(evidence),
+  });
+}
+
+async function tearDown(run: MeasuredRun): Promise<Pick<CheckedRun, 'checks' | 'teardownProblem'>> {
+  if (run.scenario.hooks?.teardown === true) run.options.onStep('teardown', 'tearing-down');
+  const { rules = [], problem } = await run.generators.hooks.tearDown();
+  if (isWhole(run)) return { checks: toChecks('teardown', rules), teardownProblem: problem };
+  // After Ctrl-C or a failed generator, the load has not done what an assertion may expect.
+  return { checks: [], teardownProblem: rules[0] === undefined ? problem : `teardown failed: ${rules[0].message}` };
+}
+
+async function checkAnswers(
+  { scenario, options, system, measured }: MeasuredRun,
+  { files, complete, problem }: CheckedRun['histories'],
+  historyFiles: readonly string[],
+): Promise<CheckResult[]> {
+  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS } = options;
+  const [diskFailure] = new SystemWatch(system.events).diskFailures;
+  if (diskFailure !== undefined) return uncheckedHistories(files, diskFailure);
+  // Do not check an incomplete history: a missing write would make a correct read look like a violation.
+  const answers = complete
+    ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
+        uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),
+      )
+    : uncheckedHistories(
+        problem === undefined ? files : checkedKinds(scenario),
+        problem ?? 'a generator failed, so its history may lack operations',
+      );
+  return writeViolations(
+    [...answers, ...checkInvariants(system, clock)].map((check) => withFault(check, measured.faults)),
+    { folder, scenario: scenario.name, seed, historyFiles },
+  );
+}
+
+function checkedKinds({ loads }: ValidScenario): string[] {
+  return [...new Set(Object.values(loads).flatMap(({ workload }) => (isChecked(workload) ? [workload.kind] : [])))];
+}

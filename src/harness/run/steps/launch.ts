@@ -1,0 +1,133 @@
+// The first step of a run: starts the system and the generators, and prepares them for the load.
+
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { discardFolder } from '../../../runtime/clean-up.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { faultKind } from '../../faults/kinds/registry.ts';
+import { COUNTING_ONLY, packetFaultsOf } from '../../faults/network/on-packets.ts';
+import type { Agent } from '../../load/generators/agents/agent.ts';
+import { checkReach, connectAgents } from '../../load/generators/agents/agents.ts';
+import { Generators } from '../../load/generators/generators.ts';
+import type { WarmUp } from '../../result/parts/load-course.ts';
+import { askedFor } from '../../scenario/asked-for.ts';
+import { type ValidScenario, folderOf, needsFaultControl, needsSimulatedDisks } from '../../scenario/valid-scenario.ts';
+import { launch } from '../../systems/launch.ts';
+import type { Part } from '../../systems/parts.ts';
+import { factsOf } from '../../systems/registry.ts';
+import { LaunchError } from '../../systems/running-system.ts';
+import { SystemWatch } from '../../systems/watch.ts';
+import { findLinkNeed } from '../observers/links/link-need.ts';
+import type { Observer, ObserverSettings } from '../observers/observer.ts';
+import type { RunScenarioOptions } from '../run-options.ts';
+import type { LaunchedRun, StartedSystem } from '../run-state.ts';
+import { checkClientSources } from './client-check.ts';
+import { withLeader } from './with-leader.ts';
+
+/** @param cleanup gets the steps that stop everything */
+export async function launchRun(
+  scenario: ValidScenario,
+  options: RunScenarioOptions,
+  observers: readonly Observer[],
+  cleanup: AsyncDisposableStack,
+): Promise<LaunchedRun> {
+  const { clock, signal, onStep } = options;
+  const folder = join(options.folder, scenario.name);
+  await mkdir(folder, { recursive: true });
+  const facts = factsOf(scenario.system);
+  if (facts.isLaunched) await checkClientSources(scenario);
+  onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
+  const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock, signal);
+  cleanup.defer(() => agents.forEach((agent) => agent.close()));
+  const settings = observers.reduce<ObserverSettings>((all, each) => ({ ...all, ...each.settings }), {});
+  const started = await startSystem(scenario, folder, options, cleanup, settings);
+  const generators = await withLeader(started.system.roles, async () =>
+    cleanup.adopt(await startGenerators(scenario, folder, options, started, agents, settings), (each) => each.terminate()),
+  );
+  const run = { ...started, scenario, options, folder, agents, generators };
+  for (const observer of observers) await observer.attach?.(run);
+  cleanup.defer(async () => void (await generators.hooks.tearDown()));
+  if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
+  await generators.hooks.setUp();
+  await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
+  if (!signal.aborted) await generators.readInitialData(signal);
+  const warmUp = await warmUpSystem(run);
+  await options.beforeLoad?.();
+  onStep('load', 'loading');
+  return { ...run, warmUp };
+}
+
+async function warmUpSystem({ scenario, options, generators }: LaunchedRun): Promise<WarmUp | undefined> {
+  // Skip the warm-up if the scenario measures a cold start, or if the system was already running. The warm-up creates extra
+  // tables, which such a system must not get.
+  const wantsWarmUp = scenario.warmupMs > 0 || scenario.skipsWarmupPhase === true;
+  if (factsOf(scenario.system).store?.warmUp !== true || !wantsWarmUp || scenario.warmupLimitMs <= 0) return undefined;
+  options.onStep(`warming up, for ${formatDuration(scenario.warmupLimitMs)} at most`, 'warming-up');
+  return generators.warmUp(options.signal);
+}
+
+export async function startSystem(
+  scenario: ValidScenario,
+  folder: string,
+  options: RunScenarioOptions,
+  cleanup: AsyncDisposableStack,
+  { tracing = options.memberTracing, profiling }: ObserverSettings = {},
+): Promise<StartedSystem> {
+  const { clock, seed, environment, program } = options;
+  const dataFolder = makeTemporaryFolder('data');
+  cleanup.defer(() => discardFolder(dataFolder));
+  const { name, module, faults, nemesis } = scenario;
+  const allFaults = [...faults, ...(nemesis?.mix ?? [])];
+  const isNeeded = (part: Part): boolean => allFaults.some(({ kind }) => faultKind(kind).needs.includes(part));
+  const callReading = { includesLoad: isNeeded('requests'), keepsCalls: scenario.recordDetails === true };
+  const { system, addresses, metrics } = await launch(scenario.system, {
+    askedFor: askedFor(scenario),
+    systemId: options.systemId ?? `${name}-${seed}`,
+    seed,
+    folder: options.systemFolder ?? folderOf(scenario.basedOn ?? module),
+    faultControl: allFaults.some(needsFaultControl),
+    simulatesDisks: needsSimulatedDisks(scenario),
+    packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []) ?? (scenario.recordDetails === true ? COUNTING_ONLY : undefined),
+    needsLinks: isNeeded('proxies') || isNeeded('requests'),
+    callReading: callReading.includesLoad || callReading.keepsCalls ? callReading : undefined,
+    observesCalls: scenario.readCalls !== false,
+    omitsLinks: scenario.readCalls === false && options.keepsLinks !== true && findLinkNeed(scenario) === undefined,
+    prefersLinks: scenario.preferLinks === true,
+    dataFolder,
+    logFolder: folder,
+    clock,
+    environment,
+    program,
+    tracing,
+    profiling,
+    faults: allFaults.map(({ kind, target }) => ({ kind, target, needs: faultKind(kind).needs })),
+    signal: options.signal,
+    onStep: (text) => options.onStep(text, 'starting'),
+    onNote: options.onNote,
+  });
+  cleanup.defer(() => system.stop());
+  const watch = new SystemWatch(system.events);
+  return { system, addresses, metrics, watch };
+}
+
+export async function startGenerators(
+  scenario: ValidScenario,
+  folder: string,
+  { seed, clock }: RunScenarioOptions,
+  { addresses, watch }: StartedSystem,
+  agents: readonly Agent[] = [],
+  { generatorTracing }: ObserverSettings = {},
+): Promise<Generators> {
+  checkReach(agents, addresses);
+  // Tracing is off if agents (remote load generators) are used. Their clocks differ from this machine's, and they may be unable
+  // to reach the address of --traces.
+  const tracing = agents.length > 0 ? undefined : generatorTracing;
+  try {
+    return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
+  } catch (error) {
+    // If a member exited by itself, report the exit. The client's error is only a consequence of that exit.
+    if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });
+    throw error;
+  }
+}
