@@ -36,3 +36,8 @@ export function formatDuration(ms: number): string {
   const seconds = Math.round(ms / 1_000);
   return `${Math.floor(seconds / 60)}m${String(seconds % 60).padStart(2, '0')}s`;
 }
+
+/** Formats a duration exactly, such as '4s', '4.5s' or '250ms'. `formatDuration` would round it. */
+export function durationText(ms: number): string {
+  return ms % 100 === 0 && (ms >= 1_000 || ms === 0) ? `${ms / 1_000}s` : `${Number(ms.toFixed(3))}ms`;
+}

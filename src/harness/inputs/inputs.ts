@@ -46,6 +46,9 @@ export type TrafficInput =
   | { readonly kind: 'har'; readonly path: string; readonly headers: RequestHeaders }
   | OpenApiInput;
 
+/** Operations per second of a load, or of each choice of a mix, if the user gives no rate. */
+export const USUAL_RATE = 10;
+
 export interface SizeInput {
   readonly ratePerSecond?: number | undefined;
   readonly vus?: number | undefined;

@@ -6,6 +6,7 @@ import type { ValidStage } from '../../workloads/executors/stages.ts';
 import type { ValidLoad } from '../../scenario/valid-scenario.ts';
 import type { HuntTarget } from './choices.ts';
 import { endOf, type LoadSize, type Plan } from './plan.ts';
+import { durationText } from '../../../runtime/duration.ts';
 
 type Options = Readonly<Record<string, unknown>>;
 
@@ -120,9 +121,4 @@ function usersAt(users: number, share: number): number {
 
 function rateAt(rate: number, share: number): number {
   return Number((rate * share).toPrecision(4));
-}
-
-/** Formats a duration exactly, such as '4s', '4.5s' or '250ms'. `formatDuration` would round it. */
-export function durationText(ms: number): string {
-  return ms % 100 === 0 && (ms >= 1_000 || ms === 0) ? `${ms / 1_000}s` : `${Number(ms.toFixed(3))}ms`;
 }

@@ -10,7 +10,8 @@ import { varied } from '../../scenario/variant.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { DEFAULT_SHARE } from '../../verdict/limits.ts';
 import { ownTemplate, type HuntTarget } from './choices.ts';
-import { durationText, isStretchable, loadChanges, sizeOf, spanOf } from './loads.ts';
+import { isStretchable, loadChanges, sizeOf, spanOf } from './loads.ts';
+import { durationText } from '../../../runtime/duration.ts';
 import { type Choice, type SearchSpace, type Plan, tenths, type TimedFault } from './plan.ts';
 
 export interface SearchSpaceOptions {

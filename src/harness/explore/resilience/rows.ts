@@ -1,6 +1,6 @@
 // The rows of the matrix, and the faults and times of a row's run.
 
-import { durationText } from '../hunt/loads.ts';
+import { durationText } from '../../../runtime/duration.ts';
 import type { Failure, PlannedFault } from './failure.ts';
 import { FAILURES } from './failures/registry.ts';
 import type { Dependency, Extras, Limits, RowPlan } from './row-plan.ts';

@@ -5,8 +5,10 @@ import type { Scenario, Variant } from '../../scenario/scenario.ts';
 import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts';
 import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
 import { workloadKind } from '../../workloads/registry.ts';
-import { durationText, sizeOf } from '../hunt/loads.ts';
+import { sizeOf } from '../hunt/loads.ts';
+import { durationText } from '../../../runtime/duration.ts';
 import type { Limits, LoadShape, RowPlan } from './row-plan.ts';
+import { USUAL_RATE } from '../../inputs/inputs.ts';
 
 export interface ResilienceTarget extends Limits {
   readonly valid: ValidScenario;
@@ -25,8 +27,6 @@ export interface LoadWindow extends LoadShape {
   readonly durationMs: number;
 }
 
-/** Operations per second of a load, or of each choice of a mix. */
-export const USUAL_RATE = 10;
 /** Longest flow that a run waits for. */
 export const MAX_FLOW_MS = 60_000;
 const BRIEF_MS = 1_000;

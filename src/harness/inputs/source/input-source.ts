@@ -1,7 +1,7 @@
 // Writes a system and its load as the source of a scenario. `init` saves this source, and the other commands run it.
 
 import { basename, dirname, resolve, sep } from 'node:path';
-import { durationText } from '../../explore/hunt/loads.ts';
+import { durationText } from '../../../runtime/duration.ts';
 import type { HttpWorkload } from '../../scenario/scenario.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { pathFromModule } from '../../../runtime/real-path.ts';

@@ -1,6 +1,6 @@
 // Chooses the rate of a flow if the user gives none.
 
-import { USUAL_RATE } from '../../../explore/resilience/variant.ts';
+import { USUAL_RATE } from '../../inputs.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import { sum } from '../../../../runtime/sum.ts';
