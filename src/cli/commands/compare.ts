@@ -19,7 +19,7 @@ import { choice, type CommandDefinition, flag, type OptionSpecs, text, list } fr
 import { UsageError } from '../../runtime/exit-code.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { readEach, SKIP_OPTION, unifyIds } from '../recorded-results.ts';
-import { asksForResilience, compareMatrices, RESILIENCE_OPTION } from '../resilience/compare.ts';
+import { asksForResilience, compareMatrices, RESILIENCE_OPTION } from '../compare-resilience.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 
 const COMPARISON_PAGE = 'comparison.html';

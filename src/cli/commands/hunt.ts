@@ -111,7 +111,7 @@ Examples:
       save: newFileOf(invocation),
       results: resolve(text(invocation, 'results') ?? resultsFolder()),
     };
-    const { carryOutHunt } = await import('../hunting.ts');
+    const { carryOutHunt } = await import('../../harness/explore/hunt/carry-out.ts');
     return carryOutHunt(order);
   },
 };

@@ -140,7 +140,7 @@ Examples:
     if (order.reports.some(({ reporter }) => reporter.name === 'openmetrics'))
       throw new UsageError('resilience has no report in openmetrics: use windtunnel report on the run of a row');
     await prepareFiles(order.reports);
-    const { carryOutResilience } = await import('../resilience/carry-out.ts');
+    const { carryOutResilience } = await import('../../harness/explore/resilience/command/carry-out.ts');
     return carryOutResilience(order);
   },
 };

@@ -1,18 +1,18 @@
 // Writes and prints the reports of `windtunnel resilience`.
 
 import { join } from 'node:path';
-import { known } from '../../runtime/assert.ts';
-import { html } from '../../harness/report/formats/html.ts';
-import { RESILIENCE_FORMATS } from '../../harness/report/formats/resilience.ts';
-import type { ReportContext } from '../../harness/report/formats/reporter.ts';
-import { type Resilience, RESILIENCE_FILE } from '../../harness/result/documents/resilience.ts';
-import { writeWhole } from '../../harness/result/storage/whole-file.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
-import { shortPath } from '../../runtime/folders.ts';
-import { appendToJobSummary } from '../../harness/run/display/job-summary.ts';
-import { isPrinted, type Report } from '../../harness/run/display/make-report.ts';
-import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
-import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { known } from '../../../../runtime/assert.ts';
+import { html } from '../../../report/formats/html.ts';
+import { RESILIENCE_FORMATS } from '../../../report/formats/resilience.ts';
+import type { ReportContext } from '../../../report/formats/reporter.ts';
+import { type Resilience, RESILIENCE_FILE } from '../../../result/documents/resilience.ts';
+import { writeWhole } from '../../../result/storage/whole-file.ts';
+import { EXIT } from '../../../../runtime/exit-code.ts';
+import { shortPath } from '../../../../runtime/folders.ts';
+import { appendToJobSummary } from '../../../run/display/job-summary.ts';
+import { isPrinted, type Report } from '../../../run/display/make-report.ts';
+import { attemptWrite } from '../../../run/display/attempt-write.ts';
+import { wantsColour, widthOf } from '../../../../runtime/terminal.ts';
 
 /** Writes resilience.json and the page. Resolves with whether each was written. */
 export async function saveResult(result: Resilience, folder: string): Promise<boolean[]> {

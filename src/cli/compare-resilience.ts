@@ -2,17 +2,17 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { systemClock } from '../../runtime/clock.ts';
-import { compareResilience } from '../../harness/explore/resilience/compare.ts';
-import { COMMENT, renderMarkdown } from '../../harness/report/formats/markdown-renderer.ts';
-import { resilienceComparisonBlocks } from '../../harness/report/text/blocks/resilience.ts';
-import { renderForTerminal } from '../../harness/report/text/layout/terminal-renderer.ts';
-import { readChecked } from '../../harness/result/storage/checked-json.ts';
-import { findRun } from '../../harness/result/storage/find.ts';
-import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../../harness/result/documents/resilience.ts';
-import { flag, type Invocation, type OptionSpec, text, type TextSpec } from '../command.ts';
-import { UsageError } from '../../runtime/exit-code.ts';
-import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { systemClock } from '../runtime/clock.ts';
+import { compareResilience } from '../harness/explore/resilience/compare.ts';
+import { COMMENT, renderMarkdown } from '../harness/report/formats/markdown-renderer.ts';
+import { resilienceComparisonBlocks } from '../harness/report/text/blocks/resilience.ts';
+import { renderForTerminal } from '../harness/report/text/layout/terminal-renderer.ts';
+import { readChecked } from '../harness/result/storage/checked-json.ts';
+import { findRun } from '../harness/result/storage/find.ts';
+import { RESILIENCE_FILE, RESILIENCE_FOLDER, resilienceSchema } from '../harness/result/documents/resilience.ts';
+import { flag, type Invocation, type OptionSpec, text, type TextSpec } from './command.ts';
+import { UsageError } from '../runtime/exit-code.ts';
+import { wantsColour, widthOf } from '../runtime/terminal.ts';
 
 export const RESILIENCE_OPTION = {
   description: 'compare two results of windtunnel resilience, without --html; exit code 99 for a new weakness',

@@ -1,20 +1,20 @@
 // Checks the scenario and the selectors of `windtunnel resilience` before any row runs.
 
-import { known } from '../../runtime/assert.ts';
-import { WEAKNESS_DETECTORS } from '../../harness/explore/resilience/detectors/registry.ts';
-import { BASIC_FAILURES, FAILURES } from '../../harness/explore/resilience/failures/registry.ts';
-import type { Selections } from '../../harness/explore/resilience/session.ts';
-import { BASIC, parseSelector, type RowSelector } from '../../harness/explore/resilience/selector.ts';
-import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
-import { ScenarioError } from '../../harness/options/options.ts';
-import { rememberSecretsOf } from '../../harness/result/storage/secrets.ts';
-import { scenarioIn } from '../../harness/scenario/discover.ts';
-import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
-import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-scenario.ts';
-import { variablesOf } from '../../harness/scenario/variables.ts';
-import { factsOf } from '../../harness/systems/registry.ts';
-import type { Inputs } from '../../harness/inputs/inputs.ts';
-import { UNTESTED } from '../../harness/explore/resilience/questions.ts';
+import { known } from '../../../../runtime/assert.ts';
+import { WEAKNESS_DETECTORS } from '../detectors/registry.ts';
+import { BASIC_FAILURES, FAILURES } from '../failures/registry.ts';
+import type { Selections } from '../session.ts';
+import { BASIC, parseSelector, type RowSelector } from '../selector.ts';
+import type { ResilienceTarget } from '../variant.ts';
+import { ScenarioError } from '../../../options/options.ts';
+import { rememberSecretsOf } from '../../../result/storage/secrets.ts';
+import { scenarioIn } from '../../../scenario/discover.ts';
+import { checkMachineFor } from '../../../scenario/namespace-needs.ts';
+import { secretOptions, type ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { variablesOf } from '../../../scenario/variables.ts';
+import { factsOf } from '../../../systems/registry.ts';
+import type { Inputs } from '../../../inputs/inputs.ts';
+import { UNTESTED } from '../questions.ts';
 
 export interface TargetOrder {
   readonly inputs: Inputs;

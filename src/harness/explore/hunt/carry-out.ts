@@ -2,53 +2,38 @@
 
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { known } from '../runtime/assert.ts';
-import { systemClock } from '../runtime/clock.ts';
-import { formatDuration } from '../runtime/duration.ts';
-import {
-  choicesFor,
-  harshKinds,
-  kindsOfLargerSeeds,
-  type HuntTarget,
-  USUAL,
-  type Wishes,
-} from '../harness/explore/hunt/choices.ts';
-import { createSearchSpace } from '../harness/explore/hunt/search-space.ts';
-import { hunt, type Hunted } from '../harness/explore/hunt/hunt.ts';
-import { onThisMachine } from '../harness/explore/hunt/machine.ts';
-import type { SearchSpace, Plan } from '../harness/explore/hunt/plan.ts';
-import { play } from '../harness/explore/hunt/player.ts';
-import { sourceOf } from '../harness/explore/hunt/source.ts';
-import {
-  beginningLine,
-  endingLine,
-  huntText,
-  type Left,
-  reasonOf,
-  describeRepeats,
-  tryNumbered,
-} from '../harness/explore/hunt/text.ts';
-import { commandLine } from '../harness/report/text/verdict/next-steps.ts';
-import { wrap } from '../harness/report/text/layout/text.ts';
-import { plain } from '../runtime/plain-text.ts';
-import { html } from '../harness/report/formats/html.ts';
-import { createResultFolder, resultId } from '../harness/result/storage/files.ts';
-import { type Hunt, huntSchema } from '../harness/result/documents/hunt.ts';
-import { rememberSecretsOf } from '../harness/result/storage/secrets.ts';
-import { writeWhole } from '../harness/result/storage/whole-file.ts';
-import { scenarioIn } from '../harness/scenario/discover.ts';
-import { folderOf, secretOptions } from '../harness/scenario/valid-scenario.ts';
-import { variablesOf } from '../harness/scenario/variables.ts';
-import { systemKind } from '../harness/systems/registry.ts';
-import { shortPath } from '../runtime/folders.ts';
-import { catchInterrupts } from '../harness/run/process/interrupt.ts';
-import { attemptWrite } from '../harness/run/display/attempt-write.ts';
-import { asArgument, createFile } from '../harness/inputs/source/scenario-file.ts';
-import type { Inputs } from '../harness/inputs/inputs.ts';
-import { type LoadedInputs, loadInputs, printCoverage } from '../harness/inputs/load-inputs.ts';
-import { wantsColour, widthOf } from '../runtime/terminal.ts';
-import { discardFolder } from '../runtime/clean-up.ts';
-import { judgeHunt } from '../harness/explore/hunt/questions.ts';
+import { known } from '../../../runtime/assert.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
+import { choicesFor, harshKinds, kindsOfLargerSeeds, type HuntTarget, USUAL, type Wishes } from './choices.ts';
+import { createSearchSpace } from './search-space.ts';
+import { hunt, type Hunted } from './hunt.ts';
+import { onThisMachine } from './machine.ts';
+import type { SearchSpace, Plan } from './plan.ts';
+import { play } from './player.ts';
+import { sourceOf } from './source.ts';
+import { beginningLine, endingLine, huntText, type Left, reasonOf, describeRepeats, tryNumbered } from './text.ts';
+import { commandLine } from '../../report/text/verdict/next-steps.ts';
+import { wrap } from '../../report/text/layout/text.ts';
+import { plain } from '../../../runtime/plain-text.ts';
+import { html } from '../../report/formats/html.ts';
+import { createResultFolder, resultId } from '../../result/storage/files.ts';
+import { type Hunt, huntSchema } from '../../result/documents/hunt.ts';
+import { rememberSecretsOf } from '../../result/storage/secrets.ts';
+import { writeWhole } from '../../result/storage/whole-file.ts';
+import { scenarioIn } from '../../scenario/discover.ts';
+import { folderOf, secretOptions } from '../../scenario/valid-scenario.ts';
+import { variablesOf } from '../../scenario/variables.ts';
+import { systemKind } from '../../systems/registry.ts';
+import { shortPath } from '../../../runtime/folders.ts';
+import { catchInterrupts } from '../../run/process/interrupt.ts';
+import { attemptWrite } from '../../run/display/attempt-write.ts';
+import { asArgument, createFile } from '../../inputs/source/scenario-file.ts';
+import type { Inputs } from '../../inputs/inputs.ts';
+import { type LoadedInputs, loadInputs, printCoverage } from '../../inputs/load-inputs.ts';
+import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
+import { discardFolder } from '../../../runtime/clean-up.ts';
+import { judgeHunt } from './questions.ts';
 
 export interface HuntOrder extends Wishes {
   readonly inputs: Inputs;

@@ -1,16 +1,16 @@
 // Plays the runs of `windtunnel resilience` in child processes, and says which ones are still running.
 
 import { join } from 'node:path';
-import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
-import { formatDuration } from '../../runtime/duration.ts';
-import { freshSeed } from '../../runtime/random.ts';
-import { playVariant } from '../../harness/explore/resilience/player.ts';
-import type { ResilienceSession } from '../../harness/explore/resilience/session.ts';
-import { runLinks } from '../../harness/observe/stack/links.ts';
-import { answering } from '../../harness/observe/stack/stack.ts';
-import type { RowLink } from '../../harness/result/documents/resilience.ts';
-import type { Run } from '../../harness/result/schema.ts';
-import { findStack } from '../../harness/run/plan/outside-tools.ts';
+import { type Cancel, type Clock, every } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { freshSeed } from '../../../../runtime/random.ts';
+import { playVariant } from '../player.ts';
+import type { ResilienceSession } from '../session.ts';
+import { runLinks } from '../../../observe/stack/links.ts';
+import { answering } from '../../../observe/stack/stack.ts';
+import type { RowLink } from '../../../result/documents/resilience.ts';
+import type { Run } from '../../../result/schema.ts';
+import { findStack } from '../../../run/plan/outside-tools.ts';
 
 export interface PlayerOptions {
   /** The folder of the result. */
