@@ -2,7 +2,6 @@
 // letter has several meanings: -e is a variable for `run`, and a URL for `http`.
 
 import {
-  isSecretName,
   type OnSecret,
   secretsOfEnvironment,
   shownBody,
@@ -11,6 +10,7 @@ import {
   shownUrl,
   shownUser,
 } from '../runtime/hidden-values.ts';
+import { isSecretName, SECRET_FLAG } from '../runtime/secret-names.ts';
 import { HIDDEN, hideSecrets, rememberSecrets } from '../runtime/secrets.ts';
 import { findTokens } from '../runtime/tokens.ts';
 import type { CommandLine, OptionSpec } from './command.ts';
@@ -47,10 +47,7 @@ const BENCHMARK_NAME = /[Bb]ench|^(BM_|test_|Test)/;
 /** Not every secret name has a secret value: `--key-size 2048`, `--auth basic` and `--key-type ed25519` select benchmarks. */
 function isPassword(name: string, value: string): boolean {
   if (name.startsWith('--no-') || /^[-$]/.test(value)) return false;
-  return (
-    /(pass(word|wd|phrase)?|secret|token|api.?key)$/i.test(name) ||
-    (isSecretName(name) && !/^[a-z]{0,15}\d{0,7}(,\d+)*$/.test(value))
-  );
+  return SECRET_FLAG.test(name) || (isSecretName(name) && !/^[a-z]{0,15}\d{0,7}(,\d+)*$/.test(value));
 }
 
 /** Hides only likely credentials, because a command's other arguments name the benchmarks that it reports. */

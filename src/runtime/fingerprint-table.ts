@@ -1,6 +1,8 @@
 // Finds any of very many secrets in a text. The table holds hashes in memory that threads share, so
 // its size is fixed, and the time for a text does not depend on the number of secrets.
 
+import { BEFORE_PIN } from './secret-names.ts';
+
 /**
  * Slots of a bucket, which fills one cache line. The first half of a bucket is never overwritten, and the second half is a FIFO
  * queue.
@@ -21,7 +23,6 @@ const PREFIX = 0x5bd1e995;
 
 /** Matches a short number. It is more often a port, a year or a count than a PIN, unless a word such as 'pin' precedes it. */
 const SHORT_NUMBER = /^[\d.:-]{1,7}$/;
-const NAMES_A_SECRET = /(?:pin|otp|cv[cv]|pass(?:word|code)?|pwd|secret|token)\W{1,4}$/i;
 
 /** Receives one entry of the table as two hashes: one selects the bucket, and the other is stored in it. */
 export type OnEntry = (bucketHash: number, checkHash: number) => void;
@@ -165,5 +166,5 @@ function escapeLength(text: string, at: number): number {
 }
 
 function isPlainNumber(text: string, start: number, end: number): boolean {
-  return SHORT_NUMBER.test(text.slice(start, end)) && !NAMES_A_SECRET.test(text.slice(Math.max(0, start - 12), start));
+  return SHORT_NUMBER.test(text.slice(start, end)) && !BEFORE_PIN.test(text.slice(Math.max(0, start - 12), start));
 }

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { attempt } from './attempt.ts';
 import { HIDDEN, rememberLoadSecret } from './secrets.ts';
+import { isSecretName } from './secret-names.ts';
 
 /**
  * Receives the hidden values that are distinct enough to be looked for in other texts.
@@ -12,8 +13,6 @@ import { HIDDEN, rememberLoadSecret } from './secrets.ts';
 export type OnSecret = (secret: string, name: string) => void;
 const ignore: OnSecret = () => {};
 
-const SECRET_PART = /passw|passphrase|secret|token(?!i)|credential|cookie|api_?key|authorization|signature|session_?id/i;
-const SECRET_WORD = /(^|[^a-z])(key|pass|pwd?|pin|otp|code|cv[cv]|auth|jwt|sig|sid|salt|dsn)($|[^a-z])/i;
 const HARMLESS_HEADER =
   /^(accept(-.+)?|content-(type|encoding|language)|cache-control|connection|host|origin|pragma|range|te|user-agent)$/i;
 /** Matches parameter names whose value may be shown if it consists of short words, as in `sort=name`. */
@@ -34,19 +33,6 @@ const MIN_COOKIE_PART = 16;
 const NAMES_A_THING = /(^|[_-])(ids?|names?|ID)$|[a-z](Ids?|IDs?|Names?)$|^(username|tenant)$/;
 /** Matches values that are not tokens: a number, a date, words, a sentence, a path, a URL or an e-mail address. */
 const NO_TOKEN = /^(-?[\d.]+|\d{4}-\d\d-\d\d(T[\d:.+-]+Z?)?|[A-Z]?[a-z_-]{1,19}|\/[a-z\d/_.-]*|[^@]+@[^@]+\.[a-z]+)$|\s|:\/\//;
-
-/** Cache of `isSecretName`, because a load checks the same few names in every iteration. */
-const knownNames = new Map<string, boolean>();
-const MAX_KNOWN_NAMES = 1_000;
-
-export function isSecretName(name: string): boolean {
-  let isSecret = knownNames.get(name);
-  if (isSecret !== undefined) return isSecret;
-  isSecret = SECRET_PART.test(name) || SECRET_WORD.test(name.replaceAll(/([a-z])([A-Z])/g, '$1_$2'));
-  if (knownNames.size === MAX_KNOWN_NAMES) knownNames.clear();
-  knownNames.set(name, isSecret);
-  return isSecret;
-}
 
 function hide(name: string, value: string, onSecret: OnSecret): string {
   if (value === '' || value.startsWith(HIDDEN)) return value;

@@ -3,6 +3,7 @@
 
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { fingerprint, FingerprintTable, type OnEntry } from './fingerprint-table.ts';
+import { CREDENTIAL, UNQUOTED_CREDENTIAL } from './secret-names.ts';
 
 export const HIDDEN = '***';
 
@@ -14,8 +15,6 @@ const MAX_SECRETS = 1_000;
 /** Secrets shorter than this are hidden only as whole words. */
 const LONG = 8;
 
-/** The end of a name that says that its value is a credential. */
-const CREDENTIAL = String.raw`(?:passw(?:or)?d|passphrase|\bpwd|secret|(?<!unexpected )tokens?|\bjwt|signature|credentials?|session_?id|cookies?|authorization|(?:api|access|private|secret)[-_]?key)`;
 /** What stands between a name and its quoted value: the name's own quote, the separator, a list's bracket, a colour, Python's b. */
 const BEFORE_VALUE = String.raw`(?:\\?["'])?(?: ?(?:=>|[:=])|(?<=\('[\w-]{1,60}'),)\s{0,20}(?:\[\s{0,20})?(?:\x1b\[\d\dm)?b?`;
 
@@ -26,7 +25,7 @@ const NAMED = [
   /(\b(?:cookie|authorization|x-api-key)["']?: ?["']?)[^\r\n"']{8,}/gi,
   /(\b[a-z][a-z\d+.-]{0,30}:\/\/)[^\s/?#@"'<>]{1,500}(?=@)/gi,
   /(\b(?:Bearer|Basic) )(?![a-z][a-z-]*(?:[\s.,:=]|$))[\w.~+/-]{8,}=*/g,
-  /((?:passw(?:or)?d|secret|token|signature|(?:api|access|private|secret)[-_]?key)=)(?!>|b?\\?["'])[^\s&;,"'<>]+/gi,
+  new RegExp(String.raw`(${UNQUOTED_CREDENTIAL}=)(?!>|b?\\?["'])[^\s&;,"'<>]+`, 'gi'),
   // A quoted value, as in JSON and as Node, Python and Ruby print objects: "token":"a", token: 'a', token='a', 'token' => 'a'.
   new RegExp(String.raw`(${CREDENTIAL}${BEFORE_VALUE}(["'\x60]))(?:(?!\2)[^\\\n]|\\.){1,4000}`, 'gi'),
   // The same within a JSON string.

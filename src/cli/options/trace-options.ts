@@ -2,7 +2,8 @@
 
 import { DEFAULT_SAMPLE, resolveTraceOptions } from '../../harness/run/plan/trace-settings.ts';
 import type { TraceOptions } from '../../harness/run/run-traces.ts';
-import { isSecretName, shownUrl } from '../../runtime/hidden-values.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
+import { isSecretName } from '../../runtime/secret-names.ts';
 import { findTokens } from '../../runtime/tokens.ts';
 import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
 import { parseTraceDestination, traceDestinationOf } from '../../telemetry/trace-destination.ts';

@@ -1,6 +1,8 @@
 // The variables that the flag -e has given to a script. Unlike those of the environment, they set no options, as in k6, and
 // agents get them too.
 
+import { SECRET_K6_VARIABLE } from '../../runtime/secret-names.ts';
+
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The variable that lists their names, so that every thread of a run knows them. */
@@ -39,7 +41,7 @@ export function optionVariables(environment: Environment): Environment {
 export function variablesForAgents(environment: Environment): Environment {
   const given = givenNames(environment);
   // Other variables of k6, such as K6_CLOUD_TOKEN, may be secrets that the script does not need.
-  const options = Object.entries(optionVariables(environment)).filter(([name]) => !/TOKEN|PASSWORD|SECRET|KEY/.test(name));
+  const options = Object.entries(optionVariables(environment)).filter(([name]) => !SECRET_K6_VARIABLE.test(name));
   return Object.fromEntries([
     ...options,
     ...given.map((name) => [name, environment[name]] as const),

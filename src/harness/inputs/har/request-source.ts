@@ -4,6 +4,7 @@ import { parseJsonWithBigInts } from '../../workloads/clients/big-json.ts';
 import { findGraphqlError, findOperationName } from '../../workloads/clients/graphql.ts';
 import { defaultName, withoutIds } from '../../workloads/clients/request-parts.ts';
 import { attempt } from '../../../runtime/attempt.ts';
+import { SECRET_OBJECT } from '../../../runtime/secret-names.ts';
 import { quote } from '../source/scenario-source.ts';
 import { expectationsOf, maskPath } from './expectations.ts';
 import { findRecordedForm, type SentField, submitSource } from './form-source.ts';
@@ -149,6 +150,6 @@ function jsonSource(name: string, value: unknown, values: Values): string {
       value.map((each) => jsonSource(name, each, values)),
       ']',
     );
-  const nameOf = (key: string) => (/passw|secret|credential|token|card/i.test(name) ? `${name}_${key}` : key);
+  const nameOf = (key: string) => (SECRET_OBJECT.test(name) ? `${name}_${key}` : key);
   return objectOf(Object.entries(value).map(([key, each]) => [key, jsonSource(nameOf(key), each, values)]));
 }

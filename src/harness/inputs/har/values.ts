@@ -5,15 +5,11 @@ import { parseJsonWithBigInts } from '../../workloads/clients/big-json.ts';
 import { attributeOf, fieldsOf, findField, type HtmlElement } from '../../workloads/clients/html/elements.ts';
 import { controlType } from '../../workloads/clients/html/forms.ts';
 import { attempt } from '../../../runtime/attempt.ts';
-import { isSecretName } from '../../../runtime/hidden-values.ts';
+import { EMBEDDED_CREDENTIAL, isSecretName, PERSONAL } from '../../../runtime/secret-names.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { quote } from '../source/scenario-source.ts';
 import { type Entry, headerOf, type Visit } from './recording.ts';
 
-/** Matches field names that hold personal, payment or session data. */
-const PERSONAL = /user_?name|^user$|login|e_?mail|phone|card|iban|ssn|csrf|xsrf|nonce|session/i;
-/** Matches credentials inside a longer text, such as XML or GraphQL. A variable such as `$password` does not match. */
-const INSIDE = /(?<![$\w])\w*(passw(or)?d|secret|token|api_?key)\w*["']?\s*[:=>]\s*["']?[^$\s]|[^\s@"']+@[^\s@"']+\.[a-z]{2,}/i;
 /** Minimum length of a value to search for in responses. Shorter values would match by chance. */
 const DISTINCT = 6;
 
@@ -130,8 +126,8 @@ export class Values {
     if (value.includes('=') && value.split(/[&\n]/).some((pair) => this.#passwordFields.has(pair.split('=')[0] ?? '')))
       return true;
     if (/^(true|false|null)$/.test(value)) return false;
-    if (isSecretName(name) || PERSONAL.test(name) || looksRandom(value) || INSIDE.test(value) || hideSecrets(value) !== value)
-      return true;
+    if (isSecretName(name) || PERSONAL.test(name) || looksRandom(value)) return true;
+    if (EMBEDDED_CREDENTIAL.test(value) || hideSecrets(value) !== value) return true;
     return !(name === '' && this.#firstSegments.includes(value)) && this.#repeatsSecret(value);
   }
 

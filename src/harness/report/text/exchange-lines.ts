@@ -5,7 +5,8 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { HIDDEN, hideSecrets } from '../../../runtime/secrets.ts';
 import type { ShownMessage, ShownRequest } from '../../workloads/measures.ts';
-import { isTokenName, withoutHtmlSecrets } from './html-secrets.ts';
+import { withoutHtmlSecrets } from './html-secrets.ts';
+import { isTokenName } from '../../../runtime/secret-names.ts';
 
 const MAX_LINES = 20;
 const MAX_CHARACTERS = 2_000;

@@ -1,6 +1,6 @@
 // Hides the secret tokens in an HTML response, such as CSRF tokens in fields, meta tags, attributes and scripts.
 
-import { isSecretName } from '../../../runtime/hidden-values.ts';
+import { isTokenName } from '../../../runtime/secret-names.ts';
 import { HIDDEN, rememberSecrets } from '../../../runtime/secrets.ts';
 
 /** Matches an input or meta tag. The closing quote or '>' may be missing, because long bodies are truncated. */
@@ -15,11 +15,6 @@ const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>',
 /** Minimum and maximum length of a token that is remembered, so that it is hidden in later requests too. */
 const SHORTEST_REMEMBERED = 8;
 const LONGEST_REMEMBERED = 4_096;
-
-/** Whether a field of this name holds a credential, or a token against forged requests. */
-export function isTokenName(name: string): boolean {
-  return isSecretName(name) || /[cx]srf|nonce|viewstate|eventvalidation|saml/i.test(name);
-}
 
 /**
  * Hides the tokens in an HTML text. Also remembers their values, because a later request may send them back under another name.

@@ -1,7 +1,6 @@
 // Keeps credentials out of results, which are committed, sent around and shown as pages.
 
 import {
-  isSecretName,
   type OnSecret,
   secretsOfEnvironment,
   shownBody,
@@ -9,6 +8,7 @@ import {
   shownHeader,
   shownUrl,
 } from '../../../runtime/hidden-values.ts';
+import { isSecretName, SECRET_OPTION } from '../../../runtime/secret-names.ts';
 import { HIDDEN, hideSecrets, hideTokens, rememberSecrets } from '../../../runtime/secrets.ts';
 import { findTokens } from '../../../runtime/tokens.ts';
 import type { Run } from '../schema.ts';
@@ -81,7 +81,7 @@ function shownConfiguration(value: unknown, onSecret: OnSecret, sent: readonly s
     if (typeof each !== 'string') return shownConfiguration(each, onSecret, sent, key);
     if (name === 'headers' || name === 'metadata') return shownHeader(key, each, onSecret);
     // Hide options whose names suggest a secret. User-defined workloads, systems and faults may have such options.
-    if (/(password|passphrase|secret|token|api_?key)$/i.test(key)) return shownData(each, onSecret, key);
+    if (SECRET_OPTION.test(key)) return shownData(each, onSecret, key);
     return shownConfiguration(each, onSecret, sent, key);
   };
   return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, shownEntry(key, each)]));

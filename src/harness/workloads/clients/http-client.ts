@@ -1,6 +1,7 @@
 // The `http` client of one virtual user. It returns promises, keeps cookies, and sends through an HttpTransport.
 
-import { isSecretName, shownUrl } from '../../../runtime/hidden-values.ts';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { isSecretName } from '../../../runtime/secret-names.ts';
 import { currentContext } from '../../../telemetry/current-context.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
 import { markSource } from '../error-sources.ts';

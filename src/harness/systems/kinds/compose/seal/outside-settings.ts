@@ -1,7 +1,7 @@
 // Names the settings that point a service to a server outside its project, such as the database of a staging system.
 
 import { parseEnv } from 'node:util';
-import { isSecretName } from '../../../../../runtime/hidden-values.ts';
+import { isSecretName } from '../../../../../runtime/secret-names.ts';
 import { isLoopback } from '../../../../../runtime/loopback.ts';
 import { plain } from '../../../../../runtime/plain-text.ts';
 import { ENGINE_HOST_NAME } from '../../../../../runtime/this-machine.ts';
