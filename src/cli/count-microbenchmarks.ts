@@ -3,7 +3,6 @@
 import { systemClock } from '../runtime/clock.ts';
 import { inLanes } from '../runtime/lanes.ts';
 import { Random } from '../runtime/random.ts';
-import { hideSecrets } from '../runtime/secrets.ts';
 import { COUNT_SEEDS } from '../harness/compare/figures/instructions.ts';
 import { listBenchmarks, type Selection } from '../harness/gate/subjects/benchmarks/benchmarks.ts';
 import { countingLanes, countInstructions } from '../harness/benchmarks/micro/instructions/count.ts';
@@ -43,7 +42,7 @@ export async function countMicrobenchmarks(
       for (const seed of COUNT_SEEDS) {
         const answer = await countInstructions(benchmark, { seed, clock, signal });
         if (answer.is === 'asynchronous') return { ...result, notCounted: NOT_SYNCHRONOUS };
-        if (answer.is === 'failed') return { ...result, status: 'failed', error: hideSecrets(`while counting: ${answer.error}`) };
+        if (answer.is === 'failed') return { ...result, status: 'failed', error: `while counting: ${answer.error}` };
         instructions.push(answer.perOperation);
       }
       return { ...result, instructions };

@@ -34,7 +34,7 @@ import { plain } from '../runtime/plain-text.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { createResultFolder, resultId } from '../harness/result/storage/files.ts';
 import { type Hunt, huntSchema } from '../harness/result/documents/hunt.ts';
-import { rememberSecretsOf } from '../harness/result/storage/secrets.ts';
+import { documentWithoutSecrets, rememberSecretsOf } from '../harness/result/storage/secrets.ts';
 import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { scenarioIn } from '../harness/scenario/discover.ts';
 import { folderOf, secretOptions } from '../harness/scenario/valid-scenario.ts';
@@ -122,7 +122,8 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   });
   await keep(target, hunted, folder);
   const left = await leave(target, hunted, folder, order.save);
-  process.stdout.write(huntText(hunted.hunt, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
+  const shown = documentWithoutSecrets(hunted.hunt);
+  process.stdout.write(huntText(shown, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
   const { code } = judgeHunt(hunted.hunt);
   printCoverage(inputs, code);
   return code;
@@ -165,7 +166,7 @@ async function survey(
 async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attemptWrite(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));
-  await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(hunted.hunt), null, 2)}\n`);
+  await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(documentWithoutSecrets(hunted.hunt)), null, 2)}\n`);
   const source = smallestSource(target, hunted, join(folder, SMALLEST_FILE));
   if (source !== undefined) await write(SMALLEST_FILE, source);
 }

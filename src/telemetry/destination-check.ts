@@ -1,7 +1,6 @@
 // Checks before a run that traces reach their destination. Afterwards is too late.
 
 import { MissingPackageError } from '../runtime/optional-package.ts';
-import { hideSecrets } from '../runtime/secrets.ts';
 import { exportSpans } from './readable-span.ts';
 import { createExporter, shownDestination, type TraceDestination, TraceDestinationError } from './trace-destination.ts';
 
@@ -17,7 +16,7 @@ export async function checkDestination(destination: TraceDestination): Promise<v
   const problem = await problemOf(destination);
   if (problem === undefined) return;
   throw new TraceDestinationError(
-    `no traces can be sent to ${shownDestination(destination)}: ${hideSecrets(problem)}${adviceFor(destination)}; --traces off runs without tracing`,
+    `no traces can be sent to ${shownDestination(destination)}: ${problem}${adviceFor(destination)}; --traces off runs without tracing`,
   );
 }
 

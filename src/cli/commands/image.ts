@@ -13,7 +13,6 @@ import { systemClock } from '../../runtime/clock.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { withPackage } from '../../runtime/optional-package.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
-import { hideSecrets } from '../../runtime/secrets.ts';
 import { type CommandDefinition, type Invocation, list, type OptionName, type OptionSpecs, text } from '../command.ts';
 import { shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
@@ -112,7 +111,7 @@ async function importedBy(scenarios: readonly string[]): Promise<WantedPackage[]
   if (problems.length > 0) throw new PackagingError(problems.join('; '));
   for (const { importer, problem } of looseEnds)
     warnings.push(`${shortPath(importer)} ${problem}. If agents need a package for it, add that with --package NAME.`);
-  for (const warning of warnings) process.stderr.write(`windtunnel: ${hideSecrets(warning)}\n`);
+  for (const warning of warnings) process.stderr.write(`windtunnel: ${warning}\n`);
   return packages.filter(({ isLinked }) => !isLinked);
 }
 

@@ -13,6 +13,7 @@ import { appendToJobSummary } from '../../harness/run/display/job-summary.ts';
 import { isPrinted, type Report } from '../../harness/run/display/make-report.ts';
 import { attemptWrite } from '../../harness/run/display/attempt-write.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
+import { documentWithoutSecrets } from '../../harness/result/storage/secrets.ts';
 
 /** Writes resilience.json and the page. Resolves with whether each was written. */
 export async function saveResult(result: Resilience, folder: string): Promise<boolean[]> {
@@ -43,7 +44,7 @@ function contextIn(folder: string): ReportContext {
 }
 
 async function render(format: string, result: Resilience, context: ReportContext): Promise<string> {
-  return known(RESILIENCE_FORMATS[format], `there is a format ${format}`)(result, context);
+  return known(RESILIENCE_FORMATS[format], `there is a format ${format}`)(documentWithoutSecrets(result), context);
 }
 
 function writeReport(format: string, result: Resilience, context: ReportContext & { readonly file: string }): Promise<boolean> {

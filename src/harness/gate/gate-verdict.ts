@@ -15,6 +15,7 @@ import { isBlocking } from '../verdict/questions.ts';
 import { accept, type AcceptedGap } from './lists/accepted.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
 import { matchesThreshold } from './lists/thresholds.ts';
+import { documentWithoutSecrets } from '../result/storage/secrets.ts';
 
 export interface GateRules {
   readonly acceptances?: readonly Acceptance[];
@@ -23,9 +24,10 @@ export interface GateRules {
   readonly strict?: boolean;
 }
 
-/** Adds the questions and the exit code to a gate's result. */
-export function concludeGate(measured: MeasuredGate, plan: GatePlan & Pick<GateRules, 'gaps'> = {}): Gate {
-  const questions = acceptGaps(answerGate(measured, plan), measured.subjects, plan.gaps);
+/** Hides the secrets in a gate's result, and adds the questions and the exit code. */
+export function concludeGate(result: MeasuredGate, plan: GatePlan & Pick<GateRules, 'gaps'> = {}): Gate {
+  const { measured, answers } = documentWithoutSecrets({ measured: result, answers: plan.answers ?? [] }, ['command']);
+  const questions = acceptGaps(answerGate(measured, { ...plan, answers }), measured.subjects, plan.gaps);
   const gate = withExit({ ...measured, questions });
   const names = [...questions.flatMap((each) => [each.name, nameQuestion(each)]), ...measured.subjects.map(({ id }) => id)];
   // Other gates may share the file, so an entry without a match is pointed out only beside an open question.

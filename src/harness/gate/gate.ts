@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { Random } from '../../runtime/random.ts';
-import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
 import { LOOKS } from '../compare/rounds/gate-rule.ts';
 import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
@@ -76,9 +75,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
   const profiles: GateContext['profiles'] = new Map();
   const context = { ...options, trees, folder, gaps, renamings, valgrind, cores, random, cleanup, profiles, onStep };
   const { listings, acceptances } = await listSubjects(context, { acceptances: holding, thresholds });
-  const skipped = listings
-    .flatMap((each) => each.skipped ?? [])
-    .map(({ file, reason }) => ({ file, reason: hideSecrets(reason) }));
+  const skipped = listings.flatMap((each) => each.skipped ?? []);
   const groups: SubjectGroup[] = [];
   for (const listing of listings) groups.push(await listing.prepare());
   const budgetMs = options.budgetMs ?? budgetFor(groups.map(({ cost }) => cost));
@@ -95,7 +92,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
     status: signal.aborted ? 'interrupted' : 'complete',
     startedAt: new Date(startedWallMs).toISOString(),
     finishedAt: new Date(clock.wallTime()).toISOString(),
-    command: options.command.map((arg) => hideSecrets(arg)),
+    command: [...options.command],
     environment,
     base: sideOf(trees.base, options.base),
     head: sideOf(trees.head, options.head),
@@ -155,7 +152,7 @@ async function measure(
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
   // Scenarios go first, so that their systems have stopped when benchmarks are profiled.
   const keepVerdict = (error: unknown): undefined => {
-    context.onNote?.(hideSecrets(`An error ended the search for causes: ${errorMessage(error)}`));
+    context.onNote?.(`An error ended the search for causes: ${errorMessage(error)}`);
   };
   for (const group of groups.toReversed()) subjects = (await group.explain?.(subjects).catch(keepVerdict)) ?? subjects;
   const fields = { subjects: [...subjects], counts: [] };

@@ -6,7 +6,6 @@ import { type Cancel, type Clock, every } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { ConfigurationError } from '../../runtime/exit-code.ts';
 import type { Random } from '../../runtime/random.ts';
-import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
 import { outgoingSpan, type Resource, type ResourceAttributes, resourceOf } from '../../telemetry/readable-span.ts';
 import { generatorResource } from '../../telemetry/resource.ts';
@@ -384,5 +383,5 @@ export function withLosses(
   const why = counts.find(({ dropped }) => dropped > 0)?.problem ?? 'unknown reason';
   const where = destination && `; traces go to ${shownDestination(destination)}`;
   const before = traces.lostBecause === undefined ? '' : `${traces.lostBecause}; `;
-  return { ...traces, spansLost: traces.spansLost + lost, lostBecause: `${before}${hideSecrets(why)}${where ?? ''}` };
+  return { ...traces, spansLost: traces.spansLost + lost, lostBecause: `${before}${why}${where ?? ''}` };
 }

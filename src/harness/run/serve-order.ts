@@ -7,7 +7,9 @@ import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { discardFolderSync } from '../../runtime/clean-up.ts';
+import { guardTerminal } from '../../runtime/terminal-guard.ts';
 import { CHILD_FILES } from './child-run.ts';
+import { documentWithoutSecrets } from '../result/storage/secrets.ts';
 
 export interface ReceivedOrder {
   readonly order: unknown;
@@ -32,15 +34,17 @@ export function receiveOrder(): ReceivedOrder {
 
 /**
  * Calls `work` with the parent's order, writes its result or its error for the parent, and exits. The signal is aborted when the
- * parent interrupts the run or exits.
+ * parent interrupts the run or exits. Secrets are hidden here, because the parent does not know those that the child has seen.
  * @param work must resolve with plain data. Its first parameter has the type of the parent's order
  */
 export async function serveOrder(work: (order: never, signal: AbortSignal) => Promise<object>): Promise<never> {
+  guardTerminal();
   const interruption = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => interruption.abort(new Error('interrupted')));
   const { order, folder } = receiveOrder();
   try {
-    writeFileSync(join(folder, CHILD_FILES.result), serialize(await work(order as never, interruption.signal)));
+    const result = await work(order as never, interruption.signal);
+    writeFileSync(join(folder, CHILD_FILES.result), serialize(documentWithoutSecrets(result)));
   } catch (error) {
     writeFileSync(join(folder, CHILD_FILES.error), hideSecrets(errorMessage(error)));
   }

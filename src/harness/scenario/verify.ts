@@ -1,7 +1,7 @@
 // What the scenario's `verify` gets besides the clients, and what one call of it has found.
 
 import { didYouMean } from '../../runtime/did-you-mean.ts';
-import { hideSecrets } from '../../runtime/secrets.ts';
+import { excerpt } from '../../runtime/plain-text.ts';
 import type { Acknowledged } from '../workloads/acknowledgements.ts';
 import { findConditionProblem } from '../workloads/function/conditions.ts';
 import type { SetupContext, VerifyContext } from './hook-inputs.ts';
@@ -29,12 +29,7 @@ export function isFailedAssertion(error: unknown): error is Error {
 }
 
 export function brokenRule(name: string, message: string | undefined): RuleOutcome {
-  const isTooLong = message !== undefined && message.length > MAX_MESSAGE_LENGTH;
-  return {
-    name,
-    holds: false,
-    message: message && hideSecrets(isTooLong ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message),
-  };
+  return { name, holds: false, message: message && excerpt(message, MAX_MESSAGE_LENGTH, '…') };
 }
 
 /** One call of `verify`. */

@@ -2,7 +2,6 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { highMedianOf, medianOf } from '../../../runtime/median.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import {
   boundDifference,
@@ -169,10 +168,8 @@ function verdictOf(
   { error, idle, disturbed }: Pick<Series, 'error' | 'idle' | 'disturbed'>,
   concluded: ReturnType<typeof conclude>,
 ): Pick<GateSubject, 'verdict' | 'reason'> {
-  if (error !== undefined) return { verdict: idle ? 'same' : 'failed', reason: hideSecrets(error) };
-  return concluded.verdict === 'undecided' && disturbed !== undefined
-    ? { ...concluded, reason: hideSecrets(disturbed) }
-    : concluded;
+  if (error !== undefined) return { verdict: idle ? 'same' : 'failed', reason: error };
+  return concluded.verdict === 'undecided' && disturbed !== undefined ? { ...concluded, reason: disturbed } : concluded;
 }
 
 /** Converts a judgement to HEAD / BASE ratios. The judgement measures how much worse HEAD is, whichever direction is better. */

@@ -4,7 +4,6 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { listedMachineTimes } from '../../observe/resources/listed-usage.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
 import { readTraces } from '../../observe/traces/trace-file.ts';
@@ -74,7 +73,7 @@ export async function playVariant(variant: Variant<string>, options: PlayOptions
   // A launch prints its notes, and a failed launch has no result to keep them in.
   const printed =
     run.problem === undefined ? run.output.split('\n').flatMap((line) => /^windtunnel: (.+)/.exec(line)?.[1] ?? []) : [];
-  const notes = [...new Set([...printed.map((note) => hideSecrets(note)), ...(run.result?.scenarios[0]?.notes ?? [])])];
+  const notes = [...new Set([...printed, ...(run.result?.scenarios[0]?.notes ?? [])])];
   const outcome = { ...(await readOutcome(run, folder)), notes: notes.slice(0, MAX_NOTES), overheadMs, cpuMs };
   if ('problem' in outcome || run.result === undefined) return outcome;
   const { links, ...traced } = await readSpans(outcome.result, options);

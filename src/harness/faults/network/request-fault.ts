@@ -2,7 +2,6 @@
 
 import { z } from 'zod';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { duration, matching, share } from '../../options/options.ts';
 import type { RouteCounters } from '../../links/requests/calls.ts';
@@ -146,9 +145,7 @@ function riseByRoute(readings: readonly DirectionReading[], counter: Exclude<key
 }
 
 export function listCounts(counts: ReadonlyMap<string, number>, noun = 'route'): string {
-  const all = [...counts]
-    .toSorted(([, a], [, b]) => b - a)
-    .map(([name, count]) => `${hideSecrets(name)} (${formatCount(count)})`);
+  const all = [...counts].toSorted(([, a], [, b]) => b - a).map(([name, count]) => `${name} (${formatCount(count)})`);
   const more = all.length > MAX_NAMED_ROUTES ? [`and ${plural(all.length - MAX_NAMED_ROUTES, `more ${noun}`)}`] : [];
   return [...all.slice(0, MAX_NAMED_ROUTES), ...more].join(', ');
 }

@@ -1,8 +1,9 @@
-// Translates benchmark ids of version 0.1 in accepted.json and thresholds.json to current ids.
+// Makes the ids that accepted.json and thresholds.json list, and translates those of version 0.1.
 
 import { type BenchmarkIds, splitMetricId } from '../../benchmarks/micro/former-ids.ts';
 import type { Acceptance } from '../../result/documents/gate.ts';
 import { matchesThreshold, type Threshold } from './thresholds.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
 
 export interface GatedIds extends BenchmarkIds {
   /** Whether the benchmark's id in version 0.1 could also refer to another benchmark. */
@@ -12,6 +13,11 @@ export interface GatedIds extends BenchmarkIds {
 export interface GateLists {
   readonly acceptances: readonly Acceptance[];
   readonly thresholds: readonly Threshold[];
+}
+
+/** Joins the parts of an id. Secrets are hidden at once, because users list the id that a report has shown them. */
+export function makeId(...parts: readonly string[]): string {
+  return hideSecrets(parts.join(' '));
 }
 
 /**

@@ -17,7 +17,6 @@ import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { mergeHistories } from '../../history/merge.ts';
 import type { PreparedUsers } from '../../k6/valid-script.ts';
 import { withoutRepetitions } from '../users/run-loads.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { Slices } from '../../workloads/executors/slices.ts';
 import type { KnownMember } from '../../workloads/driver.ts';
 import type { PlannedOperation } from '../../workloads/operation.ts';
@@ -290,7 +289,7 @@ export class Generators {
     const complete = this.failures.length === 0;
     await this.terminate();
     const answers = closed.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-    this.notes.push(...answers.flatMap(({ notes = [] }) => notes.map((note) => hideSecrets(note))));
+    this.notes.push(...answers.flatMap(({ notes = [] }) => notes));
     const parts = answers.map(({ histories }) => histories);
     const traces = answers.flatMap((answer) => answer.traces ?? []);
     if (!complete) return { files: await this.#filesThatAreThere(), complete, traces };

@@ -3,7 +3,6 @@
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { Random } from '../../../runtime/random.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import type { HistoryHeader } from '../../history/event.ts';
 import { elementsRead } from '../../history/replica-reads.ts';
 import { elementsOf } from '../../history/value.ts';
@@ -91,7 +90,7 @@ class InitialReads {
     for (let tries = 1; clock.now() < deadlineMs; tries++) {
       const answer = await invoke(read, this.#signal, deadlineMs - clock.now());
       if (answer.outcome === 'ok') return { value: answer.value };
-      if (tries === MAX_TRIES) return { problem: hideSecrets(answer.message ?? answer.code) };
+      if (tries === MAX_TRIES) return { problem: answer.message ?? answer.code };
       await sleep(clock, AGAIN_AFTER_MS);
     }
     return { problem: `it took longer than ${formatDuration(TIMEOUT_MS)}` };

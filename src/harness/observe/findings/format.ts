@@ -2,10 +2,9 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
-import { fit, plain } from '../../../runtime/plain-text.ts';
+import { safeLine } from '../../../runtime/plain-text.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Detection, Evidence } from './detector.ts';
 import type { Sample } from './samples.ts';
@@ -14,7 +13,7 @@ const MAX_NAME = 140;
 
 /** Makes text from the system under test safe to show, and puts it in backticks. */
 export function named(text: string): string {
-  return `\`${fit(plain(hideSecrets(text)).replaceAll('`', '"'), MAX_NAME)}\``;
+  return `\`${safeLine(text, MAX_NAME).replaceAll('`', '"')}\``;
 }
 
 export const time: (ms: number) => string = formatDuration;

@@ -4,6 +4,7 @@
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { excerpt } from '../../../runtime/plain-text.ts';
 import type { LogPattern } from '../../result/parts/members.ts';
 import { readLines } from '../../systems/members/output-lines.ts';
 import { EntryReader } from './log-entries.ts';
@@ -45,7 +46,7 @@ export async function logPatternsOf(logs: readonly MemberLog[], run: LoggedRun):
         level,
         // Hide secrets again, because a secret may have been registered only after the line was logged.
         pattern: hideSecrets(pattern),
-        example: example.map((line) => shortened(hideSecrets(line))).join('\n'),
+        example: example.map((line) => excerpt(line, LONGEST_EXAMPLE_LINE, '…')).join('\n'),
         file: relative(run.folder, path),
         count: times.length,
         countBefore,
@@ -70,8 +71,4 @@ function chosen(all: LogPattern[]): LogPattern[] {
     if (!isTwice && own.length < MAX_OF_MEMBER && kept.push(each) === MAX_PATTERNS) break;
   }
   return kept;
-}
-
-function shortened(line: string): string {
-  return line.length > LONGEST_EXAMPLE_LINE ? `${line.slice(0, LONGEST_EXAMPLE_LINE).toWellFormed()}…` : line;
 }

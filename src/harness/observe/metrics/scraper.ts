@@ -2,7 +2,7 @@
 
 import { type Cancel, type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
+import { excerpt } from '../../../runtime/plain-text.ts';
 import type { Family } from './exposition.ts';
 import type { MetricsRecorder, ScrapeAnswer, TargetName } from './record.ts';
 
@@ -166,7 +166,7 @@ async function scrapeOnce(read: ScrapeTarget['read'], clock: Clock, timeoutMs: n
   } catch (error) {
     // `fetch` says only 'fetch failed', and has the reason in `cause`.
     const reason = error instanceof TypeError && error.cause !== undefined ? error.cause : error;
-    return { atMs, answer: { problem: hideSecrets(errorMessage(reason)).slice(0, LONGEST_PROBLEM) } };
+    return { atMs, answer: { problem: excerpt(errorMessage(reason), LONGEST_PROBLEM) } };
   } finally {
     cancel();
   }

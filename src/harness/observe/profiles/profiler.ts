@@ -4,7 +4,6 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
@@ -74,11 +73,7 @@ export class Profiler {
       if (taken === undefined) return [];
       const { runtime, tree, files, durationMs, problem } = taken;
       if (problem !== undefined)
-        onNote(
-          hideSecrets(
-            `${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is incomplete`}: ${problem}`,
-          ),
-        );
+        onNote(`${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is incomplete`}: ${problem}`);
       if (tree.isEmpty) return [];
       const paths = files.map((file) => relative(resultFolder, file));
       return [

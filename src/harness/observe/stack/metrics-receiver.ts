@@ -6,7 +6,7 @@ import { ProtobufMetricsSerializer } from '@opentelemetry/otlp-transformer';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
+import { excerpt } from '../../../runtime/plain-text.ts';
 import { webPageError } from '../../../telemetry/web-page.ts';
 import { encodeMetrics, type TargetSnapshot } from './otlp-metrics.ts';
 
@@ -80,7 +80,7 @@ function receiverAt(url: URL): MetricsReceiver {
         exporter.export(metrics, ({ error }) => {
           const problem = error === undefined ? refusal : reasonOf(error);
           refusal = undefined;
-          resolve(problem && hideSecrets(problem).slice(0, LONGEST_REASON));
+          resolve(problem && excerpt(problem, LONGEST_REASON));
         });
       }),
   };

@@ -4,7 +4,6 @@ import { unescape } from 'node:querystring';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { listJaegerServices } from '../../../telemetry/jaeger-page.ts';
 import { spansOfJaeger } from './jaeger-spans.ts';
 import { decodeJson } from '../otlp/encoding.ts';
@@ -105,5 +104,5 @@ export class JaegerReader implements SpanSource {
 
 function reasonOf(error: unknown): string {
   const cause = error instanceof TypeError && error.cause !== undefined ? error.cause : error;
-  return hideSecrets(errorMessage(cause));
+  return errorMessage(cause);
 }

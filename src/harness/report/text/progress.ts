@@ -6,7 +6,7 @@ import type { Second } from '../../result/schema.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 import { tailOf } from './figures/seconds.ts';
 import { type Cell, type Style, styleOf } from './layout/text.ts';
-import { fit, plain } from '../../../runtime/plain-text.ts';
+import { fit, plain, safeLine } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 
 const REDRAW_MS = 200;
@@ -123,7 +123,7 @@ class LiveProgress implements Progress {
 
   note(text: string): void {
     this.#clear();
-    this.#stream.write(`${plain(text)}\n`);
+    this.#stream.write(`${safeLine(text)}\n`);
     if (this.#work !== undefined) this.#draw();
   }
 
@@ -207,7 +207,7 @@ class LoggedProgress implements Progress {
   }
 
   note(text: string): void {
-    this.#stream.write(`${plain(text)}\n`);
+    this.#stream.write(`${safeLine(text)}\n`);
   }
 
   end(): void {

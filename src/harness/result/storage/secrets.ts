@@ -92,26 +92,21 @@ export function hasHiddenValues(args: readonly string[]): boolean {
   return args.some((arg) => arg.includes(HIDDEN));
 }
 
-/** Fields of a result that may quote a server, a program or a user's function. */
-const QUOTING = new Set([
-  'description',
-  'error',
-  'explanation',
-  'invalid',
-  'labels',
-  'lastLines',
-  'lateness',
-  'lostBecause',
-  'message',
-  'missing',
-  'note',
-  'notes',
-  'observations',
-  'reason',
-  'reasons',
-  'stack',
-  'statusReason',
-]);
+/** Fields of documents that may quote a server, a program or a user's function. 'a.b' is the field b of a, or of a's items. */
+const QUOTING = new Set(
+  `description doubt doubts error explanation failedTeardown invalid labels lastLines lateness lostBecause message missing note
+  notes observations problem reason reasons restartedBecause stack statusReason warnings
+  causes.name counted.route diagnosis.summary`.split(/\s+/),
+);
+
+/**
+ * Hides secrets in the quoting fields of plain data. Ids, paths and enum values stay, because a secret may be a word of them.
+ * @param more further fields, in the form of `QUOTING`
+ */
+export function documentWithoutSecrets<T>(document: T, more: readonly string[] = []): T {
+  const fields = new Set([...QUOTING, ...more]);
+  return mapTexts(document, (text, name, path) => (fields.has(name) || fields.has(path) ? hideSecrets(text) : text)) as T;
+}
 
 /** Hides remembered secrets in all fields of a result that may quote outside text. */
 export function runWithoutSecrets(run: Run): Run {
@@ -119,7 +114,7 @@ export function runWithoutSecrets(run: Run): Run {
   const questions = run.questions && {
     questions: mapTexts(run.questions, (text, name) => (QUOTING.has(name) ? text : hideTokens(text))),
   };
-  return mapTexts({ ...run, scenarios, ...questions }, (text, name) => (QUOTING.has(name) ? hideSecrets(text) : text)) as Run;
+  return documentWithoutSecrets({ ...run, scenarios, ...questions }) as Run;
 }
 
 /** Hides tokens also in the names of requests, checks and tags. The scenario's name and paths stay, because they lead to files. */
@@ -127,17 +122,19 @@ export function withoutTokens<T extends { readonly name: string }>(scenario: T):
   const hide = (text: string): string =>
     text === scenario.name || text.startsWith(`${scenario.name}/`) ? text : hideTokens(text);
   // A key in camel case may be a field of the schema.
-  return mapTexts(scenario, hide, '', (key) => (/^[a-z][A-Za-z\d]*$/.test(key) ? key : hide(key))) as T;
+  return mapTexts(scenario, hide, (key) => (/^[a-z][A-Za-z\d]*$/.test(key) ? key : hide(key))) as T;
 }
 
 function mapTexts(
-  value: unknown,
-  change: (text: string, name: string) => string,
-  name = '',
+  data: unknown,
+  change: (text: string, name: string, path: string) => string,
   changeKey = (key: string): string => key,
 ): unknown {
-  if (typeof value === 'string') return change(value, name);
-  if (Array.isArray(value)) return value.map((each) => mapTexts(each, change, name, changeKey));
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [changeKey(key), mapTexts(each, change, key, changeKey)]));
+  const visit = (value: unknown, name: string, parent: string): unknown => {
+    if (typeof value === 'string') return change(value, name, `${parent}.${name}`);
+    if (Array.isArray(value)) return value.map((each) => visit(each, name, parent));
+    if (Object.prototype.toString.call(value) !== '[object Object]') return value;
+    return Object.fromEntries(Object.entries(value as object).map(([key, each]) => [changeKey(key), visit(each, key, name)]));
+  };
+  return visit(data, '', '');
 }

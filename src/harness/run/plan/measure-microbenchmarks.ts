@@ -1,7 +1,6 @@
 // Times the microbenchmarks of the project in the working directory, and shows their progress.
 
 import { ExpectedError } from '../../../runtime/exit-code.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { whereBenchmarksAre } from '../../benchmarks/micro/discover.ts';
 import { measureProject } from '../../benchmarks/micro/project.ts';
 import type { MicroOptions } from '../../benchmarks/micro/runner.ts';
@@ -41,7 +40,7 @@ export async function measureMicrobenchmarks(
       ui?.microbenchmark(step);
     },
   });
-  for (const { file, reason } of skipped) progress.note(hideSecrets(`not run: ${file}: ${reason}`));
+  for (const { file, reason } of skipped) progress.note(`not run: ${file}: ${reason}`);
   if (signal.aborted || results.length > 0) return results;
   if (micro.filter !== undefined && suites.length > 0)
     throw new ExpectedError(`no microbenchmark matches '${micro.filter}'; the suites are ${suites.join(', ')}`);

@@ -8,7 +8,6 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { Random } from '../../../runtime/random.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { wantsColour } from '../../../runtime/terminal.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import type { ScriptResult } from '../../result/parts/script.ts';
@@ -41,7 +40,7 @@ export async function handleSummary(script: LoadedScript, input: SummaryInput): 
     outputs = await callHandleSummary(script, input);
   } catch (error) {
     const place = error instanceof Error ? stackOf(error)?.split('\n')[0] : undefined;
-    notes.push(hideSecrets(`handleSummary failed: ${errorMessage(error)}${place === undefined ? '' : `, ${place}`}`));
+    notes.push(`handleSummary failed: ${errorMessage(error)}${place === undefined ? '' : `, ${place}`}`);
   }
   const exported =
     summaryExport === undefined ? {} : { [summaryExport]: exportSummary(input.summary.metrics, groupsOf(input.summary.checks)) };

@@ -2,7 +2,6 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { inLanes } from '../../../../runtime/lanes.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { HARMLESS } from '../../../compare/rounds/gate-rule.ts';
 import { COUNT_SEEDS, type CountJudgement, judgeInstructions } from '../../../compare/figures/instructions.ts';
 import { countingLanes, countInstructions } from '../../../benchmarks/micro/instructions/count.ts';
@@ -57,7 +56,7 @@ export async function countSubjects(benchmarks: readonly BenchmarkExperiment[], 
         const by = options.signal.aborted ? 'the interruption' : 'the budget';
         if (signal.aborted) return { verdict: 'undecided', reason: `cut short by ${by} before it was counted`, first: NOTHING };
         if (!(error instanceof ExperimentError)) throw error;
-        return { verdict: error instanceof IdleError ? 'same' : 'failed', reason: hideSecrets(error.message), first: NOTHING };
+        return { verdict: error instanceof IdleError ? 'same' : 'failed', reason: error.message, first: NOTHING };
       });
       if (found === undefined) return [];
       const { id, kind, edited } = benchmark;

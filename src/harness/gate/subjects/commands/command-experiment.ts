@@ -2,7 +2,6 @@
 // side, in alternating order. Only the figures that it reports count, never its duration. The command is not pinned to a core,
 // because its benchmarks may use several.
 
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { LOOKS } from '../../../compare/rounds/gate-rule.ts';
 import { CARGO_BENCH } from '../../../benchmarks/formats/cargo.ts';
 import type { Figure, Figures } from '../../../benchmarks/formats/figures.ts';
@@ -14,6 +13,7 @@ import type { Renaming } from '../benchmarks/pairing.ts';
 import { type CommandOptions, NoFiguresError, runCommand } from './run-command.ts';
 import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
 import { TreeError } from '../../trees/run-in-tree.ts';
+import { makeId } from '../../lists/listed-ids.ts';
 
 /** Time limit for one run of a command, if the user gave no budget. */
 const LIMIT_MS = 3_600_000;
@@ -66,7 +66,7 @@ export async function listCommands(commands: readonly string[], options: Command
   };
   const seen = new Set<string>();
   for (const command of commands) {
-    const name = hideSecrets(command);
+    const name = makeId(command);
     // Cargo names its targets on standard error, and they tell equal names apart. A pipe would change the order of the lines.
     let withStderr = CARGO_BENCH.test(command) && !command.includes('|');
     const run = (side: Side) =>
@@ -84,7 +84,7 @@ export async function listCommands(commands: readonly string[], options: Command
         }
         // BASE may have no benchmarks yet, if HEAD adds the first ones.
         if (side === 'base' && error instanceof NoFiguresError) return { figures: [], skipped: [] };
-        const text = hideSecrets(`${name}, in ${side}: ${error.message}`);
+        const text = `${name}, in ${side}: ${error.message}`;
         list.broken.push({ side, file: name, error: text, ...(side === 'base' && { unchanged: true }) });
         return undefined;
       }

@@ -2,7 +2,6 @@
 
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
@@ -12,6 +11,7 @@ import type { CountedRoute } from './counts/counted-routes.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
+import { makeId } from '../../lists/listed-ids.ts';
 
 export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder'>;
 
@@ -36,14 +36,14 @@ export async function explainSlower(
     try {
       return [...(await find())];
     } catch (error) {
-      if (error instanceof ExperimentError) scenario.notes.add(hideSecrets(`An error ended ${step}: ${error.message}`));
+      if (error instanceof ExperimentError) scenario.notes.add(`An error ended ${step}: ${error.message}`);
       else if (!signal.aborted) throw error;
       return [];
     }
   };
 
   const isAbout = ({ id }: GateSubject, { load, operation }: CountedRoute): boolean =>
-    id.replace(/ p\d+$/, '') === hideSecrets(`${scenario.id} ${load}: ${operation}`);
+    id.replace(/ p\d+$/, '') === makeId(scenario.id, `${load}:`, operation);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
   const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(explainAll, context));

@@ -14,7 +14,6 @@
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '../../../../runtime/numbers.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { cleanUp, createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
@@ -56,6 +55,7 @@ import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
 import { listUncompared, thresholdFigures } from './threshold-figures.ts';
 import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
+import { makeId } from '../../lists/listed-ids.ts';
 
 export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
@@ -213,10 +213,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** Records a request that was dropped from a generated load. */
   leaveOut({ operation, reason }: FailingRequest): void {
-    this.notes.add(hideSecrets(`${operation} is left out: ${reason}.`));
+    this.notes.add(`${operation} is left out: ${reason}.`);
     this.#leftOut.push({
       topic: 'route',
-      name: hideSecrets(`${this.id} ${operation}`),
+      name: makeId(this.id, operation),
       answer: 'outside the scope',
       reason,
     });
@@ -367,7 +367,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       } catch (error) {
         if (!isFirst || sides.size === 0 || !(error instanceof ExperimentError)) throw error;
         // The programs may need a port or a file for themselves. If HEAD is broken instead, it fails alone too.
-        this.#restartedBecause = hideSecrets(`both could not run at once (${error.message.split(/\n|\. /, 1)[0]})`);
+        this.#restartedBecause = `both could not run at once (${error.message.split(/\n|\. /, 1)[0]})`;
         this.#metrics = this.#createMetrics();
         this.#noteRestarts();
         return undefined;

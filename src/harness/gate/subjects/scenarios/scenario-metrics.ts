@@ -1,7 +1,6 @@
 // The metrics of one scenario. A flow names its requests only while it runs, so the list grows with the rounds.
 
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { HUGE, type Leap } from '../../../compare/rounds/gate-rule.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import type { PlannedQuestion } from '../../../result/parts/questions.ts';
@@ -13,6 +12,7 @@ import type { LateRoute } from './counts/late-routes.ts';
 import type { Figure } from './figure.ts';
 import { expectedMedian } from './request-figures.ts';
 import { SamplePool } from './sample-pool.ts';
+import { makeId } from '../../lists/listed-ids.ts';
 
 /** Maximum number of metrics of a scenario. A request has up to five. */
 export const MAX_METRICS = 1_000;
@@ -90,7 +90,7 @@ export class ScenarioMetrics {
 
   /** Records independent evidence that a time is much slower. Few samples in a round then suffice for the usual rule, `HUGE`. */
   suspect(name: string): void {
-    this.#suspected.add(hideSecrets(`${this.#scenario} ${name}`));
+    this.#suspected.add(makeId(this.#scenario, name));
   }
 
   /** Asks for the time of routes that the load is known to send, so that the gate waits for rare ones. */
@@ -155,7 +155,7 @@ export class ScenarioMetrics {
   /** Returns the id of a figure's metric. */
   #register(figure: Figure): string {
     const { name, rule } = figure;
-    const id = hideSecrets(`${this.#scenario} ${name}`);
+    const id = makeId(this.#scenario, name);
     if (this.#entries.has(id)) return id;
     if (this.#entries.size >= MAX_METRICS) {
       if (this.#omitted.size < MAX_OMITTED) this.#omitted.add(id);
@@ -173,10 +173,10 @@ export class ScenarioMetrics {
   }
 
   #ask({ name, about }: Figure): PlannedQuestion {
-    if (about === undefined) return { topic: 'scenario', name: this.#scenario, figure: hideSecrets(name) };
+    if (about === undefined) return { topic: 'scenario', name: this.#scenario, figure: makeId(name) };
     const figure = name.slice(about.name.length + 1);
     const thing = this.#routeNames.get(about.name) ?? about.name;
-    return { topic: about.topic, name: hideSecrets(`${this.#scenario} ${thing}`), ...(figure !== '' && { figure }) };
+    return { topic: about.topic, name: makeId(this.#scenario, thing), ...(figure !== '' && { figure }) };
   }
 
   #update(): void {

@@ -1,6 +1,5 @@
 // Scenarios as a kind of subject.
 
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { showId } from '../../../result/shown-names.ts';
@@ -41,7 +40,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   const printed = new Set<string>();
   // Each start of a system repeats the notes on it.
   const onNote = (note: string): void => {
-    if (!printed.has(note)) context.onNote?.(hideSecrets(note));
+    if (!printed.has(note)) context.onNote?.(note);
     printed.add(note);
   };
   const experiments: ScenarioExperiment[] = [];

@@ -1,7 +1,6 @@
 // The statistics that a scenario's thresholds name, such as a p(99). The gate compares them between the commits, and does not
 // apply their limits, which were written for another machine and a whole run.
 
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { aggregate } from '../../../load/statistics/distributions/aggregate.ts';
 import { isOnDistribution } from '../../../load/statistics/thresholds/threshold-samples.ts';
 import { allThresholds, type AnyThreshold } from '../../../load/statistics/thresholds/threshold-verdicts.ts';
@@ -11,6 +10,7 @@ import type { Aggregation } from '../../../options/threshold-expression.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { type Figure, MEDIAN, type SideRound, TAIL } from './figure.ts';
 import { isLeftToComparison } from './turn-plan.ts';
+import { makeId } from '../../lists/listed-ids.ts';
 
 /** Samples that must lie beyond a percentile in one pair. With fewer, most pairs would miss a slow tail of that size. */
 const SAMPLES_BEYOND = 3;
@@ -39,7 +39,7 @@ export function thresholdFigures(scenario: ValidScenario, hasTurns: boolean, rou
 export function listUncompared(scenario: ValidScenario, hasTurns: boolean): Question[] {
   return allThresholds(scenario).flatMap((threshold): Question[] => {
     const reason = isLeftToComparison(threshold) || isOnDistribution(threshold) ? findObstacle(threshold, hasTurns) : undefined;
-    const name = hideSecrets(`${scenario.name} ${threshold.metric} ${threshold.threshold}`);
+    const name = makeId(scenario.name, threshold.metric, threshold.threshold);
     return reason === undefined ? [] : [{ topic: 'threshold', name, answer: 'outside the scope', reason }];
   });
 }

@@ -2,8 +2,7 @@
 
 import type { TrialIteration, TrialFailure } from '../../../run/trial-system.ts';
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
-import { fit, plain } from '../../../../runtime/plain-text.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
+import { safeLine } from '../../../../runtime/plain-text.ts';
 import type { LeftOutOperation } from '../operations.ts';
 
 export interface FailingOperation extends LeftOutOperation {
@@ -85,5 +84,5 @@ function isServerError(failure: TrialFailure | undefined): boolean {
 }
 
 function describe({ code, message }: TrialFailure): string {
-  return fit(plain(hideSecrets([code, message].filter(Boolean).join(': '))), 160);
+  return safeLine([code, message].filter(Boolean).join(': '), 160);
 }

@@ -2,7 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
+import { excerpt } from '../../../../runtime/plain-text.ts';
 import {
   type Call,
   type CheckSample,
@@ -16,6 +16,7 @@ import type { Ended } from '../ended.ts';
 import type { Listener } from '../recorder.ts';
 import type { Sample } from '../requests/sample-recorder.ts';
 import { RouteNames } from '../../../links/route-names.ts';
+import { documentWithoutSecrets } from '../../../result/storage/secrets.ts';
 
 /** Limit for calls, for checks and for traffic readings, each. */
 const MAX_ENTRIES = 200_000;
@@ -45,7 +46,7 @@ export class DetailLog implements Listener {
   }
 
   sampled({ load, kind, name, value, atMs }: Sample): void {
-    if (kind === 'check') this.#add(this.#checks, { load, name: hideSecrets(name), atMs: Math.round(atMs), passed: value !== 0 });
+    if (kind === 'check') this.#add(this.#checks, { load, name, atMs: Math.round(atMs), passed: value !== 0 });
   }
 
   dropped(): void {
@@ -84,7 +85,7 @@ export class DetailLog implements Listener {
     const traffic = this.#traffic.toSorted((a, b) => a.atMs - b.atMs);
     const ofLinks = await this.#readLinkCalls(routeNames).catch(() => undefined);
     const details: Details = { calls: this.#calls, traffic, ...ofLinks, checks: this.#checks, ...members, isCut: this.#isCut };
-    await writeFile(join(folder, DETAILS_FILE), JSON.stringify(details));
+    await writeFile(join(folder, DETAILS_FILE), JSON.stringify(documentWithoutSecrets(details, ['operation', 'name', 'route'])));
   }
 
   async #readLinkCalls(routeNames: RouteNames): Promise<Pick<Details, 'linkCalls' | 'statements'>> {
@@ -104,28 +105,21 @@ export class DetailLog implements Listener {
       startMs: round(askedMs + startMs - nowMs),
       endMs: endMs && round(askedMs + endMs - nowMs),
     });
-    const names = new Set([...calls.map(({ route }) => route), ...statements.map(({ name }) => name)]);
-    const shown = new Map([...names].map((name) => [name, hideSecrets(name)]));
     return {
-      linkCalls: calls.map(({ route, startMs, endMs, pauseMs, ...call }) => ({
+      linkCalls: calls.map(({ startMs, endMs, pauseMs, ...call }) => ({
         ...call,
-        route: shown.get(route) as string,
         ...shift(startMs, endMs),
         pauseMs: pauseMs && round(pauseMs),
       })),
-      statements: statements.map((each) => ({
-        ...each,
-        name: shown.get(each.name) as string,
-        ...shift(each.startMs, each.endMs),
-      })),
+      statements: statements.map((each) => ({ ...each, ...shift(each.startMs, each.endMs) })),
     };
   }
 
   #addCall({ load, operation, outcome, code = 'unknown', message, sentMs, atMs, pausedMs = 0 }: Ended, kind: Call['kind']): void {
-    const error = outcome === 'ok' ? undefined : hideSecrets(code);
-    const shown = error && message && hideSecrets(message).slice(0, MAX_MESSAGE_LENGTH);
+    const error = outcome === 'ok' ? undefined : code;
+    const shown = error && message && excerpt(message, MAX_MESSAGE_LENGTH);
     const times = { startMs: Math.round(sentMs - pausedMs), endMs: Math.round(atMs), tookMs: Number((atMs - sentMs).toFixed(2)) };
-    this.#add(this.#calls, { load, operation: hideSecrets(operation), kind, ...times, error, message: shown });
+    this.#add(this.#calls, { load, operation, kind, ...times, error, message: shown });
   }
 
   #add<Entry>(entries: Entry[], entry: Entry): void {

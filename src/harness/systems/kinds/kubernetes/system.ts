@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { type ApiAccess, apiAccess } from './api/api-access.ts';
 import { type Chaos, ChaosMesh, type Disturbance } from './api/chaos-mesh.ts';
 import { lackOfPermissions, requirePermissions } from './api/permissions.ts';
@@ -152,13 +151,12 @@ export class KubernetesSystem implements RunningSystem {
   }
 
   #note(note: string): void {
-    const hidden = hideSecrets(note);
-    if (!this.notes.includes(hidden) && this.notes.length < MAX_NOTES) this.notes.push(hidden);
+    if (!this.notes.includes(note) && this.notes.length < MAX_NOTES) this.notes.push(note);
   }
 
   /** Shows a warning before the load, and records it in the result. */
   #warn(warning: string): void {
-    process.stderr.write(`windtunnel: ${hideSecrets(warning)}\n`);
+    process.stderr.write(`windtunnel: ${warning}\n`);
     this.#note(warning);
   }
 

@@ -1,15 +1,15 @@
 // Says for each route and each link whether the single requests could compare it. Changed counts are subjects of their own.
 
 import { plural } from '../../../../../runtime/numbers.ts';
-import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
 import { SIDES } from '../../benchmarks/paired-round.ts';
 import { alwaysFails, type CountedRoute, isCompared, isMissed, type PassReadings, type RouteSide } from './counted-routes.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
 
 export function nameRoute(scenario: string, { load, name }: Pick<CountedRoute, 'load' | 'name'>): string {
-  return hideSecrets(`${scenario} ${load}: ${name}`);
+  return makeId(scenario, `${load}:`, name);
 }
 
 export function answerRoute(scenario: string, route: CountedRoute, readings: PassReadings): Question {
@@ -61,7 +61,7 @@ export function listFirstOnlyRoutes(scenario: string, { base, head }: PassReadin
 
 export function answerLinks(scenario: string, readings: PassReadings): Question[] {
   const gaps = SIDES.flatMap((side) => readings[side].gaps.map((gap) => ({ ...gap, commit: side.toUpperCase() })));
-  const ask = (name: string): PlannedQuestion => ({ topic: 'link', name: hideSecrets(`${scenario} ${name}`) });
+  const ask = (name: string): PlannedQuestion => ({ topic: 'link', name: makeId(scenario, name) });
   const failure = gaps.find(({ isFailure }) => isFailure);
   if (failure !== undefined) {
     const reason = `the calls of ${scenario} were not counted in ${failure.commit}, because ${failure.reason}`;
@@ -86,11 +86,11 @@ function askAboutRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'nam
 }
 
 function leaveOpen(asked: PlannedQuestion, reason: string, remedy: string): Question {
-  return { ...asked, answer: 'not answered', reason: hideSecrets(reason), remedy };
+  return { ...asked, answer: 'not answered', reason, remedy };
 }
 
 function exclude(asked: PlannedQuestion, reason: string): Question {
-  return { ...asked, answer: 'outside the scope', reason: hideSecrets(reason) };
+  return { ...asked, answer: 'outside the scope', reason };
 }
 
 function describeStatus({ failedStatus }: RouteSide): string {

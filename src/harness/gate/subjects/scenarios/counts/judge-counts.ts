@@ -1,7 +1,6 @@
 // Turns a pass of single requests into subjects of the gate's result.
 
 import { plural } from '../../../../../runtime/numbers.ts';
-import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
@@ -96,7 +95,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
 /** Returns the subject of a scenario that has no counts, for a gate that measures nothing else. */
 export function withoutCounts(scenario: string, verdict: 'failed' | 'undecided', reason: string): GateSubject {
   const question = { topic: 'scenario', name: scenario, figure: 'counts' };
-  return { ...COUNT, id: `${scenario} counts`, question, verdict, reason: hideSecrets(reason) };
+  return { ...COUNT, id: `${scenario} counts`, question, verdict, reason };
 }
 
 function isLost({ base, head }: CountedRoute): boolean {
@@ -168,7 +167,7 @@ function judgeChange(route: CountedRoute, change: CountChange, context: CountCon
       head,
       first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },
       counted: {
-        route: hideSecrets(route.name),
+        route: route.name,
         quantity,
         ...(link !== undefined && { service: link.to }),
         requests,

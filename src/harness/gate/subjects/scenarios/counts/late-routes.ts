@@ -1,6 +1,5 @@
 // Counts the routes that the rounds have seen, but that were too rare for the first single requests.
 
-import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
@@ -12,6 +11,7 @@ import { nameRoute } from './count-questions.ts';
 import { isCompared, type PassReadings } from './counted-routes.ts';
 import type { JudgedCounts } from './judge-counts.ts';
 import { playPassTogether } from './play-pass.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
 
 export interface LateRoute {
   /** The name in its questions. */
@@ -101,7 +101,7 @@ async function countLateRoutes(
 export function listUnreached({ name, thresholds }: ValidScenario, counted: readonly PlannedQuestion[]): Question[] {
   const named = new Set(thresholds.flatMap(({ selector }) => selector.tags.operation ?? []).filter(isRoute));
   return [...named]
-    .map((route) => hideSecrets(route))
+    .map((route) => makeId(route))
     .filter((route) => !counted.some((each) => each.name.endsWith(` ${route}`)))
     .map((route) => leaveUncounted({ name: `${name} ${route}` }));
 }

@@ -2,7 +2,6 @@
 
 import { known } from '../../../../../runtime/assert.ts';
 import { quantileOf } from '../../../../../runtime/intervals.ts';
-import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { type Call, isCounted } from '../../../../observe/calls/call.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
@@ -61,6 +60,6 @@ function compareLoops(all: readonly NamedCounts[]): CountChange[] {
         after,
       );
       if (change === undefined || change.head < change.base) return [];
-      return [{ ...change, causes: [{ kind, name: hideSecrets(call.name), service: call.to, unit: 'calls', base, head }] }];
+      return [{ ...change, causes: [{ kind, name: call.name, service: call.to, unit: 'calls', base, head }] }];
     });
 }

@@ -2,7 +2,6 @@
 
 import { lengthOf, totalMs, unionOf } from '../../../../../runtime/intervals.ts';
 import { medianOf } from '../../../../../runtime/median.ts';
-import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import { selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
@@ -27,7 +26,7 @@ export function findSlowerCalls(route: CountedRoute): GateCause[] {
     // A busy machine delays some requests, but hardly all, so the fastest ones must differ too.
     const isSlower = head > MIN_FACTOR * base && Math.min(...after) > MIN_FACTOR * Math.min(...before);
     if (kind === 'connect' || !isSlower || head - base < MIN_SHARE * (afterMs - beforeMs)) return [];
-    return [{ kind, name: hideSecrets(name), service: to, unit: 'ms', base, head }];
+    return [{ kind, name, service: to, unit: 'ms', base, head }];
   });
   return selectLargest(causes);
 }
