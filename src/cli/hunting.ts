@@ -34,11 +34,11 @@ import { plain } from '../runtime/plain-text.ts';
 import { html } from '../harness/report/formats/html.ts';
 import { createResultFolder, resultId } from '../harness/result/storage/files.ts';
 import { type Hunt, huntSchema } from '../harness/result/documents/hunt.ts';
-import { documentWithoutSecrets, rememberSecretsOf } from '../harness/result/storage/secrets.ts';
+import { documentWithoutSecrets } from '../harness/result/storage/secrets.ts';
 import { writeWhole } from '../harness/result/storage/whole-file.ts';
 import { scenarioIn } from '../harness/scenario/discover.ts';
-import { folderOf, secretOptions } from '../harness/scenario/valid-scenario.ts';
-import { variablesOf } from '../harness/scenario/variables.ts';
+import { folderOf } from '../harness/scenario/valid-scenario.ts';
+import { rememberScenarioSecrets, variablesOf } from '../harness/scenario/variables.ts';
 import { systemKind } from '../harness/systems/registry.ts';
 import { shortPath } from '../runtime/folders.ts';
 import { catchInterrupts } from '../harness/run/process/interrupt.ts';
@@ -135,7 +135,7 @@ function say(line: string): void {
 
 async function loadHuntTarget({ scenarios }: LoadedInputs): Promise<HuntTarget> {
   const valid = known(scenarios[0], 'one scenario was loaded');
-  rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
+  rememberScenarioSecrets(valid);
   return { valid, written: await scenarioIn(known(valid.module, 'it was loaded from a module')) };
 }
 

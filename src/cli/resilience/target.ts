@@ -7,11 +7,10 @@ import type { Selections } from '../../harness/explore/resilience/session.ts';
 import { BASIC, parseSelector, type RowSelector } from '../../harness/explore/resilience/selector.ts';
 import type { ResilienceTarget } from '../../harness/explore/resilience/variant.ts';
 import { ScenarioError } from '../../harness/options/options.ts';
-import { rememberSecretsOf } from '../../harness/result/storage/secrets.ts';
 import { scenarioIn } from '../../harness/scenario/discover.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
-import { secretOptions, type ValidScenario } from '../../harness/scenario/valid-scenario.ts';
-import { variablesOf } from '../../harness/scenario/variables.ts';
+import type { ValidScenario } from '../../harness/scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../../harness/scenario/variables.ts';
 import { factsOf } from '../../harness/systems/registry.ts';
 import type { Inputs } from '../../harness/inputs/inputs.ts';
 import { UNTESTED } from '../../harness/explore/resilience/questions.ts';
@@ -38,7 +37,7 @@ export async function loadTarget(
   valid: ValidScenario,
 ): Promise<Selections & { readonly target: ResilienceTarget }> {
   const origin = order.inputs.kind === 'scenarios' ? order.inputs.names.join() : valid.name;
-  rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
+  rememberScenarioSecrets(valid);
   const { isLaunched, offers, name, services, members } = factsOf(valid.system);
   if (valid.script?.onlyThresholds === true)
     throw new ScenarioError([

@@ -10,10 +10,8 @@ import { followMovedPorts, refuseEarlyConnections } from '../load/generators/mov
 import { planOf } from '../load/users/plan.ts';
 import { routeLines } from '../report/text/causes/call-lines.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
-import { rememberSecretsOf } from '../result/storage/secrets.ts';
-import { secretOptions, type ValidLoad, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { givenNames } from '../k6/given-variables.ts';
-import { variablesOf } from '../scenario/variables.ts';
+import type { ValidLoad, ValidScenario } from '../scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import { factsOf } from '../systems/registry.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { Measures } from '../workloads/measures.ts';
@@ -44,7 +42,7 @@ export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' |
  */
 export async function runOnce(scenario: ValidScenario, options: OnceOptions): Promise<boolean> {
   const { clock, seed, signal, print } = options;
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
+  rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
   const folder = makeTemporaryFolder('once');
   cleanup.defer(() => discardFolder(folder));

@@ -30,7 +30,7 @@ import { findLinkNeed, recordLinkUse } from './link-need.ts';
 import { measure, type MeasurementOptions } from './measurement.ts';
 import { unexcusedMemberFailures } from '../result/evidence.ts';
 import type { CheckResult, ScenarioResult } from '../result/schema.ts';
-import { rememberSecretsOf, withoutTokens } from '../result/storage/secrets.ts';
+import { withoutTokens } from '../result/storage/secrets.ts';
 import { RunCalls } from './run-calls.ts';
 import { type Measured, resultOf, withFault } from './scenario-result.ts';
 import { RunMembers } from './run-members.ts';
@@ -39,16 +39,8 @@ import type { StepListener } from './stage.ts';
 import { knownMembers } from './known-members.ts';
 import { withLeader } from './with-leader.ts';
 import { askedFor } from '../scenario/asked-for.ts';
-import {
-  secretOptions,
-  folderOf,
-  isChecked,
-  needsFaultControl,
-  needsSimulatedDisks,
-  type ValidScenario,
-} from '../scenario/valid-scenario.ts';
-import { givenNames } from '../k6/given-variables.ts';
-import { variablesOf } from '../scenario/variables.ts';
+import { folderOf, isChecked, needsFaultControl, needsSimulatedDisks, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import { LaunchError } from '../systems/running-system.ts';
 import { SystemWatch } from '../systems/watch.ts';
 import { launch } from '../systems/launch.ts';
@@ -102,7 +94,7 @@ const CHECK_TIME_LIMIT_MS = 60_000;
  */
 export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
   const { clock, signal, onStep } = options;
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
+  rememberScenarioSecrets(scenario);
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using cleanup = createCleanup();

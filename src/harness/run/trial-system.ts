@@ -7,10 +7,8 @@ import { createCleanup } from '../../runtime/clean-up.ts';
 import { connectDrivers } from '../load/generators/connect.ts';
 import { followMovedPorts } from '../load/generators/moved-ports.ts';
 import { planOf } from '../load/users/plan.ts';
-import { rememberSecretsOf } from '../result/storage/secrets.ts';
-import { givenNames } from '../k6/given-variables.ts';
-import { secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { variablesOf } from '../scenario/variables.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { Launched } from '../systems/system-kind.ts';
 import type { Measures } from '../workloads/measures.ts';
 import { RunMembers } from './run-members.ts';
@@ -48,7 +46,7 @@ type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'on
 
 /** @throws LaunchError */
 export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions): Promise<TrialSystem> {
-  rememberSecrets(scenario);
+  rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
   const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
   const members = cleanup.adopt(new RunMembers(scenario, runOptions), (each) => each.close());
@@ -63,16 +61,12 @@ export async function startTrialSystem(scenario: ValidScenario, options: TrialOp
   };
 }
 
-function rememberSecrets(scenario: ValidScenario): void {
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
-}
-
 async function connectUser(
   scenario: ValidScenario,
   addresses: Launched['addresses'],
   { clock, signal }: TrialOptions,
 ): Promise<TrialUser> {
-  rememberSecrets(scenario);
+  rememberScenarioSecrets(scenario);
   const requests: TrialIteration['requests'][number][] = [];
   const measures: Measures = {
     request: (_load, name, startMs, endMs, answer) =>

@@ -6,10 +6,8 @@ import { Random } from '../../runtime/random.ts';
 import { type SampleSet, selectSamples } from '../load/statistics/thresholds/threshold-samples.ts';
 import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import type { ScenarioResult } from '../result/schema.ts';
-import { rememberSecretsOf } from '../result/storage/secrets.ts';
-import { givenNames } from '../k6/given-variables.ts';
-import { lasting, secretOptions, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { variablesOf } from '../scenario/variables.ts';
+import { lasting, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
 import { measure } from './measurement.ts';
@@ -42,7 +40,7 @@ export interface Turns extends AsyncDisposable {
  * @throws LaunchError, GeneratorError or SetupError; everything is then stopped
  */
 export async function startTurns(scenario: ValidScenario, options: RunScenarioOptions): Promise<Turns> {
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
+  rememberScenarioSecrets(scenario);
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using starting = new AsyncDisposableStack();

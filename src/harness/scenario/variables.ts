@@ -1,8 +1,10 @@
-// Finds the environment variables that a scenario reads, because they are needed to repeat a run.
+// Finds the environment variables that a scenario reads, because they are needed to repeat a run, and may be secret.
 
 import { existsSync } from 'node:fs';
 import { readSavedTextSync } from '../../runtime/saved-text.ts';
-import type { ScenarioData } from './valid-scenario.ts';
+import { givenNames } from '../k6/given-variables.ts';
+import { rememberSecretsOf } from '../result/storage/secrets.ts';
+import { type ScenarioData, secretOptions, type ValidScenario } from './valid-scenario.ts';
 
 const ONE = /(?:process\.env|\b__ENV)(?:\.(\w+)|\[\s*['"](\w+)['"]\s*\])/g;
 const SEVERAL = /\{([^{}]*)\}\s*=\s*(?:process\.env|__ENV)\b/g;
@@ -20,4 +22,8 @@ export function variablesReadBy(file: string, environment: NodeJS.ProcessEnv): s
   const alone = [...source.matchAll(ONE)].map(([, dotted, quoted]) => dotted ?? quoted ?? '');
   const together = [...source.matchAll(SEVERAL)].flatMap(([, names = '']) => names.match(/(?<![:=]\s*)\b[A-Za-z_]\w*/g) ?? []);
   return [...new Set([...alone, ...together])].filter((name) => environment[name] !== undefined);
+}
+
+export function rememberScenarioSecrets(scenario: ValidScenario): void {
+  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
 }
