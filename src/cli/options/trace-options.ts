@@ -2,13 +2,14 @@
 
 import { DEFAULT_SAMPLE, resolveTraceOptions } from '../../harness/run/plan/trace-settings.ts';
 import type { TraceOptions } from '../../harness/run/run-options.ts';
-import { isSecretName, shownUrl } from '../../runtime/hidden-values.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
 import { findTokens } from '../../runtime/tokens.ts';
 import { type Warn, warnOnStandardError } from '../../telemetry/otel-variables.ts';
 import { parseTraceDestination, traceDestinationOf } from '../../telemetry/trace-destination.ts';
 import { grouped, type Invocation, text } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 import { listenAddressOf } from './metrics-option.ts';
+import { isSecretName } from '../../runtime/secret-names.ts';
 
 export const TRACE_OPTIONS = grouped('Traces', {
   traces: {

@@ -1,18 +1,16 @@
 // Runs one scenario from start to result.
 
-import type { RunScenarioOptions } from './run-options.ts';
+import { createCleanup } from '../../runtime/clean-up.ts';
 import type { ScenarioResult } from '../result/schema.ts';
-import { type ValidScenario, secretOptions } from '../scenario/valid-scenario.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../scenario/variables.ts';
+import { startObservers } from './observers/registry.ts';
+import type { RunScenarioOptions } from './run-options.ts';
 import { checkRun } from './steps/check.ts';
 import { computeFigures } from './steps/compute.ts';
-import { createCleanup } from '../../runtime/clean-up.ts';
 import { decideRun } from './steps/decide.ts';
-import { givenNames } from '../k6/given-variables.ts';
 import { launchRun } from './steps/launch.ts';
 import { loadAndBreak } from './steps/measurement.ts';
-import { rememberSecretsOf } from '../result/storage/secrets.ts';
-import { startObservers } from './observers/registry.ts';
-import { variablesOf } from '../scenario/variables.ts';
 
 /**
  * Runs a scenario. Starts and stops its system, unless it runs already.
@@ -20,7 +18,7 @@ import { variablesOf } from '../scenario/variables.ts';
  * prepared
  */
 export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
-  rememberSecretsOf(scenario, variablesOf(scenario), secretOptions(scenario), givenNames(process.env));
+  rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
   const observers = await startObservers(scenario, options, cleanup);
 

@@ -19,11 +19,10 @@ import { plain } from '../../../runtime/plain-text.ts';
 import { html } from '../../report/formats/html.ts';
 import { createResultFolder, resultId } from '../../result/storage/files.ts';
 import { type Hunt, huntSchema } from '../../result/documents/hunt.ts';
-import { rememberSecretsOf } from '../../result/storage/secrets.ts';
 import { writeWhole } from '../../result/storage/whole-file.ts';
 import { scenarioIn } from '../../scenario/discover.ts';
-import { folderOf, secretOptions } from '../../scenario/valid-scenario.ts';
-import { variablesOf } from '../../scenario/variables.ts';
+import { folderOf } from '../../scenario/valid-scenario.ts';
+import { variablesOf, rememberScenarioSecrets } from '../../scenario/variables.ts';
 import { systemKind } from '../../systems/registry.ts';
 import { shortPath } from '../../../runtime/folders.ts';
 import { catchInterrupts } from '../../run/process/interrupt.ts';
@@ -34,6 +33,7 @@ import { type LoadedInputs, loadInputs, printCoverage } from '../../inputs/load-
 import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { judgeHunt } from './questions.ts';
+import { documentWithoutSecrets } from '../../result/storage/secrets.ts';
 
 export interface HuntOrder extends Wishes {
   readonly inputs: Inputs;
@@ -107,7 +107,8 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   });
   await keep(target, hunted, folder);
   const left = await leave(target, hunted, folder, order.save);
-  process.stdout.write(huntText(hunted.hunt, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
+  const shown = documentWithoutSecrets(hunted.hunt);
+  process.stdout.write(huntText(shown, left, { colour: wantsColour(process.stdout), width: widthOf(process.stdout) }));
   const { code } = judgeHunt(hunted.hunt);
   printCoverage(inputs, code);
   return code;
@@ -119,7 +120,7 @@ function say(line: string): void {
 
 async function loadHuntTarget({ scenarios }: LoadedInputs): Promise<HuntTarget> {
   const valid = known(scenarios[0], 'one scenario was loaded');
-  rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
+  rememberScenarioSecrets(valid);
   return { valid, written: await scenarioIn(known(valid.module, 'it was loaded from a module')) };
 }
 
@@ -150,7 +151,7 @@ async function survey(
 async function keep(target: HuntTarget, hunted: Hunted, folder: string): Promise<void> {
   const write = (name: string, text: string): Promise<boolean> =>
     attemptWrite(`${name} was not written`, () => writeWhole(join(folder, name), (file) => file.writeFile(text)));
-  await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(hunted.hunt), null, 2)}\n`);
+  await write(HUNT_FILE, `${JSON.stringify(huntSchema.parse(documentWithoutSecrets(hunted.hunt)), null, 2)}\n`);
   const source = smallestSource(target, hunted, join(folder, SMALLEST_FILE));
   if (source !== undefined) await write(SMALLEST_FILE, source);
 }

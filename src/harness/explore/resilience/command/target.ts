@@ -7,14 +7,13 @@ import type { Selections } from '../session.ts';
 import { BASIC, parseSelector, type RowSelector } from '../selector.ts';
 import type { ResilienceTarget } from '../variant.ts';
 import { ScenarioError } from '../../../options/options.ts';
-import { rememberSecretsOf } from '../../../result/storage/secrets.ts';
 import { scenarioIn } from '../../../scenario/discover.ts';
 import { checkMachineFor } from '../../../scenario/namespace-needs.ts';
-import { secretOptions, type ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { variablesOf } from '../../../scenario/variables.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { Inputs } from '../../../inputs/inputs.ts';
 import { UNTESTED } from '../questions.ts';
+import { rememberScenarioSecrets } from '../../../scenario/variables.ts';
 
 export interface TargetOrder {
   readonly inputs: Inputs;
@@ -38,7 +37,7 @@ export async function loadTarget(
   valid: ValidScenario,
 ): Promise<Selections & { readonly target: ResilienceTarget }> {
   const origin = order.inputs.kind === 'scenarios' ? order.inputs.names.join() : valid.name;
-  rememberSecretsOf(valid, variablesOf(valid), secretOptions(valid));
+  rememberScenarioSecrets(valid);
   const { isLaunched, offers, name, services, members } = factsOf(valid.system);
   if (valid.script?.onlyThresholds === true)
     throw new ScenarioError([
