@@ -7,7 +7,7 @@ import { Random } from '../../runtime/random.ts';
 import { isNightly } from '../../runtime/testing/nightly.ts';
 import { compareRuns } from '../compare/recorded/compare.ts';
 import { trendsOf } from '../compare/trends/trends.ts';
-import { failureShares, requestTimes } from '../gate/subjects/scenarios/request-figures.ts';
+import { failureShares, requestTimes } from '../gate/subjects/scenarios/figures/request-figures.ts';
 import { figureRows } from '../report/text/figures/figure-rows.ts';
 import { sampleRun } from '../result/testing/sample-run.ts';
 import { type Logged, type SimulatedLoad, type SimulatedRun, simulate, type Simulation } from './testing/simulated-run.ts';

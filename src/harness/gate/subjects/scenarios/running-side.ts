@@ -6,8 +6,8 @@ import { startTurns, type Turns } from '../../../run/turns.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../../links/rule.ts';
 import type { Slices } from '../../../workloads/executors/slices.ts';
-import { CallCounter } from './call-counter.ts';
-import type { SideRound } from './figure.ts';
+import { CallCounter } from './figures/call-counter.ts';
+import type { SideRound } from './figures/figure.ts';
 
 export interface RunningSide extends AsyncDisposable, Pick<Turns, 'beginPass'> {
   /** Plays one turn of load. */

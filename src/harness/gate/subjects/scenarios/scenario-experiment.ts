@@ -39,21 +39,21 @@ import {
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from './both-sides.ts';
-import { CallCounter } from './call-counter.ts';
-import { costFigures } from './cost-figures.ts';
+import { CallCounter } from './figures/call-counter.ts';
+import { costFigures } from './figures/cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
 import { playPassApart, playPassTogether } from './counts/play-pass.ts';
-import type { Figure, SideRound } from './figure.ts';
-import { failureShares, inTurns, overallFigures, requestTimes } from './request-figures.ts';
+import type { Figure, SideRound } from './figures/figure.ts';
+import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
 import { type RunningSide, startSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
-import { listUncompared, thresholdFigures } from './threshold-figures.ts';
+import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 

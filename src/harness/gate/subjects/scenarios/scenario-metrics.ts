@@ -9,9 +9,9 @@ import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
 import { isClearSlowdown, type Metric, type Pair } from '../../../compare/rounds/experiment.ts';
 import { FIRST_LOOK } from '../../../compare/rounds/play-rounds.ts';
 import type { LateRoute } from './counts/late-routes.ts';
-import type { Figure } from './figure.ts';
-import { expectedMedian } from './request-figures.ts';
-import { SamplePool } from './sample-pool.ts';
+import type { Figure } from './figures/figure.ts';
+import { expectedMedian } from './figures/request-figures.ts';
+import { SamplePool } from './figures/sample-pool.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 
 /** Maximum number of metrics of a scenario. A request has up to five. */

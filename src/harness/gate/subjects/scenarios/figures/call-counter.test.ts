@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ReceivedSpan } from '../../../observe/traces/received-span.ts';
+import type { ReceivedSpan } from '../../../../observe/traces/received-span.ts';
 import { CallCounter } from './call-counter.ts';
 
 const span = (spanId: string, parentSpanId: string | undefined, kind: string, attributes = {}, service = 'api') =>

@@ -1,9 +1,9 @@
 // Counts the statements and calls that a service makes for each of its routes, from the spans that it sends.
 
-import { describeSpan, isBookkeeping, isForeign } from '../../../observe/traces/span-names.ts';
-import type { ReceivedSpan } from '../../../observe/traces/received-span.ts';
-import { startTraceReceiver, type TraceReceiver } from '../../../observe/traces/receiver.ts';
-import type { LaunchContext } from '../../../systems/system-kind.ts';
+import { describeSpan, isBookkeeping, isForeign } from '../../../../observe/traces/span-names.ts';
+import type { ReceivedSpan } from '../../../../observe/traces/received-span.ts';
+import { startTraceReceiver, type TraceReceiver } from '../../../../observe/traces/receiver.ts';
+import type { LaunchContext } from '../../../../systems/system-kind.ts';
 
 export interface RouteCalls {
   readonly service: string;

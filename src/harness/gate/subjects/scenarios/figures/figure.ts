@@ -1,11 +1,11 @@
 // A figure is one value that a round reads from one side of a scenario, with the rule by which the gate judges it.
 
-import { HUGE } from '../../../compare/rounds/gate-rule.ts';
-import type { SampleSet } from '../../../load/statistics/thresholds/threshold-samples.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
-import type { PlayedTurn } from '../../../run/turns.ts';
-import type { Aggregation } from '../../../options/threshold-expression.ts';
-import type { Metric } from '../../../compare/rounds/experiment.ts';
+import { HUGE } from '../../../../compare/rounds/gate-rule.ts';
+import type { SampleSet } from '../../../../load/statistics/thresholds/threshold-samples.ts';
+import type { ScenarioResult } from '../../../../result/schema.ts';
+import type { PlayedTurn } from '../../../../run/turns.ts';
+import type { Aggregation } from '../../../../options/threshold-expression.ts';
+import type { Metric } from '../../../../compare/rounds/experiment.ts';
 import type { RouteCalls } from './call-counter.ts';
 
 /** The measurements of one side in one round. */

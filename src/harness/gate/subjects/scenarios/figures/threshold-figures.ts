@@ -1,16 +1,16 @@
 // The statistics that a scenario's thresholds name, such as a p(99). The gate compares them between the commits, and does not
 // apply their limits, which were written for another machine and a whole run.
 
-import { aggregate } from '../../../load/statistics/distributions/aggregate.ts';
-import { isOnDistribution } from '../../../load/statistics/thresholds/threshold-samples.ts';
-import { allThresholds, type AnyThreshold } from '../../../load/statistics/thresholds/threshold-verdicts.ts';
-import { isTime } from '../../../result/metric-names.ts';
-import type { Question } from '../../../result/parts/questions.ts';
-import type { Aggregation } from '../../../options/threshold-expression.ts';
-import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { aggregate } from '../../../../load/statistics/distributions/aggregate.ts';
+import { isOnDistribution } from '../../../../load/statistics/thresholds/threshold-samples.ts';
+import { allThresholds, type AnyThreshold } from '../../../../load/statistics/thresholds/threshold-verdicts.ts';
+import { isTime } from '../../../../result/metric-names.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
+import type { Aggregation } from '../../../../options/threshold-expression.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { type Figure, MEDIAN, type SideRound, TAIL } from './figure.ts';
-import { isLeftToComparison } from './turn-plan.ts';
-import { makeId } from '../../lists/listed-ids.ts';
+import { isLeftToComparison } from '../turn-plan.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
 
 /** Samples that must lie beyond a percentile in one pair. With fewer, most pairs would miss a slow tail of that size. */
 const SAMPLES_BEYOND = 3;

@@ -1,11 +1,11 @@
 // Computes what a request costs each service: CPU time, memory, statements and calls.
 
-import { sum } from '../../../../runtime/sum.ts';
-import { countLimit } from '../../../compare/figures/count-rule.ts';
-import { GROWN } from '../../../compare/rounds/gate-rule.ts';
-import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../result/parts/members.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
-import type { CountedRoute } from './counts/counted-routes.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import { countLimit } from '../../../../compare/figures/count-rule.ts';
+import { GROWN } from '../../../../compare/rounds/gate-rule.ts';
+import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../../result/parts/members.ts';
+import type { ScenarioResult } from '../../../../result/schema.ts';
+import type { CountedRoute } from '../counts/counted-routes.ts';
 import { type Figure, type FigureRule, MIN_SERVICE_CHANGE, type SideRound } from './figure.ts';
 
 const CPU: FigureRule = { measure: 'cpu', unit: 'ms', better: 'lower', leastChange: MIN_SERVICE_CHANGE };

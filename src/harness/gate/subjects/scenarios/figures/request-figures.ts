@@ -1,13 +1,13 @@
 // Selects the times and failures that the gate compares from a scenario's result.
 
-import { sum } from '../../../../runtime/sum.ts';
-import { HUGE } from '../../../compare/rounds/gate-rule.ts';
-import { mergeTimes, type RequestRow, requestRows } from '../../../compare/figures/request-rows.ts';
-import { tally } from '../../../result/parts/subjects.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
-import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { executorOf } from '../../../workloads/executors/registry.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import { HUGE } from '../../../../compare/rounds/gate-rule.ts';
+import { mergeTimes, type RequestRow, requestRows } from '../../../../compare/figures/request-rows.ts';
+import { tally } from '../../../../result/parts/subjects.ts';
+import type { ScenarioResult } from '../../../../result/schema.ts';
+import { LatencyHistogram } from '../../../../result/statistics/histogram.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import { executorOf } from '../../../../workloads/executors/registry.ts';
 import { type Figure, type FigureRule, MEDIAN, MIN_SERVICE_CHANGE, MIN_TAIL_CHANGE, TAIL, TIME } from './figure.ts';
 
 /** The floor makes no failure at all comparable with some. */

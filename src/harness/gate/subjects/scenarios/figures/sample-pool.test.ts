@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ValueHistogram } from '../../../load/statistics/distributions/value-histogram.ts';
+import { ValueHistogram } from '../../../../load/statistics/distributions/value-histogram.ts';
 import { MEDIAN } from './figure.ts';
 import { SamplePool } from './sample-pool.ts';
 

@@ -1,9 +1,9 @@
 // Pools the samples of one figure over rounds, until both sides have enough for a value. Each sample is used once, so the pairs
 // stay independent.
 
-import { sum } from '../../../../runtime/sum.ts';
-import { aggregate } from '../../../load/statistics/distributions/aggregate.ts';
-import type { Pair } from '../../../compare/rounds/experiment.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import { aggregate } from '../../../../load/statistics/distributions/aggregate.ts';
+import type { Pair } from '../../../../compare/rounds/experiment.ts';
 import type { Figure } from './figure.ts';
 
 export class SamplePool {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { ScenarioResult } from '../../../result/schema.ts';
+import type { ScenarioResult } from '../../../../result/schema.ts';
 import { costFigures } from './cost-figures.ts';
-import { MAX_METRICS, ScenarioMetrics } from './scenario-metrics.ts';
+import { MAX_METRICS, ScenarioMetrics } from '../scenario-metrics.ts';
 
 const at = [1_000, 2_000, 3_000];
 const counter = (name: string) => ({ name, kind: 'per second', at, series: [{ member: 'api-1', values: [900, 400, 400] }] });
