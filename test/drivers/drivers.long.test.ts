@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { until } from '../../src/harness/links/requests/testing/lab.ts';
+import { until } from '../../src/harness/links/testing/lab.ts';
 import type { LinkRule } from '../../src/harness/links/rule.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
 import { launchSystem } from '../../src/harness/systems/kinds/processes/launch.ts';

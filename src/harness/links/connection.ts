@@ -1,10 +1,10 @@
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../runtime/clock.ts';
-import type { ConnectionTap } from './calls/call-observer.ts';
+import type { ConnectionTap } from './recorder/call-observer.ts';
 import type { DirectionState, MutableCounters, MutableDeadCounters, Resettable } from './direction-state.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
-import { ProtocolDetector } from './requests/protocol-detector.ts';
-import { type Inlet, passThrough, type Reader } from './requests/reader.ts';
+import { ProtocolDetector } from './faults/intercepted-connection.ts';
+import { type Inlet, passThrough, type Reader } from './faults/reader.ts';
 
 /** A pipe cannot slow the link's own responses as it slows the member. A client that leaves this much unread is cut off. */
 const MAX_UNREAD_RESPONSE_BYTES = 32 << 20;

@@ -1,7 +1,7 @@
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
-import type { CallRecorder } from './requests/call-recorder.ts';
+import type { CallRecorder } from './recorder/call-recorder.ts';
 import { combineRules, type CounterName, type DeadConnectionCounters, type Direction, type LinkRule } from './rule.ts';
 
 export type MutableCounters = Record<CounterName, number>;

@@ -1,10 +1,10 @@
 // The protocol that controls links from another process or host: one JSON object per line, with responses in any order.
 
-import type { ObservationPlan } from './calls/call-observer.ts';
-import type { PackedReport } from './calls/packed-report.ts';
+import type { ObservationPlan } from './recorder/call-observer.ts';
+import type { PackedReport } from './recorder/packed-report.ts';
 import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
-import type { CallReading, RecordedCalls } from './requests/calls.ts';
+import type { CallReading, RecordedCalls } from './recorder/records.ts';
 import type { DirectedRule, Direction, DirectionCounters } from './rule.ts';
 import type { LinkTimes } from './link-times.ts';
 

@@ -2,12 +2,12 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import type { Clock } from '../../runtime/clock.ts';
 import type { CallSource } from './call-report.ts';
-import type { ObservationPlan } from './calls/call-observer.ts';
-import { createCallSource } from './calls/call-source.ts';
+import type { ObservationPlan } from './recorder/call-observer.ts';
+import { createCallSource } from './recorder/call-source.ts';
 import { LinkError, type LinkPlan, type SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
 import type { Commands, LinkCommands, LinkResponse, NetworkCommands } from './protocol.ts';
-import type { CallReading, RecordedCalls } from './requests/calls.ts';
+import type { CallReading, RecordedCalls } from './recorder/records.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from './rule.ts';
 import type { LinkTimes } from './link-times.ts';
 

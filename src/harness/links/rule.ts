@@ -1,7 +1,7 @@
 import { sum } from '../../runtime/sum.ts';
-import type { CallCounters } from './requests/calls.ts';
-import type { RequestRule } from './requests/request-rule.ts';
-import type { StatementRule } from './statements/statements.ts';
+import type { CallCounters } from './recorder/records.ts';
+import type { RequestRule } from './faults/request-rule.ts';
+import type { StatementRule } from './recorder/statements.ts';
 
 /** The name that stands for all load generators in a `Direction`. Members use their IDs. */
 export const CLIENT = 'client';

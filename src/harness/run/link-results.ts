@@ -1,7 +1,7 @@
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
 import type { LinkResult } from '../result/parts/links.ts';
-import { settleRoutes } from '../links/requests/settle-routes.ts';
+import { settleRoutes } from '../links/recorder/settle-routes.ts';
 import type { RouteNames } from '../links/route-names.ts';
 import type { Parts } from '../systems/parts.ts';
 

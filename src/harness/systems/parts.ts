@@ -2,7 +2,7 @@
 // system provides it. Members are named by their IDs.
 
 import type { DiskCounts, DiskFaults, DiskLoss, DiskModel } from './disk/vocabulary.ts';
-import type { RecordedCalls } from '../links/requests/calls.ts';
+import type { RecordedCalls } from '../links/recorder/records.ts';
 import type { AppliedRules, DirectedRule, Direction, DirectionCounters } from '../links/rule.ts';
 
 /** The optional abilities of a system. A system has only the parts that it can provide. */

@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import type { Clock } from '../../runtime/clock.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { Descriptor } from '../options/options.ts';
-import type { CallReading } from '../links/requests/calls.ts';
+import type { CallReading } from '../links/recorder/records.ts';
 import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { pg } from '../../links/protocols/testing/messages.ts';
-import { CALLS, openLab, until } from '../../links/requests/testing/lab.ts';
+import { CALLS, openLab, until } from '../../links/testing/lab.ts';
 import type { NetworkControl } from '../../systems/parts.ts';
 import { faultTemplate } from '../fault-options.ts';
 import { beginFault } from '../scheduling/begin-fault.ts';

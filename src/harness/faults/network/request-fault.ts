@@ -5,14 +5,14 @@ import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { duration, matching, share } from '../../options/options.ts';
-import type { RouteCounters } from '../../links/requests/calls.ts';
-import { type RequestEffect, ROUTE_PATTERN } from '../../links/requests/request-rule.ts';
+import type { RouteCounters } from '../../links/recorder/records.ts';
+import { type RequestEffect, ROUTE_PATTERN } from '../../links/faults/request-rule.ts';
 import type { Direction } from '../../links/rule.ts';
 import type { BegunFault, FaultContext } from '../fault-kind.ts';
 import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
 import { type DirectionReading, disturb, withRule } from './disturbance.ts';
 import { countStatements, riseByStatement } from './statement-fault.ts';
-import { settleRoutes } from '../../links/requests/settle-routes.ts';
+import { settleRoutes } from '../../links/recorder/settle-routes.ts';
 import { RouteNames } from '../../links/route-names.ts';
 
 const ROUTE = "a method, a path or both, such as 'POST', '/orders/*' or 'POST /orders/{id}/pay', without a query";

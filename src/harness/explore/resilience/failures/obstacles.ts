@@ -1,6 +1,6 @@
 // Reasons for which several failures leave a row out.
 
-import { MAX_KEPT_CALLS } from '../../../links/requests/call-log.ts';
+import { MAX_KEPT_CALLS } from '../../../links/recorder/call-log.ts';
 import { areRegular, writesAmong } from '../call-lists.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { RunEvidence } from '../run-evidence.ts';

@@ -1,7 +1,7 @@
 // Finds the heads of HTTP/1.1 messages, and skips their bodies. Source: RFC 9112, sections 6.3 and 7.1.
 // Faults on requests use the parser of node:http. That copies every header and body, which would add half to a link's CPU time.
 
-import { MAX_HEADER_BYTES } from '../../requests/reader.ts';
+import { MAX_HEADER_BYTES } from '../../faults/reader.ts';
 import { expectReadable } from '../wire-protocol.ts';
 
 /** Bytes that are converted to text at a time, while the end of a head or of a line is searched. */

@@ -4,8 +4,8 @@ import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime
 import { HeaderBlocks } from '../../../../runtime/http2/header-blocks.ts';
 import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
 import { FLAG, FRAME, FRAME_HEADER_BYTES, MAX_FRAME_BYTES, PREFACE } from '../../../../runtime/http2/numbers.ts';
-import { HEADER_LIMITS, PROMISED_ID_BYTES } from '../../requests/http2-relay.ts';
-import { isGrpcContent } from '../../requests/request-traits.ts';
+import { HEADER_LIMITS, PROMISED_ID_BYTES } from './relay.ts';
+import { isGrpcContent } from '../../recorder/request-traits.ts';
 import { labelRequest, markAsStream, noteResponse } from '../http-labels.ts';
 import {
   type CallDecoder,

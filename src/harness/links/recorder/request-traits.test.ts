@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matchesRoute } from './request-rule.ts';
+import { matchesRoute } from '../faults/request-rule.ts';
 import { describeRoute, findIdempotencyKey, type Header, isWrite, type RequestHead } from './request-traits.ts';
 
 function head(line: string, ...headers: Header[]): RequestHead {

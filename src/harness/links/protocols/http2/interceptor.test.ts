@@ -10,7 +10,7 @@ import {
 } from 'node:http2';
 import { Client, credentials, Metadata, Server, ServerCredentials, type ServiceDefinition, status } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
-import { LOSE, openLab, UNAVAILABLE, until } from './testing/lab.ts';
+import { LOSE, openLab, UNAVAILABLE, until } from '../../testing/lab.ts';
 
 /** Resolves with the status and the body, or with the code of the stream's reset. */
 async function send(session: ClientHttp2Session, path: string, body = '', headers: OutgoingHttpHeaders = {}) {

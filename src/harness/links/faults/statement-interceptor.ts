@@ -3,10 +3,10 @@
 import type { Cancel } from '../../../runtime/clock.ts';
 import type { DatabaseProtocol, Interceptor, StatementEffect } from '../protocols/interceptor.ts';
 import { type CallDecoder, type PendingCall, StopReading } from '../protocols/wire-protocol.ts';
-import type { Inlet, Reader, ReaderContext } from '../requests/reader.ts';
-import type { RequestEffect } from '../requests/request-rule.ts';
-import { CommitTracker } from './commit-tracker.ts';
-import { markFault } from './statement-recorder.ts';
+import type { Inlet, Reader, ReaderContext } from './reader.ts';
+import type { RequestEffect } from './request-rule.ts';
+import { CommitTracker } from '../recorder/commit-tracker.ts';
+import { markFault } from '../recorder/statement-recorder.ts';
 
 /** A silence polls its rule at this interval. */
 const POLL_MS = 100;

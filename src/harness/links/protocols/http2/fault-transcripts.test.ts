@@ -1,18 +1,18 @@
 // The exact frames that each side gets around a fault. node:http2 forgives frames that stricter peers do not.
 
 import { expect, test } from 'vitest';
-import { HpackEncoder } from '../../../runtime/http2/hpack-encoder.ts';
-import { FLAG, FRAME, HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
-import { Random } from '../../../runtime/random.ts';
-import { VirtualClock } from '../../../runtime/virtual-clock.ts';
-import { CallLog } from './call-log.ts';
-import { CallRecorder } from './call-recorder.ts';
-import { encodeFrame, encodeHeaderFrames, encodeNumberFrame, endsStream, type Frame, NO_BYTES } from './http2-frames.ts';
-import { Http2Reader } from './http2-reader.ts';
-import { Http2Relay } from './http2-relay.ts';
-import type { Inlet } from './reader.ts';
-import type { RequestEffect } from './request-rule.ts';
-import { CALLS, LOSE, UNAVAILABLE } from './testing/lab.ts';
+import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
+import { FLAG, FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
+import { Random } from '../../../../runtime/random.ts';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { CallLog } from '../../recorder/call-log.ts';
+import { CallRecorder } from '../../recorder/call-recorder.ts';
+import { encodeFrame, encodeHeaderFrames, encodeNumberFrame, endsStream, type Frame, NO_BYTES } from './frames.ts';
+import { Http2Reader } from './interceptor.ts';
+import { Http2Relay } from './relay.ts';
+import type { Inlet } from '../../faults/reader.ts';
+import type { RequestEffect } from '../../faults/request-rule.ts';
+import { CALLS, LOSE, UNAVAILABLE } from '../../testing/lab.ts';
 
 const END = FLAG.endStream;
 const [CHOSEN, OTHER, OK] = [{ ':path': '/chosen' }, { ':path': '/other' }, { ':status': '200' }];

@@ -1,11 +1,11 @@
-import { ConnectionError } from '../../../runtime/http2/connection-error.ts';
-import { FrameParser, type Http2Frame, removePadding } from '../../../runtime/http2/frame-parser.ts';
-import { HeaderBlocks, priorityBytes } from '../../../runtime/http2/header-blocks.ts';
-import { HpackEncoder } from '../../../runtime/http2/hpack-encoder.ts';
-import { FLAG, FRAME, FRAME_HEADER_BYTES, MAX_FRAME_BYTES } from '../../../runtime/http2/numbers.ts';
-import { encodeHeaderFrames, encodeNumberFrame, type Frame, type HeaderFrame, NO_BYTES } from './http2-frames.ts';
-import { type Inlet, MAX_HEADER_BYTES, Outbox } from './reader.ts';
-import type { Header } from './request-traits.ts';
+import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
+import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime/http2/frame-parser.ts';
+import { HeaderBlocks, priorityBytes } from '../../../../runtime/http2/header-blocks.ts';
+import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
+import { FLAG, FRAME, FRAME_HEADER_BYTES, MAX_FRAME_BYTES } from '../../../../runtime/http2/numbers.ts';
+import { encodeHeaderFrames, encodeNumberFrame, type Frame, type HeaderFrame, NO_BYTES } from './frames.ts';
+import { type Inlet, MAX_HEADER_BYTES, Outbox } from '../../faults/reader.ts';
+import type { Header } from '../../recorder/request-traits.ts';
 
 /** The link must accept every table size that the real receiver may allow. */
 export const HEADER_LIMITS = { maxHeaderBytes: MAX_HEADER_BYTES, maxTableBytes: 1 << 24 };

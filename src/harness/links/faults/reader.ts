@@ -2,7 +2,7 @@
 // their own settings, pings, framing and closes. It changes bytes only for a request that a fault has chosen.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import type { CallRecorder } from './call-recorder.ts';
+import type { CallRecorder } from '../recorder/call-recorder.ts';
 
 /** Receives what one socket has read. A `Pipe` is one. */
 export interface Inlet {

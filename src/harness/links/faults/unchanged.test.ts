@@ -4,14 +4,14 @@ import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { CallLog } from './call-log.ts';
-import { CallRecorder } from './call-recorder.ts';
+import { CallLog } from '../recorder/call-log.ts';
+import { CallRecorder } from '../recorder/call-recorder.ts';
 import { HpackEncoder } from '../../../runtime/http2/hpack-encoder.ts';
 import { FLAG, FRAME, PREFACE } from '../../../runtime/http2/numbers.ts';
-import { encodeFrame, encodeHeaderFrames, NO_BYTES } from './http2-frames.ts';
-import { ProtocolDetector } from './protocol-detector.ts';
+import { encodeFrame, encodeHeaderFrames, NO_BYTES } from '../protocols/http2/frames.ts';
+import { ProtocolDetector } from './intercepted-connection.ts';
 import type { RequestRule } from './request-rule.ts';
-import { CALLS, UNAVAILABLE } from './testing/lab.ts';
+import { CALLS, UNAVAILABLE } from '../testing/lab.ts';
 
 type Side = 'fromCaller' | 'fromMember';
 interface Script {

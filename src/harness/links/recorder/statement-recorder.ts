@@ -3,7 +3,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import type { StatementEffect, StatementTraits } from '../protocols/interceptor.ts';
 import { type CallLabel, StopReading } from '../protocols/wire-protocol.ts';
-import { type CallLog, finishHash } from '../requests/call-log.ts';
+import { type CallLog, finishHash } from './call-log.ts';
 import type { Direction } from '../rule.ts';
 import { recogniseDrivers } from './driver-names.ts';
 import type { RecordedStatement, StatementCounters, StatementFault, StatementRule } from './statements.ts';

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { CALLS, LOSE, observe, openLab, UNAVAILABLE, until } from './testing/lab.ts';
+import { CALLS, LOSE, observe, openLab, UNAVAILABLE, until } from '../../testing/lab.ts';
 
 const get = (path: string, more = '') => `GET ${path} HTTP/1.1\r\nHost: x\r\n${more}\r\n`;
 const post = (path: string, body: string, more = '') =>

@@ -4,10 +4,10 @@ import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import { my, pg, resp, type RoundTrip } from '../protocols/testing/messages.ts';
-import { CallLog } from '../requests/call-log.ts';
-import { CallRecorder } from '../requests/call-recorder.ts';
-import { ProtocolDetector } from '../requests/protocol-detector.ts';
-import type { RequestRule } from '../requests/request-rule.ts';
+import { CallLog } from '../recorder/call-log.ts';
+import { CallRecorder } from '../recorder/call-recorder.ts';
+import { ProtocolDetector } from './intercepted-connection.ts';
+import type { RequestRule } from './request-rule.ts';
 
 const done = (tag: string): string => pg.message('C', `${tag}\0`);
 const query = (text: string, tag: string, state = 'I'): RoundTrip => [pg.query(text), done(tag) + pg.ready(state)];

@@ -1,7 +1,7 @@
 // The HTTP/2 frames that a link reads, and the few that it sends itself. Source: RFC 9113, sections 4 and 6.
 
-import { FrameParser } from '../../../runtime/http2/frame-parser.ts';
-import type { HpackEncoder } from '../../../runtime/http2/hpack-encoder.ts';
+import { FrameParser } from '../../../../runtime/http2/frame-parser.ts';
+import type { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
 import {
   DEFAULT_FRAME_BYTES,
   FLAG,
@@ -9,8 +9,8 @@ import {
   FRAME_HEADER_BYTES,
   MAX_31_BITS,
   MAX_FRAME_BYTES,
-} from '../../../runtime/http2/numbers.ts';
-import type { Header } from './request-traits.ts';
+} from '../../../../runtime/http2/numbers.ts';
+import type { Header } from '../../recorder/request-traits.ts';
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 

@@ -3,11 +3,11 @@
 import { once } from 'node:events';
 import { connect, type Server, type Socket } from 'node:net';
 import { onTestFinished, vi } from 'vitest';
-import { systemClock } from '../../../../runtime/clock.ts';
-import { listen } from '../../../../runtime/listen.ts';
-import { Random } from '../../../../runtime/random.ts';
-import { LinkTable } from '../../link-table.ts';
-import type { RequestEffect, RequestRule } from '../request-rule.ts';
+import { systemClock } from '../../../runtime/clock.ts';
+import { listen } from '../../../runtime/listen.ts';
+import { Random } from '../../../runtime/random.ts';
+import { LinkTable } from '../link-table.ts';
+import type { RequestEffect, RequestRule } from '../faults/request-rule.ts';
 
 export const CALLS = { from: 'api', to: 'pay' };
 export const UNAVAILABLE: RequestEffect = { action: 'answer', status: 503, grpcStatus: 14 };

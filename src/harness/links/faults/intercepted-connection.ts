@@ -1,9 +1,9 @@
 import { PREFACE } from '../../../runtime/http2/numbers.ts';
 import { DATABASE_PROTOCOLS } from '../protocols/registry.ts';
-import { DatabaseReader } from '../statements/database-reader.ts';
-import { Http1Reader } from './http1-reader.ts';
-import { endsWithWholeFrame } from './http2-frames.ts';
-import { Http2Reader } from './http2-reader.ts';
+import { DatabaseReader } from './statement-interceptor.ts';
+import { Http1Reader } from '../protocols/http1/interceptor.ts';
+import { endsWithWholeFrame } from '../protocols/http2/frames.ts';
+import { Http2Reader } from '../protocols/http2/interceptor.ts';
 import { type Inlet, passThrough, type Reader, type ReaderContext } from './reader.ts';
 
 const REQUEST_LINE = /^[A-Z-]{3,20} \S+ HTTP\/1\.[01]\r\n/;

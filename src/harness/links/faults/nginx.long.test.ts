@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { freePorts } from '../../systems/members/free-ports.ts';
-import { CALLS, LOSE, openLab, UNAVAILABLE, until } from './testing/lab.ts';
+import { CALLS, LOSE, openLab, UNAVAILABLE, until } from '../testing/lab.ts';
 
 const program = ['nginx', '/usr/sbin/nginx'].find((each) => spawnSync(each, ['-v']).status === 0);
 if (program === undefined)

@@ -1,6 +1,6 @@
 // The data that links report about the calls that they carry. A call is one HTTP request or gRPC call, with its response.
 
-import type { RecordedStatement, StatementCounters } from '../statements/statements.ts';
+import type { RecordedStatement, StatementCounters } from './statements.ts';
 
 /** `tls` and `other` have no such calls that a link can see. The protocols of databases are among `other`. */
 export type LinkProtocol = CallProtocol | 'tls' | 'other';

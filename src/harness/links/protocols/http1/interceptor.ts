@@ -1,11 +1,11 @@
 import { STATUS_CODES } from 'node:http';
-import type { Cancel } from '../../../runtime/clock.ts';
-import { RingQueue } from '../../../runtime/ring-queue.ts';
-import type { OpenCall } from './call-recorder.ts';
+import type { Cancel } from '../../../../runtime/clock.ts';
+import { RingQueue } from '../../../../runtime/ring-queue.ts';
+import type { OpenCall } from '../../recorder/call-recorder.ts';
 import { Http1Parser, type MessageHead, type MessagePiece } from './http1-parser.ts';
-import { type Inlet, MAX_HEADER_BYTES, Outbox, passThrough, type Reader, type ReaderContext } from './reader.ts';
-import type { ErrorResponse, RequestEffect } from './request-rule.ts';
-import { headerValue } from './request-traits.ts';
+import { type Inlet, MAX_HEADER_BYTES, Outbox, passThrough, type Reader, type ReaderContext } from '../../faults/reader.ts';
+import type { ErrorResponse, RequestEffect } from '../../faults/request-rule.ts';
+import { headerValue } from '../../recorder/request-traits.ts';
 
 /** A lost response is read for at most this long, because a stream has no end. A silence polls its rule at this interval. */
 const LOST_RESPONSE_MS = 100;

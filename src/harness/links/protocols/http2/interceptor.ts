@@ -1,11 +1,11 @@
-import type { Cancel } from '../../../runtime/clock.ts';
-import { FRAME, HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
-import type { OpenCall } from './call-recorder.ts';
-import { endsStream, flowControlledBytes, type Frame, namedStreamId } from './http2-frames.ts';
-import { Http2Relay } from './http2-relay.ts';
-import type { Inlet, Reader, ReaderContext } from './reader.ts';
-import type { ErrorResponse, RequestEffect } from './request-rule.ts';
-import { type Header, headerValue, isGrpcContent } from './request-traits.ts';
+import type { Cancel } from '../../../../runtime/clock.ts';
+import { FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
+import type { OpenCall } from '../../recorder/call-recorder.ts';
+import { endsStream, flowControlledBytes, type Frame, namedStreamId } from './frames.ts';
+import { Http2Relay } from './relay.ts';
+import type { Inlet, Reader, ReaderContext } from '../../faults/reader.ts';
+import type { ErrorResponse, RequestEffect } from '../../faults/request-rule.ts';
+import { type Header, headerValue, isGrpcContent } from '../../recorder/request-traits.ts';
 
 /** The link waits this long for the end of a request that it responds to, because a stream of requests has no end. */
 const REQUEST_END_MS = 50;

@@ -4,10 +4,10 @@ import type { Hash } from 'node:crypto';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { RouteNames } from '../route-names.ts';
-import { StatementRecorder, type StatementRecorderOptions } from '../statements/statement-recorder.ts';
+import { StatementRecorder, type StatementRecorderOptions } from './statement-recorder.ts';
 import { type CallLog, finishHash } from './call-log.ts';
-import type { CallCounters, LinkProtocol, RecordedCall, RouteCounters } from './calls.ts';
-import { matchesRoute, type RequestEffect, type RequestRule } from './request-rule.ts';
+import type { CallCounters, LinkProtocol, RecordedCall, RouteCounters } from './records.ts';
+import { matchesRoute, type RequestEffect, type RequestRule } from '../faults/request-rule.ts';
 import { describeRoute, findIdempotencyKey, isWrite, type RequestHead, requestPath } from './request-traits.ts';
 
 const MAX_ROUTES = 100;

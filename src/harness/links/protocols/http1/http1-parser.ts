@@ -1,7 +1,7 @@
 // Divides a stream of HTTP/1.1 into messages with the parser of node:http, and keeps the bytes of each message as they are.
 
-import { type Header, headerValue, pairHeaders } from './request-traits.ts';
-import { MAX_HEADER_BYTES } from './reader.ts';
+import { type Header, headerValue, pairHeaders } from '../../recorder/request-traits.ts';
+import { MAX_HEADER_BYTES } from '../../faults/reader.ts';
 
 export interface MessageHead {
   /** Empty for a response, like `target`. */

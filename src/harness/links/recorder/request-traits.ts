@@ -1,6 +1,6 @@
 // Reads from a request its route, its idempotency key, and whether it writes.
 
-import type { CallProtocol } from './calls.ts';
+import type { CallProtocol } from './records.ts';
 
 export interface RequestHead {
   readonly protocol: CallProtocol;
