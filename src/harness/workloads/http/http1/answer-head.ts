@@ -1,13 +1,13 @@
 // Reads the status line and the headers of an HTTP/1.1 response (RFC 9112, sections 4 to 6).
 
+import type { BodyLength } from '../../../../runtime/http1/message-parser.ts';
 import { errors } from '../undici-parts.ts';
 
 export interface AnswerHead {
   readonly status: number;
   /** Headers, with names in lower case. Responses with the same head share this object. */
   readonly headers: Readonly<Record<string, string | string[]>>;
-  /** Length of the body in bytes, or how its end is marked. */
-  readonly length: number | 'chunked' | 'until closed';
+  readonly length: BodyLength;
   /** How long the server keeps the connection open after this response. 0 if it closes the connection. */
   readonly keepsMs: number;
 }
