@@ -3,8 +3,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { ConnectionTap } from './recorder/call-observer.ts';
 import type { DirectionState, MutableCounters, MutableDeadCounters, Resettable } from './direction-state.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
-import { ProtocolDetector } from './faults/intercepted-connection.ts';
-import { type Inlet, passThrough, type Reader } from './faults/reader.ts';
+import { type Inlet, InterceptedConnection } from './faults/intercepted-connection.ts';
 
 /** A pipe cannot slow the link's own responses as it slows the member. A client that leaves this much unread is cut off. */
 const MAX_UNREAD_RESPONSE_BYTES = 32 << 20;
@@ -48,7 +47,7 @@ export class Connection implements Resettable {
   readonly #dialler: Socket;
   readonly #forward: Pipe;
   readonly #backward: Pipe;
-  readonly #reader: Reader;
+  readonly #intercepted: InterceptedConnection | undefined;
   #upstream: Socket | undefined;
   /** Set while the connection is dead. It receives what the client sends. */
   #deadEnd: Inlet | undefined;
@@ -77,7 +76,7 @@ export class Connection implements Resettable {
       clock,
       sinkReady: true,
     });
-    this.#reader = this.#createReader();
+    this.#intercepted = this.#intercept();
     if (!options.forProbe) forward.state.isDialler = true;
     for (const { state, counters } of this.#ways) {
       if (options.forProbe) state.addFollower(this);
@@ -87,7 +86,7 @@ export class Connection implements Resettable {
     }
     // If the client closes before the link has connected to the member, only the client's socket must be closed.
     const onEnd = () => this.#upstream === undefined && this.#deadEnd === undefined && resetSocket(dialler);
-    this.#join(dialler, () => this.#deadEnd ?? this.#reader.fromCaller, this.#backward, onEnd);
+    this.#join(dialler, () => this.#deadEnd ?? this.#intercepted?.fromCaller ?? this.#forward, this.#backward, onEnd);
     this.reconsider();
     dialler.resume();
   }
@@ -108,7 +107,7 @@ export class Connection implements Resettable {
     socket.once('error', ({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && this.#options.onRefusal?.());
     this.#join(
       socket,
-      () => this.#reader.fromMember,
+      () => this.#intercepted?.fromMember ?? this.#backward,
       this.#forward,
       () => {},
     );
@@ -136,16 +135,16 @@ export class Connection implements Resettable {
     this.#dialler.resume();
   }
 
-  #createReader(): Reader {
+  #intercept(): InterceptedConnection | undefined {
     const { forward, forProbe, clock } = this.#options;
-    const [toMember, pipe, recorder] = [this.#forward, this.#backward, forward.state.calls];
-    if (forProbe || recorder === undefined) return passThrough({ toMember, toCaller: pipe });
+    const [toMember, pipe, hooks] = [this.#forward, this.#backward, forward.state.calls];
+    if (forProbe || hooks === undefined) return undefined;
     const toCaller: Inlet = {
       push: (bytes) => (pipe.heldBytes > MAX_UNREAD_RESPONSE_BYTES ? this.cut() : pipe.push(bytes)),
       end: () => pipe.end(),
       abort: () => pipe.abort(),
     };
-    return new ProtocolDetector({ toMember, toCaller, recorder, clock });
+    return new InterceptedConnection({ toMember, toCaller }, hooks, clock);
   }
 
   get #ways(): readonly Way[] {
@@ -177,7 +176,7 @@ export class Connection implements Resettable {
   #closed(): void {
     if (--this.#open > 0) return;
     // Both sockets are closed, so the queued data has no receiver.
-    this.#reader.close();
+    this.#intercepted?.close();
     this.#forward.destroy();
     this.#backward.destroy();
     for (const { state, counters } of this.#ways) {

@@ -1,7 +1,7 @@
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { known } from '../../runtime/assert.ts';
 import type { Random } from '../../runtime/random.ts';
-import type { CallRecorder } from './recorder/call-recorder.ts';
+import type { CallHooks } from './faults/statement-interceptor.ts';
 import { combineRules, type CounterName, type DeadConnectionCounters, type Direction, type LinkRule } from './rule.ts';
 
 export type MutableCounters = Record<CounterName, number>;
@@ -39,7 +39,7 @@ export class DirectionState {
   /** Whether the sender has opened a connection to the receiver. */
   isDialler = false;
   /** Undefined unless the links read the sender's calls to the receiver. */
-  calls: CallRecorder | undefined;
+  calls: CallHooks | undefined;
   dead: MutableDeadCounters | undefined;
   readonly #clock: Clock;
   readonly #random: Random;
@@ -158,7 +158,7 @@ export class DirectionState {
     const before = this.#rule;
     this.#rule = combineRules([...this.#layers.values()]);
     this.#idle = Object.keys(this.#rule).length === 0;
-    this.calls?.statements.setRules(this.#rule.statements ?? []);
+    this.calls?.faults.setRules(this.#rule);
     if (before.bytesPerSecond !== this.#rule.bytesPerSecond) {
       this.#bandwidthEpoch++;
       this.#takenUntilMs = 0;

@@ -9,6 +9,7 @@ import { CallObserver, type ObservationPlan } from './recorder/call-observer.ts'
 import type { PackedReport } from './recorder/packed-report.ts';
 import type { Address, Route, Way } from './connection.ts';
 import { DirectionState } from './direction-state.ts';
+import { CallFaults } from './faults/call-faults.ts';
 import { Link, type LinkOptions } from './link.ts';
 import { type MemberChange, MemberPort } from './member-port.ts';
 import { probe } from './probe.ts';
@@ -148,7 +149,7 @@ export class LinkTable {
       atMs,
       ...counters,
       isDialler,
-      ...(calls !== undefined && { calls: calls.counters() }),
+      ...(calls !== undefined && { calls: calls.recorder.counters() }),
       ...(dead !== undefined && { dead: { ...dead } }),
       ...(resets !== undefined && { resetsOfMachine: Math.max(0, resets - ownPolls) }),
     }));
@@ -252,16 +253,16 @@ export class LinkTable {
   #addRecorder(state: DirectionState): void {
     const { direction } = state;
     const isOfLoad = direction.from === CLIENT;
-    if (this.#reading === undefined || (isOfLoad && !this.#reading.includesLoad)) return;
-    state.calls ??= new CallRecorder({
+    if (state.calls !== undefined || this.#reading === undefined || (isOfLoad && !this.#reading.includesLoad)) return;
+    const recorder = new CallRecorder({
       direction,
-      rules: () => state.rule.requests ?? [],
       ...(!this.#reading.includesLoad && { maxMessages: MAX_SAMPLED_MESSAGES }),
       log: this.#callLog,
       keepsCalls: this.#reading.keepsCalls && !isOfLoad,
       clock: this.#clock,
-      random: this.#random.fork(`calls ${directionKey(direction)}`),
     });
+    state.calls = { recorder, faults: new CallFaults(this.#clock, this.#random.fork(`calls ${directionKey(direction)}`)) };
+    state.calls.faults.setRules(state.rule);
   }
 
   #direction(direction: Direction): DirectionState {

@@ -1,7 +1,6 @@
 import { sum } from '../../runtime/sum.ts';
 import type { CallCounters } from './recorder/records.ts';
-import type { RequestRule } from './faults/request-rule.ts';
-import type { StatementRule } from './recorder/statements.ts';
+import type { RequestRule, StatementRule } from './faults/request-rule.ts';
 
 /** The name that stands for all load generators in a `Direction`. Members use their IDs. */
 export const CLIENT = 'client';

@@ -2,7 +2,7 @@
 
 import { sum } from '../../../runtime/sum.ts';
 import type { DirectionCounters } from '../../links/rule.ts';
-import type { StatementCounters } from '../../links/recorder/statements.ts';
+import type { StatementCounters } from '../../links/recorder/records.ts';
 import type { DirectionReading } from './disturbance.ts';
 
 type StatementCounter = Exclude<keyof StatementCounters, 'name' | 'tables'>;

@@ -1,82 +1,128 @@
-import { PREFACE } from '../../../runtime/http2/numbers.ts';
-import { DATABASE_PROTOCOLS } from '../protocols/registry.ts';
-import { DatabaseReader } from './statement-interceptor.ts';
-import { Http1Reader } from '../protocols/http1/interceptor.ts';
-import { endsWithWholeFrame } from '../protocols/http2/frames.ts';
-import { Http2Reader } from '../protocols/http2/interceptor.ts';
-import { type Inlet, passThrough, type Reader, type ReaderContext } from './reader.ts';
+// Stands between a connection's two sockets and its two pipes, and runs the interceptor of its protocol.
 
-const REQUEST_LINE = /^[A-Z-]{3,20} \S+ HTTP\/1\.[01]\r\n/;
-const START_OF_REQUEST_LINE = /^[A-Z-]{1,20}(?: [!-~]*(?: [HTP/01.]{0,8}\r?)?)?$/;
-/** Bytes of each side after which a protocol counts as unknown. */
-const MAX_FIRST_BYTES = 16_384;
-const TLS_HANDSHAKE = Buffer.from([0x16, 0x03]);
-const isTls = (bytes: Buffer): boolean => bytes.subarray(0, TLS_HANDSHAKE.length).equals(TLS_HANDSHAKE);
+import type { Cancel, Clock } from '../../../runtime/clock.ts';
+import { detectProtocol, type FirstBytes, MAX_FIRST_BYTES, mayBeRequest } from '../protocols/detector.ts';
+import type { Interceptor, InterceptorHost, RequestEffect } from '../protocols/interceptor.ts';
+import { NO_BYTES, StreamEditor } from '../protocols/stream-editor.ts';
+import { expectReadable, type Sender, StopReading } from '../protocols/wire-protocol.ts';
+import { type CallHooks, interceptStatements } from './statement-interceptor.ts';
 
-/**
- * Recognises a connection's protocol by the caller's first bytes, and hands the connection to the reader of that protocol. No byte
- * waits for the decision, so an unknown protocol cannot stall.
- */
-export class ProtocolDetector implements Reader {
-  readonly fromCaller: Inlet;
-  readonly fromMember: Inlet;
-  readonly #context: ReaderContext;
-  /** Undefined until the protocol is known. */
-  #reader: Reader | undefined;
-  /** The bytes that were passed on before the protocol was known. */
-  #callerBytes: Buffer = Buffer.alloc(0);
-  #memberBytes: Buffer = Buffer.alloc(0);
+/** A silence polls its rule at this interval. */
+const POLL_MS = 100;
 
-  constructor(context: ReaderContext) {
-    this.#context = context;
-    const inlet = (side: 'fromCaller' | 'fromMember', onward: Inlet, pushFirst: (bytes: Buffer) => void): Inlet => ({
-      push: (bytes) => (this.#reader === undefined ? pushFirst(bytes) : this.#reader[side].push(bytes)),
-      end: () => (this.#reader?.[side] ?? onward).end(),
-      abort: () => (this.#reader?.[side] ?? onward).abort(),
-    });
-    this.fromCaller = inlet('fromCaller', context.toMember, (bytes) => this.#detect(bytes));
-    this.fromMember = inlet('fromMember', context.toCaller, (bytes) => this.#passGreeting(bytes));
+/** Receives what one socket has read. A `Pipe` is one. */
+export interface Inlet {
+  push(bytes: Buffer): void;
+  /** The sender has closed its half of the connection. */
+  end(): void;
+  /** The sender is gone. */
+  abort(): void;
+}
+
+export class InterceptedConnection implements InterceptorHost {
+  readonly fromCaller = this.#createInlet('caller');
+  readonly fromMember = this.#createInlet('member');
+  readonly clock: Clock;
+  readonly recorder: CallHooks['recorder'];
+  readonly faults: CallHooks['faults'];
+  toMember = new StreamEditor();
+  toCaller = new StreamEditor();
+  greeting = NO_BYTES;
+  readonly #pipes: Readonly<Record<'toMember' | 'toCaller', Inlet>>;
+  /** Present until the protocol is known. No byte waits for that decision, so an unknown protocol cannot stall. */
+  #first: FirstBytes | undefined = { caller: '', member: '' };
+  #interceptor: Interceptor | undefined;
+  /** 'silent': a response was lost, so the caller gets nothing more. */
+  #state: 'open' | 'silent' | 'closed' = 'open';
+  #cancelPoll: Cancel | undefined;
+
+  constructor(pipes: Record<'toMember' | 'toCaller', Inlet>, { recorder, faults }: CallHooks, clock: Clock) {
+    this.#pipes = pipes;
+    this.recorder = recorder;
+    this.faults = faults;
+    this.clock = clock;
   }
 
+  flush(): void {
+    if (this.#interceptor === undefined) for (const editor of [this.toMember, this.toCaller]) editor.passAhead();
+    const [requests, responses] = [this.toMember.take(), this.toCaller.take()];
+    if (requests.length > 0 && this.#state !== 'closed') this.#pipes.toMember.push(requests);
+    if (responses.length > 0 && this.#state === 'open') this.#pipes.toCaller.push(responses);
+  }
+
+  loseResponse(effect: RequestEffect): void {
+    if (effect.action !== 'lose' || effect.mode === 'reset' || !this.faults.isInForce(effect)) return this.hangUp('abort');
+    this.flush();
+    this.#state = 'silent';
+    this.#cancelPoll = this.clock.schedule(POLL_MS, () => this.loseResponse(effect));
+  }
+
+  hangUp(caller: 'end' | 'abort', member: 'end' | 'abort' = 'end'): void {
+    this.flush();
+    this.close();
+    this.#pipes.toMember[member]();
+    this.#pipes.toCaller[caller]();
+  }
+
+  detectAnew(greeting: Buffer): void {
+    this.#stopReading();
+    this.#first = { caller: '', member: greeting.toString('latin1') };
+  }
+
+  /** Call this when both sockets are closed. */
   close(): void {
-    this.#reader?.close();
+    this.#state = 'closed';
+    this.#cancelPoll?.();
+    this.#stopReading();
   }
 
-  /** A server of HTTP/2 may send its settings before the caller has said anything. */
-  #passGreeting(bytes: Buffer): void {
-    this.#memberBytes = Buffer.concat([this.#memberBytes, bytes]);
-    if (this.#memberBytes.length > MAX_FIRST_BYTES) this.#giveUp('other');
-    this.#context.toCaller.push(bytes);
+  #createInlet(sender: Sender): Inlet {
+    const close = (how: 'end' | 'abort') => (): void => {
+      if (this.#state === 'open') this.#interceptor?.onClose?.(sender, how);
+      this.flush();
+      if (this.#state === 'open') this.#pipes[sender === 'caller' ? 'toMember' : 'toCaller'][how]();
+      else if (this.#state === 'silent' && sender === 'caller') this.hangUp('abort');
+    };
+    return { push: (bytes) => this.#read(sender, bytes), end: close('end'), abort: close('abort') };
   }
 
-  #detect(bytes: Buffer): void {
-    const [context, earlier, greeting] = [this.#context, this.#callerBytes, this.#memberBytes];
-    const all = Buffer.concat([earlier, bytes]);
-    const text = all.toString('latin1', 0, MAX_FIRST_BYTES);
-    if (text.startsWith(PREFACE) && endsWithWholeFrame(greeting)) {
-      const rest = PREFACE.length - earlier.length;
-      context.toMember.push(bytes.subarray(0, rest));
-      this.#reader = new Http2Reader(context, greeting.length > 0);
-      return this.#reader.fromCaller.push(bytes.subarray(rest));
+  /** Never throws. Even a bug in an interceptor must not end the process that carries the traffic. */
+  #read(sender: Sender, bytes: Buffer): void {
+    if (this.#state === 'open' && (this.#first ?? this.#interceptor) === undefined)
+      return (sender === 'caller' ? this.#pipes.toMember : this.#pipes.toCaller).push(bytes);
+    try {
+      (sender === 'caller' ? this.toMember : this.toCaller).add(bytes);
+      if (this.#first !== undefined) this.#detect(this.#first, sender, bytes);
+      else if (sender === 'caller') this.#interceptor?.fromCaller(bytes);
+      else this.#interceptor?.fromMember(bytes);
+    } catch (error) {
+      if (error instanceof StopReading && error.reason === 'tls') this.recorder.noteProtocol('tls');
+      else if (this.#first !== undefined) this.recorder.noteProtocol('other');
+      this.#interceptor?.onUnreadable();
+      this.#stopReading();
     }
-    if (REQUEST_LINE.test(text) && greeting.length === 0) {
-      this.#reader = new Http1Reader(context, earlier, () => new ProtocolDetector(context));
-      return this.#reader.fromCaller.push(bytes);
-    }
-    const database = DATABASE_PROTOCOLS.find((each) => each.matches(text, greeting.toString('latin1')));
-    if (database !== undefined && earlier.length === 0) {
-      context.recorder.noteProtocol('other');
-      this.#reader = new DatabaseReader(context, database, greeting);
-      return this.#reader.fromCaller.push(bytes);
-    }
-    const mayBeHttp = PREFACE.startsWith(text) || (START_OF_REQUEST_LINE.test(text) && all.length < MAX_FIRST_BYTES);
-    if (mayBeHttp) this.#callerBytes = all;
-    else this.#giveUp(isTls(all) ? 'tls' : 'other');
-    context.toMember.push(bytes);
+    this.flush();
   }
 
-  #giveUp(protocol: 'tls' | 'other'): void {
-    this.#context.recorder.noteProtocol(protocol);
-    this.#reader = passThrough(this.#context);
+  #detect(first: FirstBytes, sender: Sender, bytes: Buffer): void {
+    first[sender] += bytes.toString('latin1');
+    const protocol = detectProtocol(first);
+    if (sender === 'member') return expectReadable(first.member.length <= MAX_FIRST_BYTES);
+    if (protocol === undefined) return expectReadable(mayBeRequest(first));
+    // The interceptor reads both sides from their start, although only this chunk has not passed yet.
+    this.greeting = Buffer.from(first.member, 'latin1');
+    this.toCaller = new StreamEditor(first.member.length);
+    this.toMember = new StreamEditor(first.caller.length - bytes.length);
+    this.toMember.add(bytes);
+    this.#interceptor = 'describe' in protocol ? interceptStatements(protocol, this) : protocol.createInterceptor(this);
+    this.#interceptor.fromMember(this.greeting);
+    expectReadable(!this.toCaller.isAhead);
+    this.#first = undefined;
+    this.#interceptor.fromCaller(Buffer.from(first.caller, 'latin1'));
+  }
+
+  #stopReading(): void {
+    this.#interceptor?.close?.();
+    this.#interceptor = this.#first = undefined;
   }
 }

@@ -1,17 +1,12 @@
-// A fault's effect on single requests, and the routes that select them.
+// The rules of faults on statements and requests, and the routes that select requests.
 
-export interface ErrorResponse {
-  readonly status: number;
-  /** The number of the status that a gRPC call gets instead. */
-  readonly grpcStatus: number;
-  readonly retryAfterMs?: number | undefined;
-}
+import type { RequestEffect } from '../protocols/interceptor.ts';
 
-export type RequestEffect =
-  /** The link responds, and the member never sees the request. */
-  | ({ readonly action: 'answer' } & ErrorResponse)
-  /** The link drops the member's response. `mode` says what the caller sees. */
-  | { readonly action: 'lose'; readonly mode: 'reset' | 'timeout' };
+export type StatementRule =
+  /** Writes fail on the connections that were open when the rule was applied. */
+  | { readonly action: 'read-only' }
+  /** Statements that name the table wait until `durationMs` after the rule was applied. The server waits, so it must know the time. */
+  | { readonly action: 'lock'; readonly table: string; readonly durationMs: number };
 
 export interface RequestRule {
   /** At least one effect. They take turns, from the first request that the rule acts on. */

@@ -1,12 +1,10 @@
 // test/drivers tests the faults with real servers and drivers. These tests have the exchanges that those rarely make.
 
 import { describe, expect, test } from 'vitest';
-import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import { my, pg, resp, type RoundTrip } from '../protocols/testing/messages.ts';
-import { CallLog } from '../recorder/call-log.ts';
-import { CallRecorder } from '../recorder/call-recorder.ts';
-import { ProtocolDetector } from './intercepted-connection.ts';
+import { createHooks } from '../testing/lab.ts';
+import { InterceptedConnection } from './intercepted-connection.ts';
 import type { RequestRule } from './request-rule.ts';
 
 const done = (tag: string): string => pg.message('C', `${tag}\0`);
@@ -18,17 +16,9 @@ const MULTI = resp('MULTI') + resp('INCR', 'n') + resp('EXEC');
 
 /** @param size of the chunks after the login */
 function openLink(size: number, maxMessages = Infinity) {
-  const [clock, log, rules] = [new VirtualClock(), new CallLog(), [] as RequestRule[]];
-  const direction = { from: 'api', to: 'db' };
-  const recorder = new CallRecorder({
-    direction,
-    rules: () => rules,
-    log,
-    keepsCalls: true,
-    maxMessages,
-    clock,
-    random: new Random(1),
-  });
+  const [clock, rules] = [new VirtualClock(), [] as RequestRule[]];
+  const hooks = createHooks(clock, rules, maxMessages);
+  const { recorder, faults, log } = hooks;
   const connect = (...login: RoundTrip[]) => {
     let seen: [string, string] = ['', ''];
     const inlet = (side: 0 | 1) => ({
@@ -36,7 +26,7 @@ function openLink(size: number, maxMessages = Infinity) {
       end: () => {},
       abort: () => void (seen[side] += '(reset)'),
     });
-    const reader = new ProtocolDetector({ toMember: inlet(0), toCaller: inlet(1), recorder, clock });
+    const reader = new InterceptedConnection({ toMember: inlet(0), toCaller: inlet(1) }, hooks, clock);
     /** Returns what the member and the caller have got. */
     const play = (trip: RoundTrip, chunkSize = size): RoundTrip => {
       seen = ['', ''];
@@ -50,8 +40,8 @@ function openLink(size: number, maxMessages = Infinity) {
   };
   const lose = (mode: 'reset' | 'timeout', routes?: string[]) =>
     rules.push({ effects: [{ action: 'lose', mode }], share: 1, turnMs: 1, routes });
-  const lock = () => recorder.statements.setRules([{ action: 'lock', table: 't', durationMs: 5_000 }]);
-  return { recorder, connect, lose, lock, lost: () => log.statements.filter(({ fault }) => fault === 'lost') };
+  const lock = () => faults.setRules({ statements: [{ action: 'lock', table: 't', durationMs: 5_000 }] });
+  return { recorder, faults, connect, lose, lock, lost: () => log.statements.filter(({ fault }) => fault === 'lost') };
 }
 
 describe.each([1, 7, Infinity])('in chunks of %d bytes', (size) => {
@@ -95,9 +85,9 @@ describe.each([1, 7, Infinity])('in chunks of %d bytes', (size) => {
   });
 
   test('only old connections are read-only', () => {
-    const { connect, recorder } = openLink(size);
+    const { connect, faults } = openLink(size);
     const old = connect(PING);
-    recorder.statements.setRules([{ action: 'read-only' }]);
+    faults.setRules({ statements: [{ action: 'read-only' }] });
     connect([resp('INCR', 'n'), ':1\r\n']);
     expect(old([resp('INCR', 'n') + PING[0], `-ERR unknown command 'windtunnel_read_only'\r\n${PING[1]}`])).toEqual([
       resp('windtunnel_read_only') + PING[0],

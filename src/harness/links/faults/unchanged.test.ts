@@ -4,14 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { CallLog } from '../recorder/call-log.ts';
-import { CallRecorder } from '../recorder/call-recorder.ts';
 import { HpackEncoder } from '../../../runtime/http2/hpack-encoder.ts';
 import { FLAG, FRAME, PREFACE } from '../../../runtime/http2/numbers.ts';
-import { encodeFrame, encodeHeaderFrames, NO_BYTES } from '../protocols/http2/frames.ts';
-import { ProtocolDetector } from './intercepted-connection.ts';
+import { encodeFrame, encodeHeaderFrames } from '../protocols/http2/frames.ts';
+import { NO_BYTES } from '../protocols/stream-editor.ts';
+import { InterceptedConnection } from './intercepted-connection.ts';
 import type { RequestRule } from './request-rule.ts';
-import { CALLS, UNAVAILABLE } from '../testing/lab.ts';
+import { createHooks, UNAVAILABLE } from '../testing/lab.ts';
 
 type Side = 'fromCaller' | 'fromMember';
 interface Script {
@@ -140,8 +139,7 @@ describe.each([
       const random = new Random(seed);
       const { turns, calls } = draw(random);
       const rules = seed % 2 === 0 ? IDLE_RULES : [];
-      const [clock, log] = [systemClock, new CallLog()];
-      const recorder = new CallRecorder({ direction: CALLS, rules: () => rules, log, keepsCalls: true, clock, random });
+      const hooks = createHooks(systemClock, rules);
       const [sent, got] = [
         { fromCaller: '', fromMember: '' },
         { fromCaller: '', fromMember: '' },
@@ -151,7 +149,11 @@ describe.each([
         end: () => void (got[side] += '<end>'),
         abort: () => void (got[side] += '<abort>'),
       });
-      const reader = new ProtocolDetector({ toMember: inlet('fromCaller'), toCaller: inlet('fromMember'), recorder, clock });
+      const reader = new InterceptedConnection(
+        { toMember: inlet('fromCaller'), toCaller: inlet('fromMember') },
+        hooks,
+        systemClock,
+      );
       for (const [side, text] of turns) {
         for (let at = 0, size = 0; at < text.length; at += size) {
           size = random.pick([1, 2, 3, 17, 200, 100_000]);
@@ -165,7 +167,7 @@ describe.each([
       reader.close();
       expect(got, `seed ${seed}`).toEqual({ fromCaller: `${sent.fromCaller}<end>`, fromMember: `${sent.fromMember}<end>` });
       expect(
-        sum(recorder.counters().routes, (route) => route.calls),
+        sum(hooks.recorder.counters().routes, (route) => route.calls),
         `seed ${seed}`,
       ).toBe(calls);
     }

@@ -1,7 +1,24 @@
 // Names HTTP requests, and judges their responses, for both versions of HTTP.
 
+import type { HeaderField } from '../../../runtime/http2/header-table.ts';
 import { pathWithoutIds } from '../../../telemetry/literals.ts';
 import { type CallLabel, parseTrace, type PendingCall } from './wire-protocol.ts';
+
+/** Limit for the headers of one message. A link no longer reads a connection that exceeds it. */
+export const MAX_HEADER_BYTES = 128 << 10;
+
+export interface RequestHead {
+  readonly protocol: 'http1' | 'http2' | 'grpc';
+  readonly method: string;
+  /** Path and query. A request to a proxy has a whole URL. */
+  readonly target: string;
+  /** The names are in lower case. */
+  readonly headers: readonly HeaderField[];
+}
+
+export function headerValue(headers: readonly HeaderField[], wanted: string): string | undefined {
+  return headers.find(({ name }) => name === wanted)?.value;
+}
 
 /** @param target the path and query, or the whole URL of a request to a proxy */
 export function labelRequest(method: string, target: string, traceparent: string | undefined): CallLabel {

@@ -1,6 +1,6 @@
 // Reads from the text of an SQL statement whether it writes, and which tables it names. Views, triggers and functions hide both.
 
-import type { StatementTraits } from './interceptor.ts';
+import type { StatementTraits } from './database-protocol.ts';
 import { cacheByText } from './text-cache.ts';
 import type { CallLabel } from './wire-protocol.ts';
 

@@ -2,14 +2,24 @@ import { expectReadable } from './wire-protocol.ts';
 
 /** Limit for one message. A link no longer reads a connection that exceeds it. */
 const MAX_MESSAGE_BYTES = 64 << 20;
+export const NO_BYTES: Buffer = Buffer.alloc(0);
 
 /** Holds the bytes of one direction until a parser has found the end of their message, which is then kept or replaced. */
 export class StreamEditor {
   readonly #chunks: Buffer[] = [];
   #heldBytes = 0;
-  /** Bytes at the start of `#chunks` that pass unchanged. */
-  #keptBytes = 0;
-  #output: Buffer[] = [];
+  /** Bytes at the start of `#chunks` that pass unchanged. Negative if the start of the next message has passed ahead. */
+  #keptBytes: number;
+  readonly #output: Buffer[] = [];
+
+  /** @param passedBytes the bytes that the receiver has got already, and that the parser has yet to read */
+  constructor(passedBytes = 0) {
+    this.#keptBytes = 0 - passedBytes;
+  }
+
+  get isAhead(): boolean {
+    return this.#keptBytes < 0;
+  }
 
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
@@ -23,6 +33,7 @@ export class StreamEditor {
 
   /** Replaces the next message. If `edit` throws, the message stays as it is. */
   replace(size: number, edit: (message: Buffer) => Buffer | undefined): void {
+    expectReadable(!this.isAhead);
     this.#moveKept();
     let message: Buffer | undefined = this.#shift(size);
     try {
@@ -32,24 +43,33 @@ export class StreamEditor {
     }
   }
 
+  /** Drops the next message, as far as it has not passed ahead. */
   drop(size: number): void {
-    this.replace(size, () => undefined);
+    this.#moveKept();
+    this.#shift(size + this.#keptBytes);
+    this.#keptBytes = 0;
   }
 
-  /** Removes and returns the messages that were kept or replaced. */
+  insert(message: Buffer): void {
+    this.#moveKept();
+    this.#output.push(message);
+  }
+
+  /** Lets the bytes of an incomplete message pass without waiting for its end. */
+  passAhead(): void {
+    this.#keptBytes -= this.#heldBytes;
+    if (this.#heldBytes > 0) this.#output.push(this.#shift(this.#heldBytes));
+  }
+
+  /** Removes and returns the output, so that the messages of one chunk leave in one write. */
   take(): Buffer {
     this.#moveKept();
     return join(this.#output.splice(0));
   }
 
-  /** Like `take`, with the bytes of an incomplete message. */
-  takeAll(): Buffer {
-    this.#keptBytes = this.#heldBytes;
-    return this.take();
-  }
-
   #moveKept(): void {
-    if (this.#keptBytes > 0) this.#output.push(this.#shift(this.#keptBytes));
+    if (this.#keptBytes <= 0) return;
+    this.#output.push(this.#shift(this.#keptBytes));
     this.#keptBytes = 0;
   }
 
@@ -67,5 +87,5 @@ export class StreamEditor {
 }
 
 function join(pieces: readonly Buffer[]): Buffer {
-  return pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces);
+  return pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? NO_BYTES);
 }

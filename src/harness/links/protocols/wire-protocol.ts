@@ -3,6 +3,8 @@
 
 import type { CallName, EdgeTotals } from '../call-report.ts';
 
+export type Sender = 'caller' | 'member';
+
 /** The part of a call that its request's text decides. */
 export interface CallLabel extends Pick<CallName, 'protocol' | 'kind' | 'name' | 'role'> {
   /** 'TRACE_ID-SPAN_ID' of a W3C trace context. */

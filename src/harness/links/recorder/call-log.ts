@@ -1,6 +1,5 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
-import type { RecordedStatement } from './statements.ts';
-import type { RecordedCall } from './records.ts';
+import type { RecordedCall, RecordedStatement } from './records.ts';
 
 export const MAX_KEPT_CALLS = 50_000;
 const DIGEST_LENGTH = 11;

@@ -3,9 +3,10 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Edge } from '../call-report.ts';
+import type { Sender } from '../protocols/wire-protocol.ts';
 import { directionKey } from '../rule.ts';
 import { CallTally } from './call-tally.ts';
-import { ConnectionCalls, type Sender } from './connection-calls.ts';
+import { ConnectionCalls } from './connection-calls.ts';
 import type { PackedReport } from './packed-report.ts';
 
 const BATCH = { chunks: 64, bytes: 64 << 10 };

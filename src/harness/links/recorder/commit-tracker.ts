@@ -8,7 +8,7 @@ import {
   MAX_PENDING_CALLS,
   type PendingCall,
 } from '../protocols/wire-protocol.ts';
-import type { OpenStatement } from './statement-recorder.ts';
+import type { OpenStatement } from './call-recorder.ts';
 
 interface Write {
   readonly statement: OpenStatement;

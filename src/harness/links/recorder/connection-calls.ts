@@ -1,23 +1,18 @@
 // Recognises the protocol of one connection, runs its decoder, and gives the calls their times and transactions. If no
 // decoder can read the connection, its round trips and bytes are counted.
 
-import { WIRE_PROTOCOLS } from '../protocols/registry.ts';
+import { detectProtocol, type FirstBytes } from '../protocols/detector.ts';
 import {
   type CallDecoder,
   type CallLabel,
   type CallSink,
   createPendingCall,
   type PendingCall,
+  type Sender,
   StopReading,
   type UnreadReason,
 } from '../protocols/wire-protocol.ts';
 import type { CallTally, TalliedConnection } from './call-tally.ts';
-
-export type Sender = 'caller' | 'member';
-
-/** Bytes of one side after which a protocol counts as unknown. */
-const MAX_FIRST_BYTES = 16_384;
-const TLS_HANDSHAKE = '\x16\x03';
 
 const REMEDIES: Readonly<Record<UnreadReason, string>> = {
   tls: 'Connect without TLS in the test, or let the caller send OpenTelemetry spans.',
@@ -30,8 +25,7 @@ export class ConnectionCalls implements CallSink {
   readonly #tally: CallTally;
   readonly #connection: TalliedConnection;
   #decoder: CallDecoder | undefined;
-  /** The bytes that came before the protocol was known, in Latin-1. */
-  readonly #first = { caller: '', member: '' };
+  readonly #first: FirstBytes = { caller: '', member: '' };
   #isUnread = false;
   #lastSender: Sender | undefined;
   /** The bytes since the other side has last sent. */
@@ -116,11 +110,9 @@ export class ConnectionCalls implements CallSink {
   #detect(sender: Sender, bytes: Buffer): void {
     this.#first[sender] += bytes.toString('latin1');
     const { caller: request, member: greeting } = this.#first;
-    const protocol = WIRE_PROTOCOLS.find((each) => each.matches(request, greeting));
+    const protocol = detectProtocol(this.#first);
     if (protocol === undefined) {
-      if (request.startsWith(TLS_HANDSHAKE)) throw new StopReading('tls');
-      const isAnswered = sender === 'member' && request !== '';
-      if (isAnswered || this.#first[sender].length > MAX_FIRST_BYTES) throw new StopReading('unknown-protocol');
+      if (sender === 'member' && request !== '') throw new StopReading('unknown-protocol');
       return;
     }
     this.#first.caller = this.#first.member = '';

@@ -1,10 +1,10 @@
-// The data that links report about the calls that they carry. A call is one HTTP request or gRPC call, with its response.
+// The records and counters of requests and statements. A gRPC call is a request, and a command of Redis is a statement.
 
-import type { RecordedStatement, StatementCounters } from './statements.ts';
+import type { RequestHead } from '../protocols/http-labels.ts';
 
 /** `tls` and `other` have no such calls that a link can see. The protocols of databases are among `other`. */
 export type LinkProtocol = CallProtocol | 'tls' | 'other';
-export type CallProtocol = 'http1' | 'http2' | 'grpc';
+export type CallProtocol = RequestHead['protocol'];
 
 /** Tells the links to read the calls that they carry. Without it, they only copy bytes. */
 export interface CallReading {
@@ -58,6 +58,36 @@ export interface RecordedCall {
   /** For a write: digest of the start of the response's body, without the words that it repeats from the request. */
   responseDigest?: string;
   fault?: 'answered' | 'lost';
+}
+
+/** `lost`: the write was committed, and the link dropped the reply that said so. */
+export type StatementFault = 'lost' | 'refused' | 'blocked';
+
+export interface StatementCounters extends Record<StatementFault, number> {
+  /** The statement without its values. */
+  readonly name: string;
+  readonly tables: readonly string[];
+  calls: number;
+  writes: number;
+  /** Blocked statements that the server ended with an error, as after a timeout or a cancellation. */
+  timedOut: number;
+}
+
+/** `linkStatement` in the schema of details.json describes the fields. */
+export interface RecordedStatement {
+  readonly from: string;
+  readonly to: string;
+  readonly protocol: string;
+  readonly name: string;
+  readonly tables: string[];
+  readonly connection: number;
+  readonly drivers?: string[];
+  readonly startMs: number;
+  endMs?: number | undefined;
+  readonly digest?: string | undefined;
+  isCumulative?: boolean;
+  error?: string | undefined;
+  fault?: StatementFault;
 }
 
 export interface RecordedCalls {

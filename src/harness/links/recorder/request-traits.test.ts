@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
 import { matchesRoute } from '../faults/request-rule.ts';
-import { describeRoute, findIdempotencyKey, type Header, isWrite, type RequestHead } from './request-traits.ts';
+import { describeRoute, findIdempotencyKey, isWrite } from './request-traits.ts';
+import type { RequestHead } from '../protocols/http-labels.ts';
+
+type Header = readonly [name: string, value: string];
 
 function head(line: string, ...headers: Header[]): RequestHead {
   const [method = '', target = ''] = line.split(' ');
-  return { protocol: 'http1', method, target, headers };
+  return { protocol: 'http1', method, target, headers: headers.map(([name, value]) => ({ name, value })) };
 }
 
 test.each([

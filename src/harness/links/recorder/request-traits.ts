@@ -1,17 +1,6 @@
 // Reads from a request its route, its idempotency key, and whether it writes.
 
-import type { CallProtocol } from './records.ts';
-
-export interface RequestHead {
-  readonly protocol: CallProtocol;
-  readonly method: string;
-  /** Path and query. A request to a proxy has a whole URL. */
-  readonly target: string;
-  readonly headers: readonly Header[];
-}
-
-/** A name in lower case, and its value. */
-export type Header = readonly [name: string, value: string];
+import type { RequestHead } from '../protocols/http-labels.ts';
 
 const MAX_ROUTE_LENGTH = 200;
 /** A segment that names something, such as 'orders', 'v2' or 'oauth2'. Any other one may be an ID or a secret. */
@@ -30,19 +19,6 @@ const READ_VERBS = new Set(
   ).split(' '),
 );
 
-export function headerValue(headers: readonly Header[], name: string): string | undefined {
-  return headers.find(([each]) => each === name)?.[1];
-}
-
-export function isGrpcContent(contentType: string): boolean {
-  return /^application\/grpc(?:$|[+;])/.test(contentType);
-}
-
-/** Converts the flat list of names and values that Node's parsers give. */
-export function pairHeaders(raw: readonly string[]): Header[] {
-  return raw.flatMap((name, at): Header[] => (at % 2 === 0 ? [[name.toLowerCase(), raw[at + 1] ?? '']] : []));
-}
-
 export function requestPath({ target }: RequestHead): string {
   return target.replace(/^\w+:\/\/[^/]*/, '').replace(/[?#].*/s, '');
 }
@@ -57,7 +33,7 @@ export function describeRoute(head: RequestHead): string {
 
 /** Returns the idempotency key of a header. A key in the query or the body is returned with all the text around it. */
 export function findIdempotencyKey({ target, headers }: RequestHead, body: string): string | undefined {
-  const [telling, ...others] = KEY_HEADERS.map((pattern) => headers.find(([name]) => pattern.test(name))?.[1]);
+  const [telling, ...others] = KEY_HEADERS.map((pattern) => headers.find(({ name }) => pattern.test(name))?.value);
   const text = `${target}\n${body}`;
   return telling ?? (KEY_FIELD.test(text) ? text : others.find((value) => value !== undefined));
 }

@@ -3,11 +3,15 @@
 import { once } from 'node:events';
 import { connect, type Server, type Socket } from 'node:net';
 import { onTestFinished, vi } from 'vitest';
-import { systemClock } from '../../../runtime/clock.ts';
+import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { listen } from '../../../runtime/listen.ts';
 import { Random } from '../../../runtime/random.ts';
+import { CallFaults } from '../faults/call-faults.ts';
+import { CallLog } from '../recorder/call-log.ts';
+import { CallRecorder } from '../recorder/call-recorder.ts';
 import { LinkTable } from '../link-table.ts';
-import type { RequestEffect, RequestRule } from '../faults/request-rule.ts';
+import type { RequestRule } from '../faults/request-rule.ts';
+import type { RequestEffect } from '../protocols/interceptor.ts';
 
 export const CALLS = { from: 'api', to: 'pay' };
 export const UNAVAILABLE: RequestEffect = { action: 'answer', status: 503, grpcStatus: 14 };
@@ -15,6 +19,13 @@ export const LOSE: RequestEffect = { action: 'lose', mode: 'reset' };
 
 export async function until(assertion: () => unknown): Promise<void> {
   await vi.waitFor(assertion, { interval: 2, timeout: 10_000 });
+}
+
+/** Returns the recorder and the faults for connections without sockets. */
+export function createHooks(clock: Clock, requests: readonly RequestRule[], maxMessages = Infinity) {
+  const [log, faults] = [new CallLog(), new CallFaults(clock, new Random(1))];
+  faults.setRules({ requests });
+  return { log, faults, recorder: new CallRecorder({ direction: CALLS, log, keepsCalls: true, maxMessages, clock }) };
 }
 
 /** @param member a server that does not listen yet, or the port of one that does */

@@ -1,52 +1,36 @@
 // Reads the requests of a connection with HTTP/1.0 or HTTP/1.1.
 
-import { RingQueue } from '../../../../runtime/ring-queue.ts';
 import { labelRequest, noteResponse } from '../http-labels.ts';
 import { Http2Decoder } from '../http2/http2.ts';
+import type { RequestProtocol } from '../interceptor.ts';
+import { type CallDecoder, type CallSink, type PendingCall, type Sender, StopReading } from '../wire-protocol.ts';
 import {
-  type CallDecoder,
-  type CallSink,
-  expectReadable,
-  MAX_PENDING_CALLS,
-  type PendingCall,
-  StopReading,
-  type WireProtocol,
-} from '../wire-protocol.ts';
-import { createHeaderFinder, MessageScanner } from './message-scanner.ts';
-
-/** Some clients send a blank line after a body. */
-const REQUEST_LINE = /^(?:\r\n)?([A-Z-]{3,20}) ([^ \n]+) HTTP\/1\.[01]/;
-const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/;
-const SWITCHING_PROTOCOLS = 101;
+  createHeaderFinder,
+  type ExchangeListener,
+  type Http1Exchange,
+  Http1Exchanges,
+  REQUEST_LINE,
+  SWITCHING_PROTOCOLS,
+} from './exchanges.ts';
+import { Http1Interceptor, mayBeRequestLine } from './interceptor.ts';
 
 const findTraceparent = createHeaderFinder('traceparent');
 const findContentType = createHeaderFinder('content-type');
 const findUpgrade = createHeaderFinder('upgrade');
 
-export const http1: WireProtocol = {
+export const http1: RequestProtocol = {
   matches: (request, greeting) => greeting === '' && REQUEST_LINE.test(request),
+  mayMatch: mayBeRequestLine,
   createDecoder: (sink) => new Http1Decoder(sink),
+  createInterceptor: (host) => new Http1Interceptor(host),
 };
 
-class Http1Decoder implements CallDecoder {
+type Exchange = Http1Exchange & { readonly call: PendingCall };
+
+class Http1Decoder implements CallDecoder, ExchangeListener<Exchange> {
   readonly #sink: CallSink;
-  readonly #pending = new RingQueue<PendingCall>();
-  #status = 0;
+  readonly #exchanges: Http1Exchanges<Exchange> = new Http1Exchanges(this);
   #upgraded: Http2Decoder | undefined;
-  readonly #requests = new MessageScanner({
-    onHead: (head) => this.#onRequest(head),
-    onBytes: (count) => {
-      if (this.#pending.last !== undefined) this.#pending.last.requestBytes += count;
-    },
-    onEnd: () => true,
-  });
-  readonly #responses = new MessageScanner({
-    onHead: (head) => this.#onResponse(head),
-    onBytes: (count) => {
-      if (this.#pending.first !== undefined) this.#pending.first.responseBytes += count;
-    },
-    onEnd: () => this.#onResponseEnd(),
-  });
 
   constructor(sink: CallSink) {
     this.#sink = sink;
@@ -54,46 +38,39 @@ class Http1Decoder implements CallDecoder {
   }
 
   fromCaller(bytes: Buffer): void {
-    if (this.#upgraded === undefined) this.#requests.read(bytes);
+    if (this.#upgraded === undefined) this.#exchanges.read('caller', bytes);
     else this.#upgraded.fromCaller(bytes);
   }
 
   fromMember(bytes: Buffer): void {
-    const count = this.#upgraded === undefined ? this.#responses.read(bytes) : 0;
+    const count = this.#upgraded === undefined ? this.#exchanges.read('member', bytes) : 0;
     this.#upgraded?.fromMember(bytes.subarray(count));
   }
 
   close(): Iterable<PendingCall> {
-    if (this.#responses.endsWithConnection) this.#onResponseEnd();
-    return this.#upgraded?.close() ?? this.#pending;
+    const { pending, responses } = this.#exchanges;
+    if (responses.place === 'until closed') this.onPart('member', pending.shift() as Exchange, 0, true);
+    return this.#upgraded?.close() ?? Array.from(pending, ({ call }) => call);
   }
 
-  #onRequest(head: string): 'declared' {
-    const line = REQUEST_LINE.exec(head);
-    expectReadable(line !== null && this.#pending.length < MAX_PENDING_CALLS);
-    if (line[1] === 'CONNECT') throw new StopReading('unknown-protocol');
-    this.#pending.push(this.#sink.begin(labelRequest(line[1] as string, line[2] as string, findTraceparent(head)), 0));
-    return 'declared';
+  onRequest(method: string, target: string, head: string): Exchange {
+    if (method === 'CONNECT') throw new StopReading('unknown-protocol');
+    return { method, status: 0, call: this.#sink.begin(labelRequest(method, target, findTraceparent(head)), 0) };
   }
 
-  #onResponse(head: string): 'none' | 'always' {
-    const call = this.#pending.first;
-    const status = (this.#status = Number(STATUS_LINE.exec(head)?.[1]));
-    // A server may send 408 before it closes an idle connection.
-    if (call === undefined && status >= 400) throw new StopReading('no-calls');
-    expectReadable(call !== undefined && status >= 100);
+  onResponse({ call, status }: Exchange, head: string): void {
     noteResponse(call, status, findContentType(head));
     if (status === SWITCHING_PROTOCOLS && findUpgrade(head) === 'h2c') this.#upgraded = new Http2Decoder(this.#sink, call);
-    return status < 200 || status === 204 || status === 304 || call.label.name.startsWith('HEAD ') ? 'none' : 'always';
   }
 
-  #onResponseEnd(): boolean {
+  onPart(sender: Sender, { call, status }: Exchange, size: number, isLast: boolean): boolean {
+    if (sender === 'caller') call.requestBytes += size;
+    else call.responseBytes += size;
+    if (sender === 'caller' || !isLast) return true;
     if (this.#upgraded !== undefined) return false;
-    if (this.#status < 200 && this.#status !== SWITCHING_PROTOCOLS) return true;
-    const call = this.#pending.shift() as PendingCall;
     this.#sink.endTurn(call);
     this.#sink.report(call);
-    if (this.#status === SWITCHING_PROTOCOLS) throw new StopReading('unknown-protocol');
+    if (status === SWITCHING_PROTOCOLS) throw new StopReading('unknown-protocol');
     return true;
   }
 }

@@ -1,246 +1,193 @@
-import { STATUS_CODES } from 'node:http';
-import type { Cancel } from '../../../../runtime/clock.ts';
-import { RingQueue } from '../../../../runtime/ring-queue.ts';
-import type { OpenCall } from '../../recorder/call-recorder.ts';
-import { Http1Parser, type MessageHead, type MessagePiece } from './http1-parser.ts';
-import { type Inlet, MAX_HEADER_BYTES, Outbox, passThrough, type Reader, type ReaderContext } from '../../faults/reader.ts';
-import type { ErrorResponse, RequestEffect } from '../../faults/request-rule.ts';
-import { headerValue } from '../../recorder/request-traits.ts';
+// Responds in the member's place, or loses its response. Responses leave in the order of their requests, whoever makes them.
 
-/** A lost response is read for at most this long, because a stream has no end. A silence polls its rule at this interval. */
+import { METHODS, STATUS_CODES } from 'node:http';
+import type { Cancel } from '../../../../runtime/clock.ts';
+import { isInterim, mayBeResponse } from '../../../../runtime/http1/message-parser.ts';
+import { headerValue } from '../http-labels.ts';
+import type { ErrorResponse, Interceptor, InterceptorHost, RequestEffect, RequestRecording } from '../interceptor.ts';
+import { expectReadable, type Sender } from '../wire-protocol.ts';
+import { type ExchangeListener, type Http1Exchange, Http1Exchanges, SWITCHING_PROTOCOLS } from './exchanges.ts';
+
+/** A lost response is read for at most this long, because a stream has no end. */
 const LOST_RESPONSE_MS = 100;
 /** Limit for pipelined requests that wait for their responses. */
 const MAX_PENDING = 10_000;
-const SWITCHING_PROTOCOLS = 101;
 const CONTINUE = Buffer.from('HTTP/1.1 100 Continue\r\n\r\n');
-const IGNORE: Inlet = { push: () => {}, end: () => {}, abort: () => {} };
-const DISCARD = passThrough({ toMember: IGNORE, toCaller: IGNORE });
+const WELL_FORMED_HEAD = /^.*(?:\r\n[\w!#$%&'*+.^`|~-]+:[\t\x20-\x7e\x80-\xff]*)*$/;
+const CONFLICTING_LENGTHS =
+  /\ncontent-length:.*\n(?:content-length|transfer-encoding):|\ntransfer-encoding:.*\ncontent-length:/is;
 
-interface Exchange {
-  readonly head: MessageHead;
-  readonly call: OpenCall;
+interface Exchange extends Http1Exchange {
+  readonly call: RequestRecording;
   readonly effect: RequestEffect | undefined;
+  readonly head: string;
+  readonly offersHttp2: boolean;
   /** Whether the caller waits for '100 Continue' before it sends the body. */
   expectsContinue: boolean;
-  /** Status of the member's current response. 0 before its head is complete. */
-  status: number;
 }
 
-/** Reads a connection with HTTP/1.0 or HTTP/1.1. Responses leave in the order of their requests, whoever makes them. */
-export class Http1Reader implements Reader {
-  readonly fromCaller: Inlet;
-  readonly fromMember: Inlet;
-  readonly #context: ReaderContext;
-  readonly #detectAnew: () => Reader;
-  readonly #toMember: Outbox;
-  readonly #toCaller: Outbox;
-  readonly #requests = new Http1Parser('REQUEST');
-  readonly #responses = new Http1Parser('RESPONSE', () => this.#pending.first?.head.method === 'HEAD');
-  /** The exchanges whose responses are not complete. */
-  readonly #pending = new RingQueue<Exchange>();
-  /** The exchange whose request has its head, and is not complete. */
-  #sending: Exchange | undefined;
-  /** The start of a head that waits until it is known whether the member gets it. */
-  #heldHead: Buffer[] = [];
+export class Http1Interceptor implements Interceptor, ExchangeListener<Exchange> {
+  readonly #host: InterceptorHost;
+  readonly #exchanges: Http1Exchanges<Exchange> = new Http1Exchanges(this);
   /** Whether the member has got the start of the current head, so that the link can no longer respond in its place. */
-  #hasPassedHead = false;
+  #hasPassedHead: boolean;
   #cancelLoss: Cancel | undefined;
-  #isSilent = false;
-  /** Set when the connection is no longer read as HTTP/1.1. */
-  #successor: Reader | undefined;
+  /** The call whose response is lost. The caller gets nothing after it. */
+  #lost: RequestRecording | undefined;
+  #state: 'open' | 'upgraded' | 'closed' = 'open';
 
-  /**
-   * @param passed the start of the first request line, which the member has got already
-   * @param detectAnew returns the reader for the time after an upgrade to HTTP/2
-   */
-  constructor(context: ReaderContext, passed: Buffer, detectAnew: () => Reader) {
-    this.#context = context;
-    this.#detectAnew = detectAnew;
-    this.#toMember = new Outbox(context.toMember);
-    this.#toCaller = new Outbox(context.toCaller);
-    this.#hasPassedHead = passed.length > 0;
-    if (this.#hasPassedHead) this.#requests.next(passed);
-    const close = (side: 'fromCaller' | 'fromMember', how: 'end' | 'abort') => () => this.#passClose(side, how);
-    this.fromCaller = {
-      push: (bytes) => this.#read(bytes, 'fromCaller', this.#requests, (piece) => this.#onRequest(piece)),
-      end: close('fromCaller', 'end'),
-      abort: close('fromCaller', 'abort'),
-    };
-    this.fromMember = {
-      push: (bytes) => this.#read(bytes, 'fromMember', this.#responses, (piece) => this.#onResponse(piece)),
-      end: close('fromMember', 'end'),
-      abort: close('fromMember', 'abort'),
-    };
+  constructor(host: InterceptorHost) {
+    this.#host = host;
+    this.#hasPassedHead = host.toMember.isAhead;
+  }
+
+  fromCaller(bytes: Buffer): void {
+    this.#exchanges.read('caller', bytes);
+    const { sending, requests } = this.#exchanges;
+    const head = sending === undefined ? requests.begun : '';
+    expectReadable(head === '' || mayBeRequestLine(head.split('\n', 1).join()));
+    // During a fault, the start of a head waits until it is known whether the member gets it.
+    const waits = sending ? sending.effect?.action === 'answer' : !this.#hasPassedHead && this.#host.faults.hasRequestRules;
+    if (waits) return;
+    this.#host.toMember.passAhead();
+    this.#hasPassedHead = head !== '';
+  }
+
+  fromMember(bytes: Buffer): void {
+    const { pending, responses } = this.#exchanges;
+    const count = this.#lost === undefined ? this.#exchanges.read('member', bytes) : 0;
+    if (this.#state === 'upgraded') return this.#host.detectAnew(bytes.subarray(count));
+    if (responses.place === 'head' && responses.begun !== '')
+      expectReadable(mayBeResponse(responses.begun) && pending.first !== undefined && pending.first.effect?.action !== 'answer');
+    if (this.#lost !== undefined || pending.first?.effect === undefined) this.#host.toCaller.passAhead();
+  }
+
+  onRequest(method: string, target: string, head: string): Exchange {
+    expectReadable(METHODS.includes(method) && isWellFormed(head) && this.#exchanges.pending.length < MAX_PENDING);
+    const headers = Array.from(head.matchAll(/\n([^:]+):(.*)/g), ([, name = '', value = '']) => ({
+      name: name.toLowerCase(),
+      value: value.trim(),
+    }));
+    const request = { protocol: 'http1', method, target, headers } as const;
+    // Java's client offers h2c with every request, and most servers ignore that.
+    const upgrade = headerValue(headers, 'upgrade');
+    const drawn = method === 'CONNECT' || (upgrade ?? 'h2c') !== 'h2c' ? undefined : this.#host.faults.drawEffect(request);
+    const effect = drawn?.action === 'answer' && this.#hasPassedHead ? undefined : drawn;
+    this.#hasPassedHead = false;
+    const expectsContinue = headerValue(headers, 'expect')?.toLowerCase() === '100-continue';
+    const call = this.#host.recorder.beginRequest(request);
+    return { method, status: 0, call, effect, head, offersHttp2: upgrade === 'h2c', expectsContinue };
+  }
+
+  onResponse({ call, effect, status }: Exchange, head: string): void {
+    // The member may respond to a request that it did not get, as a server does that closes an idle connection with 408.
+    expectReadable(effect?.action !== 'answer' && isWellFormed(head));
+    if (effect !== undefined && status === 100) this.#host.toCaller.insert(CONTINUE);
+    if (isInterim(status)) return;
+    call.setStatus(status);
+    if (effect === undefined) return;
+    call.setFault('lost');
+    this.#cancelLoss = this.#host.clock.schedule(LOST_RESPONSE_MS, () => this.#lose(call, effect));
+  }
+
+  onBody(sender: Sender, { call }: Exchange, bytes: Buffer): void {
+    if (sender === 'caller') call.addRequestBody(bytes);
+    else call.addResponseBody(bytes);
+  }
+
+  onPart(sender: Sender, exchange: Exchange, size: number, isLast: boolean): boolean {
+    const { call, effect, method } = exchange;
+    const editor = sender === 'caller' ? this.#host.toMember : this.#host.toCaller;
+    if (effect?.action === (sender === 'caller' ? 'answer' : 'lose')) editor.drop(size);
+    else editor.keep(size);
+    if (isLast && sender === 'member') this.#endResponse(exchange);
+    else if (isLast) call.endRequest();
+    expectReadable(!isLast || method !== 'CONNECT');
+    if (this.#lost === undefined && this.#state === 'open') this.#answerInTurn();
+    return this.#state === 'open' && (sender === 'caller' || this.#lost === undefined);
+  }
+
+  onUnreadable(): void {
+    const isAnswering = [...this.#exchanges.pending].some(({ effect }) => effect?.action === 'answer');
+    if (isAnswering || this.#cancelLoss !== undefined) this.#host.hangUp('abort');
+  }
+
+  onClose(sender: Sender, how: 'end' | 'abort'): void {
+    const { pending } = this.#exchanges;
+    // A response without a length ends with its connection.
+    if (sender === 'member' && pending.first !== undefined && pending.first.status >= 200) this.#endResponse(pending.first);
+    if (this.#lost !== undefined) return;
+    if (sender === 'member' || how === 'abort') for (const { call } of pending) call.end();
+    if (sender === 'caller' && this.#exchanges.sending === undefined) this.#host.toMember.passAhead();
   }
 
   close(): void {
-    if (this.#successor === undefined) this.#handOver(DISCARD);
-    this.#successor?.close();
+    this.#state = 'closed';
+    this.#cancelLoss?.();
+    this.#lost?.end();
+    for (const { call } of this.#exchanges.pending) call.end();
+    this.#exchanges.pending.clear();
   }
 
-  #read(chunk: Buffer, side: 'fromCaller' | 'fromMember', parser: Http1Parser, onPiece: (piece: MessagePiece) => void): void {
-    if (this.#isSilent && side === 'fromMember') return;
-    let bytes = chunk;
-    while (bytes.length > 0 && this.#successor === undefined) {
-      const isExpected = side === 'fromCaller' ? this.#mayReadRequest() : this.#pending.length > 0;
-      const piece = isExpected ? parser.next(bytes) : undefined;
-      if (piece === undefined) this.#giveUp();
-      else {
-        bytes = bytes.subarray(piece.bytes.length);
-        onPiece(piece);
-        if (this.#isSilent && side === 'fromMember') break;
-        this.#answerInTurn();
-      }
-    }
-    this.#flush();
-    if (bytes.length > 0) this.#successor?.[side].push(bytes);
-  }
-
-  #mayReadRequest(): boolean {
-    return this.#pending.length < MAX_PENDING && this.#heldHead.length < MAX_HEADER_BYTES;
-  }
-
-  #onRequest({ bytes, head, body, isLast }: MessagePiece): void {
-    if (head !== undefined) this.#beginExchange(head);
-    const exchange = this.#sending;
-    if (exchange === undefined && !this.#hasPassedHead && this.#context.recorder.hasRules) return void this.#heldHead.push(bytes);
-    if (exchange?.effect?.action !== 'answer') this.#toMember.add(Buffer.concat(this.#heldHead), bytes);
-    this.#heldHead = [];
-    // A blank line between two requests is no part of a head.
-    this.#hasPassedHead = exchange === undefined && (this.#hasPassedHead || bytes.toString('latin1').trim() !== '');
-    for (const part of body) exchange?.call.addRequestBody(part);
-    if (!isLast) return;
-    exchange?.call.endRequest();
-    this.#sending = undefined;
-    if (exchange?.head.method === 'CONNECT') this.#giveUp();
-  }
-
-  #beginExchange(head: MessageHead): void {
-    const { recorder } = this.#context;
-    const request = { ...head, protocol: 'http1' } as const;
-    // Java's client offers h2c with every request, and most servers ignore that.
-    const isTunnel = head.method === 'CONNECT' || (headerValue(head.headers, 'upgrade') ?? 'h2c') !== 'h2c';
-    const drawn = isTunnel ? undefined : recorder.drawEffect(request);
-    const effect = drawn?.action === 'answer' && this.#hasPassedHead ? undefined : drawn;
-    const expectsContinue = headerValue(head.headers, 'expect')?.toLowerCase() === '100-continue';
-    this.#sending = { head, call: recorder.begin(request), effect, expectsContinue, status: 0 };
-    this.#pending.push(this.#sending);
-  }
-
-  #onResponse({ bytes, head, body, isLast }: MessagePiece): void {
-    const exchange = this.#pending.first as Exchange;
-    const { call, effect } = exchange;
-    // The member has responded to a request that it did not get, as a server does that closes an idle connection with 408.
-    if (effect?.action === 'answer') return this.#hangUp('abort');
-    if (head !== undefined) exchange.status = head.status;
-    const isInterim = exchange.status >= 100 && exchange.status < 200 && exchange.status !== SWITCHING_PROTOCOLS;
-    if (effect === undefined) this.#toCaller.add(bytes);
-    else if (head?.status === 100) this.#toCaller.add(CONTINUE);
-    if (isInterim) return void (isLast && (exchange.status = 0));
-    if (head !== undefined) call.setStatus(head.status);
-    for (const part of body) call.addResponseBody(part);
-    if (isLast) call.endResponse();
-    if (effect !== undefined) {
-      if (head !== undefined) call.setFault('lost');
-      if (isLast) this.#loseResponse(exchange);
-      else if (head !== undefined) this.#loseResponseSoon(exchange);
-      return;
-    }
-    if (!isLast) return;
-    this.#pending.shift();
+  #endResponse({ call, effect, status, offersHttp2 }: Exchange): void {
+    call.endResponse();
+    if (effect !== undefined) return this.#lose(call, effect);
     call.end();
-    if (exchange.status !== SWITCHING_PROTOCOLS) return;
-    if (headerValue(exchange.head.headers, 'upgrade') === 'h2c') this.#handOver(this.#detectAnew());
-    else this.#giveUp();
+    if (status !== SWITCHING_PROTOCOLS) return;
+    expectReadable(offersHttp2);
+    this.#state = 'upgraded';
+  }
+
+  #lose(call: RequestRecording, effect: RequestEffect): void {
+    this.#cancelLoss?.();
+    this.#lost = call;
+    this.#host.loseResponse(effect);
   }
 
   /** Responds to the requests at the front that the member does not get. */
   #answerInTurn(): void {
-    for (let next = this.#pending.first; next?.effect?.action === 'answer'; next = this.#pending.first) {
+    const { pending } = this.#exchanges;
+    for (let next = pending.first; next?.effect?.action === 'answer'; next = pending.first) {
       const { head, call, effect } = next;
       if (!call.isRequestComplete) {
-        if (next.expectsContinue) this.#toCaller.add(CONTINUE);
+        if (next.expectsContinue) this.#host.toCaller.insert(CONTINUE);
         next.expectsContinue = false;
         return;
       }
-      this.#pending.shift();
-      this.#toCaller.add(encodeResponse(effect, head));
+      pending.shift();
+      this.#host.toCaller.insert(encodeResponse(effect, next));
       call.setStatus(effect.status);
       call.setFault('answered');
       call.end();
-      if (!head.keepsAlive) this.#hangUp('end');
+      if (!keepsAlive(head)) this.#host.hangUp('end');
     }
-  }
-
-  /** In the mode 'timeout', the reset waits until the fault ends. The caller hears nothing meanwhile, not even a close. */
-  #loseResponse(exchange: Exchange): void {
-    const { effect } = exchange;
-    this.#isSilent = effect?.action === 'lose' && effect.mode === 'timeout' && this.#context.recorder.isInForce(effect);
-    if (this.#isSilent) this.#loseResponseSoon(exchange);
-    else this.#hangUp('abort');
-  }
-
-  #loseResponseSoon(exchange: Exchange): void {
-    this.#cancelLoss?.();
-    this.#cancelLoss = this.#context.clock.schedule(LOST_RESPONSE_MS, () => this.#loseResponse(exchange));
-  }
-
-  #passClose(side: 'fromCaller' | 'fromMember', how: 'end' | 'abort'): void {
-    const first = this.#pending.first;
-    if (this.#isSilent) return side === 'fromCaller' ? this.#hangUp('abort') : undefined;
-    if (side === 'fromMember' && first !== undefined && first.status >= 200) {
-      // A response without a length ends with its connection.
-      first.call.endResponse();
-      if (first.effect?.action === 'lose') return this.#loseResponse(first);
-    }
-    if (side === 'fromMember' || how === 'abort') for (const { call } of this.#pending) call.end();
-    if (side === 'fromCaller') this.#toMember.add(Buffer.concat(this.#heldHead.splice(0)));
-    this.#flush();
-    (this.#successor ?? passThrough(this.#context))[side][how]();
-  }
-
-  /** Stops reading. A connection that has lost bytes to a fault cannot go on, because its framing would be broken. */
-  #giveUp(): void {
-    const isDamaged = [...this.#pending].some(({ effect, status }) => effect?.action === 'answer' || (effect && status > 0));
-    if (isDamaged) return this.#hangUp('abort');
-    this.#toMember.add(Buffer.concat(this.#heldHead));
-    this.#handOver(passThrough(this.#context));
-  }
-
-  /** Closes the connection. The member gets an orderly close, which no server takes for an error. */
-  #hangUp(how: 'end' | 'abort'): void {
-    this.#handOver(DISCARD);
-    this.#context.toMember.end();
-    this.#context.toCaller[how]();
-  }
-
-  #handOver(successor: Reader): void {
-    this.#flush();
-    this.#successor = successor;
-    this.#cancelLoss?.();
-    this.#isSilent = false;
-    for (const { call } of this.#pending) call.end();
-    this.#pending.clear();
-    this.#heldHead = [];
-    this.#requests.close();
-    this.#responses.close();
-  }
-
-  #flush(): void {
-    this.#toMember.flush();
-    this.#toCaller.flush();
   }
 }
 
+export function mayBeRequestLine(begun: string): boolean {
+  return /^[A-Z-]{1,20}(?: [!-~]*(?: [HTP/01.]{0,8}\r?)?)?$/.test(begun);
+}
+
+/** No fault acts on a message that the two sides may frame differently. */
+function isWellFormed(head: string): boolean {
+  return WELL_FORMED_HEAD.test(head) && !CONFLICTING_LENGTHS.test(head);
+}
+
+function keepsAlive(head: string): boolean {
+  return /^.*1\.0(?:\r|$)/.test(head)
+    ? /\n(?:proxy-)?connection:.*keep-alive/i.test(head)
+    : !/\n(?:proxy-)?connection:.*\bclose\b/i.test(head);
+}
+
 /** The body is a page like that of a reverse proxy, and so not the JSON that the caller expects. */
-function encodeResponse({ status, retryAfterMs }: ErrorResponse, { method, keepsAlive }: MessageHead): Buffer {
+function encodeResponse({ status, retryAfterMs }: ErrorResponse, { method, head }: Exchange): Buffer {
   const title = `${status} ${STATUS_CODES[status] ?? 'Error'}`;
   const body = `<html><body><h1>${title}</h1>windtunnel</body></html>\n`;
   const lines = [
     `HTTP/1.1 ${title}`,
     'Content-Type: text/html',
     `Content-Length: ${body.length}`,
-    `Connection: ${keepsAlive ? 'keep-alive' : 'close'}`,
+    `Connection: ${keepsAlive(head) ? 'keep-alive' : 'close'}`,
     ...(retryAfterMs === undefined ? [] : [`Retry-After: ${Math.ceil(retryAfterMs / 1_000)}`]),
   ];
   return Buffer.from(`${lines.join('\r\n')}\r\n\r\n${method === 'HEAD' ? '' : body}`);

@@ -2,36 +2,40 @@
 
 import { expect, test } from 'vitest';
 import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
-import { FLAG, FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
-import { Random } from '../../../../runtime/random.ts';
+import { FLAG, FRAME, HTTP2_ERROR, PREFACE } from '../../../../runtime/http2/numbers.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import { CallLog } from '../../recorder/call-log.ts';
-import { CallRecorder } from '../../recorder/call-recorder.ts';
-import { encodeFrame, encodeHeaderFrames, encodeNumberFrame, endsStream, type Frame, NO_BYTES } from './frames.ts';
-import { Http2Reader } from './interceptor.ts';
-import { Http2Relay } from './relay.ts';
-import type { Inlet } from '../../faults/reader.ts';
-import type { RequestEffect } from '../../faults/request-rule.ts';
-import { CALLS, LOSE, UNAVAILABLE } from '../../testing/lab.ts';
+import {
+  createFrameReader,
+  readPayload,
+  encodeFrame,
+  encodeHeaderFrames,
+  encodeNumberFrame,
+  endsStream,
+  type Frame,
+} from './frames.ts';
+import { NO_BYTES } from '../stream-editor.ts';
+import { type Inlet, InterceptedConnection } from '../../faults/intercepted-connection.ts';
+import type { RequestEffect } from '../interceptor.ts';
+import { createHooks, LOSE, UNAVAILABLE } from '../../testing/lab.ts';
 
 const END = FLAG.endStream;
 const [CHOSEN, OTHER, OK] = [{ ':path': '/chosen' }, { ':path': '/other' }, { ':status': '200' }];
 
 function describeFrame(frame: Frame): string {
-  const { type, streamId, payload, headers = [] } = frame;
+  const { type, streamId, headers = [] } = frame;
+  const payload = readPayload(frame);
   const number = type === FRAME.data ? [payload.length] : payload.length >= 4 ? [payload.readUInt32BE(0)] : [];
-  const values = headers.map(([, value]) => value);
+  const values = headers.map(({ value }) => value);
   return [streamId, Object.keys(FRAME)[type], ...number, ...values, ...(endsStream(frame) ? ['end'] : [])].join(' ');
 }
 
-function createPeer(send: (bytes: Buffer) => void) {
+function createPeer(prefaceBytes: number, send: (bytes: Buffer) => void) {
   const [encoder, got] = [new HpackEncoder(), [] as string[]];
   const inlet: Inlet = {
-    push: (bytes) => void (decoder.read(bytes) || got.push('unreadable')),
+    push: createFrameReader(prefaceBytes, (frame) => got.push(describeFrame(frame))),
     end: () => void got.push('end'),
     abort: () => void got.push('abort'),
   };
-  const decoder = new Http2Relay(inlet, true, (frame) => got.push(describeFrame(frame)));
   const sendBlock = (type: number, streamId: number, fields: object, flags: number, payload: Buffer) =>
     send(encodeHeaderFrames({ type, flags, streamId, payload, headers: Object.entries(fields) }, encoder));
   return {
@@ -47,18 +51,17 @@ function createPeer(send: (bytes: Buffer) => void) {
 
 function connect(effect: RequestEffect) {
   const clock = new VirtualClock();
-  const rules = () => [{ effects: [effect], turnMs: 1, share: 1, routes: ['/chosen'] }];
-  const recorder = new CallRecorder({
-    direction: CALLS,
-    rules,
-    log: new CallLog(),
-    keepsCalls: false,
+  const hooks = createHooks(clock, [{ effects: [effect], turnMs: 1, share: 1, routes: ['/chosen'] }]);
+  const caller = createPeer(0, (bytes) => reader.fromCaller.push(bytes));
+  const member = createPeer(PREFACE.length, (bytes) => reader.fromMember.push(bytes));
+  const reader: InterceptedConnection = new InterceptedConnection(
+    { toMember: member.inlet, toCaller: caller.inlet },
+    hooks,
     clock,
-    random: new Random(1),
-  });
-  const caller = createPeer((bytes) => reader.fromCaller.push(bytes));
-  const member = createPeer((bytes) => reader.fromMember.push(bytes));
-  const reader: Http2Reader = new Http2Reader({ toMember: member.inlet, toCaller: caller.inlet, recorder, clock }, true);
+  );
+  member.send(encodeFrame(FRAME.settings, 0, 0));
+  caller.send(Buffer.from(PREFACE));
+  caller.take();
   return { caller, member, clock };
 }
 

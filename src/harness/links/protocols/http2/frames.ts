@@ -1,6 +1,8 @@
 // The HTTP/2 frames that a link reads, and the few that it sends itself. Source: RFC 9113, sections 4 and 6.
 
-import { FrameParser } from '../../../../runtime/http2/frame-parser.ts';
+import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime/http2/frame-parser.ts';
+import { HeaderBlocks, priorityBytes } from '../../../../runtime/http2/header-blocks.ts';
+import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
 import type { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
 import {
   DEFAULT_FRAME_BYTES,
@@ -10,32 +12,55 @@ import {
   MAX_31_BITS,
   MAX_FRAME_BYTES,
 } from '../../../../runtime/http2/numbers.ts';
-import type { Header } from '../../recorder/request-traits.ts';
+import { MAX_HEADER_BYTES } from '../http-labels.ts';
+import { NO_BYTES } from '../stream-editor.ts';
 
-export const NO_BYTES: Buffer = Buffer.alloc(0);
+/** The link must accept every table size that the real receiver may allow. */
+const HEADER_LIMITS = { maxHeaderBytes: MAX_HEADER_BYTES, maxTableBytes: 1 << 24 };
+const PROMISED_ID_BYTES = 4;
 
-/** A frame. A frame with headers includes its CONTINUATION frames, because no other frame may come between them. */
-export interface Frame {
-  readonly type: number;
-  readonly flags: number;
-  readonly streamId: number;
-  /** The frame as it was sent. */
-  readonly bytes: Buffer;
-  /** The payload without its padding and its header block. */
-  readonly payload: Buffer;
+/** A frame with its CONTINUATION frames. The payload has neither the padding nor the header block. */
+export interface Frame extends Http2Frame {
+  /** The size in which it was sent. */
+  size: number;
   /** The decoded block of HEADERS or PUSH_PROMISE. */
-  readonly headers: readonly Header[] | undefined;
+  headers: readonly HeaderField[] | undefined;
 }
 
-export interface HeaderFrame extends Omit<Frame, 'bytes'> {
-  readonly headers: readonly Header[];
+export interface HeaderFrame extends Pick<Frame, 'type' | 'flags' | 'streamId'> {
+  readonly payload: Buffer;
+  readonly headers: readonly (readonly [name: string, value: string])[];
 }
 
-/** Whether the bytes are whole frames, or none. */
-export function endsWithWholeFrame(bytes: Buffer): boolean {
-  let lastEnd = 0;
-  new FrameParser(({ end }) => (lastEnd = end), MAX_FRAME_BYTES).read(bytes);
-  return lastEnd === bytes.length;
+/** Returns a function that reads the chunks of one direction. It throws ConnectionError. */
+export function createFrameReader(prefaceBytes: number, onFrame: (frame: Frame) => void): (chunk: Buffer) => void {
+  let missingBytes = prefaceBytes;
+  let frame: Frame;
+  const blocks = new HeaderBlocks((_id, fields) => (frame.headers = fields), HEADER_LIMITS);
+  const parser = new FrameParser((part) => {
+    const { type, flags, streamId, bytes, start, end } = part;
+    const size = FRAME_HEADER_BYTES + end - start;
+    if (blocks.isWithinBlock || type === FRAME.continuation) {
+      blocks.continue(part);
+      frame.size += size;
+    } else frame = { type, flags, streamId, bytes, start, end, size, headers: undefined };
+    if (type === FRAME.data) removePadding(frame, 0);
+    else if (type === FRAME.headers || type === FRAME.pushPromise) {
+      const prefixBytes = type === FRAME.headers ? priorityBytes(part) : PROMISED_ID_BYTES;
+      blocks.begin(part, prefixBytes);
+      frame.start = (frame.end = part.start) - prefixBytes;
+    }
+    if (!blocks.isWithinBlock) onFrame(frame);
+  }, MAX_FRAME_BYTES);
+  return (chunk) => {
+    const skipped = Math.min(missingBytes, chunk.length);
+    missingBytes -= skipped;
+    parser.read(skipped === 0 ? chunk : chunk.subarray(skipped));
+  };
+}
+
+export function readPayload({ bytes, start, end }: Frame): Buffer {
+  return bytes.subarray(start, end);
 }
 
 export function endsStream({ type, flags }: Frame): boolean {
@@ -43,13 +68,13 @@ export function endsStream({ type, flags }: Frame): boolean {
 }
 
 /** Returns the bytes of a DATA frame that count for flow control. Padding counts too. */
-export function flowControlledBytes({ type, bytes }: Frame): number {
-  return type === FRAME.data ? bytes.length - FRAME_HEADER_BYTES : 0;
+export function flowControlledBytes({ type, size }: Frame): number {
+  return type === FRAME.data ? size - FRAME_HEADER_BYTES : 0;
 }
 
 /** Returns the promised stream of PUSH_PROMISE, or the last stream of GOAWAY. */
-export function namedStreamId({ payload }: Frame): number {
-  return payload.length < 4 ? 0 : payload.readUInt32BE(0) & MAX_31_BITS;
+export function namedStreamId({ bytes, start, end }: Frame): number {
+  return end - start < 4 ? 0 : bytes.readUInt32BE(start) & MAX_31_BITS;
 }
 
 export function encodeFrame(type: number, flags: number, streamId: number, payload: Buffer = NO_BYTES): Buffer {

@@ -1,5 +1,9 @@
 const PREFIX_BYTES = 5;
 
+export function isGrpcContent(contentType: string): boolean {
+  return /^application\/grpc(?:$|[+;])/.test(contentType);
+}
+
 /** Counts the messages in one direction of a gRPC call. Each begins with a flag and four bytes of length. */
 export class GrpcMessageCounter {
   count = 0;

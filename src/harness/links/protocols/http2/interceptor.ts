@@ -1,11 +1,12 @@
 import type { Cancel } from '../../../../runtime/clock.ts';
-import { FRAME, HTTP2_ERROR } from '../../../../runtime/http2/numbers.ts';
-import type { OpenCall } from '../../recorder/call-recorder.ts';
-import { endsStream, flowControlledBytes, type Frame, namedStreamId } from './frames.ts';
+import type { HeaderField } from '../../../../runtime/http2/header-table.ts';
+import { FRAME, HTTP2_ERROR, PREFACE } from '../../../../runtime/http2/numbers.ts';
+import { headerValue } from '../http-labels.ts';
+import type { ErrorResponse, Interceptor, InterceptorHost, RequestEffect, RequestRecording } from '../interceptor.ts';
+import type { Sender } from '../wire-protocol.ts';
+import { createFrameReader, endsStream, flowControlledBytes, type Frame, namedStreamId, readPayload } from './frames.ts';
+import { isGrpcContent } from './grpc-messages.ts';
 import { Http2Relay } from './relay.ts';
-import type { Inlet, Reader, ReaderContext } from '../../faults/reader.ts';
-import type { ErrorResponse, RequestEffect } from '../../faults/request-rule.ts';
-import { type Header, headerValue, isGrpcContent } from '../../recorder/request-traits.ts';
 
 /** The link waits this long for the end of a request that it responds to, because a stream of requests has no end. */
 const REQUEST_END_MS = 50;
@@ -19,9 +20,11 @@ const MAX_STREAMS = 10_000;
  */
 const LOSS_RESPONSES = { reset: { status: 503, grpcStatus: 14 }, timeout: { status: 504, grpcStatus: 4 } };
 
+type Header = [name: string, value: string];
+
 interface Stream {
   readonly id: number;
-  readonly call: OpenCall;
+  readonly call: RequestRecording;
   readonly isGrpc: boolean;
   /** Undefined if the stream is left alone. */
   readonly effect: RequestEffect | undefined;
@@ -31,17 +34,16 @@ interface Stream {
 }
 
 /**
- * Reads a connection with HTTP/2, from the end of its preface. A fault cuts one stream, and the connection stays valid for the
- * others:
+ * A fault cuts one stream, and the connection stays valid for the others:
  * 1. No frame of a cut stream passes, in either direction (RFC 9113, section 5.1).
  * 2. The sender of dropped data gets its flow-control window back from the link (section 6.9).
  * 3. A stream closes for the member no later than for the caller, whose next stream could otherwise exceed the member's limit
  *    (section 5.1.2).
  */
-export class Http2Reader implements Reader {
-  readonly fromCaller: Inlet;
-  readonly fromMember: Inlet;
-  readonly #context: ReaderContext;
+export class Http2Interceptor implements Interceptor {
+  readonly fromCaller = createFrameReader(PREFACE.length, (frame) => this.#onCallerFrame(frame));
+  readonly fromMember = createFrameReader(0, (frame) => this.#onMemberFrame(frame));
+  readonly #host: InterceptorHost;
   readonly #toMember: Http2Relay;
   readonly #toCaller: Http2Relay;
   readonly #streams = new Map<number, Stream>();
@@ -50,34 +52,25 @@ export class Http2Reader implements Reader {
   /** The member handles no stream above this one, because it has sent GOAWAY or closed the connection. */
   #maxStreamId = Infinity;
 
-  /** @param hasSettings whether the caller has got the member's settings already */
-  constructor(context: ReaderContext, hasSettings: boolean) {
-    this.#context = context;
-    this.#toMember = new Http2Relay(context.toMember, false, (frame) => this.#onCallerFrame(frame));
-    this.#toCaller = new Http2Relay(context.toCaller, hasSettings, (frame) => this.#onMemberFrame(frame));
-    const closeMember = (how: 'end' | 'abort'): void => {
-      this.close();
-      this.#toCaller.close(how);
-    };
-    this.fromCaller = {
-      push: (bytes) => this.#read(this.#toMember, bytes),
-      end: () => this.#toMember.close('end'),
-      abort: () => this.#toMember.close('abort'),
-    };
-    this.fromMember = {
-      push: (bytes) => this.#read(this.#toCaller, bytes),
-      end: () => closeMember('end'),
-      abort: () => closeMember('abort'),
-    };
+  constructor(host: InterceptorHost) {
+    this.#host = host;
+    this.#toMember = new Http2Relay(host.toMember);
+    this.#toCaller = new Http2Relay(host.toCaller);
+    host.toMember.keep(PREFACE.length);
+  }
+
+  /** After a fault, the two sides would misread each other's headers. */
+  onUnreadable(): void {
+    if (this.#cutIds.size > 0) this.#host.hangUp('abort', 'abort');
+  }
+
+  onClose(sender: Sender): void {
+    if (sender === 'member') this.close();
+    (sender === 'member' ? this.#toCaller : this.#toMember).close();
   }
 
   close(): void {
     this.#endStreamsAbove(0);
-  }
-
-  #read(relay: Http2Relay, bytes: Buffer): void {
-    if (!relay.read(bytes)) this.#giveUp();
-    this.#flush();
   }
 
   #onCallerFrame(frame: Frame): void {
@@ -87,21 +80,21 @@ export class Http2Reader implements Reader {
     const stream = this.#streams.get(streamId);
     if (stream === undefined) return;
     if (type === FRAME.reset) return isCut ? this.#endCutStream(stream) : this.#endStream(stream);
-    if (type === FRAME.data) stream.call.addRequestBody(frame.payload);
+    if (type === FRAME.data) stream.call.addRequestBody(readPayload(frame));
     if (!endsStream(frame)) return;
     stream.call.endRequest();
     if (stream.effect?.action === 'answer') this.#fail(stream);
   }
 
-  #beginStream(id: number, headers: readonly Header[]): void {
-    const { recorder } = this.#context;
+  #beginStream(id: number, headers: readonly HeaderField[]): void {
+    const { recorder, faults } = this.#host;
     this.#lastStreamId = id;
     if (this.#streams.size >= MAX_STREAMS || id > this.#maxStreamId) return;
     const value = (name: string): string => headerValue(headers, name) ?? '';
     const isGrpc = isGrpcContent(value('content-type'));
     const head = { protocol: isGrpc ? 'grpc' : 'http2', method: value(':method'), target: value(':path'), headers } as const;
-    const effect = head.method === 'CONNECT' ? undefined : recorder.drawEffect(head);
-    const stream: Stream = { id, call: recorder.begin(head), isGrpc, effect, isOpenAtMember: effect?.action !== 'answer' };
+    const effect = head.method === 'CONNECT' ? undefined : faults.drawEffect(head);
+    const stream: Stream = { id, call: recorder.beginRequest(head), isGrpc, effect, isOpenAtMember: effect?.action !== 'answer' };
     this.#streams.set(id, stream);
     if (effect?.action === 'answer') this.#cutAndFailWithin(stream, REQUEST_END_MS);
   }
@@ -124,7 +117,7 @@ export class Http2Reader implements Reader {
   #onResponseFrame(stream: Stream, frame: Frame, isLost: boolean): void {
     const { id, call } = stream;
     const [isEnd, isReset] = [endsStream(frame), frame.type === FRAME.reset];
-    if (frame.type === FRAME.data) call.addResponseBody(frame.payload);
+    if (frame.type === FRAME.data) call.addResponseBody(readPayload(frame));
     if (isEnd) call.endResponse();
     if (isReset || (isEnd && call.isRequestComplete)) stream.isOpenAtMember = false;
     if (!isLost) {
@@ -156,9 +149,9 @@ export class Http2Reader implements Reader {
 
   #cutAndFailWithin(stream: Stream, waitMs: number): void {
     this.#cut(stream.id);
-    stream.cancelWait = this.#context.clock.schedule(waitMs, () => {
+    stream.cancelWait = this.#host.clock.schedule(waitMs, () => {
       this.#fail(stream);
-      this.#flush();
+      this.#host.flush();
     });
   }
 
@@ -195,19 +188,6 @@ export class Http2Reader implements Reader {
   #endStreamsAbove(id: number): void {
     this.#maxStreamId = id;
     for (const stream of this.#streams.values()) if (stream.id > id) this.#endStream(stream);
-  }
-
-  /** Stops reading. If a fault has acted, the two sides would misread each other's headers, so the connection is reset. */
-  #giveUp(): void {
-    this.close();
-    for (const relay of [this.#toMember, this.#toCaller])
-      if (this.#cutIds.size === 0) relay.stopReading();
-      else relay.close('abort');
-  }
-
-  #flush(): void {
-    this.#toMember.flush();
-    this.#toCaller.flush();
   }
 }
 

@@ -1,80 +1,44 @@
-import { ConnectionError } from '../../../../runtime/http2/connection-error.ts';
-import { FrameParser, type Http2Frame, removePadding } from '../../../../runtime/http2/frame-parser.ts';
-import { HeaderBlocks, priorityBytes } from '../../../../runtime/http2/header-blocks.ts';
 import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
-import { FLAG, FRAME, FRAME_HEADER_BYTES, MAX_FRAME_BYTES } from '../../../../runtime/http2/numbers.ts';
-import { encodeHeaderFrames, encodeNumberFrame, type Frame, type HeaderFrame, NO_BYTES } from './frames.ts';
-import { type Inlet, MAX_HEADER_BYTES, Outbox } from '../../faults/reader.ts';
-import type { Header } from '../../recorder/request-traits.ts';
-
-/** The link must accept every table size that the real receiver may allow. */
-export const HEADER_LIMITS = { maxHeaderBytes: MAX_HEADER_BYTES, maxTableBytes: 1 << 24 };
-export const PROMISED_ID_BYTES = 4;
+import { FLAG, FRAME } from '../../../../runtime/http2/numbers.ts';
+import { NO_BYTES, type StreamEditor } from '../stream-editor.ts';
+import { encodeHeaderFrames, encodeNumberFrame, type Frame, type HeaderFrame, readPayload } from './frames.ts';
 
 /**
- * One direction of an HTTP/2 connection. It reads the sender's frames, and writes those that the receiver is to get.
+ * Writes the frames that one side of an HTTP/2 connection is to get. Each frame of the sender goes to `forward` or `drop`.
  *
  * HPACK compresses each header block against the earlier ones. So once a block has been dropped or added, the receiver's table
  * differs from the sender's, and all further blocks are encoded again, without a table.
  */
 export class Http2Relay {
-  readonly #receiver: Inlet;
-  readonly #outbox: Outbox;
-  readonly #onFrame: (frame: Frame) => void;
-  readonly #parser = new FrameParser((frame) => this.#readFrame(frame), MAX_FRAME_BYTES);
-  readonly #blocks = new HeaderBlocks((_id, fields) => {
-    this.#headers = fields.map(({ name, value }) => [name, value]);
-  }, HEADER_LIMITS);
-  /** The sender's bytes that `onFrame` has not got yet. The first `#parsedBytes` of them belong to `#first`. */
-  readonly #unread: Buffer[] = [];
-  #parsedBytes = 0;
-  /** The latest frame that is no CONTINUATION, and its headers. */
-  #first: Omit<Frame, 'bytes' | 'headers'> = { type: 0, flags: 0, streamId: 0, payload: NO_BYTES };
-  #headers: Header[] | undefined;
+  readonly #editor: StreamEditor;
   /** Undefined while the receiver can decode the sender's own header blocks. */
   #encoder: HpackEncoder | undefined;
   /** The link's own frames, while they wait for the sender's first frame, which must be its settings. */
-  #earlyFrames: Buffer[] | undefined;
-  #state: 'reading' | 'passing' | 'closed' = 'reading';
+  #earlyFrames: Buffer[] | undefined = [];
+  #isClosed = false;
 
-  /**
-   * @param hasSettings whether the receiver has got the sender's settings already
-   * @param onFrame must give each frame to `forward` or `drop`
-   */
-  constructor(receiver: Inlet, hasSettings: boolean, onFrame: (frame: Frame) => void) {
-    this.#receiver = receiver;
-    this.#outbox = new Outbox(receiver);
-    this.#earlyFrames = hasSettings ? undefined : [];
-    this.#onFrame = onFrame;
-  }
-
-  /** Returns false if the bytes are invalid or exceed a limit. Call `stopReading` or `close` then. */
-  read(bytes: Buffer): boolean {
-    if (this.#state === 'passing') this.#outbox.add(bytes);
-    if (this.#state !== 'reading') return true;
-    this.#unread.push(bytes);
-    try {
-      this.#parser.read(bytes);
-      return true;
-    } catch (error) {
-      if (error instanceof ConnectionError) return false;
-      throw error;
-    }
+  constructor(editor: StreamEditor) {
+    this.#editor = editor;
   }
 
   forward(frame: Frame): void {
-    const { headers, bytes } = frame;
-    this.#outbox.add(headers && this.#encoder ? encodeHeaderFrames({ ...frame, headers }, this.#encoder) : bytes);
-    if (this.#earlyFrames !== undefined) this.#outbox.add(Buffer.concat(this.#earlyFrames));
+    const encoder = this.#encoder;
+    if (frame.headers === undefined || encoder === undefined) this.#editor.keep(frame.size);
+    else {
+      const headers = frame.headers.map(({ name, value }) => [name, value] as const);
+      this.#editor.replace(frame.size, () => encodeHeaderFrames({ ...frame, payload: readPayload(frame), headers }, encoder));
+    }
+    if (this.#earlyFrames !== undefined) this.#editor.insert(Buffer.concat(this.#earlyFrames));
     this.#earlyFrames = undefined;
   }
 
-  drop({ headers }: Frame): void {
+  drop({ headers, size }: Frame): void {
+    this.#editor.drop(size);
     if (headers !== undefined) this.#startRewriting();
   }
 
   /** Sends headers that end their stream. */
-  sendLastHeaders(streamId: number, headers: readonly Header[]): void {
+  sendLastHeaders(streamId: number, headers: HeaderFrame['headers']): void {
     const frame: HeaderFrame = { type: FRAME.headers, flags: FLAG.endStream, streamId, payload: NO_BYTES, headers };
     this.#send(encodeHeaderFrames(frame, this.#startRewriting()));
   }
@@ -88,50 +52,9 @@ export class Http2Relay {
     if (bytes > 0) this.#send(encodeNumberFrame(FRAME.windowUpdate, streamId, bytes));
   }
 
-  flush(): void {
-    this.#outbox.flush();
-  }
-
-  /** Passes on the unread bytes and all further ones unchanged. */
-  stopReading(): void {
-    if (this.#state !== 'reading') return;
-    this.#state = 'passing';
-    this.#outbox.add(Buffer.concat(this.#unread.splice(0)));
-  }
-
-  close(how: 'end' | 'abort'): void {
-    if (this.#encoder === undefined) this.stopReading();
-    this.#state = 'closed';
-    this.flush();
-    this.#receiver[how]();
-  }
-
-  #readFrame(frame: Http2Frame): void {
-    this.#parsedBytes += FRAME_HEADER_BYTES + frame.end - frame.start;
-    if (this.#blocks.isWithinBlock || frame.type === FRAME.continuation) this.#blocks.continue(frame);
-    else {
-      this.#headers = undefined;
-      this.#first = { type: frame.type, flags: frame.flags, streamId: frame.streamId, payload: this.#readPayload(frame) };
-    }
-    if (!this.#blocks.isWithinBlock) this.#onFrame({ ...this.#first, headers: this.#headers, bytes: this.#takeParsedBytes() });
-  }
-
-  #readPayload(frame: Http2Frame): Buffer {
-    const { type, bytes } = frame;
-    if (type === FRAME.data) removePadding(frame, 0);
-    if (type !== FRAME.headers && type !== FRAME.pushPromise) return bytes.subarray(frame.start, frame.end);
-    const prefixBytes = type === FRAME.headers ? priorityBytes(frame) : PROMISED_ID_BYTES;
-    this.#blocks.begin(frame, prefixBytes);
-    return bytes.subarray(frame.start - prefixBytes, frame.start);
-  }
-
-  #takeParsedBytes(): Buffer {
-    const chunks = this.#unread.splice(0);
-    const all = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
-    const length = this.#parsedBytes;
-    this.#parsedBytes = 0;
-    if (length < all.length) this.#unread.push(all.subarray(length));
-    return all.subarray(0, length);
+  close(): void {
+    if (this.#encoder === undefined) this.#editor.passAhead();
+    this.#isClosed = true;
   }
 
   #startRewriting(): HpackEncoder {
@@ -142,8 +65,8 @@ export class Http2Relay {
   }
 
   #send(frame: Buffer): void {
-    if (this.#state !== 'reading') return;
-    if (this.#earlyFrames === undefined) this.#outbox.add(frame);
+    if (this.#isClosed) return;
+    if (this.#earlyFrames === undefined) this.#editor.insert(frame);
     else this.#earlyFrames.push(frame);
   }
 }

@@ -1,8 +1,7 @@
 // Replaces a statement with a SIGNAL, or holds it back while its connection runs SLEEP.
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
-import type { Interceptor, InterceptorHost } from '../interceptor.ts';
-import { StreamEditor } from '../stream-editor.ts';
+import type { DatabaseInterceptor, StatementHost } from '../database-protocol.ts';
 import { expectReadable, type PendingCall } from '../wire-protocol.ts';
 import { type MysqlCapabilities, readGreeting, readHandshakeResponse } from './handshake.ts';
 import { COMMAND, createPacketFramer, FULL_PACKET_BYTES, HEADER_BYTES, MARKER, Packet } from './packets.ts';
@@ -26,11 +25,8 @@ interface QueuedPacket {
   lock?: { readonly untilMs: number; readonly call: PendingCall; readonly previous: PendingCall | undefined } | undefined;
 }
 
-export class MysqlInterceptor implements Interceptor {
-  readonly #host: InterceptorHost;
-  readonly #greeting: Buffer;
-  readonly #toMember = new StreamEditor();
-  readonly #toCaller = new StreamEditor();
+export class MysqlInterceptor implements DatabaseInterceptor {
+  readonly #host: StatementHost;
   readonly #queue = new RingQueue<QueuedPacket>();
   /** The seconds of `OWN_TIMEOUT`, by the name of the statement. */
   readonly #timeouts = new Map<string, number>();
@@ -39,36 +35,28 @@ export class MysqlInterceptor implements Interceptor {
   #lastCall: PendingCall | undefined;
   #isSleeping = false;
   readonly #requests = createPacketFramer(
-    (packet) => this.#toMember.replace(packet.size, (bytes) => this.#onRequest(bytes, packet)),
-    (size) => this.#toMember.replace(size, (bytes) => this.#onRequest(bytes)),
+    (packet) => this.#host.toMember.replace(packet.size, (bytes) => this.#onRequest(bytes, packet)),
+    (size) => this.#host.toMember.replace(size, (bytes) => this.#onRequest(bytes)),
   );
   readonly #responses = createPacketFramer(
-    ({ size }) => (this.#isSleeping ? this.#toCaller.replace(size, (bytes) => this.#endSleep(bytes)) : this.#toCaller.keep(size)),
-    (size) => this.#toCaller.keep(size),
+    ({ size }) =>
+      this.#isSleeping ? this.#host.toCaller.replace(size, (bytes) => this.#endSleep(bytes)) : this.#host.toCaller.keep(size),
+    (size) => this.#host.toCaller.keep(size),
   );
 
-  constructor(host: InterceptorHost, greeting: Buffer) {
+  constructor(host: StatementHost) {
     this.#host = host;
-    this.#greeting = greeting;
   }
 
   fromCaller(bytes: Buffer): void {
-    this.#toMember.add(bytes);
     this.#requests.read(bytes);
-    this.#host.toMember(this.#toMember.take());
     this.#advance();
   }
 
   fromMember(bytes: Buffer): void {
-    this.#toCaller.add(bytes);
     this.#responses.read(bytes);
-    this.#host.toCaller(this.#toCaller.take(), true);
+    this.#host.decodeReplies(true);
     this.#advance();
-  }
-
-  release(): void {
-    this.#host.toMember(this.#toMember.takeAll());
-    this.#host.toCaller(this.#toCaller.takeAll(), false);
   }
 
   /** Returns the bytes to send now, if they need not queue. @param packet undefined for the continuation of a large payload */
@@ -85,8 +73,8 @@ export class MysqlInterceptor implements Interceptor {
 
   #onCommand(bytes: Buffer, packet: Packet, call: PendingCall): QueuedPacket {
     if (this.#capabilities === undefined) {
-      const { length } = this.#greeting;
-      this.#capabilities = readHandshakeResponse(packet, readGreeting(new Packet(this.#greeting, 0, length, length)));
+      const { length } = this.#host.greeting;
+      this.#capabilities = readHandshakeResponse(packet, readGreeting(new Packet(this.#host.greeting, 0, length, length)));
       return { bytes };
     }
     const { marker = 0 } = packet;
@@ -110,7 +98,7 @@ export class MysqlInterceptor implements Interceptor {
       if (lock === undefined) this.#queue.shift();
       else if (lock.previous?.endMs === undefined) return;
       this.#isSleeping = lock !== undefined;
-      this.#host.toMember(lock === undefined ? bytes : this.#encodeSleep(lock.untilMs, lock.call.label.name));
+      this.#host.toMember.insert(lock === undefined ? bytes : this.#encodeSleep(lock.untilMs, lock.call.label.name));
     }
   }
 

@@ -1,7 +1,7 @@
 // Reads the statements of a connection to MySQL or MariaDB.
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
-import type { DatabaseProtocol } from '../interceptor.ts';
+import type { DatabaseProtocol } from '../database-protocol.ts';
 import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
 import { describeSql } from '../sql-traits.ts';
 import {
@@ -46,7 +46,7 @@ export const mysql: DatabaseProtocol = {
   matches: (_request, greeting) => greeting.startsWith('\0\0\0', 1) && /^(?:\n\d|\xff)/.test(greeting.slice(4)),
   createDecoder: (sink) => new MysqlDecoder(sink),
   describe: describeSql,
-  createInterceptor: (host, greeting) => new MysqlInterceptor(host, greeting),
+  createInterceptor: (host) => new MysqlInterceptor(host),
 };
 
 class MysqlDecoder implements CallDecoder {

@@ -1,9 +1,8 @@
 // Runs a DO block of its own before a statement. The block raises the error or sleeps, and the caller gets only its error.
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
-import type { Interceptor, InterceptorHost, StatementEffect } from '../interceptor.ts';
+import type { DatabaseInterceptor, StatementHost, StatementEffect } from '../database-protocol.ts';
 import { MessageFramer } from '../message-framer.ts';
-import { StreamEditor } from '../stream-editor.ts';
 import { HEADER_BYTES, measureMessage, readName, readType, STARTUP_CODE } from './messages.ts';
 
 /** The name of the link's statement and portal. The unnamed ones may be in use. */
@@ -14,10 +13,8 @@ const PRELUDE = /^(?:\s*(?:begin|start|set)\b(?:[^;'$]|'[^']*')*;)*/i;
 /** A message whose response shows where the block's responses are. An 'own' message is one that the link has added or changed. */
 type Landmark = 'sync' | 'query' | 'close' | 'own-query' | 'own-close';
 
-export class PostgresInterceptor implements Interceptor {
-  readonly #host: InterceptorHost;
-  readonly #toMember = new StreamEditor();
-  readonly #toCaller = new StreamEditor();
+export class PostgresInterceptor implements DatabaseInterceptor {
+  readonly #host: StatementHost;
   readonly #landmarks = new RingQueue<Landmark>();
   #phase: 'startup' | 'negotiating' | 'started' = 'startup';
   /** The parameters of the last Bind. */
@@ -26,37 +23,28 @@ export class PostgresInterceptor implements Interceptor {
   #isSettled = true;
   readonly #requests = new MessageFramer({
     measure: (bytes, start) => measureMessage(bytes, start, this.#phase === 'started' ? 1 : 0),
-    onMessage: (_bytes, _start, _end, size) => this.#toMember.replace(size, (message) => this.#onRequest(message)),
+    onMessage: (_bytes, _start, _end, size) => this.#host.toMember.replace(size, (message) => this.#onRequest(message)),
   });
   readonly #responses = new MessageFramer({
     measure: (bytes, start) => measureMessage(bytes, start, 1),
     onMessage: (bytes, start, end, size) =>
-      this.#isOwnResponse(bytes, start, end) ? this.#toCaller.drop(size) : this.#toCaller.keep(size),
+      this.#isOwnResponse(bytes, start, end) ? this.#host.toCaller.drop(size) : this.#host.toCaller.keep(size),
   });
 
-  constructor(host: InterceptorHost) {
+  constructor(host: StatementHost) {
     this.#host = host;
   }
 
   fromCaller(bytes: Buffer): void {
-    this.#toMember.add(bytes);
     this.#requests.read(bytes);
-    this.#host.toMember(this.#toMember.take());
   }
 
   fromMember(bytes: Buffer): void {
     if (this.#phase === 'negotiating') {
       this.#phase = 'startup';
-      return this.#host.toCaller(bytes, true);
-    }
-    this.#toCaller.add(bytes);
-    this.#responses.read(bytes);
-    this.#host.toCaller(this.#toCaller.take(), this.#isSettled);
-  }
-
-  release(): void {
-    this.#host.toMember(this.#toMember.takeAll());
-    this.#host.toCaller(this.#toCaller.takeAll(), false);
+      this.#host.toCaller.keep(bytes.length);
+    } else this.#responses.read(bytes);
+    this.#host.decodeReplies(this.#isSettled);
   }
 
   #onRequest(message: Buffer): Buffer {

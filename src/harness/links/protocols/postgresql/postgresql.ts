@@ -1,6 +1,6 @@
 // Reads the statements of a PostgreSQL connection. Source: "Message Flow" in PostgreSQL's manual.
 
-import type { DatabaseProtocol } from '../interceptor.ts';
+import type { DatabaseProtocol } from '../database-protocol.ts';
 import { MessageFramer } from '../message-framer.ts';
 import { describeSql } from '../sql-traits.ts';
 import {

@@ -1,6 +1,6 @@
 // Sorts the commands of Redis by their flag `write`, which `ACL CAT write` lists.
 
-import type { StatementTraits } from '../interceptor.ts';
+import type { StatementTraits } from '../database-protocol.ts';
 import { cacheByText } from '../text-cache.ts';
 import type { CallLabel } from '../wire-protocol.ts';
 

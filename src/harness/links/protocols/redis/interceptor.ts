@@ -1,15 +1,14 @@
 // Replaces a command with an unknown one, and then its error. That keeps the order of a pipeline, and aborts a MULTI.
 
-import type { Interceptor, InterceptorHost } from '../interceptor.ts';
-import { StreamEditor } from '../stream-editor.ts';
+import type { DatabaseInterceptor, StatementHost } from '../database-protocol.ts';
 import { RespParser } from './resp-parser.ts';
 
 const UNKNOWN = 'windtunnel_read_only';
 const UNKNOWN_COMMAND = Buffer.from(`*1\r\n$${UNKNOWN.length}\r\n${UNKNOWN}\r\n`);
 const READ_ONLY = Buffer.from("-READONLY You can't write against a read only replica.\r\n");
 
-export function createRedisInterceptor(host: InterceptorHost): Interceptor {
-  const [toMember, toCaller] = [new StreamEditor(), new StreamEditor()];
+export function createRedisInterceptor(host: StatementHost): DatabaseInterceptor {
+  const { toMember, toCaller } = host;
   const onCommand = (command: Buffer): Buffer => {
     const call = host.decode(command);
     return call !== undefined && host.execute(call, command)?.action === 'read-only' ? UNKNOWN_COMMAND : command;
@@ -26,19 +25,10 @@ export function createRedisInterceptor(host: InterceptorHost): Interceptor {
       error.toLowerCase().includes(UNKNOWN) ? toCaller.replace(bytes, () => READ_ONLY) : toCaller.keep(bytes),
   });
   return {
-    fromCaller(bytes) {
-      toMember.add(bytes);
-      requests.read(bytes);
-      host.toMember(toMember.take());
-    },
+    fromCaller: (bytes) => requests.read(bytes),
     fromMember(bytes) {
-      toCaller.add(bytes);
       responses.read(bytes);
-      host.toCaller(toCaller.take(), true);
-    },
-    release() {
-      host.toMember(toMember.takeAll());
-      host.toCaller(toCaller.takeAll(), false);
+      host.decodeReplies(true);
     },
   };
 }

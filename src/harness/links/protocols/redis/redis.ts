@@ -2,7 +2,7 @@
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
 import { nameCommand } from '../../../../telemetry/literals.ts';
-import type { DatabaseProtocol } from '../interceptor.ts';
+import type { DatabaseProtocol } from '../database-protocol.ts';
 import { cacheByText } from '../text-cache.ts';
 import {
   type CallDecoder,

@@ -2,7 +2,8 @@
 
 import { HpackEncoder } from '../../../../runtime/http2/hpack-encoder.ts';
 import { FLAG, FRAME, PREFACE } from '../../../../runtime/http2/numbers.ts';
-import { encodeFrame, encodeHeaderFrames, NO_BYTES } from '../http2/frames.ts';
+import { encodeFrame, encodeHeaderFrames } from '../http2/frames.ts';
+import { NO_BYTES } from '../stream-editor.ts';
 
 /** A request of the caller, and the response of the member. Either may be empty. */
 export type RoundTrip = readonly [request: string, response: string];

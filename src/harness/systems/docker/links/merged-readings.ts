@@ -1,9 +1,8 @@
 // The traffic from one member to another passes two link containers: requests that of the receiver, and responses that of the sender.
 
 import { sum } from '../../../../runtime/sum.ts';
-import type { RecordedCall, RecordedCalls } from '../../../links/recorder/records.ts';
+import type { RecordedCall, RecordedCalls, RecordedStatement } from '../../../links/recorder/records.ts';
 import { type DirectionCounters, directionKey } from '../../../links/rule.ts';
-import type { RecordedStatement } from '../../../links/recorder/statements.ts';
 
 /** @param readings the counters of each link container, always in the same order */
 export function mergeCounters(readings: readonly (readonly DirectionCounters[])[]): DirectionCounters[] {
