@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../runtime/clock.ts';
-import type { ConnectionTap } from './recorder/call-observer.ts';
+import type { ConnectionTap } from './recorder/tap/call-observer.ts';
 import type { DirectionState, MutableCounters, MutableDeadCounters, Resettable } from './direction-state.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
 import { type Inlet, InterceptedConnection } from './faults/intercepted-connection.ts';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';
-import { readCpuMs } from './recorder/call-observer.ts';
+import { readCpuMs } from './recorder/tap/call-observer.ts';
 
 /** Totals of the thread that carries the traffic. */
 export interface LinkTimes {

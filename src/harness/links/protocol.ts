@@ -1,7 +1,7 @@
 // The protocol that controls links from another process or host: one JSON object per line, with responses in any order.
 
-import type { ObservationPlan } from './recorder/call-observer.ts';
-import type { PackedReport } from './recorder/packed-report.ts';
+import type { ObservationPlan } from './recorder/tap/call-observer.ts';
+import type { PackedReport } from './recorder/tap/packed-report.ts';
 import type { LinkPlan, SocksPlan } from './link-table.ts';
 import type { MemberChange } from './member-port.ts';
 import type { CallReading, RecordedCalls } from './recorder/records.ts';

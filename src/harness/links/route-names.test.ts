@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { CallTally } from './recorder/call-tally.ts';
+import { CallTally } from './recorder/tap/call-tally.ts';
 import { labelRequest } from './protocols/http-labels.ts';
 import { createPendingCall } from './protocols/wire-protocol.ts';
 import { RouteNames } from './route-names.ts';

@@ -1,6 +1,6 @@
 import { sum } from '../../runtime/sum.ts';
 import type { CallCounters } from './recorder/records.ts';
-import type { RequestRule, StatementRule } from './faults/request-rule.ts';
+import type { RequestRule, StatementRule } from './faults/call-rules.ts';
 
 /** The name that stands for all load generators in a `Direction`. Members use their IDs. */
 export const CLIENT = 'client';

@@ -6,7 +6,7 @@ import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { duration, matching, share } from '../../options/options.ts';
 import type { RouteCounters } from '../../links/recorder/records.ts';
-import { ROUTE_PATTERN } from '../../links/faults/request-rule.ts';
+import { ROUTE_PATTERN } from '../../links/faults/call-rules.ts';
 import type { RequestEffect } from '../../links/protocols/interceptor.ts';
 import type { Direction } from '../../links/rule.ts';
 import type { BegunFault, FaultContext } from '../fault-kind.ts';

@@ -7,7 +7,7 @@ import type { RequestHead } from '../protocols/http-labels.ts';
 import type { RequestEffect } from '../protocols/interceptor.ts';
 import { requestPath } from '../recorder/request-traits.ts';
 import type { LinkRule } from '../rule.ts';
-import { matchesRoute, type RequestRule, type StatementRule } from './request-rule.ts';
+import { matchesRoute, type RequestRule, type StatementRule } from './call-rules.ts';
 
 export class CallFaults {
   readonly #clock: Clock;

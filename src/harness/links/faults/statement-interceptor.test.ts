@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import { my, pg, resp, type RoundTrip } from '../protocols/testing/messages.ts';
 import { createHooks } from '../testing/lab.ts';
 import { InterceptedConnection } from './intercepted-connection.ts';
-import type { RequestRule } from './request-rule.ts';
+import type { RequestRule } from './call-rules.ts';
 
 const done = (tag: string): string => pg.message('C', `${tag}\0`);
 const query = (text: string, tag: string, state = 'I'): RoundTrip => [pg.query(text), done(tag) + pg.ready(state)];

@@ -9,7 +9,7 @@ import { FLAG, FRAME, PREFACE } from '../../../runtime/http2/numbers.ts';
 import { encodeFrame, encodeHeaderFrames } from '../protocols/http2/frames.ts';
 import { NO_BYTES } from '../protocols/stream-editor.ts';
 import { InterceptedConnection } from './intercepted-connection.ts';
-import type { RequestRule } from './request-rule.ts';
+import type { RequestRule } from './call-rules.ts';
 import { createHooks, UNAVAILABLE } from '../testing/lab.ts';
 
 type Side = 'fromCaller' | 'fromMember';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matchesRoute } from '../faults/request-rule.ts';
+import { matchesRoute } from '../faults/call-rules.ts';
 import { describeRoute, findIdempotencyKey, isWrite } from './request-traits.ts';
 import type { RequestHead } from '../protocols/http-labels.ts';
 

@@ -10,7 +10,7 @@ import { CallFaults } from '../faults/call-faults.ts';
 import { CallLog } from '../recorder/call-log.ts';
 import { CallRecorder } from '../recorder/call-recorder.ts';
 import { LinkTable } from '../link-table.ts';
-import type { RequestRule } from '../faults/request-rule.ts';
+import type { RequestRule } from '../faults/call-rules.ts';
 import type { RequestEffect } from '../protocols/interceptor.ts';
 
 export const CALLS = { from: 'api', to: 'pay' };

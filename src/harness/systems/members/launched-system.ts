@@ -5,7 +5,7 @@ import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { CallSource } from '../../links/call-report.ts';
-import type { ObservationPlan } from '../../links/recorder/call-observer.ts';
+import type { ObservationPlan } from '../../links/recorder/tap/call-observer.ts';
 import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
 import type { MemberChange } from '../../links/member-port.ts';
 import type { CallReading } from '../../links/recorder/records.ts';

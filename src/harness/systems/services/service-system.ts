@@ -2,7 +2,7 @@
 
 import { known } from '../../../runtime/assert.ts';
 import type { LinkGap } from '../../links/call-report.ts';
-import type { ObservationPlan } from '../../links/recorder/call-observer.ts';
+import type { ObservationPlan } from '../../links/recorder/tap/call-observer.ts';
 import { CLIENT } from '../../links/rule.ts';
 import type { LinkPlan } from '../../links/link-table.ts';
 import { command, type CommonDefinition, environment, type ForMember, type Member } from './options.ts';

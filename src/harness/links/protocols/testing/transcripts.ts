@@ -4,9 +4,9 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../../runtime/random.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { CallReport, ObservedCall } from '../../call-report.ts';
-import { CallTally } from '../../recorder/call-tally.ts';
-import { ConnectionCalls } from '../../recorder/connection-calls.ts';
-import { unpackReport } from '../../recorder/packed-report.ts';
+import { CallTally } from '../../recorder/tap/call-tally.ts';
+import { ConnectionCalls } from '../../recorder/tap/connection-calls.ts';
+import { unpackReport } from '../../recorder/tap/packed-report.ts';
 import type { UnreadReason } from '../wire-protocol.ts';
 import type { RoundTrip } from './messages.ts';
 

@@ -1,8 +1,8 @@
 // The form in which a report leaves the links' process. Single calls are rows of numbers, because writing thousands of objects as
 // JSON would hold up the traffic for milliseconds.
 
-import type { CallReport, CallTotals, ObservedCall } from '../call-report.ts';
-import type { PendingCall } from '../protocols/wire-protocol.ts';
+import type { CallReport, CallTotals, ObservedCall } from '../../call-report.ts';
+import type { PendingCall } from '../../protocols/wire-protocol.ts';
 import { type PackedUnreadTraffic, unpackUnreadTraffic } from './unread-tally.ts';
 
 /** Limit for the single calls in one report of one process. */

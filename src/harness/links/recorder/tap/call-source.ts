@@ -1,7 +1,7 @@
 // Joins the reports of the links' processes, on the clock of the run.
 
-import type { Clock } from '../../../runtime/clock.ts';
-import type { CallReport, CallSource } from '../call-report.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import type { CallReport, CallSource } from '../../call-report.ts';
 import { type PackedReport, unpackReport } from './packed-report.ts';
 
 /** @param processes a function for each process of links that takes its report. No two of them may carry the same edge. */

@@ -1,9 +1,9 @@
 // Counts the calls and connections of one process of links, from one report to the next.
 
-import type { CallTotals, Edge, EdgeTotals, ObservedConnection } from '../call-report.ts';
-import type { CallLabel, PendingCall, UnreadReason } from '../protocols/wire-protocol.ts';
-import { RouteNames } from '../route-names.ts';
-import { directionKey } from '../rule.ts';
+import type { CallTotals, Edge, EdgeTotals, ObservedConnection } from '../../call-report.ts';
+import type { CallLabel, PendingCall, UnreadReason } from '../../protocols/wire-protocol.ts';
+import { RouteNames } from '../../route-names.ts';
+import { directionKey } from '../../rule.ts';
 import { CallPacker, type PackedReport } from './packed-report.ts';
 import { UnreadTally } from './unread-tally.ts';
 

@@ -1,10 +1,10 @@
 // Reads the calls between members beside their traffic. A link only notes each chunk with its time, and forwards it. The chunks
 // are decoded later, some dozens at a time, which costs less than decoding each one with cold CPU caches.
 
-import type { Clock } from '../../../runtime/clock.ts';
-import type { Edge } from '../call-report.ts';
-import type { Sender } from '../protocols/wire-protocol.ts';
-import { directionKey } from '../rule.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import type { Edge } from '../../call-report.ts';
+import type { Sender } from '../../protocols/wire-protocol.ts';
+import { directionKey } from '../../rule.ts';
 import { CallTally } from './call-tally.ts';
 import { ConnectionCalls } from './connection-calls.ts';
 import type { PackedReport } from './packed-report.ts';

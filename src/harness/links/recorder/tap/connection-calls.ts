@@ -1,7 +1,7 @@
 // Recognises the protocol of one connection, runs its decoder, and gives the calls their times and transactions. If no
 // decoder can read the connection, its round trips and bytes are counted.
 
-import { detectProtocol, type FirstBytes } from '../protocols/detector.ts';
+import { detectProtocol, type FirstBytes } from '../../protocols/detector.ts';
 import {
   type CallDecoder,
   type CallLabel,
@@ -11,7 +11,7 @@ import {
   type Sender,
   StopReading,
   type UnreadReason,
-} from '../protocols/wire-protocol.ts';
+} from '../../protocols/wire-protocol.ts';
 import type { CallTally, TalliedConnection } from './call-tally.ts';
 
 const REMEDIES: Readonly<Record<UnreadReason, string>> = {

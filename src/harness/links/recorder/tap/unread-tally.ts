@@ -1,7 +1,7 @@
 // The reader of last resort. It adds up the round trips and bytes of an edge's unread connections, for each millisecond. So the
 // size of a report does not depend on the number of round trips.
 
-import type { Edge, UnreadTraffic } from '../call-report.ts';
+import type { Edge, UnreadTraffic } from '../../call-report.ts';
 
 const STEP_MS = 1;
 /** Limit for one edge in one report. Later traffic is added to the last step. */
