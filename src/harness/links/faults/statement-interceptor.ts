@@ -2,6 +2,7 @@
 
 import type { DatabaseProtocol } from '../protocols/database-protocol.ts';
 import type { Interceptor, InterceptorHost } from '../protocols/interceptor.ts';
+import { expectReadable } from '../protocols/wire-protocol.ts';
 import { type CallRecorder, markFault } from '../recorder/call-recorder.ts';
 import { CommitTracker } from '../recorder/commit-tracker.ts';
 import type { CallFaults } from './call-faults.ts';
@@ -14,6 +15,7 @@ export interface CallHooks {
 
 export function interceptStatements(database: DatabaseProtocol, host: InterceptorHost & CallHooks): Interceptor {
   const { clock, recorder, faults, toMember, toCaller, greeting } = host;
+  expectReadable(!toMember.isAhead);
   const [connection, tracker] = [faults.numberConnection(), new CommitTracker(clock)];
   const decoder = database.createDecoder(tracker);
   let [isChanged, isLost] = [false, false];

@@ -17,7 +17,7 @@ export function detectProtocol({ caller, member }: FirstBytes): KnownProtocol | 
   return undefined;
 }
 
-/** Whether the caller may have sent the start of a request. An interceptor of a database needs its first message whole. */
+/** Whether the caller may have sent the start of a request. A database is intercepted only if the first chunk shows it. */
 export function mayBeRequest({ caller }: FirstBytes): boolean {
   return WIRE_PROTOCOLS.some((each) => 'mayMatch' in each && each.mayMatch(caller));
 }

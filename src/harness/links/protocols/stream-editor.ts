@@ -31,9 +31,8 @@ export class StreamEditor {
     this.#keptBytes += size;
   }
 
-  /** Replaces the next message. If `edit` throws, the message stays as it is. */
+  /** Replaces the next message, which must not have passed ahead. If `edit` throws, the message stays as it is. */
   replace(size: number, edit: (message: Buffer) => Buffer | undefined): void {
-    expectReadable(!this.isAhead);
     this.#moveKept();
     let message: Buffer | undefined = this.#shift(size);
     try {
@@ -64,7 +63,7 @@ export class StreamEditor {
   /** Removes and returns the output, so that the messages of one chunk leave in one write. */
   take(): Buffer {
     this.#moveKept();
-    return join(this.#output.splice(0));
+    return this.#output.length > 1 ? Buffer.concat(this.#output.splice(0)) : (this.#output.pop() ?? NO_BYTES);
   }
 
   #moveKept(): void {
@@ -78,14 +77,10 @@ export class StreamEditor {
     for (let missing = size; missing > 0;) {
       const chunk = this.#chunks.shift() as Buffer;
       if (chunk.length > missing) this.#chunks.unshift(chunk.subarray(missing));
-      pieces.push(chunk.subarray(0, missing));
+      pieces.push(chunk.length > missing ? chunk.subarray(0, missing) : chunk);
       missing -= chunk.length;
     }
     this.#heldBytes -= size;
-    return join(pieces);
+    return pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces);
   }
-}
-
-function join(pieces: readonly Buffer[]): Buffer {
-  return pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? NO_BYTES);
 }

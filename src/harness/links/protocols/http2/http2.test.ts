@@ -13,7 +13,13 @@ const call = (id: number, method: string) =>
 const reply = (id: number, messages: number) =>
   respond(id, { ':status': '200' }) + h2.grpcMessage(id).repeat(messages) + respond(id, { 'grpc-status': '0' }, true);
 
+const LARGE = h2.createHeaderWriter()(1, { ':method': 'GET', ':path': '/', large: 'v'.repeat(20_000) }, true);
+
 testTranscripts({
+  'all frames of a header block count': {
+    trips: [h2.start, [LARGE, '']],
+    calls: [{ requestBytes: LARGE.length, error: 'closed' }],
+  },
   'streams end in any order': {
     trips: [
       ['', h2.start[1]],
