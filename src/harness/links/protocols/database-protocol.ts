@@ -39,6 +39,10 @@ export interface StatementHost extends Pick<InterceptorHost, 'clock' | 'toMember
 export type DatabaseInterceptor = Pick<Interceptor, 'fromCaller' | 'fromMember'>;
 
 export interface DatabaseProtocol extends WireProtocol {
+  /** The `protocol` of its calls. */
+  readonly name: string;
+  /** The effects that its interceptor carries out. */
+  readonly actions: readonly StatementEffect['action'][];
   describe(label: CallLabel): StatementTraits;
   createInterceptor(host: StatementHost): DatabaseInterceptor;
 }

@@ -1,3 +1,4 @@
+import { listDatabases } from '../../../links/protocols/registry.ts';
 import type { Failure } from '../failure.ts';
 import { maySpeak, whyNoCommits, whyNoOpenConnection, whyStatementsCut } from './obstacles.ts';
 
@@ -12,7 +13,7 @@ export const readOnly: Failure = {
   isOutage: true,
   failsByChance: true,
   imitates: () => 'a switchover, after which the old primary goes on as a replica',
-  appliesTo: (dependency, survey) => maySpeak(['postgresql', 'mysql', 'redis'], dependency, survey),
+  appliesTo: (dependency, survey) => maySpeak(listDatabases('read-only'), dependency, survey),
   whyLeftOut: (dependency, survey) => whyNoCommits(dependency, survey) ?? whyNoOpenConnection(dependency),
   whyUntested: whyStatementsCut,
   plan: ({ from, to }, { recoveryMs }) => ({

@@ -1,6 +1,7 @@
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
+import { listDatabases } from '../../../links/protocols/registry.ts';
 import { REMEDIES } from '../advice/remedies.ts';
 import { callsOn } from '../call-lists.ts';
 import type { Failure } from '../failure.ts';
@@ -27,7 +28,7 @@ export const tableLock: Failure = {
   isOutage: true,
   imitates: () => 'a migration that locks one table',
   remedyFor: (kind) => (EFFECTS_OF_WAITING.includes(kind) ? REMEDIES.lockTimeout : undefined),
-  appliesTo: (dependency, survey) => maySpeak(['postgresql', 'mysql'], dependency, survey),
+  appliesTo: (dependency, survey) => maySpeak(listDatabases('lock'), dependency, survey),
   whyLeftOut: (dependency, survey) =>
     chooseTable(dependency, survey) === undefined
       ? whyNoCalls(dependency, survey, 'no regular statements on a table were seen')

@@ -42,6 +42,8 @@ const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: R
 const LAST_PREPARED = 0xffff_ffff;
 
 export const mysql: DatabaseProtocol = {
+  name: 'mysql',
+  actions: ['read-only', 'lock'],
   // The first packet is short, and begins with the protocol's version 10 and the server's version, or is an error.
   matches: (_request, greeting) => greeting.startsWith('\0\0\0', 1) && /^(?:\n\d|\xff)/.test(greeting.slice(4)),
   createDecoder: (sink) => new MysqlDecoder(sink),

@@ -28,6 +28,8 @@ import { LABELS, PostgresSession } from './session.ts';
 const TLS_REMEDY = 'Connect with sslmode=disable in the test, or start PostgreSQL with ssl=off.';
 
 export const postgresql: DatabaseProtocol = {
+  name: 'postgresql',
+  actions: ['read-only', 'lock'],
   matches: (request, greeting) =>
     greeting === '' && request.startsWith('\0\0') && ['\0\x03\0', '\x04\xd2\x16'].includes(request.slice(4, 7)),
   createDecoder: (sink) => new PostgresDecoder(sink),

@@ -40,6 +40,8 @@ const describeCommand = cacheByText((name): Command => {
 });
 
 export const redis: DatabaseProtocol = {
+  name: 'redis',
+  actions: ['read-only'],
   matches: (request, greeting) => greeting === '' && /^(?:\*\d+\r\n\$|PING\r?\n)/i.test(request),
   createDecoder: (sink) => new RedisDecoder(sink),
   describe: describeRedisCommand,
