@@ -4,14 +4,15 @@ import { z } from 'zod';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { duration, matching, share } from '../../options/options.ts';
-import type { RouteCounters } from '../../links/requests/calls.ts';
-import { type RequestEffect, ROUTE_PATTERN } from '../../links/requests/request-rule.ts';
+import type { RouteCounters } from '../../links/recorder/records.ts';
+import { ROUTE_PATTERN } from '../../links/faults/call-rules.ts';
+import type { RequestEffect } from '../../links/protocols/interceptor.ts';
 import type { Direction } from '../../links/rule.ts';
 import type { BegunFault, FaultContext } from '../fault-kind.ts';
 import { type Evidence, evidence, remark } from '../proofs/evidence.ts';
 import { type DirectionReading, disturb, withRule } from './disturbance.ts';
 import { countStatements, riseByStatement } from './statement-fault.ts';
-import { settleRoutes } from '../../links/requests/settle-routes.ts';
+import { settleRoutes } from '../../links/recorder/settle-routes.ts';
 import { RouteNames } from '../../links/route-names.ts';
 
 const ROUTE = "a method, a path or both, such as 'POST', '/orders/*' or 'POST /orders/{id}/pay', without a query";

@@ -1,13 +1,17 @@
+import type { DatabaseProtocol, StatementEffect } from './database-protocol.ts';
 import { http1 } from './http1/http1.ts';
 import { http2 } from './http2/http2.ts';
-import type { DatabaseProtocol } from './interceptor.ts';
+import type { RequestProtocol } from './interceptor.ts';
 import { mysql } from './mysql/mysql.ts';
 import { postgresql } from './postgresql/postgresql.ts';
 import { redis } from './redis/redis.ts';
-import type { WireProtocol } from './wire-protocol.ts';
 
-/** The protocols on whose statements faults act. */
-export const DATABASE_PROTOCOLS: readonly DatabaseProtocol[] = [postgresql, mysql, redis];
+export type KnownProtocol = DatabaseProtocol | RequestProtocol;
 
 /** The protocols whose calls links read. The first one that matches a connection gets it. */
-export const WIRE_PROTOCOLS: readonly WireProtocol[] = [...DATABASE_PROTOCOLS, http2, http1];
+export const WIRE_PROTOCOLS: readonly KnownProtocol[] = [postgresql, mysql, redis, http2, http1];
+
+/** Returns the names of the databases on which links can carry out this action. */
+export function listDatabases(action: StatementEffect['action']): string[] {
+  return WIRE_PROTOCOLS.flatMap((each) => ('actions' in each && each.actions.includes(action) ? [each.name] : []));
+}

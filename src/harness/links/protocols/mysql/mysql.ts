@@ -1,7 +1,7 @@
 // Reads the statements of a connection to MySQL or MariaDB.
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
-import type { DatabaseProtocol } from '../interceptor.ts';
+import type { DatabaseProtocol } from '../database-protocol.ts';
 import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
 import { describeSql } from '../sql-traits.ts';
 import {
@@ -42,11 +42,13 @@ const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: R
 const LAST_PREPARED = 0xffff_ffff;
 
 export const mysql: DatabaseProtocol = {
+  name: 'mysql',
+  actions: ['read-only', 'lock'],
   // The first packet is short, and begins with the protocol's version 10 and the server's version, or is an error.
   matches: (_request, greeting) => greeting.startsWith('\0\0\0', 1) && /^(?:\n\d|\xff)/.test(greeting.slice(4)),
   createDecoder: (sink) => new MysqlDecoder(sink),
   describe: describeSql,
-  createInterceptor: (host, greeting) => new MysqlInterceptor(host, greeting),
+  createInterceptor: (host) => new MysqlInterceptor(host),
 };
 
 class MysqlDecoder implements CallDecoder {

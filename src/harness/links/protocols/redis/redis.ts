@@ -2,7 +2,7 @@
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
 import { nameCommand } from '../../../../telemetry/literals.ts';
-import type { DatabaseProtocol } from '../interceptor.ts';
+import type { DatabaseProtocol } from '../database-protocol.ts';
 import { cacheByText } from '../text-cache.ts';
 import {
   type CallDecoder,
@@ -40,6 +40,8 @@ const describeCommand = cacheByText((name): Command => {
 });
 
 export const redis: DatabaseProtocol = {
+  name: 'redis',
+  actions: ['read-only'],
   matches: (request, greeting) => greeting === '' && /^(?:\*\d+\r\n\$|PING\r?\n)/i.test(request),
   createDecoder: (sink) => new RedisDecoder(sink),
   describe: describeRedisCommand,
