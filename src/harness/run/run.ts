@@ -6,7 +6,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import { startObservers } from './observers/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
-import { checkRun } from './steps/check.ts';
+import { checkRun } from './steps/read-back.ts';
 import { computeFigures } from './steps/compute.ts';
 import { decideRun } from './steps/decide.ts';
 import { launchRun } from './steps/launch.ts';

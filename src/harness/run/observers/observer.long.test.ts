@@ -6,7 +6,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { loadScenarioFile } from '../../scenario/discover.ts';
 import { httpServer } from '../../workloads/testing/servers.ts';
-import { checkRun } from '../steps/check.ts';
+import { checkRun } from '../steps/read-back.ts';
 import { computeFigures } from '../steps/compute.ts';
 import { decideRun } from '../steps/decide.ts';
 import { launchRun } from '../steps/launch.ts';

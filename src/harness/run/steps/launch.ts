@@ -18,7 +18,7 @@ import type { Part } from '../../systems/parts.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import { SystemWatch } from '../../systems/watch.ts';
-import { findLinkNeed } from '../observers/links/link-need.ts';
+import { findLinkNeed } from '../link-need.ts';
 import type { Observer, ObserverSettings } from '../observers/observer.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import type { LaunchedRun, StartedSystem } from '../run-state.ts';

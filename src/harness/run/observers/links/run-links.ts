@@ -10,7 +10,7 @@ import { type LaunchedRun, isWhole, type MeasuredRun } from '../../run-state.ts'
 import type { LoadWatch, Observation, Observer } from '../observer.ts';
 import { countCalls } from './count-calls.ts';
 import { LinkMeter } from './link-meter.ts';
-import { recordLinkUse } from './link-need.ts';
+import { recordLinkUse } from '../../link-need.ts';
 import { readLinkResults } from './link-results.ts';
 import { RunCalls } from './run-calls.ts';
 

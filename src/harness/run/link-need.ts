@@ -1,10 +1,10 @@
 // Decides whether a scenario needs links for more than reading calls, and records their use.
 
-import { isBuiltIn } from '../../../faults/kinds/registry.ts';
-import type { ScenarioCalls } from '../../../result/parts/calls.ts';
-import type { LinkCost, LinkUse } from '../../../result/parts/links.ts';
-import { needsLinks, type ValidScenario } from '../../../scenario/valid-scenario.ts';
-import type { RunningSystem } from '../../../systems/running-system.ts';
+import { isBuiltIn } from '../faults/kinds/registry.ts';
+import type { ScenarioCalls } from '../result/parts/calls.ts';
+import type { LinkCost, LinkUse } from '../result/parts/links.ts';
+import { needsLinks, type ValidScenario } from '../scenario/valid-scenario.ts';
+import type { RunningSystem } from '../systems/running-system.ts';
 
 /** Returns the option that keeps the links even if no calls are read. */
 export function findLinkNeed({ faults, nemesis, recordDetails, system }: ValidScenario): LinkUse['keptFor'] {
