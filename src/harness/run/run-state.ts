@@ -30,11 +30,10 @@ export interface MeasuredRun extends LaunchedRun {
   readonly measured: Measured;
 }
 
-export interface CheckedRun extends MeasuredRun {
+export interface StoppedRun extends MeasuredRun {
   /** `problem` says why there are no files. */
   readonly histories: Histories & { readonly problem?: string };
-  /** Paths of the history files, relative to the folder of run.json. */
-  readonly historyFiles: readonly string[];
+  /** The findings of `verify`, and of the assertions in `teardown`. */
   readonly checks: CheckResult[];
   readonly teardownProblem: string | undefined;
   readonly notes: readonly string[];

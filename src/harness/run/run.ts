@@ -6,7 +6,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import { startObservers } from './observers/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
-import { checkRun } from './steps/read-back.ts';
+import { readBackAndStop } from './steps/read-back.ts';
 import { computeFigures } from './steps/compute.ts';
 import { decideRun } from './steps/decide.ts';
 import { launchRun } from './steps/launch.ts';
@@ -24,7 +24,7 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
 
   const launched = await launchRun(scenario, options, observers, cleanup);
   const measured = await loadAndBreak(launched, observers);
-  const checked = await checkRun(measured, observers);
-  const computed = await computeFigures(checked, observers);
+  const stopped = await readBackAndStop(measured, observers);
+  const computed = await computeFigures(stopped, observers);
   return await decideRun(computed);
 }

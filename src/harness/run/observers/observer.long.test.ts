@@ -6,7 +6,7 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import { loadScenarioFile } from '../../scenario/discover.ts';
 import { httpServer } from '../../workloads/testing/servers.ts';
-import { checkRun } from '../steps/read-back.ts';
+import { readBackAndStop } from '../steps/read-back.ts';
 import { computeFigures } from '../steps/compute.ts';
 import { decideRun } from '../steps/decide.ts';
 import { launchRun } from '../steps/launch.ts';
@@ -49,7 +49,7 @@ test("the steps call observers between the scenario's hooks, and keep their part
   const options = { folder, seed: 1, clock: systemClock, signal, onStep() {}, onProgress() {} };
 
   const measured = await loadAndBreak(await launchRun(scenario, options, observers, cleanup), observers);
-  const result = await decideRun(await computeFigures(await checkRun(measured, observers), observers));
+  const result = await decideRun(await computeFigures(await readBackAndStop(measured, observers), observers));
 
   expect(events.join(' ')).toBe(
     'a.attach b.attach /setup /load a.ended b.ended b.end a.end a.collect b.collect /verify a.probe b.probe /teardown',

@@ -11,7 +11,7 @@ import type { RunTimes } from '../../observe/resources/member-resources.ts';
 import type { Phase } from '../../result/fields.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { LaunchContext } from '../../systems/system-kind.ts';
-import type { LaunchedRun, MeasuredRun, CheckedRun } from '../run-state.ts';
+import type { LaunchedRun, MeasuredRun, StoppedRun } from '../run-state.ts';
 import type { ResultParts } from '../scenario-result.ts';
 
 /** The run calls the methods in the order in which they stand here. */
@@ -26,7 +26,7 @@ export interface Observer {
   /** The data has been read back and verified, so an observer may send requests. `teardown` follows. */
   probe?(run: MeasuredRun): Promise<void>;
   /** The system has stopped. @param earlier the evidence of the observers before this one */
-  finish?(run: CheckedRun, earlier: ObservedEvidence): Promise<Observation> | Observation;
+  finish?(run: StoppedRun, earlier: ObservedEvidence): Promise<Observation> | Observation;
 }
 
 /** The settings with which members and generators start. */

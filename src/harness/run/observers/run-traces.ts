@@ -34,7 +34,7 @@ import { RoundTrips } from '../../observe/traces/round-trips.ts';
 import type { EndedOperation } from '../../observe/traces/selection.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
 import { SpanSources, generatorSource, otlpSource } from '../../observe/traces/span-sources.ts';
-import type { LaunchedRun, MeasuredRun, CheckedRun } from '../run-state.ts';
+import type { LaunchedRun, MeasuredRun, StoppedRun } from '../run-state.ts';
 import type { LoadWatch, Observation, ObservedEvidence, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
 import { SpanLog } from '../../observe/findings/span-log.ts';
@@ -184,7 +184,7 @@ export class RunTraces implements Observer {
     await this.#gather(measured.recorder.statistics(), options.signal.aborted).catch(this.#noteFailure);
   }
 
-  async finish(run: CheckedRun, { calls }: ObservedEvidence): Promise<Observation> {
+  async finish(run: StoppedRun, { calls }: ObservedEvidence): Promise<Observation> {
     const kept = await this.#keep(run, calls).catch(this.#noteFailure);
     const ofMembers = run.system.events.filter((event) => event.type === 'traces');
     const counts = [...(await this.#sent()), ...run.histories.traces, ...ofMembers];

@@ -1,16 +1,23 @@
-// The fifth step of a run: judges the thresholds and the instrument, builds the result, and looks for causes.
+// The fifth step of a run: checks the histories, judges the thresholds and the instrument, and looks for causes.
 
 import { relative } from 'node:path';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { checkHistories, checkInvariants, uncheckedHistories } from '../../check/check-histories.ts';
+import { writeViolations } from '../../check/output/violation-files.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { agentProblems, withCauses } from '../../load/generators/agents/agents.ts';
 import { scriptNotes } from '../../load/statistics/thresholds/script-result.ts';
 import { withDiagnosis } from '../../observe/findings/diagnose.ts';
 import { SpanLog } from '../../observe/findings/span-log.ts';
-import type { ScenarioResult } from '../../result/schema.ts';
+import type { CheckResult, ScenarioResult } from '../../result/schema.ts';
 import { withoutTokens } from '../../result/storage/secrets.ts';
 import { handleScriptSummary } from '../../scenario/discover.ts';
-import { resultOf } from '../scenario-result.ts';
+import { type ValidScenario, isChecked } from '../../scenario/valid-scenario.ts';
+import { SystemWatch } from '../../systems/watch.ts';
+import { resultOf, withFault } from '../scenario-result.ts';
 import type { ComputedRun } from './compute.ts';
+
+const CHECK_TIME_LIMIT_MS = 60_000;
 
 export async function decideRun(run: ComputedRun): Promise<ScenarioResult> {
   const { scenario, options, system, generators, measured, observations, evidence } = run;
@@ -31,7 +38,9 @@ export async function decideRun(run: ComputedRun): Promise<ScenarioResult> {
 }
 
 async function judge(run: ComputedRun): Promise<ScenarioResult> {
-  const { scenario, options, system, watch, agents, generators, measured, checks, historyFiles } = run;
+  const { scenario, options, system, watch, agents, generators, measured } = run;
+  options.onStep('checking the history', 'checking');
+  const historyFiles = run.histories.files.map((path) => relative(options.folder, path));
   const failures = [...(await withCauses(generators.failures, agents)), ...watch.diskFailures];
   measured.invalid.push(...failures, ...agentProblems(agents));
   // A failed teardown fails the run, but does not make its measurements invalid.
@@ -42,7 +51,7 @@ async function judge(run: ComputedRun): Promise<ScenarioResult> {
     seed: options.seed,
     members: system.members.map(({ id }) => id),
     watch,
-    checks,
+    checks: [...(await checkAnswers(run, historyFiles)), ...run.checks],
     casualties: findMemberFailures(system.events, measured.faults, measured.startedWallMs).casualties,
     interrupted: options.signal.aborted,
     ...(agents.length > 0 && { instrument: { ...measured.instrument, agents: agents.map(({ result }) => result) } }),
@@ -62,4 +71,29 @@ async function summariseScript(
   const summary = result.script?.summary && withoutTokens(result).script?.summary;
   if (summary === undefined || print === undefined) return [];
   return handleScriptSummary(scenario, { summary, scenario, setup: generators.hooks.setupResult, print });
+}
+
+async function checkAnswers(run: ComputedRun, historyFiles: readonly string[]): Promise<CheckResult[]> {
+  const { scenario, options, system, measured } = run;
+  const { files, complete, problem } = run.histories;
+  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS } = options;
+  const [diskFailure] = new SystemWatch(system.events).diskFailures;
+  if (diskFailure !== undefined) return uncheckedHistories(files, diskFailure);
+  // Do not check an incomplete history: a missing write would make a correct read look like a violation.
+  const answers = complete
+    ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
+        uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),
+      )
+    : uncheckedHistories(
+        problem === undefined ? files : checkedKinds(scenario),
+        problem ?? 'a generator failed, so its history may lack operations',
+      );
+  return writeViolations(
+    [...answers, ...checkInvariants(system, clock)].map((check) => withFault(check, measured.faults)),
+    { folder, scenario: scenario.name, seed, historyFiles },
+  );
+}
+
+function checkedKinds({ loads }: ValidScenario): string[] {
+  return [...new Set(Object.values(loads).flatMap(({ workload }) => (isChecked(workload) ? [workload.kind] : [])))];
 }

@@ -1,12 +1,10 @@
 // The second step of a run: applies the load and the faults on one clock, and returns what was measured.
 
+import { createCleanup } from '../../../runtime/clean-up.ts';
 import { every } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
-import { hasScriptStopped } from '../../load/statistics/thresholds/script-result.ts';
-import { hasExecutor } from '../../workloads/executors/executor-kind.ts';
-import { rampingArrivalRate } from '../../workloads/executors/ramping-arrival-rate.ts';
-import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
+import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../../faults/scheduling/schedule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../../load/generators/generator-verdict.ts';
 import type { GenerateReport } from '../../load/generators/generators.ts';
@@ -14,33 +12,36 @@ import { saturationOf } from '../../load/generators/saturation.ts';
 import { ScheduledWarmUp } from '../../load/generators/scheduled-warm-up.ts';
 import { ResponseMedians } from '../../load/generators/steadiness.ts';
 import { droppedProblems, findShortfalls, unfinishedProblems } from '../../load/statistics/arrivals/dropped-arrivals.ts';
-import { faultFigures } from '../../load/statistics/faults/fault-figures.ts';
-import { defaultLimits } from '../../load/users/instrument.ts';
-import { LoadTimes } from '../../load/statistics/load-times.ts';
-import { NetworkRecorder } from '../../load/statistics/requests/network-recorder.ts';
-import { judgedBy } from '../../load/statistics/figures/operation-figures.ts';
-import { Recorder } from '../../load/statistics/recorder.ts';
-import { RequestTimeline } from '../../load/statistics/timelines/request-timeline.ts';
 import { StepRecorder } from '../../load/statistics/arrivals/step-recorder.ts';
 import { SubjectRecorder } from '../../load/statistics/failures/subject-recorder.ts';
+import { faultFigures } from '../../load/statistics/faults/fault-figures.ts';
+import { judgedBy } from '../../load/statistics/figures/operation-figures.ts';
+import { LoadTimes } from '../../load/statistics/load-times.ts';
+import { Recorder } from '../../load/statistics/recorder.ts';
+import { NetworkRecorder } from '../../load/statistics/requests/network-recorder.ts';
 import { TagFilters } from '../../load/statistics/tags/tag-filters.ts';
+import { hasScriptStopped } from '../../load/statistics/thresholds/script-result.ts';
 import { allThresholds, LiveThresholds } from '../../load/statistics/thresholds/threshold-verdicts.ts';
+import { RequestTimeline } from '../../load/statistics/timelines/request-timeline.ts';
 import { UserCounts } from '../../load/statistics/timelines/user-counts.ts';
+import { defaultLimits } from '../../load/users/instrument.ts';
 import { RunMetrics, withFirstScrapes } from '../../observe/metrics/run-metrics.ts';
+import { describeUnproven } from '../../result/evidence.ts';
 import type { ScenarioResult, Second, SkippedFault } from '../../result/schema.ts';
-import { type Measured, provisionalResult } from '../scenario-result.ts';
 import { faultsOf } from '../../scenario/nemesis.ts';
 import { phaseOfOperation, PhaseTracker } from '../../scenario/phases.ts';
 import { rateStepsOf } from '../../scenario/rate-steps.ts';
 import { impossibleOn } from '../../scenario/system-consistency.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../../scenario/valid-scenario.ts';
-import { SystemWatch } from '../../systems/watch.ts';
 import { factsOf } from '../../systems/registry.ts';
+import { SystemWatch } from '../../systems/watch.ts';
+import { hasExecutor } from '../../workloads/executors/executor-kind.ts';
+import { rampingArrivalRate } from '../../workloads/executors/ramping-arrival-rate.ts';
 import { workloadKind } from '../../workloads/registry.ts';
-import { describeUnproven } from '../../result/evidence.ts';
-import type { LaunchedRun, MeasuredRun } from '../run-state.ts';
 import type { LoadWatch, WatchedLoad, Observer } from '../observers/observer.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
+import type { LaunchedRun, MeasuredRun } from '../run-state.ts';
+import { type Measured, provisionalResult } from '../scenario-result.ts';
 
 const PROGRESS_EVERY_MS = 100;
 
@@ -48,8 +49,9 @@ const PROGRESS_EVERY_MS = 100;
 export async function loadAndBreak(run: LaunchedRun, observers: readonly Observer[]): Promise<MeasuredRun> {
   const metrics = await withFirstScrapes(run.metrics, run.options.clock);
   const watches: LoadWatch[] = [];
-  for (const observer of observers) watches.push((await observer.watch?.(run, () => measurement.elapsedMs)) ?? {});
-  const measurement: Measurement = new Measurement({ ...run, metrics }, watches);
+  let measurement: Measurement | undefined;
+  for (const observer of observers) watches.push((await observer.watch?.(run, () => measurement?.elapsedMs ?? 0)) ?? {});
+  measurement = new Measurement({ ...run, metrics }, watches);
   return { ...run, measured: await measurement.run() };
 }
 
@@ -141,7 +143,8 @@ class Measurement {
       metrics: this.#metrics,
       phase: () => this.#tracker.phaseAt(this.elapsedMs),
     };
-    await using ends = new AsyncDisposableStack();
+    // If the load throws, an error of these steps must not replace its error.
+    await using ends = createCleanup();
     ends.defer(() => this.#metrics.stop());
     for (const watch of this.#watches) {
       watch.begin?.(watched);
@@ -151,7 +154,9 @@ class Measurement {
     onMetrics?.((accept) => this.#metrics.expose(accept));
     this.#report();
     ends.defer(every(clock, PROGRESS_EVERY_MS, () => this.#report()));
-    return this.#measured(...(await this.#together(this.#generate(), this.#disturb())));
+    const measured = this.#measured(...(await this.#together(this.#generate(), this.#disturb())));
+    await ends.disposeAsync();
+    return measured;
   }
 
   /**

@@ -1,19 +1,13 @@
-// The third step of a run: reads everything back, stops the system, and gives the histories to the checkers.
+// The third step of a run: reads everything back, runs the scenario's last hooks, and stops the system.
 
-import { relative } from 'node:path';
 import { sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { checkHistories, checkInvariants, uncheckedHistories } from '../../check/check-histories.ts';
-import { writeViolations } from '../../check/output/violation-files.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { unexcusedMemberFailures } from '../../result/evidence.ts';
 import type { CheckResult } from '../../result/parts/judgements.ts';
-import { type ValidScenario, isChecked } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';
-import { SystemWatch } from '../../systems/watch.ts';
 import type { Observer } from '../observers/observer.ts';
-import { isWhole, type MeasuredRun, type CheckedRun } from '../run-state.ts';
-import { withFault } from '../scenario-result.ts';
+import { isWhole, type MeasuredRun, type StoppedRun } from '../run-state.ts';
 import { knownMembers } from './known-members.ts';
 import { countSuccesses, toChecks, verifyRules } from './verification.ts';
 
@@ -21,9 +15,8 @@ import { countSuccesses, toChecks, verifyRules } from './verification.ts';
 const FINAL_TIMEOUT_MS = 30_000;
 /** Shorter timeout for the final reads, used if all members have exited and will not restart. */
 const HOPELESS_TIMEOUT_MS = 1_000;
-const CHECK_TIME_LIMIT_MS = 60_000;
 
-export async function checkRun(run: MeasuredRun, observers: readonly Observer[]): Promise<CheckedRun> {
+export async function readBackAndStop(run: MeasuredRun, observers: readonly Observer[]): Promise<StoppedRun> {
   const { scenario, options, system, generators } = run;
   await Promise.all(observers.map(async (observer) => observer.collect?.(run)));
   const notes = isWhole(run) ? await readBack(run) : [];
@@ -31,7 +24,7 @@ export async function checkRun(run: MeasuredRun, observers: readonly Observer[])
   for (const observer of observers) await observer.probe?.(run);
   const { checks: asserted, teardownProblem } = await tearDown(run);
   options.onStep('completing the history', 'completing-history');
-  const histories = await generators.close().catch((error: unknown): CheckedRun['histories'] => ({
+  const histories = await generators.close().catch((error: unknown): StoppedRun['histories'] => ({
     files: [],
     complete: false,
     traces: [],
@@ -39,10 +32,7 @@ export async function checkRun(run: MeasuredRun, observers: readonly Observer[])
   }));
   if (factsOf(scenario.system).isLaunched) options.onStep('stopping the system', 'stopping');
   await system.stop();
-  options.onStep('checking the history', 'checking');
-  const historyFiles = histories.files.map((path) => relative(options.folder, path));
-  const checks = [...(await checkAnswers(run, histories, historyFiles)), ...verified, ...asserted];
-  return { ...run, histories, historyFiles, checks, teardownProblem, notes };
+  return { ...run, histories, checks: [...verified, ...asserted], teardownProblem, notes };
 }
 
 /** Makes the final reads, and returns notes. A read that fails without an explanation makes the measurement invalid. */
@@ -83,37 +73,10 @@ async function verify({ scenario: { hooks, recoveryMs }, options, generators, me
   });
 }
 
-async function tearDown(run: MeasuredRun): Promise<Pick<CheckedRun, 'checks' | 'teardownProblem'>> {
+async function tearDown(run: MeasuredRun): Promise<Pick<StoppedRun, 'checks' | 'teardownProblem'>> {
   if (run.scenario.hooks?.teardown === true) run.options.onStep('teardown', 'tearing-down');
   const { rules = [], problem } = await run.generators.hooks.tearDown();
   if (isWhole(run)) return { checks: toChecks('teardown', rules), teardownProblem: problem };
   // After Ctrl-C or a failed generator, the load has not done what an assertion may expect.
   return { checks: [], teardownProblem: rules[0] === undefined ? problem : `teardown failed: ${rules[0].message}` };
-}
-
-async function checkAnswers(
-  { scenario, options, system, measured }: MeasuredRun,
-  { files, complete, problem }: CheckedRun['histories'],
-  historyFiles: readonly string[],
-): Promise<CheckResult[]> {
-  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS } = options;
-  const [diskFailure] = new SystemWatch(system.events).diskFailures;
-  if (diskFailure !== undefined) return uncheckedHistories(files, diskFailure);
-  // Do not check an incomplete history: a missing write would make a correct read look like a violation.
-  const answers = complete
-    ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
-        uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),
-      )
-    : uncheckedHistories(
-        problem === undefined ? files : checkedKinds(scenario),
-        problem ?? 'a generator failed, so its history may lack operations',
-      );
-  return writeViolations(
-    [...answers, ...checkInvariants(system, clock)].map((check) => withFault(check, measured.faults)),
-    { folder, scenario: scenario.name, seed, historyFiles },
-  );
-}
-
-function checkedKinds({ loads }: ValidScenario): string[] {
-  return [...new Set(Object.values(loads).flatMap(({ workload }) => (isChecked(workload) ? [workload.kind] : [])))];
 }

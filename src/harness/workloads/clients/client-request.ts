@@ -22,36 +22,43 @@ import { StreamTimes } from './stream-times.ts';
 
 const STREAM_TIMEOUT_MS = 120_000;
 
-export class ClientRequest {
+export class ClientRequest implements HopOptions {
   readonly options: StreamOptions;
   readonly name: string | undefined;
-  readonly stream: EventStream | undefined;
+  readonly timeout: HopOptions['timeout'];
+  readonly maxAnswerBytes: number;
+  readonly follows: boolean;
+  stream: EventStream | undefined = undefined;
   readonly #shared: SharedHttp;
   readonly #use: ClientUse;
   readonly #first: RequestTarget;
   readonly #measures: Measures | undefined;
-  readonly #hopOptions: HopOptions;
   readonly #maxRedirects: number;
-  readonly #startMs: number;
+  #startMs = Number.NaN;
   #chain: RedirectChain | undefined = undefined;
   #missingValue: string | undefined = undefined;
 
-  /** The request's time begins now. */
   constructor(shared: SharedHttp, use: ClientUse, first: RequestTarget, options: StreamOptions, isStream: boolean) {
-    const { clock, clients, measures } = shared.context;
+    const { clients, measures } = shared.context;
     this.#shared = shared;
     this.#use = use;
     this.#first = first;
     this.options = options;
     this.#measures = withTags(measures, options.tags);
-    const name = (this.name = nameIn(options) ?? (use.isFlow ? nameOf(shared, first, options) : undefined));
+    this.name = nameIn(options) ?? (use.isFlow ? nameOf(shared, first, options) : undefined);
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MAX_REDIRECTS : 0 } = options;
-    const ownTimeout = options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined);
-    const timeout = use.chooseTimeout('http', ownTimeout, clients?.http?.timeoutMs);
-    const times = isStream ? new StreamTimes(this.#measures, use.load, name ?? first.method, clock) : undefined;
-    this.stream = times && new EventStream(options, times, maxAnswerBytes);
-    this.#hopOptions = { name, timeout, maxAnswerBytes, follows: redirects > 0, stream: this.stream };
+    const timeout = options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined);
+    this.timeout = use.chooseTimeout('http', timeout, clients?.http?.timeoutMs);
+    this.maxAnswerBytes = maxAnswerBytes;
     this.#maxRedirects = redirects;
+    this.follows = redirects > 0;
+  }
+
+  /** Starts the request's time. */
+  begin(isStream: boolean): void {
+    const { clock } = this.#shared.context;
+    const times = isStream ? new StreamTimes(this.#measures, this.#use.load, this.name ?? this.#first.method, clock) : undefined;
+    this.stream = times && new EventStream(this.options, times, this.maxAnswerBytes);
     this.#startMs = clock.now();
   }
 
@@ -66,7 +73,7 @@ export class ClientRequest {
 
   sendHop(connections: HttpConnections, outgoing: Outgoing): Hop {
     if (this.#chain === undefined) this.#missingValue = outgoing.findMissingValue();
-    const hop = new Hop(this.#shared, connections, outgoing, this.#hopOptions);
+    const hop = new Hop(this.#shared, connections, outgoing, this);
     this.#use.underWay.add(hop);
     return hop;
   }

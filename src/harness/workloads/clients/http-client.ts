@@ -159,10 +159,11 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
     const grant = session?.takeGrant();
     const options = (grant && session?.authorize(ownOptions, grant)) ?? ownOptions;
     const first = this.#firstTarget(method, given, options, isStream);
+    const request = new ClientRequest(this.#shared, this.#use, first, options, isStream);
     const { awaitTurn } = this.#shared.context;
     if (awaitTurn !== undefined) await awaitTurn();
 
-    const request = new ClientRequest(this.#shared, this.#use, first, options, isStream);
+    request.begin(isStream);
     let hop: Hop;
     let answer: Answer | undefined;
     do {

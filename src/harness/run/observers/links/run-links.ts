@@ -42,9 +42,8 @@ export class RunLinks implements Observer {
       },
       end: async () => {
         cancel?.();
-        this.#links = await readLinkResults(system, this.routeNames);
         meter?.setBaseline(false);
-        await calls?.endLoad(scenario.countCalls);
+        this.#links = await readLinkResults(system, this.routeNames).finally(() => calls?.endLoad(scenario.countCalls));
       },
     };
   }
