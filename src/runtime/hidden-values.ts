@@ -196,7 +196,7 @@ export function secretsOfRequest(url: string, headers: Readonly<Record<string, u
   return found;
 }
 
-function decoded(text: string): string {
+export function decoded(text: string): string {
   return attempt(() => decodeURIComponent(text.replaceAll('+', ' '))) ?? text;
 }
 

@@ -6,3 +6,7 @@ export function sum<Item>(items: Iterable<Item>, valueOf: (item: Item) => number
   for (const item of items) total += valueOf(item);
   return total;
 }
+
+export function meanOf(numbers: readonly number[]): number {
+  return sum(numbers) / numbers.length;
+}

@@ -11,12 +11,12 @@ import {
   isDisturbed,
   isOperation,
   isUnanswered,
-  lengthOf,
   type Silence,
   type Silences,
   type Subject,
   tally,
 } from '../result/parts/subjects.ts';
+import { lengthOf } from '../../runtime/intervals.ts';
 import type { LoadResult, ScenarioResult } from '../result/schema.ts';
 import { wasBlockedDuring } from './lateness.ts';
 import { allowsAll, baselineLimit, isInsideOperation, isNamed, type Limit, limitsOn, withoutJudged } from './limits.ts';

@@ -1,11 +1,11 @@
 // Generates the options with which a request checks what the recording showed: its status, and where it was redirected.
 
 import { withoutIds } from '../../workloads/clients/request-parts.ts';
-import { attempt } from '../../../runtime/attempt.ts';
 import { quote } from '../source/scenario-source.ts';
 import type { Field } from '../source/literals.ts';
 import { type Entry, isRedirect, type Visit } from './recording.ts';
 import type { Values } from './values.ts';
+import { decoded } from '../../../runtime/hidden-values.ts';
 
 export function expectationsOf({ url, chain }: Visit, values: Values): Field[] {
   const last = chain.at(-1) as Entry;
@@ -34,8 +34,4 @@ function patternOf(url: URL, origin: string, values: Values): string {
       : pair;
   });
   return (url.origin === origin ? '' : url.origin) + maskPath(url.pathname, '*', values) + query;
-}
-
-function decoded(part: string): string {
-  return attempt(() => decodeURIComponent(part.replaceAll('+', ' '))) ?? part;
 }

@@ -5,7 +5,8 @@ import type { OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import { costOf, type Evidence, isBeyondNoise, languageOf, MIN_MS, shareOf, silentSteps } from './detector.ts';
 import { SERVER_ERROR } from './detectors/exception.ts';
-import { isDisturbed, type Step } from './samples.ts';
+import type { Step } from './samples.ts';
+import { isDisturbed } from '../../result/parts/subjects.ts';
 import { isStarved, meanOf, membersOf, othersShareOf } from './usage.ts';
 import { canProfile, failureWords, named, percent, time, whereWords } from './format.ts';
 

@@ -143,8 +143,3 @@ export function requestOf(kept: KeptTrace, spans: readonly ReceivedSpan[], origi
   });
   return { kept, trace, steps, fromMs: kept.startMs, toMs: kept.startMs + kept.responseMs };
 }
-
-/** Whether the sample is from a fault or from the recovery after one. */
-export function isDisturbed({ phase }: Sample): boolean {
-  return phase === 'fault' || phase === 'recovery';
-}

@@ -8,7 +8,8 @@ import type { Diagnosis } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { costOf, type Evidence, MIN_MS, shareOf } from './detector.ts';
-import { isDisturbed, type Sample, type Step } from './samples.ts';
+import type { Sample, Step } from './samples.ts';
+import { isDisturbed } from '../../result/parts/subjects.ts';
 import { percent, time, whereWords } from './format.ts';
 
 interface Verdict {

@@ -1,12 +1,12 @@
 // Judges thresholds on what members use, such as 'memory{member:api}': ['max<500MB'].
 
 import { medianOf } from '../../../runtime/median.ts';
-import { sum } from '../../../runtime/sum.ts';
 import type { MemberResources } from '../../result/parts/members.ts';
 import type { PhaseInterval } from '../../scenario/phases.ts';
 import { RESOURCE_METRICS } from '../../scenario/resource-metrics.ts';
 import { type Aggregation, holds } from '../../options/threshold-expression.ts';
 import type { ResourceFigures } from '../../load/statistics/thresholds/threshold-verdicts.ts';
+import { meanOf } from '../../../runtime/sum.ts';
 
 interface Sample {
   readonly atMs: number;
@@ -58,8 +58,4 @@ function slopeOf(samples: readonly Sample[]): number | undefined {
   const [middleMs, mean] = [meanOf(samples.map(({ atMs }) => atMs)), meanOf(samples.map(({ value }) => value))];
   const together = meanOf(samples.map(({ atMs, value }) => (atMs - middleMs) * (value - mean)));
   return (1_000 * together) / meanOf(samples.map(({ atMs }) => (atMs - middleMs) ** 2));
-}
-
-function meanOf(values: readonly number[]): number {
-  return sum(values) / values.length;
 }

@@ -1,7 +1,6 @@
 // The page of `windtunnel resilience`: the matrix with a link to each run, and the weaknesses.
 
 import { plural } from '../../../runtime/numbers.ts';
-import { piecesOf } from '../../result/parts/findings.ts';
 import type { MatrixRow, Resilience, Weakness } from '../../result/documents/resilience.ts';
 import { resilienceFacts, resilienceNotes, resilienceOutcome, untestedRows } from '../text/blocks/resilience.ts';
 import {
@@ -17,6 +16,7 @@ import { renderDocument } from './html/document.ts';
 import { type Markup, markup, type Part } from './html/markup.ts';
 import { marked, matrixPart } from './resilience-matrix.ts';
 import { describeCoverage } from '../../verdict/questions.ts';
+import { withNames } from './parts/findings-part.ts';
 
 /**
  * Text from the result cannot become markup or script.
@@ -73,8 +73,4 @@ ${others.length > 0 && markup`<details><summary>${others.length} more with this 
 
 function nameGroup({ first }: WeaknessGroup): string {
   return `${first.kind}${first.isAccepted ? ' (accepted)' : ''}`;
-}
-
-function withNames(sentence: string): Part {
-  return piecesOf(sentence).map(({ text, isName }) => (isName ? markup`<code>${text}</code>` : text));
 }

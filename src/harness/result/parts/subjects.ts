@@ -103,10 +103,6 @@ export function isUnanswered(all: readonly { readonly code: string }[]): boolean
   return all.every(({ code }) => code === CUT_OFF || /deadline|timed?_?out/i.test(code));
 }
 
-export function lengthOf({ fromMs, toMs }: Silence): number {
-  return toMs - fromMs;
-}
-
 /** Whether the subject is a whole operation of its load, and not a part of an operation such as a request, step or check. */
 export function isOperation({ kind }: Pick<SubjectId, 'kind'>): boolean {
   return kind === 'operation' || kind === 'iteration';

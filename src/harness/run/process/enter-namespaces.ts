@@ -10,6 +10,7 @@ import { checkDestination } from '../../../telemetry/destination-check.ts';
 import { JAEGER_PAGE_PORT } from '../../../telemetry/jaeger-page.ts';
 import type { TraceDestination } from '../../../telemetry/trace-destination.ts';
 import { ownCommand, restartAs } from '../../../runtime/restart.ts';
+import { unbracketed } from '../../../runtime/loopback.ts';
 
 export interface Entering {
   readonly scenarios: readonly ValidScenario[];
@@ -52,10 +53,6 @@ function reachCollector(relay: Relay, collector: Exclude<TraceDestination, { kin
   if (collector.kind === 'jaeger-udp')
     return relay.reach(unbracketed(collector.host), { tcp: [JAEGER_PAGE_PORT], udp: [collector.port] });
   return relay.reach(unbracketed(new URL(collector.url).hostname), { tcp: [portOf(collector.url), JAEGER_PAGE_PORT], udp: [] });
-}
-
-function unbracketed(host: string): string {
-  return host.replace(/^\[(.*)\]$/, '$1');
 }
 
 function portOf(url: string): number {

@@ -8,7 +8,7 @@ import { BlockList, createServer, isIP, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces, release } from 'node:os';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { isLoopback } from '../../../runtime/loopback.ts';
+import { isLoopback, unbracketed } from '../../../runtime/loopback.ts';
 import { LaunchError } from '../running-system.ts';
 import type { TraceReceiverAddresses } from '../members/tracing-environment.ts';
 
@@ -75,7 +75,7 @@ export async function wayBack(engine: ContainerRuntimeClient, network: string): 
   const { kind, host, ownContainer } = await enginePlace(engine);
   const { dockerode } = engine.container;
   const at = (address: string): WayBack => ({ listen: address, host: bracketed(address) });
-  if (kind === 'remote') return at(await ownAddressTowards(bare(host)));
+  if (kind === 'remote') return at(await ownAddressTowards(unbracketed(host)));
   if (ownContainer !== undefined) {
     const joined = async () => (await inspectNetwork(engine, network)).Containers?.[ownContainer]?.IPv4Address;
     if ((await joined()) === undefined) await dockerode.getNetwork(network).connect({ Container: ownContainer });
@@ -111,7 +111,7 @@ export async function removeNetwork(engine: ContainerRuntimeClient, id: string):
  * use the gateway of the default bridge. That host is wrong if the engine runs in the same container.
  */
 function shareWithTestcontainers(engine: ContainerRuntimeClient, place: EnginePlace): EnginePlace {
-  const address = bare(place.host);
+  const address = unbracketed(place.host);
   Object.assign(engine.info.containerRuntime, { host: address, hostIps: [{ address, family: isIP(address) }] });
   return place;
 }
@@ -181,7 +181,7 @@ function gatewayOf({ IPAM: addresses }: NetworkFacts): string | undefined {
 /** Resolves a host name. Prefers IPv4, because not every engine publishes ports on IPv6. @throws LaunchError */
 export async function addressOf(name: string): Promise<string> {
   try {
-    return (await lookup(bare(name), { order: 'ipv4first' })).address;
+    return (await lookup(unbracketed(name), { order: 'ipv4first' })).address;
   } catch (error) {
     throw new LaunchError(
       `'${name}', where the Docker engine publishes ports, has no address (${errorMessage(error)}): TESTCONTAINERS_HOST_OVERRIDE must be a host name or an IP address`,
@@ -221,8 +221,4 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
 
 export function bracketed(address: string): string {
   return isIPv6(address) ? `[${address}]` : address;
-}
-
-function bare(host: string): string {
-  return host.replace(/^\[(.*)\]$/, '$1');
 }

@@ -2,7 +2,6 @@
 // Other load on the machine then affects both sides equally.
 
 import { known } from '../../../../runtime/assert.ts';
-import { sum } from '../../../../runtime/sum.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
 import { BenchmarkProcess } from './benchmark-process.ts';
 import type { Injected, Sample } from './benchmark-protocol.ts';
@@ -153,8 +152,4 @@ function countedOf(samples: Readonly<Record<Side, readonly Sample[]>>, wanted: n
   const keepsAll = SIDES.some((side) => undisturbed(samples[side]).length < MIN_UNDISTURBED * wanted);
   const of = (side: Side) => (keepsAll ? samples[side] : undisturbed(samples[side])).map(({ nanoseconds }) => nanoseconds);
   return { base: of('base'), head: of('head') };
-}
-
-export function meanOf(samples: readonly number[]): number {
-  return sum(samples) / samples.length;
 }

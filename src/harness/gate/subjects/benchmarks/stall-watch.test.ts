@@ -5,7 +5,8 @@ import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { subjectsOf } from '../../../compare/rounds/judge-series.ts';
 import type { Experiment } from '../../../compare/rounds/experiment.ts';
 import { playRounds } from '../../../compare/rounds/play-rounds.ts';
-import { meanOf, samplesFor } from './paired-round.ts';
+import { samplesFor } from './paired-round.ts';
+import { meanOf } from '../../../../runtime/sum.ts';
 import { StallWatch } from './stall-watch.ts';
 
 const SAMPLE_MS = 3;

@@ -2,7 +2,8 @@
 // rounds and overstates it in the others. A rank test then finds no change in the mean.
 
 import { medianOf } from '../../../../runtime/median.ts';
-import { meanOf, type PairedSamples } from './paired-round.ts';
+import type { PairedSamples } from './paired-round.ts';
+import { meanOf } from '../../../../runtime/sum.ts';
 
 /** A round shows a stall if its ratio of the means differs from its ratio of the medians by this much. */
 const MIN_STALL = Math.log(1.1);

@@ -1,7 +1,8 @@
 // Finds times in which a load or a subject failed, and had no success. A closed loop sends little while it waits, so such times
 // hardly show in its percentiles or in its share of failures.
 
-import { addFailure, type Failures, isDisturbed, lengthOf, type Silence, type Silences } from '../../../result/parts/subjects.ts';
+import { addFailure, type Failures, isDisturbed, type Silence, type Silences } from '../../../result/parts/subjects.ts';
+import { lengthOf } from '../../../../runtime/intervals.ts';
 import type { Phase } from '../../../result/schema.ts';
 
 /** All times are milliseconds from the start of the scenario. Events may be slightly out of order, because they come in batches. */

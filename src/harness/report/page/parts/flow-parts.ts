@@ -1,6 +1,6 @@
 // Shows the measurements of user flows: their checks, own metrics and streamed responses.
 
-import { formatCount, formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';
+import { formatCount, formatLatency, formatRate, formatShare, formatValue } from '../../../../runtime/numbers.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { markCount, plainTable, type Row } from '../../text/blocks/block.ts';
@@ -31,9 +31,9 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
       formatCount(each.count),
     ]),
     table('rate', ['true', 'of'], (each) => [share(each), formatCount(each.count)]),
-    table('counter', ['sum', 'a second'], ({ sum, perSecond }) => [plain(sum), formatRate(perSecond)]),
+    table('counter', ['sum', 'a second'], ({ sum, perSecond }) => [formatValue(sum), formatRate(perSecond)]),
     table('trend', ['count', ...TREND], (each) =>
-      trendCells(each, each.unit === undefined ? plain : (ms) => formatTrendValue(ms, 'ms')),
+      trendCells(each, each.unit === undefined ? formatValue : (ms) => formatTrendValue(ms, 'ms')),
     ),
     streams.length > 0 && streamTable(streams, named),
   ]}</div></section>`;
@@ -59,9 +59,4 @@ function streamTable(streams: readonly StreamResult[], named: (load: string, nam
     ...(rate ? [{ cells: ['events a second in a stream', ...trendCells(rate, formatRate)] }] : []),
   ]);
   return dataTable('Streams', [{ head: 'stream' }, ...numberColumns(['count', ...TREND])], rows);
-}
-
-/** Formats the value of a user-defined metric, whose unit is unknown. */
-function plain(value: number): string {
-  return Math.abs(value) >= 1_000 ? formatCount(value) : String(Number(value.toPrecision(4)));
 }

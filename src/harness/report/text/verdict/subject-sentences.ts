@@ -6,15 +6,8 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { ReasonOf } from '../../../result/parts/reasons.ts';
 import { SETUP_FAILURE } from '../../../result/parts/script.ts';
 import type { Phase, ScenarioResult } from '../../../result/schema.ts';
-import {
-  ABORTED,
-  countFailed,
-  isOperation,
-  isUnanswered,
-  lengthOf,
-  type Subject,
-  type SubjectId,
-} from '../../../result/parts/subjects.ts';
+import { ABORTED, countFailed, isOperation, isUnanswered, type Subject, type SubjectId } from '../../../result/parts/subjects.ts';
+import { lengthOf } from '../../../../runtime/intervals.ts';
 import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
 import { theLoad } from '../../../result/shown-names.ts';
 

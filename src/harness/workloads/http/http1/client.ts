@@ -10,6 +10,7 @@ import type { AnswerHead } from './answer-head.ts';
 import { type AnswerListener, AnswerReader } from './answer-reader.ts';
 import type { RequestText } from './request-text.ts';
 import { upload } from './upload.ts';
+import { unbracketed } from '../../../../runtime/loopback.ts';
 
 export interface Controller {
   /** Ends the request with this error, and closes its connection. */
@@ -144,10 +145,10 @@ export class Http1Client implements Controller, AnswerListener {
   #open(request: RequestText, head: string, handler: RequestHandler): void {
     const { host, hostname, protocol, port } = new URL(this.#options.origin);
     this.#secureHost = protocol === 'https:' ? request.host : undefined;
-    const name = bare(this.#secureHost?.replace(/:\d+$/, '') ?? '');
+    const name = unbracketed(this.#secureHost?.replace(/:\d+$/, '') ?? '');
     const place = {
       host,
-      hostname: bare(hostname),
+      hostname: unbracketed(hostname),
       protocol,
       port,
       ...(name !== '' && isIP(name) === 0 && { servername: name }),
@@ -249,9 +250,4 @@ export class Http1Client implements Controller, AnswerListener {
  */
 function leavesDoubt({ status, length }: AnswerHead): boolean {
   return status < 200 || (status === 204 && length !== 0 && length !== 'until closed');
-}
-
-/** Returns the host name without the brackets of an IPv6 address. */
-function bare(hostname: string): string {
-  return hostname.replace(/^\[(.*)\]$/, '$1');
 }
