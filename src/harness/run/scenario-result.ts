@@ -383,17 +383,11 @@ function configurationOf({
   return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>, secretOptions(scenario));
 }
 
-export interface KnownSoFar {
-  readonly seed: number;
-  readonly members: readonly string[];
-  readonly startedWallMs: number;
+type KnownParts = 'seed' | 'members' | 'startedWallMs' | 'recorder' | 'network' | 'tracker' | 'times' | 'watch';
+
+export interface KnownSoFar extends Pick<ResultParts, KnownParts> {
   /** Milliseconds since the start of the scenario. */
   readonly elapsedMs: number;
-  readonly recorder: Recorder;
-  readonly network: NetworkRecorder;
-  readonly tracker: PhaseTracker;
-  readonly times: LoadTimes;
-  readonly watch: SystemWatch;
 }
 
 /** Returns the entry of a scenario that is still running. Nothing in it is checked yet. */

@@ -1,7 +1,7 @@
 // Observes the members during a run: their resource usage, metrics, logs and CPU profiles.
 
 import { join } from 'node:path';
-import { type Clock, every } from '../../../runtime/clock.ts';
+import { every } from '../../../runtime/clock.ts';
 import { poll } from '../../../runtime/wait.ts';
 import { logPatternsOf } from '../../observe/logs/log-patterns.ts';
 import { type MemberSeries, readMemberSeries } from '../../observe/metrics/member-metrics.ts';
@@ -20,15 +20,7 @@ import { MemberSignals } from '../../observe/otlp/member-signals.ts';
 import { factsOf } from '../../systems/registry.ts';
 import type { LaunchedRun, MeasuredRun } from '../run-state.ts';
 import type { LoadWatch, Observation, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
-
-export interface RunMembersOptions {
-  /** Folder of run.json. */
-  readonly folder: string;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  /** Whether to take CPU profiles. Default false. */
-  readonly profiles?: boolean | undefined;
-}
+import type { RunScenarioOptions } from '../run-options.ts';
 
 /** Time to wait for the members' last metrics. Longer than the export interval that the members are configured with. */
 const LAST_METRICS_MS = 2_500;
@@ -39,7 +31,7 @@ export class RunMembers implements Observer {
   readonly onSignal: MemberSignals['receive'] = (signal, body, format) => this.#signals.receive(signal, body, format);
   readonly #notes = new Set<string>();
   readonly #scenario: ValidScenario;
-  readonly #options: RunMembersOptions;
+  readonly #options: RunScenarioOptions;
   readonly #services: Map<string, string>;
   readonly #serviceOf = (member: string): string => this.#services.get(member) ?? member;
   readonly #signals: MemberSignals;
@@ -53,7 +45,7 @@ export class RunMembers implements Observer {
   #warmWallMs: number | undefined;
   #profiles: Promise<MemberProfile[]> = Promise.resolve([]);
 
-  constructor(scenario: ValidScenario, options: RunMembersOptions) {
+  constructor(scenario: ValidScenario, options: RunScenarioOptions) {
     const { clock, signal } = options;
     const { members } = factsOf(scenario.system);
     const [folder, onNote] = [join(options.folder, scenario.name), (note: string) => void this.#notes.add(note)];

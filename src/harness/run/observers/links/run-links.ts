@@ -53,14 +53,11 @@ export class RunLinks implements Observer {
   }
 
   async probe(run: MeasuredRun): Promise<void> {
-    const { scenario, options, generators, addresses, measured } = run;
-    if (!scenario.countCalls) return;
+    if (!run.scenario.countCalls) return;
     if (this.#calls === undefined) return void this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
     if (!isWhole(run)) return;
-    options.onStep('counting the calls of single requests', 'verifying');
-    const firstIteration = measured.recorder.snapshot().scheduled * generators.names.length;
-    const pass = { ...options, addresses, calls: this.#calls, firstIteration, setupResult: generators.hooks.setupResult };
-    await countCalls(scenario, pass).catch((error: unknown) =>
+    run.options.onStep('counting the calls of single requests', 'verifying');
+    await countCalls(run, this.#calls).catch((error: unknown) =>
       this.#notes.push(`the calls were not counted: ${errorMessage(error)}`),
     );
   }
