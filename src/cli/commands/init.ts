@@ -6,14 +6,7 @@ import { grpc, grpcRequest } from './grpc.ts';
 import { http, httpRequest } from './http.ts';
 import { LOAD_OPTIONS, type Request, requestScenario, saveRequest } from '../request-scenario.ts';
 import { INIT_OPTIONS, type InitInvocation, refuseOtherFlags } from '../init/init-options.ts';
-import {
-  asArgument,
-  chooseNewFile,
-  createFile,
-  moduleFor,
-  PACKAGE,
-  scenarioNameOf,
-} from '../../harness/inputs/source/scenario-file.ts';
+import { asArgument, chooseNewFile, createFile, PACKAGE } from '../../harness/inputs/source/scenario-file.ts';
 import type { PlainScenario } from '../../harness/inputs/source/scenario-source.ts';
 import { referenceTemplate, serviceTemplate } from '../../harness/inputs/source/scenario-template.ts';
 import { classifyArgument } from '../../harness/inputs/argument-kind.ts';
@@ -80,12 +73,11 @@ async function writeTemplate(invocation: InitInvocation): Promise<number> {
   refuseOtherFlags(invocation, undefined, ['http', 'grpc', 'proto', 'reference']);
   const request = await requestOf(invocation);
   const files = invocation.positionals.filter((word) => word !== request?.method);
-  const file = chooseNewFile(files, request?.name ?? 'my');
+  const { file, name, module } = chooseNewFile(files, request?.name ?? 'my');
   if (request !== undefined && flag(invocation, 'reference'))
     throw new UsageError('--reference cannot be used with --http or --grpc');
   const template = flag(invocation, 'reference') ? referenceTemplate : serviceTemplate;
-  if (request === undefined)
-    await createFile(file, template({ name: scenarioNameOf(file, 'init'), module: moduleFor(file), file }));
+  if (request === undefined) await createFile(file, template({ name, module, file }));
   else await saveRequest(request.scenario(file), file);
   process.stdout.write(`wrote ${file}\nrun it: npx --no-install windtunnel run ${asArgument(file)}\n`);
   return EXIT.passed;

@@ -13,13 +13,13 @@ import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { renderValidation } from '../../harness/report/text/gate/validation-text.ts';
 import { git } from '../../harness/result/environment.ts';
 import { resultId } from '../../harness/result/storage/files.ts';
-import type { Validation } from '../../harness/result/documents/gate-validation.ts';
 import { writeWhole } from '../../harness/result/storage/whole-file.ts';
 import { firstGiven, flag, text, wholeNumber } from '../command.ts';
 import { runInstructionsValidation } from './instructions-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { DEFAULT_GATES, type GateInvocation } from './gate-options.ts';
+import { layOutRecords } from '../../harness/result/storage/layout.ts';
 
 export async function runValidation(invocation: GateInvocation): Promise<number> {
   const from = text(invocation, 'from');
@@ -48,17 +48,11 @@ export async function runValidation(invocation: GateInvocation): Promise<number>
     clock: systemClock,
     signal: interruption.signal,
     onStep: note,
-    onGate: (soFar) => writeWhole(path, (file) => file.writeFile(layOutValidation(soFar))),
+    onGate: (soFar) => writeWhole(path, (file) => file.writeFile(layOutRecords(soFar, 'gates'))),
   });
   process.stdout.write(`${renderValidation(summariseValidation(validation))}\n${shortPath(path)}\n`);
   if (interruption.signal.aborted) return EXIT.interrupted;
   if (validation.gates.length > 0) return EXIT.passed;
   note('no gate ended within its time, and what was cut short does not count: give it a longer --budget, or a narrower --filter');
   return EXIT.invalid;
-}
-
-/** Formats a validation as JSON with one gate run per line, because each run has many numbers. */
-function layOutValidation({ gates, ...head }: Validation): string {
-  const opening = JSON.stringify(head, null, 2).replace(/\n\}$/, ',\n  "gates": [');
-  return `${opening}\n${gates.map((gate) => JSON.stringify(gate)).join(',\n')}\n]}\n`;
 }

@@ -22,6 +22,7 @@ import { text, wholeNumber } from '../command.ts';
 import { resultsFolder, shortPath } from '../../runtime/folders.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { DEFAULT_TURNS, type GateInvocation } from './gate-options.ts';
+import { layOutRecords } from '../../harness/result/storage/layout.ts';
 
 export async function runInstructionsValidation(invocation: GateInvocation): Promise<number> {
   const from = text(invocation, 'from');
@@ -51,7 +52,7 @@ export async function runInstructionsValidation(invocation: GateInvocation): Pro
     onTry: async (soFar, planned) => {
       note(`try ${soFar.tries.length} of ${planned}`);
       await mkdir(dirname(pathOf(soFar)), { recursive: true });
-      await writeWhole(pathOf(soFar), (file) => file.writeFile(layOut(soFar)));
+      await writeWhole(pathOf(soFar), (file) => file.writeFile(layOutRecords(soFar, 'tries')));
     },
   });
   if (validation.tries.length === 0) note('no try has ended');
@@ -67,10 +68,4 @@ function print({ tries }: InstructionsValidation): void {
   process.stdout.write(
     renderCountingTries(plainDeep(tries).map((each) => ({ ...each, ...judgeInstructions(each.base, each.head) }))),
   );
-}
-
-/** Formats a validation as JSON with one try (one comparison of counts) per line. */
-function layOut({ tries, ...head }: InstructionsValidation): string {
-  const opening = JSON.stringify(head, null, 2).replace(/\n\}$/, ',\n  "tries": [');
-  return `${opening}\n${tries.map((each) => JSON.stringify(each)).join(',\n')}\n]}\n`;
 }

@@ -5,14 +5,7 @@ import { longRunning, outlineOf } from '../../harness/systems/kinds/compose/outl
 import { readProject, unusedOverride } from '../../harness/systems/kinds/compose/read-model.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { list } from '../command.ts';
-import {
-  asArgument,
-  asScenarioName,
-  chooseNewFile,
-  createFile,
-  moduleFor,
-  scenarioNameOf,
-} from '../../harness/inputs/source/scenario-file.ts';
+import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 import { composeSource } from '../../harness/inputs/compose/compose-source.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
 
@@ -29,10 +22,10 @@ export async function initFromCompose(invocation: InitInvocation): Promise<numbe
   const running = longRunning(outline);
   if (running.length === 0)
     throw new UsageError(`${files.join(' with ')} starts no service that keeps running: its services may need --compose-profile`);
-  const file = chooseNewFile(positionals, asScenarioName(basename(directory)) || 'compose');
+  const { file, name, module } = chooseNewFile(positionals, asScenarioName(basename(directory)) || 'compose');
   const { source, load } = composeSource({
-    name: scenarioNameOf(file, 'init'),
-    module: moduleFor(file),
+    name,
+    module,
     files: files.map((path) =>
       isAbsolute(path)
         ? path

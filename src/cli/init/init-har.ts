@@ -2,14 +2,7 @@
 
 import { basename } from 'node:path';
 import { EXIT } from '../../runtime/exit-code.ts';
-import {
-  asArgument,
-  asScenarioName,
-  chooseNewFile,
-  createFile,
-  moduleFor,
-  scenarioNameOf,
-} from '../../harness/inputs/source/scenario-file.ts';
+import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 import { flowSource } from '../../harness/inputs/har/flow-source.ts';
 import { readHarFile } from '../../harness/inputs/har/har-file.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
@@ -17,10 +10,10 @@ import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
 /** Resolves with the exit code. @throws UsageError */
 export async function initFromHar(har: string, invocation: InitInvocation): Promise<number> {
   refuseOtherFlags(invocation, 'har');
-  const file = chooseNewFile(invocation.positionals, asScenarioName(basename(har).replace(/\.(har|json)$/i, '')) || 'recorded');
-  const name = scenarioNameOf(file, 'init');
+  const stem = asScenarioName(basename(har).replace(/\.(har|json)$/i, ''));
+  const { file, name, module } = chooseNewFile(invocation.positionals, stem || 'recorded');
   const { recording, warnings } = await readHarFile(har);
-  const { source, variables } = flowSource(recording, name, moduleFor(file));
+  const { source, variables } = flowSource(recording, name, module);
   await createFile(file, source);
   process.stdout.write(
     [

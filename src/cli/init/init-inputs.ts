@@ -7,12 +7,12 @@ import { nameScenario, writeInputSource } from '../../harness/inputs/source/inpu
 import { type DescribedInputs, findSizeOverrides } from '../../harness/inputs/inputs.ts';
 import { printNote } from '../../harness/inputs/load-inputs.ts';
 import { resolveInputs } from '../../harness/inputs/resolve-inputs.ts';
-import { asArgument, chooseNewFile, createFile, moduleFor } from '../../harness/inputs/source/scenario-file.ts';
+import { asArgument, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 
 /** @param files the arguments that name the new module. Resolves with the exit code. @throws ExpectedError */
 export async function initFromInputs(inputs: DescribedInputs, files: readonly string[]): Promise<number> {
   const { system, traffic } = inputs;
-  const file = chooseNewFile(files, nameScenario(system));
+  const { file, module } = chooseNewFile(files, nameScenario(system));
   if (findSizeOverrides(inputs).ratePerSecond !== undefined)
     throw new UsageError('a scenario cannot change the rate of a script: give --rate to the command that runs the scenario');
   const missing = system.kind === 'compose' ? system.files.find((path) => !existsSync(path)) : undefined;
@@ -28,7 +28,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
     );
     return untried;
   });
-  const { source, values, variables } = writeInputSource(resolved, file, moduleFor(file));
+  const { source, values, variables } = writeInputSource(resolved, file, module);
   await createFile(file, source);
   const needed = [...variables, ...Object.keys(values)];
   const flow = resolved.traffic.kind === 'openapi' ? resolved.traffic.flow : undefined;

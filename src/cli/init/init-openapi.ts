@@ -6,18 +6,10 @@ import { plural } from '../../runtime/numbers.ts';
 import { optionNames } from '../command.ts';
 import { OPENAPI_OPTIONS, readOpenApiOptions } from '../options/openapi-options.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
-import {
-  asArgument,
-  asScenarioName,
-  chooseNewFile,
-  createFile,
-  moduleFor,
-  scenarioNameOf,
-} from '../../harness/inputs/source/scenario-file.ts';
-import { quote } from '../../harness/inputs/source/scenario-source.ts';
+import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 import { parseDocumentUrl } from '../../harness/inputs/openapi/document.ts';
-import { indent, writeVariables } from '../../harness/inputs/openapi/flow-source.ts';
-import { type OpenApiFlow, readOpenApiFlow } from '../../harness/inputs/openapi/openapi-flow.ts';
+import { readOpenApiFlow } from '../../harness/inputs/openapi/openapi-flow.ts';
+import { writeScenario } from '../../harness/inputs/openapi/standalone-source.ts';
 
 /** Number of left-out operations that are printed. The file lists all. */
 const MAX_PRINTED = 20;
@@ -26,10 +18,9 @@ const MAX_PRINTED = 20;
 export async function initFromOpenApi(place: string, invocation: InitInvocation): Promise<number> {
   refuseOtherFlags(invocation, 'openapi', optionNames(OPENAPI_OPTIONS));
   const stem = parseDocumentUrl(place) === undefined ? asScenarioName(basename(place).replace(/\.(json|ya?ml)$/i, '')) : '';
-  const file = chooseNewFile(invocation.positionals, stem || 'api');
-  const name = scenarioNameOf(file, 'init');
+  const { file, name, module } = chooseNewFile(invocation.positionals, stem || 'api');
   const flow = await readOpenApiFlow(place, { ...readOpenApiOptions(invocation), isTypeScript: file.endsWith('ts') });
-  await createFile(file, writeScenario(flow, name, moduleFor(file)));
+  await createFile(file, writeScenario(flow, name, module));
   const { operations, leftOut, origin, variables, warnings } = flow;
   process.stdout.write(
     [
@@ -45,39 +36,4 @@ export async function initFromOpenApi(place: string, invocation: InitInvocation)
     ].join('\n'),
   );
   return EXIT.passed;
-}
-
-/** @param module import path of `defineScenario` */
-export function writeScenario(
-  { imports, declarations, workload, origin, leftOut }: OpenApiFlow,
-  name: string,
-  module: string,
-): string {
-  const top = [declarations, ...(origin === undefined ? writeVariables(['API_URL']) : [])].filter((source) => source !== '');
-  return [
-    '// Made from an OpenAPI document. Each iteration creates its own objects, reads and updates them, and deletes them.',
-    '',
-    `import { ${['defineScenario', 'external', ...imports].join(', ')} } from ${quote(module)};`,
-    ...(declarations.startsWith('import') ? [] : ['']),
-    ...top.map((source) => `${source}\n`),
-    'export default defineScenario({',
-    `  name: ${quote(name)},`,
-    "  description: 'Users call the operations of an OpenAPI document.',",
-    '  system: external(),',
-    '  // API_URL is the scheme, host and port. The requests have the whole path.',
-    `  clients: { http: { baseUrl: ${origin === undefined ? 'API_URL' : `process.env['API_URL'] ?? ${quote(origin)}`}, timeout: '10s', redirectOrigins: [] } },`,
-    '  loads: {',
-    '    users: {',
-    "      executor: 'per-vu-iterations',",
-    '      vus: 1,',
-    '      iterations: 3,',
-    `${indent(`workload: ${workload}`, 6)},`,
-    '    },',
-    '  },',
-    '});',
-    ...(leftOut.length === 0
-      ? []
-      : ['', '// Left out:', ...leftOut.map(({ operation, reason }) => `// - ${operation}: ${reason}`)]),
-    '',
-  ].join('\n');
 }

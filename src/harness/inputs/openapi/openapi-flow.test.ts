@@ -9,7 +9,7 @@ import { Ajv } from 'ajv';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { flowOf } from '../../workloads/testing/flow-of.ts';
 import { httpServer } from '../../workloads/testing/servers.ts';
-import { writeScenario } from '../../../cli/init/init-openapi.ts';
+import { writeScenario } from './standalone-source.ts';
 import { createOpenApiFlow } from './openapi-flow.ts';
 
 const MODULE = fileURLToPath(new URL('../../scenario/scenario.ts', import.meta.url));

@@ -60,16 +60,16 @@ export function isInstalledFor(path: string): boolean {
 }
 
 /**
- * Returns the module that `init` is to write.
+ * Returns the file that `init` is to write, the name of its scenario, and the path from which it imports Windtunnel.
  * @param args the arguments that may name it
  * @param stem gives the default name
  * @throws UsageError if the file exists, or is no module
  */
-export function chooseNewFile(args: readonly string[], stem: string): string {
+export function chooseNewFile(args: readonly string[], stem: string): { file: string; name: string; module: string } {
   const [file = `${stem}.scenario.ts`, ...more] = args;
   if (more.length > 0) throw new UsageError(`init takes one file, not also '${more.join("', '")}'`);
-  scenarioNameOf(file, 'init');
-  if (!existsSync(file)) return file;
+  const name = scenarioNameOf(file, 'init');
+  if (!existsSync(file)) return { file, name, module: moduleFor(file) };
   const how = args.length === 0 ? `, and add it to the command, such as ${stem}-2.scenario.ts` : '';
   throw new UsageError(`${file} exists already; nothing is overwritten: choose another name${how}`);
 }

@@ -10,6 +10,12 @@ export function layOut(value: unknown, exact: readonly string[] = []): string {
   return `${render(JSON.parse(JSON.stringify(value)), '', exact)}\n`;
 }
 
+/** JSON text that ends with the list `key`, with one item per line, because each has many numbers. */
+export function layOutRecords<Key extends string>(document: Readonly<Record<Key, readonly unknown[]>>, key: Key): string {
+  const opening = JSON.stringify({ ...document, [key]: undefined }, null, 2).replace(/\n\}$/, `,\n  "${key}": [`);
+  return `${opening}\n${document[key].map((each) => JSON.stringify(each)).join(',\n')}\n]}\n`;
+}
+
 /** Rounds to three decimals, or to four significant digits below 1. Integers stay as they are. */
 export function roundNumber(value: number): number {
   if (Number.isInteger(value)) return value;
