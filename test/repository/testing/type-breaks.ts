@@ -41,11 +41,25 @@ export function findTypeBreaks({ checker, program }: Project, released: EntryPoi
     if (before.size === 0) throw new Error(`the compiler finds no export in ${path}`);
     return [...before].map(([name, old]) => ({ path: `${subpath} ${name}`, old, now: after.get(name) }));
   });
-  const comparer = new TypeComparer(checker, new Set(pairs.map(({ old, now }) => `${old.id} ${now?.id}`)));
+  const comparer = new TypeComparer(withCache(checker), new Set(pairs.map(({ old, now }) => `${old.id} ${now?.id}`)));
   const breaks = pairs.flatMap(({ path, old, now }) =>
     (now === undefined ? [': removed'] : comparer.compareExports(old, now)).map(prefix(path)),
   );
   return [...new Set(breaks)];
+}
+
+const responses = new WeakMap<Checker, Map<string, unknown>>();
+
+/** Caches the checker's methods. Each call is a request to the compiler's process, and most calls are repeated many times. */
+function withCache(checker: Checker): Checker {
+  const cache = responses.get(checker) ?? new Map<string, unknown>();
+  responses.set(checker, cache);
+  const call = (method: string, ...args: readonly (Type | Named | Signature | string | number)[]): unknown => {
+    const key = [method, ...args.map((arg) => (typeof arg === 'object' ? arg.id : arg))].join();
+    if (!cache.has(key)) cache.set(key, Reflect.apply(Reflect.get(checker, method), checker, args));
+    return cache.get(key);
+  };
+  return new Proxy(checker, { get: (_, method: string) => call.bind(undefined, method) });
 }
 
 function prefix(path: string): (problem: string) => string {
