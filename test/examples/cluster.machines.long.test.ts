@@ -40,7 +40,8 @@ async function run(file: string, program: string, exitCode: number, { skip, onTe
   return { result, logs, output };
 }
 
-test('Sentinel replaces a primary that is cut off with its clients, and their writes are lost', async (context) => {
+// Each run has a network of its own, and mostly waits for the timers of its cluster.
+test.concurrent('Sentinel replaces a primary that is cut off with its clients, and their writes are lost', async (context) => {
   const { result, logs } = await run('sentinel/partition.scenario.ts', 'redis-sentinel', 95, context);
   expect(result.checks).toContainEqual(expect.objectContaining({ checker: 'acknowledged-writes', verdict: 'violated' }));
   const sentinels = logs('sentinel-1', 'sentinel-2', 'sentinel-3');
@@ -48,19 +49,7 @@ test('Sentinel replaces a primary that is cut off with its clients, and their wr
   expect(sentinels).toMatch(/\+switch-master votes 10\.77\.0\.11 6379 10\.77\.0\.1[23] 6379/);
 });
 
-test('no message reaches a NATS server that is cut off, and the others elect a leader', { tags: 'nightly' }, async (context) => {
-  const { result, logs, output } = await run('nats/partition.scenario.ts', 'nats-server', 0, context);
-  expect(result.verdicts.correct, output).toBe('valid');
-  const [partition, counted] = result.faults;
-  const [old] = partition?.nodes ?? [];
-  expect(counted?.proof.observations).toContain(`${old} got 0 messages on 2 routes`);
-  const others = ['nats-1', 'nats-2', 'nats-3'].filter((member) => member !== old);
-  expect(logs(...others)).toContain("new stream leader for '$G > votes'");
-  const during = result.roles.filter(({ atMs }) => atMs > (partition?.startMs ?? 0) && atMs < (partition?.endMs ?? 0));
-  expect(during).toContainEqual(expect.objectContaining({ role: 'leader', node: expect.toBeOneOf(others) }));
-});
-
-test('redis-cli forms a cluster, a member joins it and one leaves, and a fault reaches a folder', async (context) => {
+test.concurrent('redis-cli forms a cluster, a member joins it and one leaves, and a fault reaches a folder', async (context) => {
   const { result, logs } = await run(
     join(import.meta.dirname, '../../src/harness/testing/redis-members.scenario.ts'),
     'redis-server',
@@ -76,6 +65,18 @@ test('redis-cli forms a cluster, a member joins it and one leaves, and a fault r
     expect.stringMatching(/^leave: redis-4 ran before, and has ended/),
     'read-nodes: nodes.conf of redis-1 had 3 members',
   ]);
+});
+
+test('no message reaches a NATS server that is cut off, and the others elect a leader', { tags: 'nightly' }, async (context) => {
+  const { result, logs, output } = await run('nats/partition.scenario.ts', 'nats-server', 0, context);
+  expect(result.verdicts.correct, output).toBe('valid');
+  const [partition, counted] = result.faults;
+  const [old] = partition?.nodes ?? [];
+  expect(counted?.proof.observations).toContain(`${old} got 0 messages on 2 routes`);
+  const others = ['nats-1', 'nats-2', 'nats-3'].filter((member) => member !== old);
+  expect(logs(...others)).toContain("new stream leader for '$G > votes'");
+  const during = result.roles.filter(({ atMs }) => atMs > (partition?.startMs ?? 0) && atMs < (partition?.endMs ?? 0));
+  expect(during).toContainEqual(expect.objectContaining({ role: 'leader', node: expect.toBeOneOf(others) }));
 });
 
 test('Redis Cluster replaces a primary that is cut off, and its last writes are lost', { tags: 'nightly' }, async (context) => {

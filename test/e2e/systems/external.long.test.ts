@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { freePortRow } from '../../../src/cli/testing/free-port-row.ts';
 import { processesNaming } from '../../../src/harness/systems/testing/processes.ts';
@@ -14,10 +14,10 @@ const TIMEOUT_MS = 180_000;
 
 let folder: string;
 let cluster: Running | undefined;
-beforeEach(() => {
+beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-external-'));
 });
-afterEach(async () => {
+afterAll(async () => {
   cluster?.child.kill('SIGKILL');
   await cluster?.ended;
   await vi.waitFor(() => expect(processesNaming(folder)).toEqual([]), { timeout: 60_000, interval: 50 });
@@ -45,7 +45,7 @@ function scenarioFile(): string {
   return path;
 }
 
-test(
+test.concurrent(
   'it is loaded and checked, again too although it keeps the data, and goes on afterwards',
   async () => {
     const port = await freePortRow(6);
@@ -77,11 +77,12 @@ test(
   TIMEOUT_MS,
 );
 
-test(
+// This run only waits for the limit of its set-up, so it runs beside the other.
+test.concurrent(
   'where nobody answers is a failed scenario that says so',
   async () => {
     const nobody = `127.0.0.1:${await freePortRow(1)}`;
-    const results = join(folder, 'results');
+    const results = join(folder, 'failed');
     const aim = ['--target', 'external', '--protocol', 'etcd', '--endpoint', nobody];
     const { code, out } = await windtunnel('run', 'steady', ...aim, '--results', results);
     expect(code).toBe(1);

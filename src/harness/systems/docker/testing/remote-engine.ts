@@ -60,7 +60,8 @@ export async function startRemoteEngine(): Promise<RemoteEngine> {
   const env = { DOCKER_HOST: `tcp://${ENGINE_ADDRESS}:2376`, DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: certificates };
   const config = {
     hosts: [env.DOCKER_HOST, `unix://${socket}`],
-    'data-root': join(folder, 'data'),
+    // The engine's /run is in memory, where images are loaded and removed much faster.
+    'data-root': '/run/data',
     'deprecated-key-path': join(folder, 'key.json'),
     'shutdown-timeout': 1,
     tlsverify: true,
