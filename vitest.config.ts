@@ -37,8 +37,12 @@ const ALONE = [
   'src/harness/scenario/validate.test.ts',
   'src/harness/workloads/http/decoding.test.ts',
 ];
-/** Long tests that compare times. They run last, when the others no longer disturb them. */
-const QUIET = ['dashboards/prometheus.long.test.ts', 'src/harness/load/generators/http-load.long.test.ts'];
+/** Long tests that compare times, as the tutorial's thresholds do. They run last, when the others no longer disturb them. */
+const QUIET = [
+  'dashboards/prometheus.long.test.ts',
+  'src/harness/load/generators/http-load.long.test.ts',
+  'test/repository/docs.long.test.ts',
+];
 /** Repeats a test that failed with the report of an INVALID run, unless that run found a violation. The summary counts repeats. */
 const retry = { count: 2, condition: /^(?![^]*violated)[^]*(INVALID|invalid: the run cannot be judged)/ };
 const native = {
@@ -65,7 +69,7 @@ export default defineConfig({
         test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, OUTAGES, PACKAGES, ...ALONE], isolate: false },
       },
       { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
-      // Each long test starts several processes, so three keep two cores busy. More would delay faults and responses.
+      // A long test uses half a core or a little more, so four keep two cores busy. More would only delay faults and responses.
       {
         extends: true,
         test: {
@@ -75,7 +79,7 @@ export default defineConfig({
           globalSetup: [INSTALL],
           exclude: [...QUIET, MACHINES, CLUSTER, OUTAGES],
           retry,
-          maxWorkers: 3,
+          maxWorkers: 4,
           sequence: { groupOrder: 1 },
         },
       },

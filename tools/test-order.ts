@@ -2,7 +2,7 @@
 
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-const SLOW_FILES = /\/test\/(examples\/|repository\/(docs|installing)\.long)/;
+const SLOW_FILES = /\/test\/examples\/|\/(docs|installing|hunt|external|compose-file|network|simulate)\.long/;
 
 export class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
