@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [simulate, check, quick, bench, gate, long, machines, kubernetes]
+        step: [simulate, check, machines, kubernetes, quick, bench, gate, long]
     steps:
       - uses: actions/checkout@v7
         with:
