@@ -6,8 +6,18 @@ import { describe, expect, test } from 'vitest';
 import { discoverSuites } from '../src/harness/benchmarks/micro/discover.ts';
 import { getReady } from '../src/harness/benchmarks/micro/ready-benchmark.ts';
 import { runSuites } from '../src/harness/benchmarks/micro/runner.ts';
+import { VirtualClock } from '../src/runtime/virtual-clock.ts';
 
 const FOLDER = import.meta.dirname;
+
+/** Advances with each reading and fires no timer, so that batches and statuses are the same on a machine of any speed. */
+class SteppingClock extends VirtualClock {
+  #readings = 0;
+
+  override now(): number {
+    return 2 * this.#readings++;
+  }
+}
 
 const { suites, errors } = await discoverSuites(dirname(FOLDER));
 
@@ -20,8 +30,8 @@ test('there is one suite for each file, and it has the name of the file', () => 
   expect(suites.map(({ name }) => name)).toEqual(files.map((file) => basename(file, '.ts')).sort());
 });
 
-test('a suite is named after a folder of src, of src/reference, or of a layer of src/harness', () => {
-  const folders = globSync(['*', 'reference/*', 'harness/*/*'], { cwd: join(dirname(FOLDER), 'src') }).map((path) =>
+test('a suite is named after a folder of src, of src/reference, of src/harness or of one of its layers', () => {
+  const folders = globSync(['*', 'reference/*', 'harness/*', 'harness/*/*'], { cwd: join(dirname(FOLDER), 'src') }).map((path) =>
     basename(path),
   );
   expect(suites.map(({ name }) => name).filter((name) => !folders.includes(name))).toEqual([]);
@@ -30,9 +40,8 @@ test('a suite is named after a folder of src, of src/reference, or of a layer of
 describe.each(suites)('$name', (suite) => {
   test('every benchmark runs, and can be run again in the same process', async () => {
     for (let round = 0; round < 2; round++) {
-      const results = await runSuites([suite], { timeBudgetMs: 4 });
-      // The status 'idle' depends on measured times. The next test checks that each operation has a result.
-      expect(results.filter(({ status }) => status === 'failed')).toEqual([]);
+      const results = await runSuites([suite], { timeBudgetMs: 4, clock: new SteppingClock() });
+      expect(results.filter(({ status }) => status !== 'ok')).toEqual([]);
       expect(results.length).toBeGreaterThan(0);
       expect(new Set(results.map(({ id }) => id)).size).toBe(results.length);
     }
