@@ -10,10 +10,6 @@ export interface AllowedSkip {
 
 export const ALLOWED_SKIPS: readonly AllowedSkip[] = [
   {
-    file: 'src/harness/check/recorded.test.ts',
-    reason: 'the recorded histories of other systems are not part of the repository',
-  },
-  {
     file: 'src/harness/systems/sockets/socket-watch.long.test.ts',
     name: /IPv6/,
     reason: 'some kernels of CI machines have no IPv6',

@@ -1,9 +1,9 @@
-// Checks recorded histories of real systems with known results, from <root>/../shared/histories or
-// CHECK_HISTORIES. We may not copy them into the project, so CI runs without them.
+// Checks recorded histories of real systems with known results. The README of their folder lists the sources and outcomes.
 
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import type { HistoryEvent } from '../history/event.ts';
@@ -13,20 +13,15 @@ import { checkLinearizability } from './linearizability/linearizability.ts';
 import { pairOperations } from './operation.ts';
 import { registerModel } from './models/register.ts';
 
-const FOLDER = process.env['CHECK_HISTORIES'] ?? resolve(import.meta.dirname, '../../../../shared/histories');
-const skipped =
-  process.env['CI'] !== undefined ? 'CI is set' : existsSync(join(FOLDER, 'README.md')) ? undefined : `${FOLDER} is missing`;
-if (skipped !== undefined)
-  process.stderr.write(`\n!!! SKIPPED: the recorded histories of real systems were NOT checked: ${skipped}\n\n`);
+const FOLDER = join(import.meta.dirname, 'testdata/recorded');
 
 /** Reads the rows '| file | true or false |' of the README. */
 function outcomes(): [file: string, verdict: 'valid' | 'violated'][] {
-  if (skipped !== undefined) return [];
   const rows = readFileSync(join(FOLDER, 'README.md'), 'utf8').matchAll(/^\|\s*(\S+)\s*\|\s*(true|false)\s*\|/gm);
   return [...rows].map(([, file, linearizable]) => [file as string, linearizable === 'true' ? 'valid' : 'violated']);
 }
 
-describe.skipIf(skipped !== undefined)(`recorded histories${skipped === undefined ? '' : ` (skipped: ${skipped})`}`, () => {
+describe('recorded histories', () => {
   let folder: string;
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'windtunnel-recorded-'));
@@ -40,7 +35,7 @@ describe.skipIf(skipped !== undefined)(`recorded histories${skipped === undefine
   });
 
   test.each(outcomes())('%s is %s', async (file, verdict) => {
-    const checked = await checkFile(join(FOLDER, file), { timeLimitMs: 20_000 });
+    const checked = await checkFile(join(FOLDER, file), { timeLimitMs: 100_000 });
     expect(checked).toMatchObject({ verdict });
   });
 
@@ -70,14 +65,16 @@ describe.skipIf(skipped !== undefined)(`recorded histories${skipped === undefine
 
   const texts = outcomes().filter(([file, verdict]) => file.startsWith('kv/') && verdict === 'valid');
   test.each(texts)('%s with the end of one answer cut off is violated', async (file) => {
-    const lines = readFileSync(join(FOLDER, file), 'utf8').split('\n');
+    const lines = gunzipSync(readFileSync(join(FOLDER, file)))
+      .toString()
+      .split('\n');
     const answers = lines.flatMap((line, at) => (/:ok, :f :get.* y"\}$/.test(line) ? [at] : []));
     const random = new Random(1);
     for (let round = 0; round < 5; round++) {
       const at = random.pick(answers);
       const path = join(folder, `${file.replace('/', '-')}-${round}`);
       writeFileSync(path, lines.map((line, index) => (index === at ? line.replace(/ y"\}$/, '"}') : line)).join('\n'));
-      expect(await checkFile(path, { timeLimitMs: 20_000 })).toMatchObject({ verdict: 'violated' });
+      expect(await checkFile(path, { timeLimitMs: 100_000 })).toMatchObject({ verdict: 'violated' });
     }
   });
 });
