@@ -2,8 +2,9 @@
 // used, and only runtime/ accesses time, timers and chance. The linter looks for import cycles.
 
 import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { findImports, findPackageFiles } from '../../tools/imports.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 
@@ -42,22 +43,8 @@ const files = ['src', 'test', 'bench', 'scenarios', 'dashboards'].flatMap((folde
 const sources = new Map(files.map((file) => [file, readFileSync(join(ROOT, file), 'utf8')]));
 const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\/|^test\/outages\//.test(file);
 
-/** Finds imports, exports, and the programs and workers that a file names. */
-function importsOf(file: string): string[] {
-  const text = sources.get(file) as string;
-  const specifiers = [
-    ...text.matchAll(/^(?:import|export)\b[^;'"]*?from\s+['"](\.[^'"]+)['"]/gms),
-    ...text.matchAll(/^import\s+['"](\.[^'"]+)['"]/gm),
-    ...text.matchAll(/\bimport\(\s*['"](\.[^'"]+)['"]\s*\)/g),
-    ...text.matchAll(/new URL\(\s*['"](\.[^'"]+\.ts)['"]\s*,\s*import\.meta\.url/g),
-  ].map((match) => match[1] as string);
-  const programs = namedFilesOf(file).filter((path) => path.endsWith('.ts'));
-  return [...specifiers.map((specifier) => relative(ROOT, resolve(ROOT, dirname(file), specifier))), ...programs];
-}
-
-function namedFilesOf(file: string): string[] {
-  return [...(sources.get(file) as string).matchAll(/\bsource(?:Url|Path)\(\s*'([^']+)'/g)].map(([, path]) => `src/${path}`);
-}
+const importsOf = (file: string) => findImports(file, sources.get(file) as string);
+const namedFilesOf = (file: string) => findPackageFiles(sources.get(file) as string);
 
 const folderOf = (file: string) => LAYERS.flat().find((folder) => file.startsWith(`${folder}/`));
 const depthOf = (file: string) => LAYERS.findIndex((row) => row.includes(folderOf(file) ?? ''));
