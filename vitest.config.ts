@@ -48,10 +48,24 @@ const native = {
 };
 const quick = {
   ...native,
-  // Property tests make much short-lived garbage, which a larger young generation collects less often.
-  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=64'],
-  // Many tests wait for processes, sockets and disks, so four keep two cores busy.
-  maxWorkers: 4,
+  execArgv: [
+    // Property tests make much short-lived garbage, which a larger young generation collects less often.
+    '--min-semi-space-size=32',
+    '--max-semi-space-size=64',
+    // A worker holds most of the product's modules, so full collections are slow. By default, short-lived buffers start many.
+    '--initial-old-space-size=512',
+    '--external-memory-accounted-in-global-limit',
+    // Some tests set this flag. If that changed its value, V8 would reject the compile cache from then on.
+    '--expose-gc',
+  ],
+  env: {
+    // Starting a program copies the worker's page tables. Huge pages make that several times cheaper on Linux.
+    GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1',
+    // The TypeScript compiler, which the tests of the docs start, is a Go program. This lets it collect garbage less often.
+    GOGC: '400',
+  },
+  // Many tests wait for processes, sockets and disks, so three keep two cores busy. Each worker loads and compiles the product again.
+  maxWorkers: 3,
 };
 /** Long tests run the installed package. */
 const INSTALL = 'tools/test-installation.ts';
