@@ -6,6 +6,7 @@
 // its round trip as short as a thread's.
 
 import { readSync, writeSync } from 'node:fs';
+import { flushCompileCache } from 'node:module';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -140,6 +141,8 @@ function watchParent(parent: number): void {
 if (isMainThread) {
   // Ctrl-C reaches every process of a terminal, but the node decides when its readers end.
   process.on('SIGINT', () => {});
+  // Node writes its compile cache at the exit, but readers are killed.
+  flushCompileCache();
   const watcher = new Worker(sourceUrl('reference/store/reader-process.ts'), {
     workerData: Number(process.argv[3]),
     resourceLimits: { maxOldGenerationSizeMb: 16, maxYoungGenerationSizeMb: 4 },
