@@ -43,7 +43,8 @@ export function estimateDifference(differences: readonly number[], confidence: n
   const means = walshAverages(differences);
   const { rank, achieved } = rankOf(n, confidence);
   return {
-    estimate: medianOf(means),
+    // The means are sorted, so only the middle one or two matter.
+    estimate: medianOf(means.subarray((means.length - 1) >> 1, (means.length >> 1) + 1)),
     low: known(means[rank - 1], 'the rank is within the means'),
     high: known(means[means.length - rank], 'the rank is within the means'),
     confidence: achieved,
