@@ -4,7 +4,7 @@ import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { start, windtunnelHere } from './testing/windtunnel.ts';
+import { windtunnelHere, windtunnelHereIn } from './testing/windtunnel.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -31,10 +31,10 @@ test('a report that fails at the end loses neither the result nor the other repo
   );
   // Microbenchmarks record no metrics.
   const reporters = ['openmetrics=old.txt', 'json', 'text=new/summary.txt'].flatMap((word) => ['--reporter', word]);
-  const run = start(['micro', '--time', '20ms', ...reporters], { cwd: folder });
-  expect(await run.ended).toMatchObject({ code: 1 });
-  expect(run.err()).toMatch(/windtunnel: --reporter openmetrics: no metrics were recorded[^]*a\/b[^]*failed \(exit code 1\)/);
-  expect(JSON.parse(run.out())).toMatchObject({ exit: { code: 0 }, microbenchmarks: [{ id: 'a/b' }] });
+  const run = await windtunnelHereIn(folder, ['micro', '--time', '20ms', ...reporters]);
+  expect(run).toMatchObject({ code: 1 });
+  expect(run.err).toMatch(/windtunnel: --reporter openmetrics: no metrics were recorded[^]*a\/b[^]*failed \(exit code 1\)/);
+  expect(JSON.parse(run.out)).toMatchObject({ exit: { code: 0 }, microbenchmarks: [{ id: 'a/b' }] });
   expect(readFileSync(join(folder, 'new', 'summary.txt'), 'utf8')).toContain('passed');
   expect(globSync('results/*/{run.json,report.html}', { cwd: folder })).toHaveLength(2);
   expect(existsSync(join(folder, 'old.txt'))).toBe(false);

@@ -46,8 +46,10 @@ const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\/|^test\/outage
 const importsOf = (file: string) => findImports(file, sources.get(file) as string);
 const namedFilesOf = (file: string) => findPackageFiles(sources.get(file) as string);
 
-const folderOf = (file: string) => LAYERS.flat().find((folder) => file.startsWith(`${folder}/`));
-const depthOf = (file: string) => LAYERS.findIndex((row) => row.includes(folderOf(file) ?? ''));
+const FOLDERS = LAYERS.flatMap((row, depth) => row.map((folder) => ({ folder: `${folder}/`, depth })));
+const placeOf = (file: string) => FOLDERS.find(({ folder }) => file.startsWith(folder));
+const folderOf = (file: string) => placeOf(file)?.folder;
+const depthOf = (file: string) => placeOf(file)?.depth ?? -1;
 const sourceFiles = files.filter((file) => !isTest(file) && !file.startsWith('dashboards/'));
 
 describe('layers', () => {

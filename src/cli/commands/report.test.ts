@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readRun, writeRun } from '../../harness/result/storage/files.ts';
 import { sampleRun } from '../../harness/result/testing/sample-run.ts';
-import { start, windtunnelHere } from '../testing/windtunnel.ts';
+import { start, windtunnelHere, windtunnelHereIn } from '../testing/windtunnel.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -45,9 +45,9 @@ test('--open shows the page that it wrote, in the browser that is set', async ()
 });
 
 test('without a browser it says where the page is', async () => {
-  const run = start(['report', folder, '--open'], { env: { BROWSER: '/nonexistent/browser' } });
-  expect(await run.ended).toMatchObject({ code: 1 });
-  expect(run.err()).toContain(`set BROWSER to one, or open ${join(folder, 'report.html')} yourself`);
+  const run = await windtunnelHereIn('.', ['report', folder, '--open'], { BROWSER: '/nonexistent/browser' });
+  expect(run).toMatchObject({ code: 1 });
+  expect(run.err).toContain(`set BROWSER to one, or open ${join(folder, 'report.html')} yourself`);
 });
 
 test('several reports go to their own places, and a printed one has standard output to itself', async () => {

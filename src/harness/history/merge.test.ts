@@ -73,8 +73,7 @@ test('many events of many parts: all are there, by time, and those of a part in 
   });
   const all = await merged(...parts);
   expect(all).toHaveLength(20_000);
-  for (let at = 1; at < all.length; at++)
-    expect((all[at] as HistoryEvent).timeNs).toBeGreaterThanOrEqual((all[at - 1] as HistoryEvent).timeNs);
+  expect(all.slice(1).filter(({ timeNs }, before) => !(timeNs >= (all[before] as HistoryEvent).timeNs))).toEqual([]);
   for (const [process, part] of parts.entries()) expect(all.filter((each) => each.process === process)).toMatchObject(part);
 });
 

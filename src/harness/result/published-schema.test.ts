@@ -20,16 +20,13 @@ test.each(Object.entries(PUBLISHED))(
   },
 );
 
-function validator() {
-  // Formats need another package, and the schema has a pattern for timestamps.
-  const ajv = new Ajv2020({ strict: true, allErrors: true, validateFormats: false });
-  return ajv.compile(JSON.parse(readFileSync(join(RESULTS, 'schema.json'), 'utf8')) as object);
-}
+// Formats need another package, and the schema has a pattern for timestamps.
+const ajv = new Ajv2020({ strict: true, allErrors: true, validateFormats: false });
+const validate = ajv.compile(JSON.parse(readFileSync(join(RESULTS, 'schema.json'), 'utf8')) as object);
 
 test('a written run validates against the published schema', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'windtunnel-schema-'));
   try {
-    const validate = validator();
     validate(JSON.parse(await readFile(await writeRun(folder, sampleRun()), 'utf8')));
     expect(validate.errors).toBeNull();
   } finally {
@@ -53,7 +50,6 @@ test.each([
 ])('the published schema refuses %s', (_, path, spoil) => {
   const run = sampleRun();
   spoil(run);
-  const validate = validator();
   expect(validate(run)).toBe(false);
   expect(validate.errors?.map(({ instancePath }) => instancePath)).toEqual([path]);
 });

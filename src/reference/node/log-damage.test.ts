@@ -1,6 +1,8 @@
 // However its bytes are damaged, a log opens with what was durable, or is refused with the place of
 // the damage.
 
+// The loops over every byte compare with Node's function, which is much faster than `toEqual`.
+import { deepEqual } from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../runtime/random.ts';
 import { isNightly } from '../../runtime/testing/nightly.ts';
@@ -29,7 +31,7 @@ describe('a torn tail', () => {
       const { refused, content, cut } = await openDamaged(torn);
       expect(refused).toBeUndefined();
       const kept = starts.filter((_, at) => (starts[at + 1] ?? whole.byteLength) <= size).length;
-      expect(content, `cut at ${size}`).toEqual(contentOf(models[earlier + kept] as LogModel));
+      deepEqual({ size, content }, { size, content: contentOf(models[earlier + kept] as LogModel) });
       const boundary = size >= HEADER_BYTES ? (starts[kept] ?? whole.byteLength) : 0;
       expect(cut).toEqual(
         size === boundary && size >= HEADER_BYTES ? undefined : { file: last, offset: boundary, bytes: size - boundary },
@@ -37,7 +39,7 @@ describe('a torn tail', () => {
       // The cut is durable.
       const again = await openLogIn(torn.crash(new Random(size)), { segmentBytes: 3_072 });
       expect(again.cut).toBeUndefined();
-      expect(contentOf(again)).toEqual(content);
+      deepEqual(contentOf(again), content);
       await again.append([{ hardState: { term: 999, votedFor: 'x' }, entries: [] }]);
       await again.close();
     }
@@ -88,7 +90,7 @@ describe('the mark of what was durable', () => {
     const before = copy.clone();
     const { refused } = await openDamaged(copy);
     // The damaged files stay as they are, for those who want to look at them.
-    for (const name of await names(before)) expect(copy.contentOf(name)).toEqual(before.contentOf(name));
+    for (const name of await names(before)) deepEqual(copy.contentOf(name), before.contentOf(name));
     return refused?.message;
   };
 
@@ -159,7 +161,7 @@ test('any single byte flipped in a log of two segments without a mark: refused, 
         // Damage to the last frame cannot be told from a write that a crash left unfinished.
         expect(refused === undefined, where).toBe(offset >= lastFrame);
         expect([undefined, lastFrame], where).toContain(cut?.offset);
-        expect(content, where).toEqual(refused === undefined ? beforeLastFrame : undefined);
+        deepEqual({ where, content }, { where, content: refused === undefined ? beforeLastFrame : undefined });
         expect(damaged.contentOf(file).equals(bytes), where).toBe(refused !== undefined);
         // A header says where the segment before it ended, so damage to that end may show there.
         expect([undefined, ...files], where).toContain(refused?.file);

@@ -1,5 +1,6 @@
 // Random callers and a random manager in virtual time. Checks the pool's invariants at every step.
 
+import { deepEqual, equal } from 'node:assert/strict';
 import { expect, test } from 'vitest';
 import { assert } from '../../runtime/assert.ts';
 import { Random } from '../../runtime/random.ts';
@@ -143,17 +144,17 @@ async function simulate(seed: number): Promise<{ acquired: number; timeouts: num
     else lease.release();
     if (random.chance(0.2)) lease.release();
   };
+  // An `expect` at every step would take most of the test's time.
   const check = () => {
-    expect(violations).toEqual([]);
+    deepEqual(violations, []);
     const { size, idle, leased: leasedCount, recycling, creating, destroying, waiting } = pool.statistics;
-    expect(size).toBe(idle + leasedCount + recycling + creating + destroying);
-    expect(size).toBeLessThanOrEqual(max);
-    expect(manager.mostExisting).toBeLessThanOrEqual(max);
-    expect(leasedCount).toBe(leased.size);
-    expect(waiting).toBe(pending.size);
-    // Nobody waits while a resource is idle or another one could be made.
-    expect(waiting === 0 || idle === 0 || recycling >= waiting).toBe(true);
-    expect(waiting === 0 || size === max || creating + recycling >= waiting).toBe(true);
+    equal(size, idle + leasedCount + recycling + creating + destroying);
+    assert(size <= max, 'the pool is larger than its maximum');
+    assert(manager.mostExisting <= max, 'more resources existed than the maximum');
+    equal(leasedCount, leased.size);
+    equal(waiting, pending.size);
+    assert(waiting === 0 || idle === 0 || recycling >= waiting, 'a caller waits while a resource is idle');
+    assert(waiting === 0 || size === max || creating + recycling >= waiting, 'a caller waits while a resource could be made');
   };
 
   for (let step = 0; step < 250; step++) {

@@ -150,6 +150,7 @@ class Simulation {
 
   #emit(process: number, type: NewHistoryEvent['type'], steps: readonly Step[]): void {
     const index = this.#events.length;
-    this.#events.push({ index, process, type, f: 'txn', value: structuredClone(steps), timeNs: index * 1_000 });
+    const value = steps.map(([f, key, item]) => [f, key, Array.isArray(item) ? [...item] : item]);
+    this.#events.push({ index, process, type, f: 'txn', value, timeNs: index * 1_000 });
   }
 }

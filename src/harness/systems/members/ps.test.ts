@@ -20,7 +20,7 @@ test('the listings of macOS and Linux are read, without zombies', () => {
 
 test('without /proc, a member and its child are found, measured, paused and resumed', { timeout: 120_000 }, async () => {
   const child =
-    'const kept = Buffer.alloc(2 ** 27, 1); while (process.cpuUsage().user < 1.1e6); console.log(kept.length); net.createServer().listen(0, "127.0.0.1")';
+    'const kept = Buffer.alloc(2 ** 27, 1); while (process.cpuUsage().user + process.cpuUsage().system < 1.1e6); console.log(kept.length); net.createServer().listen(0, "127.0.0.1")';
   const { child: shell } = startProgram(['sh', '-c', '"$0" -e "$1" & wait', process.execPath, child], {
     stdio: ['ignore', 'pipe', 'inherit'],
     detached: true,

@@ -67,14 +67,18 @@ export function faultSupport(): string {
 }
 
 function tableOf(columns: readonly Column[]): string {
-  const cell = (kind: string, { system, more = {} }: Column): string => {
-    const allows = (input: object): boolean => impossibleOn(systemSchema.parse(input), kind) === undefined;
-    if (allows(system)) return 'yes';
-    const options = Object.entries(more).flatMap(([option, input]) => (allows(input) ? [code(option)] : []));
-    return options.length === 0 ? 'no' : `with ${options.join(' or ')}`;
-  };
+  // Each system is parsed once, because parsing an external one reads the machine's sockets.
+  const cells = columns.map(({ system, more = {} }) => {
+    const plain = systemSchema.parse(system);
+    const variants = Object.entries(more).map(([option, input]) => [option, systemSchema.parse(input)] as const);
+    return (kind: string): string => {
+      if (impossibleOn(plain, kind) === undefined) return 'yes';
+      const options = variants.flatMap(([option, variant]) => (impossibleOn(variant, kind) === undefined ? [code(option)] : []));
+      return options.length === 0 ? 'no' : `with ${options.join(' or ')}`;
+    };
+  });
   return groupedTable(
     ['fault', ...columns.map(({ call }) => code(call))],
-    faultKinds.all().map(({ kind }) => [linkTo(kind), ...columns.map((column) => cell(kind, column))]),
+    faultKinds.all().map(({ kind }) => [linkTo(kind), ...cells.map((cell) => cell(kind))]),
   );
 }
