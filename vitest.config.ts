@@ -97,7 +97,7 @@ export default defineConfig({
           sequence: { groupOrder: 1 },
         },
       },
-      { extends: true, test: { name: 'long-quiet', include: QUIET, globalSetup: [INSTALL], sequence: { groupOrder: 2 } } },
+      { extends: true, test: { name: 'long-quiet', include: QUIET, globalSetup: [INSTALL], retry, sequence: { groupOrder: 2 } } },
       {
         extends: true,
         test: {
