@@ -43,7 +43,11 @@ export class RunLinks implements Observer {
       end: async () => {
         cancel?.();
         meter?.setBaseline(false);
-        this.#links = await readLinkResults(system, this.routeNames).finally(() => calls?.endLoad(scenario.countCalls));
+        try {
+          this.#links = await readLinkResults(system, this.routeNames);
+        } finally {
+          await calls?.endLoad(scenario.countCalls);
+        }
       },
     };
   }
