@@ -4,7 +4,8 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
 
-const executablePath = process.env['WINDTUNNEL_CHROMIUM'] || onPath('chromium');
+// The headless shell is the same engine without the browser's own interface, which costs more CPU time than our pages do.
+const executablePath = process.env['WINDTUNNEL_CHROMIUM'] || onPath('chromium-headless-shell') || onPath('chromium');
 if (executablePath === undefined)
   process.stderr.write(
     '\n!!! SKIPPED: the page was NOT tested in a browser: no chromium on PATH; install it or set WINDTUNNEL_CHROMIUM\n\n',
