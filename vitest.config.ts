@@ -83,7 +83,7 @@ export default defineConfig({
         test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, OUTAGES, PACKAGES, ...ALONE], isolate: false },
       },
       { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
-      // A long test uses half a core or a little more, so four keep two cores busy. More would only delay faults and responses.
+      // Each long test starts several processes, so three keep two cores busy. More would only delay faults and responses.
       {
         extends: true,
         test: {
@@ -93,7 +93,7 @@ export default defineConfig({
           globalSetup: [INSTALL],
           exclude: [...QUIET, MACHINES, CLUSTER, OUTAGES],
           retry,
-          maxWorkers: 4,
+          maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
       },

@@ -2,7 +2,8 @@
 
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-const SLOW_FILES = /\/test\/examples\/|\/(docs|installing|hunt|external|compose-file|network|simulate)\.long/;
+const SLOW_FILES =
+  /\/test\/examples\/|\/(docs|installing|hunt|external|compose-file|network|simulate)\.long|\/(doctor|simulate|tracing|ps|last-batch|releases\.ids)\.test/;
 
 export class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
