@@ -46,6 +46,7 @@ export {
 import { scenarioCalls } from './parts/calls.ts';
 import { linkResult, linkUse } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
+import { surveyResult } from './parts/survey.ts';
 import { questions } from './parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -164,6 +165,7 @@ const scenarioResult = z.strictObject({
       'The calls that each link carried until the end of the load; absent without a fault on requests or `recordDetails`',
     ),
   calls: scenarioCalls.optional().describe('The statements and requests between the services; absent if no link has seen any'),
+  survey: surveyResult.optional().describe('The cost of each route alone; absent without a survey'),
   faults: z.array(faultWindow),
   skippedFaults: z
     .array(skippedFault)

@@ -8,6 +8,7 @@ import type { RecorderSnapshot } from '../load/statistics/recorder.ts';
 import type { MetricsSource, ListenAddress } from '../observe/metrics/metrics-server.ts';
 import type { ScraperOptions } from '../observe/metrics/scraper.ts';
 import type { Phase } from '../result/fields.ts';
+import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
 import type { StepListener } from './stage.ts';
@@ -75,6 +76,8 @@ export interface RunScenarioOptions {
   readonly memberTracing?: LaunchContext['tracing'];
   /** Whether the caller reads the links' counters, so that `readCalls: false` must not remove them. Default false. */
   readonly keepsLinks?: boolean;
+  /** If given, the routes are surveyed before the load, and this function gets the record as soon as it is known. */
+  readonly onSurvey?: ((survey: SurveyResult) => void) | undefined;
   /** Whether to take CPU profiles of the members. Default false. */
   readonly profiles?: boolean | undefined;
   /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */

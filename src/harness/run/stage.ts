@@ -5,6 +5,7 @@ export type RunStage =
   | 'starting'
   | 'setting-up'
   | 'warming-up'
+  | 'surveying'
   | 'loading'
   | 'collecting-traces'
   | 'reading-back'

@@ -33,10 +33,11 @@ export async function withDiagnosis(
   log: SpanLog,
   folder: string,
   calls?: CallAnalysis,
+  surveyed?: ScenarioResult,
 ): Promise<ScenarioResult> {
   try {
     const file = result.traces?.file;
-    return diagnose(result, file === undefined ? new Map() : await readTraces(join(folder, file)), log, calls);
+    return diagnose(result, file === undefined ? new Map() : await readTraces(join(folder, file)), log, calls, surveyed);
   } catch (error) {
     return { ...result, notes: [...(result.notes ?? []), `the search for causes failed: ${errorMessage(error)}`] };
   }
@@ -46,12 +47,14 @@ export async function withDiagnosis(
  * Runs all detectors, and returns the result with its diagnosis.
  * @param spans spans of the kept traces, by trace id
  * @param calls what the links have read
+ * @param surveyed the result of the system on which they have read it, if that is not the timed one
  */
 export function diagnose(
   result: ScenarioResult,
   spans: ReadonlyMap<string, readonly ReceivedSpan[]>,
   log: SpanLog,
   calls?: CallAnalysis,
+  surveyed: ScenarioResult = result,
 ): ScenarioResult {
   const activity = new Activity(log, Date.parse(result.startedAt));
   const renamed = withNamesOf(activity.services, result);
@@ -61,7 +64,7 @@ export function diagnose(
     examine({ result: renamed, activity, sample, steps: sample.requests.flatMap(({ steps }) => steps) }),
   );
   const onLinks =
-    calls === undefined ? [] : examineLinks(result, calls).filter((each) => !isInSpans(each, result, renamed, activity));
+    calls === undefined ? [] : examineLinks(surveyed, calls).filter((each) => !isInSpans(each, result, renamed, activity));
   const all = [...examined.flatMap(({ found }) => found), ...onLinks];
   const findings = mergeFindings(all);
   const isShown = ({ finding }: Found): boolean => findings.some(({ sentence }) => sentence === finding.sentence);

@@ -48,7 +48,7 @@ const callFigures = z.strictObject({
 });
 export type CallFigures = z.infer<typeof callFigures>;
 
-const perRequest = z.strictObject({ min: count, median: count, max: count });
+export const perRequest = z.strictObject({ min: count, median: count, max: count });
 /** The lowest, the middle and the highest value among the requests of a route. */
 export type PerRequest = z.infer<typeof perRequest>;
 

@@ -1,0 +1,59 @@
+// The survey in run.json: what one request of each route costs when it is alone in the system.
+
+import { z } from 'zod';
+import { count, ms } from '../fields.ts';
+import { perRequest } from './calls.ts';
+
+const routeLink = z.strictObject({
+  from: z.string(),
+  to: z.string(),
+  calls: perRequest.describe('Statements, commands or requests. Round trips, if the link could not be read'),
+  bytes: perRequest.describe('Bytes of both directions'),
+  unread: z.literal(true).optional().describe('Present if the link could not be read, as behind TLS'),
+});
+
+const routeFigures = z.strictObject({
+  timeMs: z.strictObject({ min: ms, median: ms, max: ms }).describe('Service time, which includes the time of the links'),
+  cpuMs: z
+    .record(z.string(), ms)
+    .optional()
+    .describe('CPU time of each service that the request reached. Absent if it could not be read'),
+  responseBytes: perRequest.optional(),
+  statements: perRequest.describe('Statements and commands to databases, without those that control a transaction'),
+  rows: perRequest.describe('Rows or elements that these statements returned'),
+  calls: perRequest.describe('Requests to other services'),
+  repeats: count.describe('Highest number of times that one statement or call is made in the median request'),
+  links: z.array(routeLink).describe('The links that the request used. `calls.routes` has each statement'),
+});
+export type RouteFigures = z.infer<typeof routeFigures>;
+
+const surveyedRoute = z.strictObject({
+  load: z.string(),
+  name: z.string().describe('The name of the request'),
+  sent: count.describe('Requests after the warm-up'),
+  failed: count,
+  failure: z.string().optional().describe('The status or the error code of the last request that failed'),
+  figures: routeFigures.optional().describe('The figures of one request. Absent if too few requests succeeded alone'),
+  open: z
+    .string()
+    .optional()
+    .describe(
+      "Why the figures are absent, or why their ranges may include calls that are not the route's. Absent if they are exact",
+    ),
+});
+export type SurveyedRoute = z.infer<typeof surveyedRoute>;
+
+export const surveyResult = z.strictObject({
+  durationMs: ms.describe('Time for the single requests'),
+  rounds: count.describe('Iterations of each load after the warm-up'),
+  routes: z.array(surveyedRoute),
+  ownSystem: z
+    .strictObject({
+      loadMs: ms.describe('Duration of the short load that followed the single requests'),
+      requests: count.describe('Requests of that load. The totals in `calls` are theirs'),
+      folder: z.string().describe("Folder of that system's logs, relative to run.json"),
+    })
+    .optional()
+    .describe('Present if the survey had a system of its own. `calls` is then from that system, and all times are from another'),
+});
+export type SurveyResult = z.infer<typeof surveyResult>;
