@@ -12,17 +12,17 @@ import { routeLines } from '../report/text/causes/call-lines.ts';
 import { exchangeLines, shownText } from '../report/text/exchange-lines.ts';
 import type { ValidLoad, ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
-import { factsOf } from '../systems/registry.ts';
+import { OnceCalls } from '../survey/once-calls.ts';
 import { LATE_FAILURE_WAIT_MS } from '../workloads/late-failures.ts';
 import type { Measures } from '../workloads/measures.ts';
 import { type Answer, isRefusal, type PlannedOperation } from '../workloads/operation.ts';
 import { workloadKind } from '../workloads/registry.ts';
 import { frozen } from '../workloads/users/frozen.ts';
 import type { SetupResult } from '../workloads/users/load-users.ts';
-import { RunCalls } from './observers/links/run-calls.ts';
+import { createRunCalls } from './observers/links/create-survey.ts';
 import { startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
-import { SingleRequests } from '../load/generators/single-requests.ts';
+import type { SingleRequests } from '../load/generators/single-requests.ts';
 import { countSuccesses, toChecks, verifyRules } from './steps/verification.ts';
 import type { CheckResult } from '../result/schema.ts';
 import type { HookOutcome } from '../scenario/hooks.ts';
@@ -48,8 +48,9 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   cleanup.defer(() => discardFolder(folder));
   const ofRun = { ...options, folder, onProgress: () => {} };
   const { addresses, system } = await startSystem(scenario, folder, ofRun, cleanup);
-  const calls = system.calls && cleanup.use(new RunCalls(factsOf(scenario.system).members, scenario.loads, system.calls, clock));
-  const single = calls && new SingleRequests((request) => calls.addRequest(request), clock);
+  const links = system.calls && createRunCalls({ scenario, system, addresses, options });
+  const calls = links && new OnceCalls(links, options);
+  const single = calls?.single;
   let isGood = true;
   let failedChecks = 0;
   const ended: Parameters<typeof countSuccesses>[0][number][] = [];
@@ -102,7 +103,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
       isGood = false;
       printFailure(`load ${load} failed outside its operation`, failure, print);
     });
-  if (calls !== undefined) single?.begin(await calls.beginPass());
+  await calls?.begin();
   for (const [at, [name, load]] of loads.entries())
     for (const operation of operationsOf(name, load, random, { index: at, of: loads.length })) {
       if (signal.aborted) break;
@@ -110,9 +111,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
       ended.push({ operation: operation.operation, outcome: isOk ? 'ok' : 'fail', count: 1 });
       isGood &&= isOk;
     }
-  single?.end();
-  await calls?.watchIdle(signal);
-  if (calls !== undefined) routeLines(calls.analyse(1).result?.routes ?? [], calls.notes).forEach(print);
+  if (calls !== undefined) routeLines(await calls.finish(), links?.notes ?? []).forEach(print);
   if (all.some(({ runsUserCode }) => runsUserCode === true)) await sleep(clock, LATE_FAILURE_WAIT_MS);
   for (const driver of all) driver.loadEnded?.();
   const { convergeWithinMs } = scenario.hooks ?? {};

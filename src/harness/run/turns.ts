@@ -7,13 +7,14 @@ import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdi
 import type { ScenarioResult } from '../result/schema.ts';
 import { lasting, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
+import type { Survey } from '../survey/survey.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
+import { createSurvey } from './observers/links/create-survey.ts';
 import { RunMembers } from './observers/run-members.ts';
 import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
-import { beginSinglePass, type SinglePass } from './single-pass.ts';
 import { loadAndBreak } from './steps/measurement.ts';
 
 export interface PlayedTurn {
@@ -30,8 +31,8 @@ export interface Turns extends AsyncDisposable {
    * @throws LaunchError if a member has ended; GeneratorError if a generator has failed
    */
   play(slices?: Slices): Promise<PlayedTurn>;
-  /** Begins a pass of single requests, between two turns. */
-  readonly beginPass: () => Promise<SinglePass>;
+  /** Begins a survey between two turns, and plays its warm-up. */
+  readonly beginPass: () => Promise<Pick<Survey, 'playRound' | 'read' | 'routeNames'>>;
 }
 
 /**
@@ -86,6 +87,11 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     };
   }
 
-  const beginPass = () => beginSinglePass(scenario, generators, system, options);
+  async function beginPass(): Promise<Survey> {
+    const survey = createSurvey({ ...launched, scenario, options, generators });
+    await survey.warmUp();
+    return survey;
+  }
+
   return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
 }

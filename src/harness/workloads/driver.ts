@@ -35,7 +35,9 @@ export interface SharedContext extends SystemAddresses {
   /** Receives every request and its response, to print them for `run --once`. Default: none is shown. */
   readonly transcript?: Transcript | undefined;
   /** Awaited before each request of a flow, while calls are counted. Default: requests are sent at once. */
-  readonly awaitTurn?: (() => Promise<void>) | undefined;
+  readonly awaitTurn?: ((isStream?: boolean) => Promise<void> | undefined) | undefined;
+  /** Returns the time for which a flow really pauses. Default: as long as it says. */
+  readonly limitThinkTime?: ((ms: number) => number) | undefined;
 }
 
 export interface Closable {

@@ -23,7 +23,9 @@ export interface RunAddresses extends Omit<SystemAddresses, 'names'> {
 }
 
 export interface ConnectOptions
-  extends RunAddresses, Pick<SharedContext, 'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript' | 'awaitTurn'> {
+  extends
+    RunAddresses,
+    Pick<SharedContext, 'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript' | 'awaitTurn' | 'limitThinkTime'> {
   readonly scenario: ValidScenario;
   /** Random numbers for users' functions; see DriverContext. Default: `random`. */
   readonly functionRandom?: Random;

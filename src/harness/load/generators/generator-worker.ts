@@ -201,8 +201,9 @@ class GeneratorHost {
         return this.#post({ type: 'was-reset' });
       case 'send-single': {
         const single = known(this.#single, 'the scenario counts calls');
-        const requests = await single.send(this.#drivers, this.#started, this.#data.share.of, this.#random);
-        return this.#post({ type: 'sent-single', requests });
+        const order = { originMs: message.sharedOriginMs - sharedTimeOffsetMs(), keepsThinkTime: message.keepsThinkTime };
+        const players = { drivers: this.#drivers, started: this.#started, generators: this.#data.share.of, random: this.#random };
+        return this.#post({ type: 'sent-single', step: await single.step(order, players) });
       }
       case 'stop':
         return this.#stop.abort(new Error('the load was stopped because the run is ending'));

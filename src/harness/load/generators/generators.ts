@@ -37,7 +37,7 @@ import { generatorThread } from './generator-thread.ts';
 import { GeneratorWatch } from './generator-watch.ts';
 import type { GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
 import { RunHooks } from './run-hooks.ts';
-import type { EndedRequest } from './single-requests.ts';
+import type { SingleStep, StepOrder } from './single-rounds.ts';
 import { joinWarmUps } from './warm-up.ts';
 
 export interface GeneratorsOptions {
@@ -247,10 +247,10 @@ export class Generators {
     await Promise.all(this.#threads.map((thread) => thread.ask({ type: 'reset', slices }, 'was-reset')));
   }
 
-  /** Runs each load once, with one request at a time. Times are on the clock that threads share. @throws GeneratorError */
-  async sendSingle(): Promise<readonly EndedRequest[]> {
-    await this.reset();
-    return (await known(this.#threads[0], 'there is a generator').ask({ type: 'send-single' }, 'sent-single')).requests;
+  /** Carries out one step of `SingleRounds` in the first generator, while no load runs. @throws GeneratorError */
+  async stepSingle({ originMs, keepsThinkTime }: StepOrder): Promise<SingleStep> {
+    const message = { type: 'send-single', sharedOriginMs: originMs + sharedTimeOffsetMs(), keepsThinkTime } as const;
+    return (await known(this.#threads[0], 'there is a generator').ask(message, 'sent-single')).step;
   }
 
   /** The trace ids of each generator. Empty if nothing is traced. */

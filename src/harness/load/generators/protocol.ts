@@ -19,7 +19,7 @@ import type { LoadSummary } from '../users/running-load.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
 import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
-import type { EndedRequest } from './single-requests.ts';
+import type { SingleStep } from './single-rounds.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
 import type { Acknowledged } from '../../workloads/acknowledgements.ts';
@@ -80,8 +80,8 @@ export type ToGenerator =
   | { readonly type: 'begin'; readonly sharedOriginMs: number; readonly highestValue?: number }
   /** Prepares another `begin`, after the load has ended. With `slices`, that load lasts for their period. */
   | { readonly type: 'reset'; readonly slices?: Slices | undefined }
-  /** Runs each load once, with one request at a time. It needs the scenario's `countCalls`, and goes to the first generator. */
-  | { readonly type: 'send-single' }
+  /** Carries out one step of `SingleRounds`. It needs the scenario's `countCalls`, and goes to the first generator. */
+  | { readonly type: 'send-single'; readonly sharedOriginMs: number; readonly keepsThinkTime: boolean }
   /** Starts no new operations. Operations in flight get their graceful stop. */
   | { readonly type: 'stop' }
   /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */
@@ -122,7 +122,7 @@ export type FromGenerator =
   | ({ readonly type: 'users-prepared' } & PreparedUsers)
   | { readonly type: 'points'; readonly points: readonly Point[] }
   | { readonly type: 'was-reset' }
-  | { readonly type: 'sent-single'; readonly requests: readonly EndedRequest[] }
+  | { readonly type: 'sent-single'; readonly step: SingleStep }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */
   | {

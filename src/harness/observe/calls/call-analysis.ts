@@ -15,7 +15,6 @@ export interface CollectedCalls extends Pick<CountedCalls, 'routes' | 'gaps'> {
   /** The pass of single requests, if the run has made one. */
   readonly pass: Traffic | undefined;
   readonly originWallMs: number;
-  readonly minRequests?: number | undefined;
 }
 
 export interface CallAnalysis extends Pick<CollectedCalls, 'load' | 'pass'> {
@@ -30,10 +29,10 @@ export interface CallAnalysis extends Pick<CollectedCalls, 'load' | 'pass'> {
   readonly passSpans: () => ReceivedSpan[];
 }
 
-export function analyseCalls({ sums, load, pass, routes, gaps, originWallMs, minRequests }: CollectedCalls): CallAnalysis {
+export function analyseCalls({ sums, load, pass, routes, gaps, originWallMs }: CollectedCalls): CallAnalysis {
   const [dependencies, byName] = [sums.dependencies(), sums.byName()];
-  const ofLoad = load === undefined || byName.length === 0 ? [] : attributeCalls(load, minRequests);
-  const ofPass = pass === undefined ? [] : attributeCalls(pass, minRequests);
+  const ofLoad = load === undefined || byName.length === 0 ? [] : attributeCalls(load);
+  const ofPass = pass === undefined ? [] : attributeCalls(pass);
   const byRoute = [...new Map([...ofLoad, ...ofPass].map((own) => [routeKey(typicalRequest(own)), own])).values()];
   const byTrace = Map.groupBy(load?.calls ?? [], ({ traceId }) => traceId);
   const [linkSpans, singleInLoad] = [new LinkSpans(originWallMs), ofLoad.flat()];

@@ -1,7 +1,7 @@
 // Single calls and requests, on the time axis of their scenario.
 
 import type { Interval } from '../../../runtime/intervals.ts';
-import type { ObservedCall } from '../../links/call-report.ts';
+import type { ObservedCall, UnreadTraffic } from '../../links/call-report.ts';
 
 /** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
 export interface Call extends Interval, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {
@@ -24,6 +24,8 @@ export interface SentRequest extends Interval {
   /** `abandoned` means that no response came, so the system may have gone on working. */
   readonly outcome: 'ok' | 'failed' | 'abandoned';
   readonly status?: number | undefined;
+  /** The error code of a request that did not succeed. */
+  readonly code?: string | undefined;
   readonly responseBytes?: number | undefined;
 }
 
@@ -31,6 +33,8 @@ export interface SentRequest extends Interval {
 export interface Traffic {
   readonly requests: readonly SentRequest[];
   readonly calls: readonly Call[];
+  /** The traffic of the connections that links cannot read. Only the survey keeps it. */
+  readonly unread?: readonly UnreadTraffic[] | undefined;
   /** The times for which both lists are complete. */
   readonly complete: readonly Interval[];
 }
@@ -54,4 +58,15 @@ export function routeKey({ load, name }: Pick<SentRequest, 'load' | 'name'>): st
 /** Returns the time in which the caller has waited for a call, also behind others on a shared connection. */
 export function waitOf({ fromMs, toMs, queuedMs = 0 }: Call): Interval {
   return { fromMs: fromMs - queuedMs, toMs };
+}
+
+/** Returns the same traffic, with times that are relative to `originMs`. */
+export function shiftTraffic({ requests, calls, unread, complete }: Traffic, originMs: number): Traffic {
+  const shift = <T extends Interval>(each: T): T => ({ ...each, fromMs: each.fromMs - originMs, toMs: each.toMs - originMs });
+  return {
+    requests: requests.map(shift),
+    calls: calls.map(shift),
+    unread: unread?.map((step) => ({ ...step, atMs: step.atMs - originMs })),
+    complete: complete.map(shift),
+  };
 }

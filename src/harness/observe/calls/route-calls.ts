@@ -58,6 +58,6 @@ function isOnConnection(call: Call): call is Call & { readonly kind: 'statement'
   return call.kind !== 'connect';
 }
 
-function rangeOf(values: readonly number[]): PerRequest {
+export function rangeOf(values: readonly number[]): PerRequest {
   return { min: quantileOf(values, 0), median: quantileOf(values, 0.5), max: quantileOf(values, 1) };
 }

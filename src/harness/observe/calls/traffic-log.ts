@@ -1,7 +1,7 @@
 // Keeps the latest single calls and requests of a run, in limited memory.
 
 import { holesOf, type Interval } from '../../../runtime/intervals.ts';
-import type { CallReport, ObservedCall, ObservedConnection } from '../../links/call-report.ts';
+import type { CallReport, ObservedCall, ObservedConnection, UnreadTraffic } from '../../links/call-report.ts';
 import type { Call, SentRequest, Traffic } from './call.ts';
 
 /** Limit for calls, and for requests. The older half is dropped when a list reaches it. */
@@ -14,12 +14,15 @@ export interface TrafficLogOptions {
   /** When the log begins. */
   readonly fromMs: number;
   readonly maxEntries?: number;
+  /** Whether to keep the traffic of unread connections, which `maxEntries` does not limit. Default false. */
+  readonly keepsUnread?: boolean;
 }
 
 export class TrafficLog {
   readonly #options: TrafficLogOptions;
   readonly #calls: Call[] = [];
   readonly #requests: SentRequest[] = [];
+  readonly #unread: UnreadTraffic[] = [];
   /** The times for which the links sent only totals. */
   #truncated: Interval[] = [];
   #fromMs: number;
@@ -31,12 +34,15 @@ export class TrafficLog {
   }
 
   /** @param wallMs when the report was taken */
-  addReport({ calls, connections, truncatedFromMs }: CallReport, wallMs: number): void {
-    const { originWallMs } = this.#options;
+  addReport({ calls, connections, unreadTraffic = [], truncatedFromMs }: CallReport, wallMs: number): void {
+    const { originWallMs, serviceOf, keepsUnread = false } = this.#options;
     this.#toMs = wallMs - originWallMs;
     if (truncatedFromMs !== undefined) this.#truncated.push({ fromMs: truncatedFromMs - originWallMs, toMs: this.#toMs });
     for (const each of connections) this.#calls.push(this.#toOpening(each));
     for (const each of calls) this.#calls.push(this.#toCall(each));
+    if (keepsUnread)
+      for (const each of unreadTraffic)
+        this.#unread.push({ ...each, from: serviceOf(each.from), to: serviceOf(each.to), atMs: each.atMs - originWallMs });
     this.#trim(this.#calls);
   }
 
@@ -48,7 +54,12 @@ export class TrafficLog {
   traffic(): Traffic {
     const sorted = <T extends Interval>(all: readonly T[]): T[] => all.toSorted((a, b) => a.fromMs - b.fromMs);
     const complete = holesOf({ fromMs: this.#fromMs, toMs: this.#toMs }, this.#truncated);
-    return { requests: sorted(this.#requests), calls: sorted(this.#calls), complete };
+    return {
+      requests: sorted(this.#requests),
+      calls: sorted(this.#calls),
+      unread: this.#unread.toSorted((a, b) => a.atMs - b.atMs),
+      complete,
+    };
   }
 
   #trim(entries: Interval[]): void {

@@ -19,6 +19,8 @@ export interface Observer {
   readonly settings?: ObserverSettings;
   /** The system and the generators have started, and `setup` has not run yet. */
   attach?(run: LaunchedRun): Promise<void> | void;
+  /** `setup` has run, and no observer watches yet, so an observer may send requests. */
+  prepare?(run: LaunchedRun): Promise<void>;
   /** The load is about to begin. Slow work belongs here, because the scenario's clock has not started. */
   watch?(run: LaunchedRun, elapsedMs: () => number): Promise<LoadWatch> | LoadWatch;
   /** The load has ended, and the system is idle. All observers collect at once, so none may send requests. */

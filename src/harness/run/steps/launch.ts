@@ -52,6 +52,7 @@ export async function launchRun(
   await generators.hooks.setUp();
   await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
+  for (const observer of observers) await observer.prepare?.(run);
   const warmUp = await warmUpSystem(run);
   await options.beforeLoad?.();
   onStep('load', 'loading');
@@ -114,7 +115,7 @@ export async function startSystem(
 export async function startGenerators(
   scenario: ValidScenario,
   folder: string,
-  { seed, clock }: RunScenarioOptions,
+  { seed, clock, onSurvey }: RunScenarioOptions,
   { addresses, watch }: StartedSystem,
   agents: readonly Agent[] = [],
   { generatorTracing }: ObserverSettings = {},
@@ -123,8 +124,9 @@ export async function startGenerators(
   // Tracing is off if agents (remote load generators) are used. Their clocks differ from this machine's, and they may be unable
   // to reach the address of --traces.
   const tracing = agents.length > 0 ? undefined : generatorTracing;
+  const surveyed = onSurvey === undefined ? scenario : { ...scenario, countCalls: true };
   try {
-    return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
+    return await Generators.start({ agents, scenario: surveyed, addresses, folder, seed, clock, tracing });
   } catch (error) {
     // If a member exited by itself, report the exit. The client's error is only a consequence of that exit.
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });

@@ -161,7 +161,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
     const first = this.#firstTarget(method, given, options, isStream);
     const request = new ClientRequest(this.#shared, this.#use, first, options, isStream);
     const { awaitTurn } = this.#shared.context;
-    if (awaitTurn !== undefined) await awaitTurn();
+    if (awaitTurn !== undefined) await awaitTurn(isStream);
 
     request.begin(isStream);
     let hop: Hop;

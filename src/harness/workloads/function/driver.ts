@@ -120,10 +120,10 @@ export class FunctionDriver implements Driver<NumberedAction> {
 
   /** Runs one iteration. An async function would cost two more promises and their turns for each. */
   invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
-    const { clock, users } = this.#context;
+    const { clock, users, tracer, limitThinkTime } = this.#context;
     const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
     const onStream = (response: Response) => this.#streams.add(operation, response);
-    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes, onStream }, this.#stepNames, this.#context.tracer);
+    const flow = new FlowTimes(clock, { signal, keptBytes: maxAnswerBytes, onStream }, this.#stepNames, tracer, limitThinkTime);
     const clients = users.clientsOf(operation.user, this.#makeClients);
     const context = this.#contextOf(users.contextOf(operation), clients, flow, signal);
     const { use } = clients;

@@ -23,6 +23,7 @@ export class FlowTimes {
   readonly #tracer: Tracer | undefined;
   readonly #signal: AbortSignal;
   readonly #limits: BodyLimits;
+  readonly #limitPause: ((ms: number) => number) | undefined;
   readonly #names: Set<string>;
   readonly #startedMs: number;
   readonly #steps: Step[] = [];
@@ -35,7 +36,8 @@ export class FlowTimes {
    * @param limits for the bodies that steps return; its signal also ends pauses when the operation is abandoned
    * @param names the step names seen in all operations of the load; new names are added to it
    */
-  constructor(clock: Clock, limits: BodyLimits, names: Set<string>, tracer?: Tracer) {
+  constructor(clock: Clock, limits: BodyLimits, names: Set<string>, tracer?: Tracer, limitPause?: (ms: number) => number) {
+    this.#limitPause = limitPause;
     this.#tracer = tracer;
     this.#limits = limits;
     this.#clock = clock;
@@ -63,7 +65,7 @@ export class FlowTimes {
     const delayMs = parseDuration(duration);
     if (this.#pauses++ === 0) this.#pausingSinceMs = this.#clock.now();
     try {
-      await inUserSpan(this.#tracer, 'pause', () => this.#sleep(delayMs));
+      await inUserSpan(this.#tracer, 'pause', () => this.#sleep(this.#limitPause?.(delayMs) ?? delayMs));
     } finally {
       // Add the paused time when the last pause ends, so that overlapping pauses count once.
       if (--this.#pauses === 0) this.#pausedMs += this.#clock.now() - this.#pausingSinceMs;

@@ -192,7 +192,7 @@ async function call(
     onMessage: (message) => replies.add(message),
     timeoutMs,
     signal,
-    line: tracer && lines.get(channel),
+    line: lines.get(channel),
     loop: tracer?.loop,
   });
   const judged = replies.judge(result);

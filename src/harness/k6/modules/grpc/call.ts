@@ -105,7 +105,7 @@ export class ScriptCall {
   ): Promise<GrpcResponse> {
     const [user, host, { channel, path, method, maxReceiveSize }] = [this.#user, this.#host, this.#target];
     const { clock, use, shared } = host;
-    if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn();
+    if (shared.context.awaitTurn !== undefined) await shared.context.awaitTurn(stream !== undefined);
     if (user.isOver(host)) return user.abandonIn(host);
     const name = String(this.#params.tags?.['name'] ?? path);
     const response: GrpcResponse = { status: 0, message: null, headers: {}, trailers: {}, error: null };

@@ -154,7 +154,7 @@ export class Agent {
       },
       tell: (message) => {
         const offsetMs = this.#first?.offsetMs ?? 0;
-        const theirs = message.type === 'begin' ? { ...message, sharedOriginMs: message.sharedOriginMs + offsetMs } : message;
+        const theirs = 'sharedOriginMs' in message ? { ...message, sharedOriginMs: message.sharedOriginMs + offsetMs } : message;
         this.#tell({ type: 'tell', generator: index, message: theirs });
       },
       terminate: async () => {

@@ -1,18 +1,20 @@
-// Observes the links of a run: the calls that they read, and the time that they add.
+// Observes the links of a run: the calls that they read, and the time that they add. Surveys the routes, if asked.
 
 import { type Cancel, every } from '../../../../runtime/clock.ts';
-import { errorMessage } from '../../../../runtime/error-message.ts';
 import { RouteNames } from '../../../links/route-names.ts';
 import { NO_LINKS } from '../../../observe/calls/call-threshold.ts';
 import type { LinkCost, LinkResult } from '../../../result/parts/links.ts';
+import type { SurveyResult } from '../../../result/parts/survey.ts';
+import { surveyRoutes } from '../../../survey/survey-routes.ts';
+import type { Survey } from '../../../survey/survey.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import { type LaunchedRun, isWhole, type MeasuredRun } from '../../run-state.ts';
 import type { LoadWatch, Observation, Observer } from '../observer.ts';
-import { countCalls } from './count-calls.ts';
+import { createRunCalls, createSurvey } from './create-survey.ts';
 import { LinkMeter } from './link-meter.ts';
 import { recordLinkUse } from '../../link-need.ts';
 import { readLinkResults } from './link-results.ts';
-import { RunCalls } from './run-calls.ts';
+import type { RunCalls } from './run-calls.ts';
 
 const PHASE_POLL_MS = 100;
 
@@ -23,13 +25,24 @@ export class RunLinks implements Observer {
   #meter: LinkMeter | undefined;
   #cost: LinkCost | undefined;
   #links: LinkResult[] = [];
+  #surveyed: { readonly survey: Survey; readonly record: SurveyResult } | undefined;
+
+  attach(run: LaunchedRun): void {
+    this.#calls = run.system.calls && createRunCalls(run);
+    this.routeNames = this.#calls?.routeNames ?? this.routeNames;
+  }
+
+  async prepare(run: LaunchedRun): Promise<void> {
+    const { onSurvey, signal } = run.options;
+    if (onSurvey !== undefined && !signal.aborted) onSurvey(await this.#survey(run));
+  }
 
   async watch({ scenario, system, options: { clock } }: LaunchedRun): Promise<LoadWatch> {
-    const { members, services } = factsOf(scenario.system);
-    const calls = system.calls && new RunCalls(members, scenario.loads, system.calls, clock, system.linkGaps);
+    const { services } = factsOf(scenario.system);
+    const calls = this.#calls;
     // The members of a cluster replicate beside a request, so the work of their links does not tell its delay.
     const meter = services.length > 0 ? system.readLinkTimes && new LinkMeter(system.readLinkTimes, clock) : undefined;
-    [this.#calls, this.#meter, this.routeNames] = [calls, meter, calls?.routeNames ?? this.routeNames];
+    this.#meter = meter;
     await calls?.read();
     let cancel: Cancel | undefined;
     return {
@@ -46,7 +59,7 @@ export class RunLinks implements Observer {
         try {
           this.#links = await readLinkResults(system, this.routeNames);
         } finally {
-          await calls?.endLoad(scenario.countCalls);
+          await calls?.endLoad(scenario.countCalls === true && this.#surveyed === undefined);
         }
       },
     };
@@ -58,24 +71,30 @@ export class RunLinks implements Observer {
 
   async probe(run: MeasuredRun): Promise<void> {
     if (!run.scenario.countCalls) return;
-    if (this.#calls === undefined) return void this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
-    if (!isWhole(run)) return;
-    run.options.onStep('counting the calls of single requests', 'verifying');
-    await countCalls(run, this.#calls).catch((error: unknown) =>
-      this.#notes.push(`the calls were not counted: ${errorMessage(error)}`),
-    );
+    if (this.#calls === undefined) this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
+    if (isWhole(run) && this.#surveyed === undefined) await this.#survey(run);
   }
 
   finish({ scenario, system }: LaunchedRun): Observation {
-    const calls = this.#calls?.analyse();
+    const calls = this.#calls?.analyse(this.#surveyed?.survey.traffic());
     return {
       evidence: { calls },
       describe: () => ({
         ...(this.#links.length > 0 && { links: this.#links }),
         ...(calls?.result && { calls: calls.result }),
+        ...(this.#surveyed && { survey: this.#surveyed.record }),
         linkUse: recordLinkUse(scenario, system, calls?.result, this.#cost),
       }),
       notes: [...this.#notes, ...(this.#calls?.notes ?? [])],
     };
+  }
+
+  async #survey(run: LaunchedRun): Promise<SurveyResult> {
+    const { clock, onStep } = run.options;
+    const survey = createSurvey(run, this.#calls);
+    const { record, notes } = await surveyRoutes(survey, { clock, onProgress: (text) => onStep(text, 'surveying') });
+    this.#surveyed = { survey, record };
+    this.#notes.push(...notes);
+    return record;
   }
 }

@@ -9,13 +9,13 @@ import type { RequestWithTraffic } from '../../../../observe/calls/round-trips.t
 import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
-import type { PassReading } from '../../../../run/single-pass.ts';
+import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Edge, LinkGap } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { compareCounts, type CountChange } from './count-change.ts';
 import { addAsRoundTrips } from './unread-links.ts';
 
-export type PassReadings = Readonly<Record<Side, PassReading>>;
+export type PassReadings = Readonly<Record<Side, SurveyReading>>;
 
 export interface RouteSide {
   readonly sent: number;
@@ -69,7 +69,7 @@ export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
     const { read = [], unread = [] } = Object.groupBy(linked, (call) => (unreadLinks.has(linkName(call)) ? 'unread' : 'read'));
     return { ...request, calls: read, unread: addAsRoundTrips(request.unread, unread) };
   };
-  const index = (reading: PassReading) => {
+  const index = (reading: SurveyReading) => {
     const [all, alone] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
     return (key: string): RouteSide => {
       const [sent = [], single = []] = [all.get(key), alone.get(key)];

@@ -3,7 +3,7 @@ import { Random } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
 import type { RequestTraffic, RequestWithTraffic } from '../../../../observe/calls/round-trips.ts';
-import type { PassReading } from '../../../../run/single-pass.ts';
+import type { SurveyReading } from '../../../../survey/survey.ts';
 import { accept } from '../../../lists/accepted.ts';
 import { ignoreSmallChanges } from '../../../lists/min-change.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
@@ -71,7 +71,7 @@ function createRequest({
   };
 }
 
-function read(behaviour: Behaviour | ((round: number) => Behaviour) = {}, length = 10): PassReading {
+function read(behaviour: Behaviour | ((round: number) => Behaviour) = {}, length = 10): SurveyReading {
   const sent = Array.from({ length }, (_, round) =>
     createRequest(typeof behaviour === 'function' ? behaviour(round) : behaviour),
   );
@@ -89,7 +89,7 @@ function read(behaviour: Behaviour | ((round: number) => Behaviour) = {}, length
   };
 }
 
-const judge = (base: PassReading, head: PassReading, thresholds: Threshold[] = []) =>
+const judge = (base: SurveyReading, head: SurveyReading, thresholds: Threshold[] = []) =>
   judgeCounts('shop', { base, head }, thresholds);
 const listChanges = (...args: Parameters<typeof judge>) =>
   judge(...args).changes.map(({ counted, base, head, verdict }) => `${counted?.quantity} ${base} ${head} ${verdict}`);
@@ -227,7 +227,7 @@ test.for([OFF, BROKEN, FIXED_ADDRESS])('calls are not new if BASE has %j', (blin
   expect(listChanges({ ...read(), ...blind }, read({ items: 20 }))).toEqual([]);
 });
 
-test.for<[Partial<PassReading>, Partial<PassReading>, ...string[]]>([
+test.for<[Partial<SurveyReading>, Partial<SurveyReading>, ...string[]]>([
   [{}, {}, 'shop api -> db: held'],
   [NO_LINKS, NO_LINKS],
   [OFF, OFF, 'shop links: outside the scope'],
@@ -247,7 +247,7 @@ const truncated = { ...neverAlone, isTruncated: true };
 const rare = (length: number, behaviour: Behaviour = {}, rounds = 30) => ({ ...read(behaviour, length), rounds });
 const login = { ...rare(0), warmUp: read().sent };
 
-test.for<[string, PassReading, PassReading, RegExp]>([
+test.for<[string, SurveyReading, SurveyReading, RegExp]>([
   ['is refused', refused, refused, /not answered.*GET .orders.*status 401.*Log in/],
   ['is new', failing, read(), /outside the scope.*only in HEAD/],
   ['always overlaps', neverAlone, neverAlone, /outside the scope.*alone/],

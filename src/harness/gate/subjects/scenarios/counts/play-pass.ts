@@ -30,8 +30,7 @@ export async function playPassTogether(
   surroundings: Surroundings,
   maxExtensions = MAX_EXTENSIONS,
 ): Promise<PassReadings> {
-  using cleanup = new DisposableStack();
-  const passes = await onBothSides(sides, surroundings, async (running) => cleanup.use(await running.beginPass()));
+  const passes = await onBothSides(sides, surroundings, (running) => running.beginPass());
   const play = async (limit: PassLimit): Promise<PassReadings> => {
     await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings.clock);
     const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
@@ -51,7 +50,7 @@ export async function playPassApart(
   const play = async (side: Side, limit: PassLimit) => {
     await using cleanup = createCleanup();
     const running = await start(side, cleanup);
-    using pass = await blaming(side, surroundings, running.beginPass());
+    const pass = await blaming(side, surroundings, running.beginPass());
     const rounds = await blaming(
       side,
       surroundings,
