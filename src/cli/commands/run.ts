@@ -5,6 +5,7 @@ import { freshSeed } from '../../runtime/random.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
 import { checkFiles, listScenarios } from '../../harness/scenario/discover.ts';
+import { PASSES } from '../../harness/scenario/valid-scenario.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from '../options/agent-options.ts';
 import {
@@ -20,7 +21,7 @@ import {
 } from '../command.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag } from '../inputs/input-options.ts';
 import { findSizeOverrides, listPossibleScripts } from '../../harness/inputs/inputs.ts';
-import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
+import { loadInputs, printCoverage, printNote } from '../../harness/inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
 import { K6_FLAGS, OTHER_FLAGS_OF_K6, passFlagsToScripts, prepareScriptOutput, saveStandardInput } from '../options/k6-flags.ts';
 import { passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';
@@ -42,7 +43,13 @@ const OPTIONS = groupsFirst(GROUPS, {
     description: 'list the scenarios, systems, executors, workloads and faults that come with windtunnel, and run nothing',
   },
   once: { description: 'run one iteration of each load, and print each request and response' },
-  'count-calls': { description: 'after the load, send each request alone a few times, and count its queries and calls' },
+  passes: {
+    placeholder: 'NAME',
+    description:
+      'both: survey each route on one system, then time another without links; survey or timed: only that pass; combined: one system, timed through links',
+    defaultText: "both for a compose file, or the scenario's",
+  },
+  'count-calls': { description: 'with --passes combined: survey each route after the load, on the same system' },
   ...INPUT_OPTIONS,
   ...SCRIPT_OPTIONS,
   ...K6_FLAGS,
@@ -113,7 +120,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
   everyday: [
     ...EVERYDAY_INPUTS,
     'once',
-    'count-calls',
+    'passes',
     'env-file',
     'env',
     'load',
@@ -167,17 +174,25 @@ More examples:
       nodes: wholeNumber(invocation, 'nodes', 1, 9),
       links: readOnOrOff(invocation, 'links'),
       readCalls: readOnOrOff(invocation, 'read-calls'),
+      passes: text(invocation, 'passes') === undefined ? undefined : choice(invocation, 'passes', PASSES, 'both'),
       countCalls: flag(invocation, 'count-calls'),
       generators: generatorsOf(invocation),
       system: systemOf(invocation),
     };
     if (overrides.countCalls && overrides.readCalls === false)
       throw new UsageError('--count-calls needs links that read calls: leave out --read-calls off');
+    if (overrides.countCalls && overrides.passes === 'timed')
+      throw new UsageError('--count-calls needs the survey: leave out --passes timed');
     const recording = recordingOf(invocation);
     passLoadToScripts({ ...invocation, positionals: listPossibleScripts(inputs) }, inputs.size);
     await passFlagsToScripts(invocation);
     const isMeasured = firstGiven(invocation, ['once', 'dry-run']) === undefined;
-    await using loaded = await loadInputs(inputs, { leavesOut: isMeasured ? 'failing' : 'none' });
+    const usesDefaultPasses = overrides.passes === undefined && overrides.readCalls !== false;
+    const keepsSystem = isMeasured && (usesDefaultPasses || (overrides.passes === 'both' && overrides.readCalls !== false));
+    await using loaded = await loadInputs(inputs, { leavesOut: isMeasured ? 'failing' : 'none', keepsSystem });
+    const isCompose = inputs.kind === 'described' && inputs.system.kind === 'compose';
+    if (isMeasured && isCompose && usesDefaultPasses && loaded.scenarios.every(({ passes }) => passes === undefined))
+      printNote('There is no survey, because its requests may change data outside the project. --passes both adds it.');
     const scenarios = loaded.scenarios.map((scenario) => {
       const { script } = scenario;
       if (script?.onlyThresholds !== true) return withOverrides(scenario, overrides);
@@ -213,6 +228,7 @@ More examples:
       agents,
       seed,
       scenarios,
+      startedSystem: loaded.startedSystem,
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,
       ...terminal,

@@ -7,6 +7,7 @@ import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { list } from '../command.ts';
 import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 import { composeSource } from '../../harness/inputs/compose/compose-source.ts';
+import { reachesOutside } from '../../harness/inputs/compose/outside-state.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
 
 /**
@@ -36,6 +37,7 @@ export async function initFromCompose(invocation: InitInvocation): Promise<numbe
     profiles,
     model,
     outline,
+    isSurveyed: !reachesOutside({ files, profiles, without: [] }),
   });
   await createFile(file, source);
   const override = files.length === 1 ? unusedOverride({ file: String(files[0]) }, process.cwd()) : undefined;

@@ -1,6 +1,7 @@
 // Turns the inputs of a command into its scenarios.
 
 import { join } from 'node:path';
+import type { HandedSystem } from '../run/started-system.ts';
 import { loadScenarios } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { shareBuilds } from '../systems/docker/share-builds.ts';
@@ -20,14 +21,18 @@ import type { ResolveOptions } from './resolve-inputs.ts';
 export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate'>> {
   /** The folder for a generated scenario. Default: a temporary one. */
   readonly folder?: string;
+  /** Whether a survey follows, which goes on with the system that the trial of an OpenAPI document has started. Default false. */
+  readonly keepsSystem?: boolean;
 }
 
-/** Disposing removes the temporary folder and the shared images. */
+/** Disposing stops `startedSystem`, and removes the temporary folder and the shared images. */
 export interface LoadedInputs extends AsyncDisposable {
   readonly scenarios: readonly ValidScenario[];
   /** Present for a load from an OpenAPI document. */
   readonly flow?: OpenApiFlow | undefined;
   readonly builds?: SharedBuilds | undefined;
+  /** See `keepsSystem`. */
+  readonly startedSystem?: HandedSystem | undefined;
   /** Takes operations out of `flow`, and returns its new scenario. Undefined for other loads, or if nothing would be left. */
   planWithout?(operations: readonly LeftOutOperation[]): Promise<ValidScenario | undefined>;
 }
@@ -46,7 +51,8 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   await using cleanup = new AsyncDisposableStack();
   const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
   const builds = startsTwice ? cleanup.use(await shareBuilds()) : undefined;
-  const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true });
+  const keepsSystemIn = options.keepsSystem === true ? cleanup : undefined;
+  const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true, keepsSystemIn });
   const folder = options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => discardFolder(path));
   const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
   const { traffic } = resolved;
@@ -58,6 +64,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
       return flow;
     },
     builds,
+    startedSystem: resolved.startedSystem,
     async planWithout(operations) {
       if (traffic.kind !== 'openapi') return undefined;
       const smaller = attempt(() => traffic.flow.without(operations));

@@ -1,17 +1,22 @@
 // Reads the document or the recording of a load.
 
 import { formatDuration } from '../../runtime/duration.ts';
+import { reachesOutside } from './compose/outside-state.ts';
 import { readHarFile } from './har/har-file.ts';
 import { chooseFlowRate } from './openapi/trial/flow-rate.ts';
 import type { ResolvedInputs } from './source/input-source.ts';
 import type { DescribedInputs } from './inputs.ts';
-import type { OpenApiTrialOptions } from './openapi/trial/openapi-trial.ts';
+import type { OpenApiTrialOptions, WorkingFlow } from './openapi/trial/openapi-trial.ts';
 
 export type ResolveOptions = OpenApiTrialOptions;
 
 /** @throws ExpectedError */
-export async function resolveInputs(inputs: DescribedInputs, options: ResolveOptions): Promise<ResolvedInputs> {
-  const { traffic } = inputs;
+export async function resolveInputs(
+  given: DescribedInputs,
+  options: ResolveOptions,
+): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem'>>> {
+  const { system, traffic } = given;
+  const inputs = { ...given, isSurveyed: system.kind === 'compose' && !reachesOutside(system) };
   if (traffic.kind === 'har') {
     const { recording, warnings } = await readHarFile(traffic.path);
     for (const warning of warnings) options.say(warning);
@@ -25,7 +30,8 @@ export async function resolveInputs(inputs: DescribedInputs, options: ResolveOpt
   }
   if (traffic.kind !== 'openapi') return { ...inputs, traffic };
   const { findWorkingFlow } = await import('./openapi/trial/openapi-trial.ts');
-  const { flow, iterationMs } = await findWorkingFlow(inputs, traffic, options);
+  const keepsSystemIn = inputs.isSurveyed ? options.keepsSystemIn : undefined;
+  const { flow, iterationMs, startedSystem } = await findWorkingFlow(inputs, traffic, { ...options, keepsSystemIn });
   const ratePerSecond = Math.max(options.minRate ?? 0, chooseFlowRate(flow.operations.length, iterationMs));
   const isLowered =
     (inputs.size.ratePerSecond ?? inputs.size.vus) === undefined && ratePerSecond < chooseFlowRate(flow.operations.length);
@@ -33,5 +39,10 @@ export async function resolveInputs(inputs: DescribedInputs, options: ResolveOpt
     options.say(
       `One iteration takes ${formatDuration(iterationMs)} on the idle system, so the load starts only ${ratePerSecond} a second. --rate changes that.`,
     );
-  return { ...inputs, size: { ...inputs.size, ...(isLowered && { ratePerSecond }) }, traffic: { ...traffic, flow } };
+  return {
+    ...inputs,
+    startedSystem,
+    size: { ...inputs.size, ...(isLowered && { ratePerSecond }) },
+    traffic: { ...traffic, flow },
+  };
 }

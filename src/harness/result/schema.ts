@@ -47,7 +47,7 @@ import { scenarioCalls } from './parts/calls.ts';
 import { linkResult, linkUse } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
 import { surveyResult } from './parts/survey.ts';
-import { questions } from './parts/questions.ts';
+import { plannedQuestion, questions } from './parts/questions.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;
@@ -166,6 +166,10 @@ const scenarioResult = z.strictObject({
     ),
   calls: scenarioCalls.optional().describe('The statements and requests between the services; absent if no link has seen any'),
   survey: surveyResult.optional().describe('The cost of each route alone; absent without a survey'),
+  leftOut: z
+    .array(plannedQuestion)
+    .optional()
+    .describe('The questions that only the pass which the user left out could answer; absent without any'),
   faults: z.array(faultWindow),
   skippedFaults: z
     .array(skippedFault)

@@ -11,6 +11,8 @@ import type { Phase } from '../result/fields.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
+import type { SurveyPass } from './observers/survey-pass.ts';
+import type { HandedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
@@ -78,6 +80,10 @@ export interface RunScenarioOptions {
   readonly keepsLinks?: boolean;
   /** If given, the routes are surveyed before the load, and this function gets the record as soon as it is known. */
   readonly onSurvey?: ((survey: SurveyResult) => void) | undefined;
+  /** The survey that another system has had. Its calls become those of this run. */
+  readonly surveyed?: SurveyPass | undefined;
+  /** A system of this scenario that runs already, and that the run stops. Default: the run starts one. */
+  readonly startedSystem?: HandedSystem | undefined;
   /** Whether to take CPU profiles of the members. Default false. */
   readonly profiles?: boolean | undefined;
   /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */

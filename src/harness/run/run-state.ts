@@ -5,16 +5,9 @@ import type { Generators, Histories } from '../load/generators/generators.ts';
 import type { CheckResult } from '../result/parts/judgements.ts';
 import type { WarmUp } from '../result/parts/load-course.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import type { Launched } from '../systems/system-kind.ts';
-import type { SystemWatch } from '../systems/watch.ts';
-import type { MetricsEndpoint } from '../observe/metrics/run-metrics.ts';
+import type { StartedSystem } from './started-system.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import type { Measured } from './scenario-result.ts';
-
-export interface StartedSystem extends Pick<Launched, 'system' | 'addresses'> {
-  readonly metrics: readonly MetricsEndpoint[];
-  readonly watch: SystemWatch;
-}
 
 export interface LaunchedRun extends StartedSystem {
   readonly scenario: ValidScenario;

@@ -4,6 +4,7 @@ import { createCleanup } from '../../runtime/clean-up.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
+import type { ObservedEvidence } from './observers/observer.ts';
 import { startObservers } from './observers/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { readBackAndStop } from './steps/read-back.ts';
@@ -18,6 +19,14 @@ import { loadAndBreak } from './steps/measurement.ts';
  * prepared
  */
 export async function runScenario(scenario: ValidScenario, options: RunScenarioOptions): Promise<ScenarioResult> {
+  return (await observeScenario(scenario, options)).result;
+}
+
+/** Like `runScenario`, but also resolves with the observers' evidence, which the result does not hold. */
+export async function observeScenario(
+  scenario: ValidScenario,
+  options: RunScenarioOptions,
+): Promise<{ readonly result: ScenarioResult; readonly evidence: ObservedEvidence }> {
   rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
   const observers = await startObservers(scenario, options, cleanup);
@@ -26,5 +35,5 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
   const measured = await loadAndBreak(launched, observers);
   const stopped = await readBackAndStop(measured, observers);
   const computed = await computeFigures(stopped, observers);
-  return await decideRun(computed);
+  return { result: await decideRun(computed), evidence: computed.evidence };
 }

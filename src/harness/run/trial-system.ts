@@ -12,6 +12,7 @@ import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { Launched } from '../systems/system-kind.ts';
 import type { Measures } from '../workloads/measures.ts';
 import { startSystem } from './steps/launch.ts';
+import type { HandedSystem } from './started-system.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 
 export interface TrialFailure {
@@ -37,6 +38,8 @@ export interface TrialUser extends AsyncDisposable {
 export interface TrialSystem extends AsyncDisposable {
   /** host:port of a member that gets the requests by path. */
   readonly endpoint: string | undefined;
+  /** The system, for a run that goes on with it. */
+  readonly started: HandedSystem;
   /** Connects one user of a scenario's first load. The scenario's own system and hooks are not used. */
   connect(scenario: ValidScenario): Promise<TrialUser>;
 }
@@ -44,17 +47,17 @@ export interface TrialSystem extends AsyncDisposable {
 /** `folder` gets the logs of the members. */
 type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'onStep' | 'onNote'>;
 
-/** @throws LaunchError */
-export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions): Promise<TrialSystem> {
+/** @param readsCalls whether the system gets the links that a survey needs @throws LaunchError */
+export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions, readsCalls = false): Promise<TrialSystem> {
   rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
   const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
-  const direct = { ...scenario, readCalls: false };
-  const { addresses } = await startSystem(direct, options.folder, runOptions, cleanup);
-  cleanup.use(followMovedPorts(addresses.movedPorts));
+  const started = await startSystem({ ...scenario, readCalls: readsCalls }, options.folder, runOptions, cleanup);
+  const { addresses } = started;
   const kept = cleanup.move();
   return {
     endpoint: addresses.httpEndpoints[0],
+    started: { ...started, logFolder: options.folder },
     connect: (other) => connectUser(other, addresses, options),
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
@@ -73,14 +76,18 @@ async function connectUser(
     sample() {},
   };
   const random = new Random(freshSeed());
+  await using cleanup = createCleanup();
+  cleanup.use(followMovedPorts(addresses.movedPorts));
   const drivers = await connectDrivers({ ...addresses, scenario, clock, random, measures, setup: { value: undefined } });
+  cleanup.defer(() => drivers.close());
   const [name, { workload }] = known(Object.entries(scenario.loads)[0], 'a scenario has a load');
   const plan = planOf(name, workload, random.fork('operations'), { index: 0, of: 1 });
+  const kept = cleanup.move();
   return {
     async iterate() {
       const answer = await abortable(drivers.invoke(plan.next(), signal), signal);
       return { requests: requests.splice(0), failure: answer.outcome === 'ok' ? undefined : answer };
     },
-    [Symbol.asyncDispose]: async () => drivers.close(),
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };
 }

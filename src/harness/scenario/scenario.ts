@@ -184,6 +184,12 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   /** Further checks of the histories, by name: functions of all operations, or sequential models. */
   readonly checks?: Readonly<Record<string, Check>>;
   /**
+   * The passes of `windtunnel run`. 'both' surveys each route on one fresh system, and times the load on another, over direct
+   * connections. 'survey' and 'timed' make only that pass. 'combined' starts one system, whose links read calls while it is
+   * timed. Default 'combined'.
+   */
+  readonly passes?: 'both' | 'survey' | 'timed' | 'combined';
+  /**
    * Whether to send up to ten more iterations after the load, one request at a time, to count the statements and calls of each
    * request. No other figure includes them. Default false.
    */

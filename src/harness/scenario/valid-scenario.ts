@@ -106,6 +106,9 @@ export function needsSimulatedDisks({ system, faults, nemesis }: Pick<ScenarioDa
   return factsOf(system).offers.simulatedDisks === true && needs.some((part) => part === 'disks' || part === 'simulatedDisks');
 }
 
+export const PASSES = ['both', 'survey', 'timed', 'combined'] as const;
+export type Passes = (typeof PASSES)[number];
+
 export interface ScenarioData {
   readonly name: string;
   readonly description: string;
@@ -143,6 +146,7 @@ export interface ScenarioData {
   readonly script?: ValidScript | undefined;
   /** The scenario's own checks, without those of its workloads. */
   readonly checks: Readonly<Record<string, ValidCheck>>;
+  readonly passes?: Passes | undefined;
   readonly countCalls?: boolean | undefined;
   readonly resilience?: ValidResilience | undefined;
   readonly recordDetails?: boolean | undefined;

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { z } from 'zod';
+import { passProblems } from './passes.ts';
 import { checks } from './check-options.ts';
 import { consistencyProblems } from './consistency.ts';
 import {
@@ -12,6 +13,7 @@ import {
   ScenarioError,
   text,
   trueOrFalse,
+  oneOf,
 } from '../options/options.ts';
 import { defaultGenerators } from './default-generators.ts';
 import { factsOf, resolved, type System, systemKind, systemKinds, systemSchema } from '../systems/registry.ts';
@@ -27,7 +29,15 @@ import { phaseProblems } from './threshold-phases.ts';
 import { loadTags, tagProblems } from './user-tags.ts';
 import { liveProblem, parseExpression, parseMetric, ThresholdError } from './thresholds.ts';
 import type { Threshold } from './thresholds.ts';
-import { folderOf, type ScenarioData, type ValidLoad, type ValidSaturation, type ValidScenario } from './valid-scenario.ts';
+import {
+  folderOf,
+  type ScenarioData,
+  type ValidLoad,
+  type ValidSaturation,
+  type ValidScenario,
+  PASSES,
+  type Passes,
+} from './valid-scenario.ts';
 import { type ValidWorkload, workloadKind, workloadKinds } from '../workloads/registry.ts';
 import { clientsOptions } from '../workloads/clients/options.ts';
 import { loadFileOptions } from '../workloads/users/options.ts';
@@ -115,6 +125,7 @@ export const scenario = options(
     thresholds: thresholds.default([]),
     checks: checks.default({}),
     resilience: resilienceOptions.optional(),
+    passes: oneOf(...PASSES).optional(),
     countCalls: trueOrFalse().optional(),
     recordDetails: trueOrFalse().optional(),
     readCalls: trueOrFalse().optional(),
@@ -192,6 +203,8 @@ export interface ScenarioOverrides extends LoadOverrides {
   readonly links?: boolean | undefined;
   /** Replaces the scenario's `readCalls`. Default false if `links` is false. */
   readonly readCalls?: boolean | undefined;
+  /** Replaces the scenario's `passes`. Default: 'timed' in place of 'both', if links are turned off. */
+  readonly passes?: Passes | undefined;
   /** Turns on the scenario's `countCalls`. */
   readonly countCalls?: boolean | undefined;
   /** Number of threads that issue the load, 1 to 16. */
@@ -222,11 +235,13 @@ export function withOverrides(whole: ValidScenario, overrides: ScenarioOverrides
   // If the duration or the loads are overridden, shorten the warm-up, so that at least half of each load is still measured.
   const ownWarmupMs = Math.min(scenario.warmupMs, ...(isShortened ? Object.values(loads).map(middleMs) : []));
   const readCalls = overrides.readCalls ?? (overrides.links === false ? false : undefined);
+  const passes = overrides.passes ?? (readCalls === false && scenario.passes === 'both' ? 'timed' : undefined);
   const { skipsWarmupPhase: _, ...withGivenWarmup } = scenario;
   return checked(
     {
       ...(overrides.warmupMs === undefined ? scenario : withGivenWarmup),
       ...(readCalls !== undefined && { readCalls }),
+      ...(passes !== undefined && { passes }),
       ...(overrides.countCalls === true && { countCalls: true }),
       system,
       generators: overrides.generators ?? generatorsFor(whole, loads, overrides),
@@ -276,7 +291,7 @@ function withSystem(
 }
 
 function checked(data: ScenarioData, origin: string): ValidScenario {
-  const problems = [...consistencyProblems(data), ...phaseProblems(data), ...tagProblems(data)];
+  const problems = [...consistencyProblems(data), ...phaseProblems(data), ...tagProblems(data), ...passProblems(data)];
   if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: ${problem}`));
   return data as ValidScenario;
 }

@@ -48,6 +48,11 @@ export class ScenarioTopics {
     });
   }
 
+  /** Did the survey end as planned, and did the routes that work under load work in it? */
+  survey(): PlannedQuestion {
+    return { topic: 'survey', name: this.#name };
+  }
+
   recovery(): PlannedQuestion {
     return { topic: 'recovery check', name: this.#name };
   }

@@ -4,8 +4,8 @@ import { wentThroughLinks } from '../../result/link-use.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 
-/** Configuration keys that do not affect the measurements. `readCalls` matters only if it adds links. */
-const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks', 'countCalls', 'readCalls']);
+/** Configuration keys that do not affect the measurements. `readCalls` and `passes` matter only if they add links. */
+const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks', 'countCalls', 'readCalls', 'passes']);
 
 /** Default values that only some releases wrote into a result's configuration. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };

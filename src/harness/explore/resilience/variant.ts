@@ -83,6 +83,7 @@ function commonOptions({ valid, timeoutMs, recoveryMs }: ResilienceTarget, purpo
     operationTimeout: durationText(timeoutMs),
     recovery: durationText(recoveryMs),
     warmupLimit: '0s',
+    ...(valid.passes !== undefined && { passes: 'combined' as const }),
     ...(valid.system.kind !== 'processes' && { preferLinks: true }),
   };
 }

@@ -17,11 +17,13 @@ export interface ComposeSourceOptions {
   readonly model: ComposeModel;
   /** The project's services. At least one of them must be long-running. */
   readonly outline: readonly ServiceOutline[];
+  /** Whether `run` surveys the system. Default false. */
+  readonly isSurveyed?: boolean;
 }
 
 /** Returns the scenario's source code, and in `load` a description of its load for the user. */
 export function composeSource(options: ComposeSourceOptions): { readonly source: string; readonly load: string } {
-  const { name, module, files, profiles, model, outline } = options;
+  const { name, module, files, profiles, model, outline, isSurveyed = false } = options;
   const running = longRunning(outline);
   const front = frontOf(outline)?.service;
   const workload = front !== undefined && mayBeHttp(front, model) ? requests(front, model) : connections(front);
@@ -48,6 +50,10 @@ export default defineScenario({
   // argument takes what the file does not say, such as { api: { metrics: '/metrics' } }.
   // Members: ${inComment(running.flatMap(({ members }) => members).join(', '))}.
   system: compose(${args.join(', ')}),
+
+  // 'both' surveys each route on one fresh system, and times the load on another. 'combined' starts
+  // one system, and sends only the load. Choose that if the services keep state outside the project.
+  passes: '${isSurveyed ? 'both' : 'combined'}',
 
   loads: {
     requests: {

@@ -24,6 +24,8 @@ export type ResolvedTraffic =
 
 export interface ResolvedInputs extends Pick<DescribedInputs, 'system' | 'size'> {
   readonly traffic: ResolvedTraffic;
+  /** Whether `run` surveys the system, which then gets more requests than those of its load. Default false. */
+  readonly isSurveyed?: boolean;
 }
 
 export interface InputSource {
@@ -73,6 +75,7 @@ export function writeInputSource(inputs: ResolvedInputs, file: string, module = 
     ['name', quote(nameScenario(system))],
     ['description', quote(description)],
     ['system', system.kind === 'compose' ? writeCompose(system, context) : writeExternal(system.baseUrl, traffic)],
+    ...optional('passes', inputs.isSurveyed === true ? 'both' : undefined, quote),
     ...optional('warmup', size.warmupMs, writeDuration),
     ...options,
   ]);

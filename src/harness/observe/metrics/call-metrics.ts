@@ -1,7 +1,28 @@
 // Exposes the totals of the calls between services.
 
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
+import type { MetricsSource } from './metrics-server.ts';
+import type { Scrape } from './scraper.ts';
 import type { SeriesReaders } from './series-readers.ts';
+
+const PREFIX = 'distributed_dependency_';
+const EXPOSED_LINE = new RegExp(`^(# [A-Z]+ )?${PREFIX}|^# EOF$|^$`);
+
+/** Returns the scrape with only the metrics of calls. Undefined if it has none. */
+export function onlyCallsScraped({ atMs, answer }: Scrape): Scrape | undefined {
+  if ('problem' in answer) return undefined;
+  const families = answer.families.filter(({ name, samples }) => name.startsWith(PREFIX) && samples.length > 0);
+  return families.length === 0 ? undefined : { atMs, answer: { ...answer, families } };
+}
+
+/** Returns a source that exposes only the metrics of calls. */
+export function onlyCallsExposed(source: MetricsSource): MetricsSource {
+  return async (accept) => {
+    const { contentType, text } = await source(accept);
+    const lines = text.split('\n').filter((line) => EXPOSED_LINE.test(line));
+    return { contentType, text: lines.join('\n') };
+  };
+}
 
 export class CallMetrics {
   readonly #registry: SeriesReaders;

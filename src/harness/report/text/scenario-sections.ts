@@ -9,6 +9,7 @@ import { markCount, plainTable } from './blocks/block.ts';
 import { memberFailureLines, diskTable } from './causes/disks.ts';
 import { failureRows, mostFrequentFailure, phasesOfFailures } from './figures/failures.ts';
 import { figureBlocks } from './blocks/figures.ts';
+import { surveyTable } from './blocks/survey.ts';
 import { operationNoun, subjectNoun } from './figures/figure-row.ts';
 import { requestFigures } from './figures/figures.ts';
 import { asRequests } from './figures/request-view.ts';
@@ -47,6 +48,7 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     ownMetricSection(scenario, style, width),
     requests(scenario, style, width),
     describeLinkCost(scenario).flatMap((sentence) => hang('  ! ', sentence, width)),
+    terminalLines([{ ...surveyTable(scenario.survey), indent: 2 }], style, width),
     totals(scenario, style, width),
     terminalLines([loadsTable(scenario)], style, width),
     saturationTable(scenario, style, width),

@@ -52,6 +52,7 @@ export const surveyResult = z.strictObject({
       loadMs: ms.describe('Duration of the short load that followed the single requests'),
       requests: count.describe('Requests of that load. The totals in `calls` are theirs'),
       folder: z.string().describe("Folder of that system's logs, relative to run.json"),
+      problem: z.string().optional().describe('Why that pass did not end as planned, such as a service that exited'),
     })
     .optional()
     .describe('Present if the survey had a system of its own. `calls` is then from that system, and all times are from another'),

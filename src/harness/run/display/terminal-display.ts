@@ -1,10 +1,13 @@
 // Prints a run on standard output and standard error. The command line and the child process of `run()` print the same text.
 
 import { systemClock } from '../../../runtime/clock.ts';
-import { wantsColour } from '../../../runtime/terminal.ts';
+import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
 import { warnOnStandardError } from '../../../telemetry/otel-variables.ts';
 import { screen } from '../../report/formats/screen.ts';
 import { text } from '../../report/formats/text.ts';
+import { GAP } from '../../report/text/blocks/block.ts';
+import { surveyTable } from '../../report/text/blocks/survey.ts';
+import { renderForTerminal } from '../../report/text/layout/terminal-renderer.ts';
 import { createProgress } from '../../report/text/progress.ts';
 import type { Phase } from '../../result/schema.ts';
 import type { JobSettings } from '../../k6/job-settings.ts';
@@ -13,6 +16,8 @@ import { makeReport } from './make-report.ts';
 
 /** Labels of the phases that the progress line shows. During a fault, the line shows the fault's name. */
 const PHASE_WORDS: Partial<Record<Phase, string>> = { warmup: 'warm-up', recovery: 'recovery' };
+
+const MAX_SURVEY_LINES = 24;
 
 export interface TerminalOptions {
   /** Prints every step and the whole summary. Default: one screen. */
@@ -25,7 +30,10 @@ export interface TerminalOptions {
 
 export function createTerminalDisplay({ isVerbose = false, isQuiet = false, summaryMode }: TerminalOptions = {}): RunDisplay {
   return {
-    openProgress: () => ({ ...openProgress(isVerbose), ...(isQuiet && { step() {}, beginLoad() {}, updateLoad() {} }) }),
+    openProgress: () => ({
+      ...openProgress(isVerbose),
+      ...(isQuiet && { step() {}, showSurvey() {}, beginLoad() {}, updateLoad() {} }),
+    }),
     async summarise(run, paths, asked, stream) {
       if (summaryMode === 'disabled' && asked === undefined)
         return run.exit.reasons.forEach((reason) => warnOnStandardError(reason));
@@ -42,6 +50,12 @@ function openProgress(isVerbose: boolean): ProgressDisplay {
   return {
     note: (line) => progress.note(line),
     step: (step, share) => progress.step(step, share),
+    showSurvey(survey) {
+      progress.end();
+      const options = { width: widthOf(stream), colour: wantsColour(stream) };
+      const blocks = [GAP, surveyTable(survey)];
+      stream.write(`${renderForTerminal(blocks, options, isVerbose ? Infinity : MAX_SURVEY_LINES)}\n`);
+    },
     beginLoad: ({ name, totalDurationMs }) => progress.begin(name, totalDurationMs),
     updateLoad: ({ elapsedMs, phase, fault, snapshot, awaited }) =>
       progress.update({

@@ -60,6 +60,8 @@ export interface WatchedLoad {
 /** The data that thresholds and detectors read, but that the result does not hold. */
 export interface ObservedEvidence extends Pick<ResultParts, 'calls' | 'memberSeries' | 'resources'> {
   readonly spanLog?: SpanLog;
+  /** The result of the survey's own system, to whose clock `calls` is then relative. */
+  readonly surveyed?: ScenarioResult;
 }
 
 export interface Observation {

@@ -9,6 +9,7 @@ import type { Observer } from './observer.ts';
 import { observeDetails, observeDisks, observePoints } from './recorders.ts';
 import { RunMembers } from './run-members.ts';
 import { RunTraces } from './run-traces.ts';
+import { observeSurveyPass } from './survey-pass.ts';
 
 /** @throws ExpectedError if a file or a port of an observer cannot be opened */
 export async function startObservers(
@@ -25,6 +26,7 @@ export async function startObservers(
     members,
     points,
     links,
+    options.surveyed && observeSurveyPass(options.surveyed),
     scenario.recordDetails === true ? observeDetails(links) : undefined,
     observeDisks(),
     // The kept traces include the calls that the links have read.

@@ -10,7 +10,7 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { LiveUi } from '../display/live-ui.ts';
 import { canaryEnvironment } from '../process/canaries.ts';
 import { CompilerPause } from '../process/compiler-pause.ts';
-import { runScenario } from '../run.ts';
+import { runPasses } from '../passes.ts';
 import { failedResult } from '../scenario-result.ts';
 import type { ProgressDisplay, RunDisplay } from '../display/display.ts';
 import type { OutsideTools } from './outside-tools.ts';
@@ -40,7 +40,7 @@ export async function measureScenario(
   let loading = false;
   using compiler = new CompilerPause();
   try {
-    return await runScenario(scenario, {
+    return await runPasses(scenario, {
       folder: record.folder,
       runId: record.id,
       seed: plan.seed,
@@ -50,6 +50,8 @@ export async function measureScenario(
       traces: plan.traces,
       profiles: plan.profiles,
       agents: plan.agents,
+      startedSystem: plan.startedSystem,
+      onSurvey: (survey) => progress.showSurvey(survey),
       requests,
       print: (text, stream) => {
         progress.end();

@@ -4,6 +4,7 @@ import type { AgentsSource } from '../../load/generators/agents/agents.ts';
 import type { ListenAddress } from '../../observe/metrics/metrics-server.ts';
 import type { Microbenchmark, ObserverCost } from '../../result/schema.ts';
 import type { TraceOptions } from '../run-options.ts';
+import type { HandedSystem } from '../started-system.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report } from '../display/make-report.ts';
 
@@ -24,6 +25,8 @@ export interface Plan {
   readonly profile?: string;
   readonly seed: number;
   readonly scenarios: readonly ValidScenario[];
+  /** The system of the only scenario's survey, if the command has started it already. */
+  readonly startedSystem?: HandedSystem | undefined;
   /** Microbenchmark options. If absent, no microbenchmarks run. */
   readonly micro?: MicroPlan;
   /** Adds counted CPU instructions to the timed microbenchmarks. If absent, they are only timed. */

@@ -34,7 +34,7 @@ export async function decideRun(run: ComputedRun): Promise<ScenarioResult> {
     ...(await summariseScript(run, result)),
   ]);
   if (notes.size > 0) result = { ...result, notes: [...notes] };
-  return withDiagnosis(result, evidence.spanLog ?? new SpanLog(), options.folder, evidence.calls);
+  return withDiagnosis(result, evidence.spanLog ?? new SpanLog(), options.folder, evidence.calls, evidence.surveyed);
 }
 
 async function judge(run: ComputedRun): Promise<ScenarioResult> {

@@ -1,6 +1,6 @@
 // The first step of a run: starts the system and the generators, and prepares them for the load.
 
-import { mkdir } from 'node:fs/promises';
+import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -21,7 +21,8 @@ import { SystemWatch } from '../../systems/watch.ts';
 import { findLinkNeed } from '../link-need.ts';
 import type { Observer, ObserverSettings } from '../observers/observer.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
-import type { LaunchedRun, StartedSystem } from '../run-state.ts';
+import type { LaunchedRun } from '../run-state.ts';
+import type { HandedSystem, StartedSystem } from '../started-system.ts';
 import { checkClientSources } from './client-check.ts';
 import { withLeader } from './with-leader.ts';
 
@@ -37,11 +38,15 @@ export async function launchRun(
   await mkdir(folder, { recursive: true });
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
-  onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
+  const { startedSystem } = options;
+  const isStarting = facts.isLaunched && startedSystem === undefined;
+  onStep(isStarting ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
   const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock, signal);
   cleanup.defer(() => agents.forEach((agent) => agent.close()));
   const settings = observers.reduce<ObserverSettings>((all, each) => ({ ...all, ...each.settings }), {});
-  const started = await startSystem(scenario, folder, options, cleanup, settings);
+  const started = startedSystem
+    ? adoptSystem(startedSystem, folder, cleanup)
+    : await startSystem(scenario, folder, options, cleanup, settings);
   const generators = await withLeader(started.system.roles, async () =>
     cleanup.adopt(await startGenerators(scenario, folder, options, started, agents, settings), (each) => each.terminate()),
   );
@@ -56,6 +61,12 @@ export async function launchRun(
   await options.beforeLoad?.();
   onStep('load', 'loading');
   return { ...run, warmUp };
+}
+
+function adoptSystem({ logFolder, ...started }: HandedSystem, folder: string, cleanup: AsyncDisposableStack): StartedSystem {
+  cleanup.defer(() => cp(logFolder, folder, { recursive: true }));
+  cleanup.defer(() => started.system.stop());
+  return started;
 }
 
 async function warmUpSystem({ scenario, options, generators }: LaunchedRun): Promise<WarmUp | undefined> {

@@ -374,7 +374,8 @@ class Measurement {
 
   /** Records the iterations for which there was no time, and returns their descriptions. */
   #recordUnfinished(atMs: number): string[] {
-    if (this.#stop.aborted) return [];
+    // The survey runs only a part of the load.
+    if (this.#stop.aborted || this.#options.onSurvey !== undefined) return [];
     const [scenario, recorder] = [this.#scenario, this.#recorder];
     for (const { name, made, wanted } of findShortfalls(scenario, recorder)) recorder.neverStarted(name, wanted - made, atMs);
     return unfinishedProblems(scenario, recorder);

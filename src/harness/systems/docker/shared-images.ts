@@ -29,8 +29,10 @@ export function sharedImages(): SharedImages | undefined {
   return text ? (JSON.parse(text) as SharedImages) : undefined;
 }
 
-/** Makes the runs that this process starts share their images, until the result is disposed. */
+/** Makes the runs that this process starts share their images, until the result is disposed. A command may do so already. */
 export async function shareImages(): Promise<SharedBuilds> {
+  const shared = sharedImages();
+  if (shared !== undefined) return { spentMs: () => readBuildTimes(shared.timesFile), async [Symbol.asyncDispose]() {} };
   const name = `windtunnel-shared-${randomBytes(4).toString('hex')}`;
   const guard = new Guard();
   await guard.watchEngine(thisHarness());
@@ -38,7 +40,7 @@ export async function shareImages(): Promise<SharedBuilds> {
   writeFileSync(timesFile, '');
   process.env[VARIABLE] = JSON.stringify({ name, labels: labelsOf(name), timesFile } satisfies SharedImages);
   return {
-    spentMs: () => sum(readFileSync(timesFile, 'utf8').split('\n'), Number),
+    spentMs: () => readBuildTimes(timesFile),
     async [Symbol.asyncDispose]() {
       discardFolderSync(dirname(timesFile));
       delete process.env[VARIABLE];
@@ -56,6 +58,10 @@ export async function shareImages(): Promise<SharedBuilds> {
       await guard.close();
     },
   };
+}
+
+function readBuildTimes(timesFile: string): number {
+  return sum(readFileSync(timesFile, 'utf8').split('\n'), Number);
 }
 
 /** Tells the owner of the shared images how long `build` takes, so that it does not expect later runs to be as slow. */

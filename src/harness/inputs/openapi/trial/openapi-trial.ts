@@ -1,8 +1,11 @@
 // Few real documents work in full. So the operations are tried before the load, and the flow is planned again without those that fail.
 
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { catchInterrupts } from '../../../run/process/interrupt.ts';
-import { startTrialSystem } from '../../../run/trial-system.ts';
+import type { HandedSystem } from '../../../run/started-system.ts';
+import { startTrialSystem, type TrialSystem } from '../../../run/trial-system.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { systemKind } from '../../../systems/registry.ts';
 import { LaunchError } from '../../../systems/running-system.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
@@ -12,7 +15,7 @@ import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { poll } from '../../../../runtime/wait.ts';
-import { discardFolder } from '../../../../runtime/clean-up.ts';
+import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../openapi-flow.ts';
 import type { LeftOutOperation } from '../operations.ts';
 import { findFailingOperations, LOGIN_FAILED } from './failing-operations.ts';
@@ -28,12 +31,22 @@ export interface OpenApiTrialOptions {
   /** Iterations per second that the command needs. Without --rate, operations that are too slow for that are left out. */
   readonly minRate?: number | undefined;
   readonly say: (line: string) => void;
+  /** If given, the system of the trial keeps running for the survey, until this stack is disposed. */
+  readonly keepsSystemIn?: AsyncDisposableStack | undefined;
+}
+
+export interface WorkingFlow {
+  readonly flow: OpenApiFlow;
+  readonly iterationMs: number;
+  /** Present with `keepsSystemIn`, if the trial has started a system. */
+  readonly startedSystem: HandedSystem | undefined;
 }
 
 interface TrialContext extends OpenApiTrialOptions {
   readonly folder: string;
   readonly signal: AbortSignal;
-  readonly onNote: (note: string) => void;
+  /** Starts the system of a scenario, which the caller stops. */
+  readonly start: (scenario: ValidScenario) => Promise<TrialSystem>;
   /** Gets the shortest time in which each operation succeeded. */
   readonly fastestMs: Map<string, number>;
 }
@@ -68,45 +81,50 @@ export async function findWorkingFlow(
   inputs: DescribedInputs,
   api: OpenApiInput,
   options: OpenApiTrialOptions,
-): Promise<{ readonly flow: OpenApiFlow; readonly iterationMs: number }> {
+): Promise<WorkingFlow> {
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
   const folder = makeTemporaryFolder('trial');
   // The runs that follow print the same notes, so they are shown here only to explain a failure.
   const notes: string[] = [];
   const fastestMs = new Map<string, number>();
+  const logFolder = join(folder, 'logs');
   let keepsLogs = false;
+  let running: TrialSystem | undefined;
+  await using cleanup = createCleanup();
+  cleanup.defer(() => (keepsLogs ? undefined : discardFolder(folder)));
+  const start = async (scenario: ValidScenario): Promise<TrialSystem> => {
+    await mkdir(logFolder);
+    // The list of members that are not ready yet would take a line for each change.
+    const onStep = (step: string): void => (step.startsWith('waiting for') ? undefined : options.say(step));
+    const ofSystem = { folder: logFolder, signal, clock: systemClock, onStep, onNote: (note: string) => notes.push(note) };
+    return (running = cleanup.use(await startTrialSystem(scenario, ofSystem, options.keepsSystemIn !== undefined)));
+  };
   try {
-    const { flow, failing } = await tryOperations(inputs, api, {
-      ...options,
-      folder,
-      signal,
-      fastestMs,
-      onNote: (note) => notes.push(note),
-    });
+    const { flow, failing } = await tryOperations(inputs, api, { ...options, folder, signal, fastestMs, start });
     signal.throwIfAborted();
     const others = flow.leftOut.filter(({ operation }) => !failing.some((each) => each.operation === operation));
     for (const { operation, reason } of others.slice(0, MAX_PRINTED)) options.say(`${operation} is left out: ${reason}.`);
     if (others.length > MAX_PRINTED)
       options.say(`${others.length - MAX_PRINTED} more are left out. The scenario that windtunnel init writes lists them.`);
     for (const warning of flow.warnings) options.say(`OpenAPI: ${warning}.`);
-    return { flow, iterationMs: sum(flow.operations.map((name) => fastestMs.get(name) ?? 0)) };
+    const iterationMs = sum(flow.operations.map((name) => fastestMs.get(name) ?? 0));
+    options.keepsSystemIn?.use(cleanup.move());
+    return { flow, iterationMs, startedSystem: options.keepsSystemIn && running?.started };
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
     for (const note of notes) options.say(note);
     if (!(error instanceof LaunchError || error instanceof TrialError)) throw error;
     keepsLogs = inputs.system.kind === 'compose';
-    const logs = keepsLogs ? `\nThe logs of the services are in ${folder}` : '';
+    const logs = keepsLogs ? `\nThe logs of the services are in ${logFolder}` : '';
     throw new TrialError(nameFlags(hideSecrets(error.message)) + logs, { cause: error });
-  } finally {
-    if (!keepsLogs) await discardFolder(folder);
   }
 }
 
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  { isTypeScript, leavesOut, say, folder, signal, onNote, fastestMs, minRate = 0 }: TrialContext,
+  { isTypeScript, leavesOut, say, folder, signal, start, fastestMs, minRate = 0 }: TrialContext,
 ): Promise<{ readonly flow: OpenApiFlow; readonly failing: readonly LeftOutOperation[] }> {
   const { system } = inputs;
   const isExternal = system.kind === 'running';
@@ -137,9 +155,7 @@ async function tryOperations(
   const scenario = await load(flow);
   for (const risk of systemKind(scenario.system).describeRisks?.(scenario.system, folder) ?? []) say(risk);
   say(isExternal ? 'trying each operation' : `starting the system to ${flow ? 'try each operation' : `read ${place}`}`);
-  // The list of members that are not ready yet would take a line for each change.
-  const onStep = (step: string): void => (step.startsWith('waiting for') ? undefined : say(step));
-  await using running = await startTrialSystem(scenario, { folder, signal, onNote, clock: systemClock, onStep });
+  const running = await start(scenario);
   if (flow === undefined) {
     if (running.endpoint === undefined)
       throw new UsageError(`no service has a port at which to read ${place}: use --service and --port`);

@@ -3,6 +3,7 @@
 import { formatBytes, formatCount, formatLatency, formatValue, plural } from '../../../../runtime/numbers.ts';
 import type { CallFigures, RouteCalls } from '../../../result/parts/calls.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { hasSurvey } from '../../text/causes/call-lines.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
 import { routeWaterfall } from './route-waterfall.ts';
@@ -44,16 +45,21 @@ const COLUMNS: readonly SortableColumn<CallFigures>[] = [
   numberColumn('bytes each', ({ responseBytes, calls }) => Math.round(responseBytes / calls), formatBytes),
 ];
 
-export function callsPart({ calls, durationMs, configuration }: ScenarioResult): Part {
+export function callsPart(scenario: ScenarioResult): Part {
+  const { calls, durationMs, survey: { ownSystem } = {} } = scenario;
   if (calls === undefined || calls.dependencies.length === 0) return undefined;
   const { dependencies, byName, routes } = calls;
   const table = sortableTable('Statements and routes by total time', COLUMNS, [
     { name: 'calls', rows: byName.slice(0, MAX_ROWS) },
   ]);
-  return markup`<section class="part calls"><h3>Calls <span class="note">between the services, as the links have read them, with the warm-up</span></h3>
-${serviceMap(dependencies, durationMs)}${byName.length > 0 && table}
+  const source =
+    ownSystem === undefined
+      ? 'as the links have read them, with the warm-up'
+      : `in the survey's load of ${plural(ownSystem.requests, 'request')}, and not in the timed pass`;
+  return markup`<section class="part calls"><h3>Calls <span class="note">between the services, ${source}</span></h3>
+${serviceMap(dependencies, ownSystem?.loadMs ?? durationMs)}${byName.length > 0 && table}
 ${byName.length > MAX_ROWS && markup`<p class="note">run.json has ${plural(byName.length - MAX_ROWS, 'more row')}.</p>`}</section>
-${byName.length > 0 && routesPart(routes, configuration['countCalls'] === true)}`;
+${byName.length > 0 && routesPart(routes, hasSurvey(scenario))}`;
 }
 
 function routesPart(routes: readonly RouteCalls[], hasPass: boolean): Part {

@@ -13,6 +13,7 @@ import { operationNoun, subjectNoun } from '../../text/figures/figure-row.ts';
 import { asRequests } from '../../text/figures/request-view.ts';
 import { unsteadyLoads, warmUpWords } from '../../text/figures/steadiness.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { surveyPart } from '../calls/survey-part.ts';
 import { callsPart } from '../calls/calls-part.ts';
 import { anchorOf, scenarioId, type Stop } from '../html/anchors.ts';
 import type { ChartData } from '../client/chart-data.ts';
@@ -63,6 +64,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   const { link, isUnderWay } = context;
   const requests = asRequests(scenario);
   return [
+    ['survey', 'Survey', surveyPart(scenario)],
     ['calls', 'Calls', callsPart(scenario)],
     ['paths', 'Where the time went', pathPart(scenario)],
     ['errors', 'Errors', [failedRequestPart(scenario), errorPart(scenario)]],

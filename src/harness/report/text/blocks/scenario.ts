@@ -7,7 +7,7 @@ import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts
 import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
-import { callSentences } from '../causes/call-lines.ts';
+import { callSentences, hasSurvey } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
 import { findingList, openQuestionList } from '../causes/finding-lines.ts';
@@ -27,6 +27,7 @@ import { askedVerdicts } from '../verdict/verdict-lines.ts';
 import { type Block, drawing, type List, type Marker, numberColumn, OPTIONAL_GAP, type Shortening, textColumn } from './block.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from './phrase.ts';
+import { surveyTable } from './survey.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -56,11 +57,17 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     sentences('·', briefReasonsOf(scenario), { rank: RANK.figure, keep: 1 }),
     sentences('·', [...otherNamesHint(scenario), ...repeatedRequests(scenario)], { rank: RANK.cause, keep: 1 }),
     ...findings(scenario),
-    sentences('·', callSentences(scenario), { rank: scenario.configuration['countCalls'] === true ? RANK.figure : RANK.aside }),
+    sentences('·', callSentences(scenario), { rank: hasSurvey(scenario) ? RANK.figure : RANK.aside }),
+    // The terminal has shown the table before the load.
+    { ...surveyTable(scenario.survey), only: hasSurveyedFirst(scenario) ? 'markdown' : undefined },
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
     sentences('!', [...unsteady, ...(scenario.notes ?? []), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),
   ];
+}
+
+function hasSurveyedFirst({ configuration: { passes } }: ScenarioResult): boolean {
+  return passes === 'both' || passes === 'survey';
 }
 
 function sentences(marker: Marker, texts: readonly string[], shortening: Shortening): List {

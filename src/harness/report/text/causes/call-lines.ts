@@ -17,8 +17,14 @@ export function describeCallCount({ calls }: RouteCalls): string {
   return `${formatPerRequest(calls)} ${calls.max === 1 ? 'call' : 'calls'}`;
 }
 
+/** Whether each request was also sent alone. Results of older versions have only the option that asked for it. */
+export function hasSurvey({ survey, configuration }: Pick<ScenarioResult, 'survey' | 'configuration'>): boolean {
+  return survey !== undefined || configuration['countCalls'] === true;
+}
+
 /** Returns one sentence on the requests with the most calls, and one for each dependency. */
-export function callSentences({ calls, steps = [], requests: requestRows = [], configuration }: ScenarioResult): string[] {
+export function callSentences(scenario: ScenarioResult): string[] {
+  const { calls, survey, steps = [], requests: requestRows = [] } = scenario;
   const dependencies = calls?.dependencies.filter((each) => each.calls > 0) ?? [];
   if (calls === undefined || dependencies.length === 0) return [];
   const routes = calls.routes.toSorted((a, b) => b.calls.max - a.calls.max);
@@ -28,10 +34,10 @@ export function callSentences({ calls, steps = [], requests: requestRows = [], c
   const uncounted = [...new Set(steps.map(({ operation }) => operation))].filter(
     (name) => requests.has(name) && !routes.some((route) => route.name === name),
   );
-  if (configuration['countCalls'] === true && routes.length > 0) counts.push('counted in extra requests');
-  if (configuration['countCalls'] === true && uncounted.length > 0)
-    counts.push(`too few successes to count: ${namesInShort(uncounted)}`);
+  if (hasSurvey(scenario) && routes.length > 0) counts.push(`counted in ${survey ? 'the survey' : 'extra requests'}`);
+  if (hasSurvey(scenario) && uncounted.length > 0) counts.push(`too few successes to count: ${namesInShort(uncounted)}`);
   else if (uncounted.length > 0) counts.push(`--count-calls would count the calls of ${namesInShort(uncounted)}`);
+  const where = survey?.ownSystem === undefined ? '' : " in the survey's load";
   return [
     ...(counts.length > 0 ? [counts.join('; ')] : []),
     ...dependencies.map(({ from, to, calls: count, errors, meanMs }) => {
@@ -42,7 +48,7 @@ export function callSentences({ calls, steps = [], requests: requestRows = [], c
         meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
         `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${worst.name}\``}`,
       ];
-      return `${from} → ${to}: ${plural(count, 'call')}${mean}${errors > 0 ? failed : ''}`;
+      return `${from} → ${to}: ${plural(count, 'call')}${where}${mean}${errors > 0 ? failed : ''}`;
     }),
   ];
 }

@@ -14,6 +14,7 @@ import { isBlocking } from '../../../verdict/questions.ts';
 import { canBeJudged } from '../../../verdict/recovery-evidence.ts';
 import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
 import { describeReason } from './reason-sentences.ts';
+import { answerPasses } from './survey-answers.ts';
 import { summariseExitCode, summariseFailure } from './summaries.ts';
 
 /** Warnings that remark on a question which has held. Any other warning says that the scenario does not ask its question. */
@@ -44,7 +45,7 @@ export function answerScenario(scenario: ScenarioResult, all: readonly ScenarioR
       if (hasHeld) return { ...asked, answer: 'held' };
       return { ...asked, answer: 'not answered', reason: isExplained ? '' : `the ${asked.topic} '${asked.name}' has no result` };
     });
-  return [...answers, ...rest];
+  return [...answers, ...rest, ...answerPasses(scenario)];
 }
 
 function answerByReason(found: Reason, scenario: ScenarioResult, all: readonly ScenarioResult[]): Question {

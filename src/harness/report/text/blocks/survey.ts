@@ -1,0 +1,103 @@
+// The survey's table: what one request of each route costs when it is alone.
+
+import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { RouteFigures, SurveyedRoute, SurveyResult } from '../../../result/parts/survey.ts';
+import { formatPerRequest } from '../causes/call-lines.ts';
+import { RANK } from '../layout/fit-screen.ts';
+import { namesInShort } from '../verdict/reasons.ts';
+import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
+import { quote } from './phrase.ts';
+
+/** A figure of the table. The screen, Markdown and the page share these. */
+export interface SurveyColumn {
+  readonly head: string;
+  /** Returns the number to sort by. A column is left out if it is undefined or 0 for all routes. */
+  readonly value: (figures: RouteFigures) => number | undefined;
+  readonly format: (figures: RouteFigures) => string;
+  readonly minScreenWidth?: number;
+}
+
+const COLUMNS: readonly SurveyColumn[] = [
+  { head: 'time', value: ({ timeMs }) => timeMs.median, format: ({ timeMs }) => formatLatency(timeMs.median) },
+  { head: 'CPU', value: totalCpuMs, format: (figures) => formatLatency(totalCpuMs(figures)) },
+  { head: 'queries', value: ({ statements }) => statements.max, format: ({ statements }) => formatPerRequest(statements) },
+  {
+    head: 'repeats',
+    value: ({ repeats }) => (repeats > 1 ? repeats : 0),
+    format: ({ repeats }) => (repeats > 1 ? formatCount(repeats) : '–'),
+  },
+  { head: 'rows', value: ({ rows }) => rows.max, format: ({ rows }) => formatPerRequest(rows) },
+  { head: 'calls', value: ({ calls }) => calls.max, format: ({ calls }) => formatPerRequest(calls) },
+  {
+    head: 'round trips',
+    value: (figures) => countRoundTrips(figures).max,
+    format: (figures) => formatPerRequest(countRoundTrips(figures)),
+  },
+  {
+    head: 'response',
+    value: ({ responseBytes }) => responseBytes?.median,
+    format: ({ responseBytes }) => (responseBytes === undefined ? '–' : formatBytes(responseBytes.median)),
+    minScreenWidth: 79,
+  },
+];
+
+function totalCpuMs({ cpuMs }: RouteFigures): number | undefined {
+  return cpuMs && sum(Object.values(cpuMs));
+}
+
+/** Returns the round trips on the links that could not be read. */
+function countRoundTrips({ links }: RouteFigures): RouteFigures['calls'] {
+  const unread = links.filter((link) => link.unread === true);
+  const total = (figure: 'min' | 'median' | 'max'): number => sum(unread, ({ calls }) => calls[figure]);
+  return { min: total('min'), median: total('median'), max: total('max') };
+}
+
+export function listSurveyColumns({ routes }: SurveyResult): SurveyColumn[] {
+  return COLUMNS.filter(({ value }) => routes.some(({ figures }) => figures !== undefined && (value(figures) ?? 0) > 0));
+}
+
+/** Returns the routes that failed first, and then the slowest. */
+export function rankRoutes({ routes }: SurveyResult): SurveyedRoute[] {
+  const timeOf = ({ figures }: SurveyedRoute): number => figures?.timeMs.median ?? 0;
+  return routes.toSorted((a, b) => Number(b.failed > 0) - Number(a.failed > 0) || timeOf(b) - timeOf(a));
+}
+
+/** Returns a function that names a route. It adds the load if several loads have that route. */
+export function createRouteLabels({ routes }: SurveyResult): (route: SurveyedRoute) => string {
+  const byName = Map.groupBy(routes, ({ name }) => name);
+  return ({ load, name }) => ((byName.get(name)?.length ?? 0) > 1 ? `${load}: ${name}` : name);
+}
+
+/** Says why a route has no figures, or none that are exact. */
+export function remarkOnRoute({ sent, failed, failure, open }: SurveyedRoute): string | undefined {
+  if (failed === 0) return open;
+  const count = failed === sent ? 'every request' : `${formatCount(failed)} of ${plural(sent, 'request')}`;
+  return `${count} failed${failure === undefined ? '' : ` (${failure})`}`;
+}
+
+export function surveyTable(survey: SurveyResult | undefined): Table {
+  if (survey === undefined) return { kind: 'table', columns: [], rows: [] };
+  const [columns, label] = [listSurveyColumns(survey), createRouteLabels(survey)];
+  const hasRepeats = columns.some(({ head }) => head === 'repeats');
+  return {
+    kind: 'table',
+    indent: 4,
+    isNamed: true,
+    columns: [
+      textColumn('survey: one request alone'),
+      ...columns.map(({ head, minScreenWidth = 0 }) => ({ ...numberColumn(head), minScreenWidth })),
+    ],
+    rows: rankRoutes(survey).map((route) => {
+      const name: MarkedCell = { text: quote(label(route)), tone: route.failed > 0 ? 'bad' : undefined };
+      const { figures } = route;
+      return {
+        cells: [name, ...columns.map(({ format }) => (figures === undefined ? '–' : format(figures)))],
+        note: { name: label(route), text: remarkOnRoute(route) },
+      };
+    }),
+    nameRows: namesInShort,
+    caption: hasRepeats ? 'repeats: how often the request makes its most frequent query or call' : '',
+    shortening: { rank: RANK.figure, fixedRows: 1, more: (count) => `and ${plural(count, 'more route')} on the page` },
+  };
+}

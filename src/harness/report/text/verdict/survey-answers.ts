@@ -1,0 +1,44 @@
+// Answers the questions that the passes of a scenario add: whether the survey worked, and what the user has left out.
+
+import type { Question } from '../../../result/parts/questions.ts';
+import type { SurveyedRoute } from '../../../result/parts/survey.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
+import { namesInShort } from './reasons.ts';
+
+export function answerPasses(scenario: ScenarioResult): Question[] {
+  const { leftOut = [], configuration } = scenario;
+  const reason = `--passes ${String(configuration['passes'])} leaves out the pass that would answer it`;
+  return [...answerSurvey(scenario), ...leftOut.map((asked): Question => ({ ...asked, answer: 'outside the scope', reason }))];
+}
+
+function answerSurvey(scenario: ScenarioResult): Question[] {
+  const { name, status, survey } = scenario;
+  if (survey === undefined || status === 'interrupted') return [];
+  const asked = new ScenarioTopics(name).survey();
+  const problem = survey.ownSystem?.problem;
+  const failing = survey.routes.filter((route) => failsOnlyInSurvey(route, scenario));
+  if (problem === undefined && failing.length === 0) return [{ ...asked, answer: 'held' }];
+  const logs = survey.ownSystem === undefined ? '' : `Its services' output is in ${survey.ownSystem.folder}, beside run.json. `;
+  const failure = failing[0]?.failure === undefined ? '' : ` (${failing[0].failure})`;
+  return [
+    {
+      ...asked,
+      answer: 'not answered',
+      summary: 'the survey is incomplete',
+      reason:
+        problem === undefined
+          ? `${namesInShort(failing.map((route) => route.name))} worked under load, but always failed in the survey${failure}`
+          : `the survey did not end as planned: ${problem.split('\n')[0]}`,
+      remedy: `${logs}--passes timed runs without the survey.`,
+    },
+  ];
+}
+
+/** The load's own rules judge a route that fails under load too. */
+function failsOnlyInSurvey({ load, name, sent, failed }: SurveyedRoute, { requests = [] }: ScenarioResult): boolean {
+  const ofLoad = requests.filter((row) => row.load === load);
+  // A load of one URL names its requests by their method alone.
+  const named = ofLoad.find((row) => row.name === name) ?? (ofLoad.length <= 2 ? ofLoad[0] : undefined);
+  return sent > 0 && failed === sent && named !== undefined && named.failed < named.count;
+}

@@ -1,0 +1,88 @@
+// Runs the passes of a scenario. The survey reads calls on one fresh system. The timed pass then measures another, undisturbed.
+
+import { join } from 'node:path';
+import { createCleanup } from '../../runtime/clean-up.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { onlyCallsExposed, onlyCallsScraped } from '../observe/metrics/call-metrics.ts';
+import { questionKey } from '../result/parts/questions.ts';
+import type { SurveyResult } from '../result/parts/survey.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { hasSurveyPass, toSurveyScenario, toTimedScenario } from '../scenario/passes.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { systemKind } from '../systems/registry.ts';
+import { planQuestions } from '../verdict/planned-questions.ts';
+import { describeSurveyPass, SURVEY_FOLDER } from './observers/survey-pass.ts';
+import type { RunScenarioOptions } from './run-options.ts';
+import { observeScenario, runScenario } from './run.ts';
+import { failedResult } from './scenario-result.ts';
+
+export interface PassOptions extends RunScenarioOptions {
+  /** Gets the survey's record as soon as it is known, if the survey has a system of its own. */
+  readonly onSurvey: (survey: SurveyResult) => void;
+}
+
+/** Runs the passes that the scenario's option `passes` names. Rejects like `runScenario`. */
+export async function runPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
+  const { onSurvey, startedSystem, ...options } = given;
+  const { passes = 'combined' } = scenario;
+  if (passes === 'combined') return runScenario(scenario, options);
+  if (passes === 'both') return runBothPasses(scenario, options, { onSurvey, startedSystem });
+  const played = hasSurveyPass(scenario) ? toSurveyScenario(scenario) : toTimedScenario(scenario);
+  const { print: _, ...silent } = options;
+  const result = await runScenario(
+    played,
+    passes === 'survey' ? { ...silent, agents: undefined, onSurvey, startedSystem } : options,
+  );
+  const asked = new Set(planQuestions(played).map(questionKey));
+  const leftOut = planQuestions(scenario).filter((each) => !asked.has(questionKey(each)));
+  return { ...result, ...(leftOut.length > 0 && { leftOut }) };
+}
+
+async function runBothPasses(
+  scenario: ValidScenario,
+  options: RunScenarioOptions,
+  ofSurvey: Pick<PassOptions, 'onSurvey' | 'startedSystem'>,
+): Promise<ScenarioResult> {
+  const { seed, clock, signal } = options;
+  const startedWallMs = clock.wallTime();
+  await using cleanup = createCleanup();
+  cleanup.use(await systemKind(scenario.system).shareBuilds?.());
+  const { result, evidence } = await observeScenario(toSurveyScenario(scenario), { ...toSurveyOptions(options), ...ofSurvey });
+  const surveyed = { result, calls: evidence.calls };
+  const timed = toTimedScenario(scenario);
+  const withoutTimes = (reason: string): ScenarioResult => ({
+    ...failedResult(timed, seed, startedWallMs, reason),
+    ...describeSurveyPass(surveyed),
+  });
+  if (signal.aborted) return { ...withoutTimes('interrupted by the user'), status: 'interrupted' };
+  let hasLoadBegun = false;
+  const onProgress: RunScenarioOptions['onProgress'] = (progress) => {
+    hasLoadBegun = true;
+    options.onProgress({ ...progress, soFar: () => ({ ...progress.soFar(), ...describeSurveyPass(surveyed) }) });
+  };
+  return runScenario(timed, { ...options, onProgress, surveyed }).catch((error: unknown) => {
+    // The caller makes the result of a load that has begun from its progress.
+    if (hasLoadBegun) throw error;
+    return withoutTimes(errorMessage(error));
+  });
+}
+
+/** Of all that the survey's load measures, only its calls leave the pass. */
+function toSurveyOptions(options: RunScenarioOptions): RunScenarioOptions {
+  const { seed, clock, signal, folder, environment, onNote, onStep, onScrape, onMetrics } = options;
+  return {
+    seed,
+    clock,
+    signal,
+    folder: join(folder, SURVEY_FOLDER),
+    ...(environment && { environment }),
+    onNote,
+    onProgress: () => {},
+    onStep: (text, stage) => onStep(`survey: ${stage === 'loading' ? 'a short part of the load' : text}`, 'surveying'),
+    onScrape: (target, scrape) => {
+      const ofCalls = onlyCallsScraped(scrape);
+      if (ofCalls !== undefined) onScrape?.(target, ofCalls);
+    },
+    onMetrics: (source) => onMetrics?.(onlyCallsExposed(source)),
+  };
+}

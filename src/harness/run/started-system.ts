@@ -1,0 +1,16 @@
+// A system that is ready for a load.
+
+import type { Launched } from '../systems/system-kind.ts';
+import type { MetricsEndpoint } from '../observe/metrics/run-metrics.ts';
+import type { SystemWatch } from '../systems/watch.ts';
+
+export interface StartedSystem extends Pick<Launched, 'system' | 'addresses'> {
+  readonly metrics: readonly MetricsEndpoint[];
+  readonly watch: SystemWatch;
+}
+
+/** A system that a command has started before its run, to try the operations of an OpenAPI document. The survey goes on with it. */
+export interface HandedSystem extends StartedSystem {
+  /** The folder in which the members write their logs. */
+  readonly logFolder: string;
+}

@@ -1,0 +1,68 @@
+// Derives the scenarios of the two passes from the user's: the survey, which reads calls, and the timed pass, which measures times.
+
+import { resizeLoad } from './load-overrides.ts';
+import { isChecked, type ScenarioData, type ValidLoad, type ValidScenario } from './valid-scenario.ts';
+
+/** Longest time for which a load runs in the survey, after the single requests. It shows locks and pools. */
+const SURVEY_LOAD_MS = 4_000;
+
+/** Turns off the outputs and the console of a k6 script, which belong to the timed pass. */
+const NO_SCRIPT_OUTPUT = { K6_OUT: '', K6_CONSOLE_OUTPUT: '', K6_LOG_OUTPUT: 'none' };
+
+/** Whether the scenario starts a system for the survey alone. */
+export function hasSurveyPass({ passes }: Pick<ScenarioData, 'passes'>): boolean {
+  return passes === 'both' || passes === 'survey';
+}
+
+export function passProblems(scenario: ScenarioData): string[] {
+  return hasSurveyPass(scenario) && Object.values(scenario.loads).every(({ workload }) => isChecked(workload))
+    ? [`passes is '${scenario.passes}', but the survey leaves out checked loads, and there is no other load. Use --passes timed`]
+    : [];
+}
+
+/** Returns the scenario of the survey. It has short loads, and no faults, checkers, warm-up or thresholds on times. */
+export function toSurveyScenario(scenario: ValidScenario): ValidScenario {
+  const { hooks, script } = scenario;
+  const loads = shortenLoads(Object.entries(scenario.loads).filter(([, { workload }]) => !isChecked(workload)));
+  return {
+    ...scenario,
+    loads,
+    totalDurationMs: Math.max(...Object.values(loads).map(endMsOf)),
+    warmupMs: 0,
+    warmupLimitMs: 0,
+    faults: [],
+    nemesis: undefined,
+    saturation: undefined,
+    checks: {},
+    countCalls: undefined,
+    recordDetails: undefined,
+    thresholds: scenario.thresholds.filter(isOnCalls),
+    ...(hooks && { hooks: { setup: hooks.setup, teardown: hooks.teardown, timeoutMs: hooks.timeoutMs } }),
+    ...(script && { script: { ...script, thresholds: [], outputs: [], variables: NO_SCRIPT_OUTPUT } }),
+  };
+}
+
+/** Returns the scenario of the timed pass. Its services connect directly, unless a fault needs links. */
+export function toTimedScenario(scenario: ValidScenario): ValidScenario {
+  const thresholds = scenario.thresholds.filter((each) => hasSurveyPass(scenario) || !isOnCalls(each));
+  return { ...scenario, thresholds, readCalls: false, countCalls: undefined };
+}
+
+function isOnCalls({ selector }: ValidScenario['thresholds'][number]): boolean {
+  return selector.name === 'calls';
+}
+
+/** A load that began after the end of another still does, because it may need that load's data. */
+function shortenLoads(loads: readonly (readonly [string, ValidLoad])[]): Record<string, ValidLoad> {
+  const short = new Map<ValidLoad, ValidLoad>();
+  for (const [name, load] of loads.toSorted(([, a], [, b]) => a.startTimeMs - b.startTimeMs)) {
+    const earlier = [...short].filter(([whole]) => endMsOf(whole) <= load.startTimeMs);
+    const resized = load.durationMs > SURVEY_LOAD_MS ? resizeLoad(name, load, { durationMs: SURVEY_LOAD_MS }) : load;
+    short.set(load, { ...resized, startTimeMs: Math.max(0, ...earlier.map(([, each]) => endMsOf(each))) });
+  }
+  return Object.fromEntries(loads.map(([name, load]) => [name, short.get(load) ?? load]));
+}
+
+function endMsOf({ startTimeMs, durationMs }: ValidLoad): number {
+  return startTimeMs + durationMs;
+}
