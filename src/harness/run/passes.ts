@@ -60,7 +60,7 @@ async function runBothPasses(
     hasLoadBegun = true;
     options.onProgress({ ...progress, soFar: () => ({ ...progress.soFar(), ...describeSurveyPass(surveyed) }) });
   };
-  return runScenario(timed, { ...options, onProgress, surveyed }).catch((error: unknown) => {
+  return await runScenario(timed, { ...options, onProgress, surveyed }).catch((error: unknown) => {
     // The caller makes the result of a load that has begun from its progress.
     if (hasLoadBegun) throw error;
     return withoutTimes(errorMessage(error));
