@@ -8,7 +8,7 @@ const BY_PAIR = ['from', 'to'];
 const legend = '{{from}} → {{to}}';
 
 export const dependencyRow = {
-  title: 'Dependencies',
+  title: 'Dependencies (from the survey before the load, in a run with two passes)',
   panels: [
     graph({
       title: 'Calls',

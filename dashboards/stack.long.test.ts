@@ -102,7 +102,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
 
   test('is found by runs of the shop, and every panel of the home dashboard and of two runs has data', async () => {
     const base = await run(['run', SHOP]);
-    const head = await run(['run', SHOP]);
+    const head = await run(['run', SHOP, '--passes', 'both']);
     expect(head.said).toContain(`dashboard: http://127.0.0.1:${ports.grafana}/d/windtunnel-home?var-run=${head.id}&from=`);
     expect(head.said).toContain('/d/windtunnel-home?from=now-5m&to=now\n');
     expect(head.said).not.toContain('pushes of metrics');

@@ -45,6 +45,9 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
     const output = await ask('run', 0, '--openapi', '/openapi.json', '--vus=1', '--duration=1s');
     expect(output).toMatch(/GET \/audits is left out: .*403[^]*The load tested 2 of 3 operations/);
     expect(new Set(read('results/*/*/api.log').match(/\/\w+ \d{3}$/gm))).toEqual(new Set(['/books 200', '/authors 200']));
+    // The survey goes on with the system of the trial, which alone has refused a request.
+    expect(read('results/*/survey/*/api.log')).toContain('/audits 403');
+    expect(output).toMatch(/survey: one request alone[^]*GET \/books/);
   });
 
   test('resilience tests those operations, with the scenario that init writes', { tags: 'nightly' }, async () => {

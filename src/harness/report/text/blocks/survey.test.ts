@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { sampleRun } from '../../../result/testing/sample-run.ts';
+import { surveyPart } from '../../page/calls/survey-part.ts';
+import { markup } from '../../page/html/markup.ts';
+import { renderForTerminal } from '../layout/terminal-renderer.ts';
+import { answerPasses } from '../verdict/survey-answers.ts';
+import { surveyTable } from './survey.ts';
+
+const exactly = (value: number) => ({ min: value, median: value, max: value });
+const figures = (timeMs: number, more = {}) => ({
+  timeMs: exactly(timeMs),
+  statements: exactly(1),
+  rows: exactly(0),
+  calls: exactly(0),
+  repeats: 1,
+  links: [],
+  ...more,
+});
+const route = (name: string, more: object) => ({ load: 'users', name, sent: 4, failed: 0, ...more });
+const surveyOf = (...routes) => ({ durationMs: 900, rounds: 4, routes });
+const lines = (survey, maxLines?: number) =>
+  renderForTerminal([surveyTable(survey)], { width: 100, colour: false }, maxLines)
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.trim().split(/ {2,}/));
+
+const quick = route('GET /a', { figures: figures(2) });
+const loop = route('GET /b', { figures: figures(50, { statements: exactly(21), repeats: 20, cpuMs: { api: 3, db: 4 } }) });
+const failing = route('GET /c', { failed: 4, failure: 'HTTP_500' });
+
+test('the table ranks failing and slow routes first, and has no empty column', () => {
+  expect(lines(surveyOf(quick, loop, failing)).slice(0, 5)).toEqual([
+    ['survey: one request alone', 'time', 'CPU', 'queries', 'repeats'],
+    ['GET /c', '–', '–', '–', '–'],
+    ['GET /b', '50.0ms', '7.00ms', '21', '20'],
+    ['GET /a', '2.00ms', '–', '1', '–'],
+    ['GET /c: every request failed (HTTP_500)'],
+  ]);
+});
+
+test('a count that is open is a range, with its reason', () => {
+  const open = route('GET /d', { figures: figures(2, { statements: { min: 2, median: 2, max: 14 } }), open: 'a timer runs' });
+  expect(lines(surveyOf(open)).slice(1)).toEqual([['GET /d', '2.00ms', '2 to 14'], ['GET /d: a timer runs']]);
+});
+
+test('a full screen keeps the slowest routes', () => {
+  const routes = Array.from({ length: 200 }, (_, at) => route(`GET /${at}`, { figures: figures(at + 1) }));
+  expect(lines(surveyOf(...routes), 4).map(([name]) => name)).toEqual([
+    'survey: one request alone',
+    'GET /199',
+    'GET /198',
+    'and 198 more routes on the page',
+  ]);
+});
+
+const [sample] = sampleRun().scenarios;
+
+test("the page has each service's CPU time, and keeps a route's name as text", () => {
+  const html = markup`${surveyPart({ ...sample, survey: surveyOf({ ...loop, name: 'GET /<b>' }) })}`.text;
+  expect(html).toContain('db 4.00ms, api 3.00ms');
+  expect(html).toContain('GET /&lt;b&gt;');
+});
+
+const underLoad = (failed: number) => [{ load: 'users', name: 'GET /c', count: 10, failed }];
+const ownSystem = { loadMs: 4_000, requests: 40, folder: 'survey/a' };
+
+test.for([
+  ['worked', { survey: surveyOf(quick) }, 'held'],
+  ['has a route that fails under load too', { survey: surveyOf(failing), requests: underLoad(10) }, 'held'],
+  ['has a route that fails only there', { survey: surveyOf(failing), requests: underLoad(0) }, 'not answered'],
+  ['lost a service', { survey: { ...surveyOf(quick), ownSystem: { ...ownSystem, problem: 'api ended' } } }, 'not answered'],
+] as const)('the question of a survey that %s', ([, parts, answer]) => {
+  expect(answerPasses({ ...sample, ...parts })).toMatchObject([{ topic: 'survey', answer }]);
+});
