@@ -58,7 +58,7 @@ export interface ValidScript {
   /** The highest number of users that are active at once. */
   readonly maxUsers: number;
   readonly notes: readonly string[];
-  /** Variables to set before the script is loaded. Only the copy for agents has them, because they may be secret. */
+  /** Variables to set before the script is loaded. Only the copies for agents and for the survey have them, because they may be secret. */
   readonly variables?: Readonly<Record<string, string | undefined>>;
 }
 

@@ -1,5 +1,6 @@
 // Derives the scenarios of the two passes from the user's: the survey, which reads calls, and the timed pass, which measures times.
 
+import { SCRIPT_FLAGS, scriptFlagsOf } from '../k6/given-variables.ts';
 import { resizeLoad } from './load-overrides.ts';
 import { isChecked, type ScenarioData, type ValidLoad, type ValidScenario } from './valid-scenario.ts';
 
@@ -38,7 +39,7 @@ export function toSurveyScenario(scenario: ValidScenario): ValidScenario {
     recordDetails: undefined,
     thresholds: scenario.thresholds.filter(isOnCalls),
     ...(hooks && { hooks: { setup: hooks.setup, teardown: hooks.teardown, timeoutMs: hooks.timeoutMs } }),
-    ...(script && { script: { ...script, thresholds: [], outputs: [], variables: NO_SCRIPT_OUTPUT } }),
+    ...(script && { script: { ...script, thresholds: [], outputs: [], variables: silenceScript() } }),
   };
 }
 
@@ -46,6 +47,12 @@ export function toSurveyScenario(scenario: ValidScenario): ValidScenario {
 export function toTimedScenario(scenario: ValidScenario): ValidScenario {
   const thresholds = scenario.thresholds.filter((each) => hasSurveyPass(scenario) || !isOnCalls(each));
   return { ...scenario, thresholds, readCalls: false, countCalls: undefined };
+}
+
+/** Returns the variables of the survey's generators. A script's flags override its other settings. */
+function silenceScript(): Record<string, string> {
+  const flags = scriptFlagsOf(process.env);
+  return { [SCRIPT_FLAGS]: JSON.stringify({ ...flags, variables: { ...flags.variables, ...NO_SCRIPT_OUTPUT } }) };
 }
 
 function isOnCalls({ selector }: ValidScenario['thresholds'][number]): boolean {
