@@ -1,38 +1,15 @@
 // Starts a system so that flows can be tried on it, one iteration at a time. Nothing is measured or saved.
 
-import { known } from '../../runtime/assert.ts';
-import { freshSeed, Random } from '../../runtime/random.ts';
-import { abortable } from '../../runtime/wait.ts';
+import { freshSeed } from '../../runtime/random.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
-import { connectDrivers } from '../load/generators/connect.ts';
 import { followMovedPorts } from '../load/generators/moved-ports.ts';
-import { planOf } from '../load/users/plan.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
+import { connectSingleUser, type SingleUser } from '../survey/single-user.ts';
 import type { Launched } from '../systems/system-kind.ts';
-import type { Measures } from '../workloads/measures.ts';
 import { startSystem } from './steps/launch.ts';
 import type { HandedSystem } from './started-system.ts';
 import type { RunScenarioOptions } from './run-options.ts';
-
-export interface TrialFailure {
-  readonly code?: string | undefined;
-  readonly message?: string | undefined;
-}
-
-export interface TrialIteration {
-  readonly requests: readonly {
-    readonly name: string;
-    readonly durationMs: number;
-    readonly failure: TrialFailure | undefined;
-  }[];
-  /** The failure of the iteration as a whole. */
-  readonly failure: TrialFailure | undefined;
-}
-
-export interface TrialUser extends AsyncDisposable {
-  readonly iterate: () => Promise<TrialIteration>;
-}
 
 /** Disposing stops the system. */
 export interface TrialSystem extends AsyncDisposable {
@@ -40,8 +17,8 @@ export interface TrialSystem extends AsyncDisposable {
   readonly endpoint: string | undefined;
   /** The system, for a run that goes on with it. */
   readonly started: HandedSystem;
-  /** Connects one user of a scenario's first load. The scenario's own system and hooks are not used. */
-  connect(scenario: ValidScenario): Promise<TrialUser>;
+  /** Connects one user of a scenario's loads. The scenario's own system and hooks are not used. */
+  connect(scenario: ValidScenario): Promise<SingleUser>;
 }
 
 /** `folder` gets the logs of the members. */
@@ -66,28 +43,11 @@ export async function startTrialSystem(scenario: ValidScenario, options: TrialOp
 async function connectUser(
   scenario: ValidScenario,
   addresses: Launched['addresses'],
-  { clock, signal }: TrialOptions,
-): Promise<TrialUser> {
-  rememberScenarioSecrets(scenario);
-  const requests: TrialIteration['requests'][number][] = [];
-  const measures: Measures = {
-    request: (_load, name, startMs, endMs, answer) =>
-      requests.push({ name, durationMs: endMs - startMs, failure: answer.outcome === 'ok' ? undefined : answer }),
-    sample() {},
-  };
-  const random = new Random(freshSeed());
+  options: TrialOptions,
+): Promise<SingleUser> {
   await using cleanup = createCleanup();
   cleanup.use(followMovedPorts(addresses.movedPorts));
-  const drivers = await connectDrivers({ ...addresses, scenario, clock, random, measures, setup: { value: undefined } });
-  cleanup.defer(() => drivers.close());
-  const [name, { workload }] = known(Object.entries(scenario.loads)[0], 'a scenario has a load');
-  const plan = planOf(name, workload, random.fork('operations'), { index: 0, of: 1 });
+  const { playRound } = cleanup.use(await connectSingleUser(scenario, addresses, options));
   const kept = cleanup.move();
-  return {
-    async iterate() {
-      const answer = await abortable(drivers.invoke(plan.next(), signal), signal);
-      return { requests: requests.splice(0), failure: answer.outcome === 'ok' ? undefined : answer };
-    },
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
-  };
+  return { playRound, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }

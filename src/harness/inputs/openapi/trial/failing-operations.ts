@@ -1,6 +1,6 @@
 // Repeats a flow until it is clear which of its operations fail without any fault.
 
-import type { TrialIteration, TrialFailure } from '../../../run/trial-system.ts';
+import type { PlayedRound, RoundFailure } from '../../../survey/single-user.ts';
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
 import { safeLine } from '../../../../runtime/plain-text.ts';
 import type { LeftOutOperation } from '../operations.ts';
@@ -14,7 +14,7 @@ export interface TrialOutcome {
   /** The operations that keep failing. If there are none, those that the flow never reaches. */
   readonly failing: readonly FailingOperation[];
   /** The failure of the last iteration. */
-  readonly failure: TrialFailure | undefined;
+  readonly failure: RoundFailure | undefined;
 }
 
 /** Error code of an iteration whose login failed. A login is not among the requests. */
@@ -40,12 +40,12 @@ const MAX_ERRORS_MS = 75_000;
 /** @throws the reason of the signal */
 export async function findFailingOperations(
   operations: readonly string[],
-  iterate: () => Promise<TrialIteration>,
+  iterate: () => Promise<PlayedRound>,
   { clock, signal, mayBeStarting }: RepeatOptions,
 ): Promise<TrialOutcome> {
   const startMs = clock.now();
   /** For each request that was sent, its failures since its last success. */
-  const streaks = new Map<string, TrialFailure[]>();
+  const streaks = new Map<string, RoundFailure[]>();
   for (let count = 1; ; count++) {
     const { requests, failure } = await iterate();
     signal.throwIfAborted();
@@ -79,10 +79,10 @@ export async function findFailingOperations(
   }
 }
 
-function isServerError(failure: TrialFailure | undefined): boolean {
+function isServerError(failure: RoundFailure | undefined): boolean {
   return failure !== undefined && !/^HTTP_[1-4]/.test(failure.code ?? '');
 }
 
-function describe({ code, message }: TrialFailure): string {
+function describe({ code, message }: RoundFailure): string {
   return safeLine([code, message].filter(Boolean).join(': '), 160);
 }

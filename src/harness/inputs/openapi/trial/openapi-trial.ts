@@ -166,7 +166,7 @@ async function tryOperations(
   for (let count = 0; count < MAX_PLANS; count++) {
     await using user = await running.connect(await load(flow));
     const iterate = async () => {
-      const iteration = await user.iterate();
+      const iteration = await user.playRound();
       for (const { name, durationMs, failure } of iteration.requests)
         if (failure === undefined) fastestMs.set(name, Math.min(durationMs, fastestMs.get(name) ?? Infinity));
       return iteration;
