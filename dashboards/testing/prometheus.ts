@@ -48,7 +48,12 @@ export interface Prometheus extends AsyncDisposable {
  * @param folder folder for the configuration, and for blocks in `data`
  * @param config text of prometheus.yml
  */
-export async function startPrometheus(folder: string, port: number, config: string): Promise<Prometheus> {
+export async function startPrometheus(
+  folder: string,
+  port: number,
+  config: string,
+  flags: readonly string[] = [],
+): Promise<Prometheus> {
   writeFileSync(join(folder, 'prometheus.yml'), config);
   const child = spawn(
     'prometheus',
@@ -58,6 +63,7 @@ export async function startPrometheus(folder: string, port: number, config: stri
       `--web.listen-address=127.0.0.1:${port}`,
       '--enable-feature=exemplar-storage',
       '--log.level=warn',
+      ...flags,
     ],
     { stdio: ['ignore', 'ignore', 'pipe'] },
   );

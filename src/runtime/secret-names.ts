@@ -30,7 +30,7 @@ export const UNQUOTED_CREDENTIAL = '(?:passw(?:or)?d|secret|token|signature|(?:a
 export const BEFORE_PIN = /(?:pin|otp|cv[cv]|pass(?:word|code)?|pwd|secret|token)\W{1,4}$/i;
 export const SECRET_OPTION = /(password|passphrase|secret|token|api_?key)$/i;
 export const SECRET_FLAG = /(pass(word|wd|phrase)?|secret|token|api.?key)$/i;
-export const SECRET_K6_VARIABLE = /TOKEN|PASSWORD|SECRET|KEY/;
+export const SECRET_K6_VARIABLE = /TOKEN|PASSWORD|SECRET|KEY|HEADERS/;
 /** Matches the name of a recorded object whose fields are all secret. */
 export const SECRET_OBJECT = /passw|secret|credential|token|card/i;
 /** Matches field names that hold personal, payment or session data. */

@@ -101,6 +101,14 @@ export class ProtobufWriter {
     return this;
   }
 
+  /** Writes 64 bits that no number can hold, such as those of a particular NaN. */
+  words(field: number, low: number, high: number): this {
+    this.#tag(field, WIRE.fixed64, 0);
+    this.#word(low);
+    this.#word(high);
+    return this;
+  }
+
   packedFixed64(field: number, values: readonly number[]): this {
     this.begin(field).#reserve(8 * values.length);
     for (const value of values) this.#twoWords(value);

@@ -13,7 +13,7 @@ type Listing = Readonly<Record<string, string>>;
 const CALLERS: Listing = {
   'exit: the terminal': 'runtime/terminal-guard runtime/clean-up report/text/exchange-lines',
   'exit: documents, from which reports and the live page are made': 'result/storage/secrets cli/recorded-command',
-  'exit: logs and other files': `systems/members/log-file load/statistics/files/request-log load/statistics/files/point-files
+  'exit: logs and other files': `systems/members/log-file load/statistics/files/request-log load/statistics/files/point-output
     check/output/violation-files observe/profiles/node-profile scenario/script/to-scenario load/users/final-reads`,
   'exit: spans and metrics': 'telemetry/span-secrets observe/metrics/hidden-labels observe/metrics/request-metrics',
   'exit: a child and its parent know different secrets': 'run/serve-order run/child-run',

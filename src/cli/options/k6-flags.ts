@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TerminalOptions } from '../../harness/run/display/terminal-display.ts';
 import { optionVariables, SCRIPT_FLAGS, type ScriptFlags, scriptFlagsOf } from '../../harness/k6/given-variables.ts';
-import { parseSwitch, readJobSettings } from '../../harness/k6/job-settings.ts';
+import { readJobSettings } from '../../harness/k6/job-settings.ts';
+import { parseSwitch } from '../../harness/k6/parse-switch.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
@@ -19,7 +20,12 @@ const AS_OPTION = "overrides the script's option";
 const IGNORED = 'ignored';
 
 const WITH_VARIABLE = {
-  out: { short: 'o', multiple: true, placeholder: 'NAME[=FILE]', description: 'write every sample as json or csv' },
+  out: {
+    short: 'o',
+    multiple: true,
+    placeholder: 'NAME[=FILE]',
+    description: 'write every sample as json or csv, or send the metrics by opentelemetry or experimental-prometheus-rw',
+  },
   'summary-export': { placeholder: 'FILE', description: "write k6's summary as JSON" },
   'summary-mode': { placeholder: 'NAME', description: 'compact, full or disabled' },
   'no-summary': { ...SWITCH, description: 'disable the summary' },
@@ -52,9 +58,9 @@ export const K6_FLAGS = grouped('k6 scripts', {
   tag: { multiple: true, placeholder: 'NAME=VALUE', description: 'tag every sample' },
   config: { short: 'c', placeholder: 'FILE', description: "options as JSON, which the script's override" },
   ...WITH_VARIABLE,
+  address: { short: 'a', placeholder: 'HOST:PORT', description: "ignored with a note, because k6's REST API is not served" },
   'no-usage-report': { ...SWITCH, description: IGNORED },
   'compatibility-mode': { placeholder: 'NAME', description: IGNORED },
-  address: { placeholder: 'HOST:PORT', description: IGNORED },
 });
 
 /** Alternatives to the flags of k6 that `run` lacks. */
@@ -101,6 +107,7 @@ export async function passFlagsToScripts(invocation: Invocation<typeof K6_FLAGS>
     if (value !== undefined)
       variables[`K6_${name.toUpperCase().replaceAll('-', '_')}`] = isSwitch && value === '' ? 'true' : String(value);
   }
+  if (options.address) variables['K6_ADDRESS'] = options.address;
   const tags = options.tag?.map((tag) => {
     const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(tag) ?? [];
     if (name === undefined) throw new UsageError('--tag takes NAME=VALUE');

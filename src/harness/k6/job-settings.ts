@@ -1,12 +1,16 @@
 // The settings of k6 that only flags and variables have, and no script: its outputs, its logs and its summary.
 
 import { ScenarioError } from '../options/options.ts';
+import { parseSwitch } from './parse-switch.ts';
+import { readOpenTelemetrySettings, readRemoteWriteSettings } from './push-settings.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
 const TIME_FORMATS = ['unix', 'unix_milli', 'unix_micro', 'unix_nano', 'rfc3339', 'rfc3339_nano'] as const;
 
-export interface SampleOutput {
+export type SampleOutput = FileOutput | { readonly format: 'opentelemetry' | 'prometheus-rw' };
+
+export interface FileOutput {
   readonly format: 'json' | 'csv';
   /** '-' for standard output. */
   readonly path: string;
@@ -23,17 +27,16 @@ export interface JobSettings {
   readonly logFormat: 'text' | 'raw' | 'json';
 }
 
+const PUSHED_OUTPUTS = [
+  { name: /^(experimental-)?opentelemetry$/, format: 'opentelemetry', readSettings: readOpenTelemetrySettings },
+  { name: /^(experimental-|xk6-)?prometheus-rw$/, format: 'prometheus-rw', readSettings: readRemoteWriteSettings },
+] as const;
+
 /** The alternatives to the other outputs of k6, by a pattern of their name. */
 const OTHER_OUTPUTS: readonly (readonly [RegExp, string])[] = [
   [/dashboard/, 'use --ui for a live page'],
-  [/prometheus|opentelemetry/, 'use --push-metrics to send the metrics, or --metrics-port to serve them'],
   [/cloud/, 'every run writes a page with its results, and --agents sends the load from other machines'],
 ];
-
-/** Reads a switch. Returns undefined for any other text. */
-export function parseSwitch(text: string | undefined): boolean | undefined {
-  return /^(1|t|true)$/i.test(text ?? '') ? true : /^(0|f|false)$/i.test(text ?? '') ? false : undefined;
-}
 
 /** @throws ScenarioError */
 export function readJobSettings(variables: Variables): JobSettings {
@@ -76,8 +79,14 @@ function chooseFrom<const Choice extends string>(what: string, given: string | u
 function readOutput(text: string, variables: Variables): SampleOutput {
   const [format = '', rest = ''] = text.split(/=(.*)/s);
   if (format === 'json') return { format, path: rest || '-', timeFormat: 'rfc3339_nano' };
+  const pushed = PUSHED_OUTPUTS.find(({ name }) => name.test(format));
+  if (pushed !== undefined) {
+    // This refuses wrong settings before anything starts.
+    pushed.readSettings(variables);
+    return { format: pushed.format };
+  }
   if (format !== 'csv') {
-    const [, advice = 'use --out json=FILE or --out csv=FILE, or send the metrics with --push-metrics'] =
+    const [, advice = 'use --out json=FILE, csv=FILE, opentelemetry or experimental-prometheus-rw'] =
       OTHER_OUTPUTS.find(([pattern]) => pattern.test(format)) ?? [];
     throw new ScenarioError([`${nameSetting('K6_OUT')}: the output '${format}' is not available; ${advice}`]);
   }

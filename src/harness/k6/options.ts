@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { parseK6Duration } from './duration.ts';
-import { parseSwitch } from './job-settings.ts';
+import { parseSwitch } from './parse-switch.ts';
 import { parseStatistic } from './thresholds.ts';
 import { tlsAuthOption } from './tls-auth.ts';
 
@@ -94,6 +94,7 @@ const WITHOUT_EFFECT = [
 /** Variables of k6 that have no option in a script, with what to use instead. */
 const VARIABLES_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['K6_WEB_DASHBOARD', 'use --ui'],
+  ['K6_ADDRESS', "--address serves no REST API. Use --ui for a live page, or --metrics-port for the run's metrics"],
   ['K6_NEW_MACHINE_READABLE_SUMMARY', 'the summary has the earlier format'],
 ]);
 

@@ -17,6 +17,7 @@ import { OwnPrototypes } from './loading/own-prototypes.ts';
 import type { ScriptLoad } from './loads.ts';
 import { CookieJar, STORE } from './modules/http/cookie-jar.ts';
 import { Timers } from './modules/timers.ts';
+import { scriptCrypto } from './modules/web-crypto.ts';
 import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
 import type { SharedState } from './shared-state.ts';
@@ -85,6 +86,7 @@ export class ScriptUser {
         __ENV: this.#environment,
         __VU: id,
         console: scriptConsole(script),
+        crypto: scriptCrypto,
         Math: math,
         ...this.timers.functions,
       },

@@ -18,7 +18,7 @@ import { ENDINGS } from '../recognise.ts';
 
 /** The variables that every module of a script has. A module may declare its own with these names. */
 const SCOPE_NAMES =
-  '__ENV,__VU,open,console,require,module,exports,globalThis,global,Math,setTimeout,clearTimeout,setInterval,clearInterval';
+  '__ENV,__VU,open,console,crypto,require,module,exports,globalThis,global,Math,setTimeout,clearTimeout,setInterval,clearInterval';
 
 /** Returns the function that runs a module's body for one user. */
 export type ModuleFactory = (runtime: object, link: object, scope: object) => () => void;

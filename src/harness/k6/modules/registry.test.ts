@@ -72,3 +72,23 @@ test('randomSeed repeats the numbers of one user', async () => {
   expect(first).toEqual([expect.any(Number), 2]);
   expect(second).toEqual(first);
 });
+
+test('each half of a key pair can be imported with the usages of both, and then signs or verifies', async () => {
+  const { errors } = await runScript({
+    'test.js': `import 'k6';
+export default async function () {
+  const [curve, usages, hash] = [{ name: 'ECDSA', namedCurve: 'P-256' }, ['sign', 'verify'], { name: 'ECDSA', hash: 'SHA-256' }];
+  const pair = await crypto.subtle.generateKey(curve, true, usages);
+  const copy = async (format, key) => crypto.subtle.importKey(format, await crypto.subtle.exportKey(format, key), curve, true, usages);
+  const data = crypto.getRandomValues(new Uint8Array(8));
+  const results = [];
+  for (const [ofPrivate, ofPublic] of [['pkcs8', 'spki'], ['jwk', 'jwk']]) {
+    const signature = await globalThis.crypto.subtle.sign(hash, await copy(ofPrivate, pair.privateKey), data);
+    const key = await copy(ofPublic, pair.publicKey);
+    results.push(await crypto.subtle.verify(hash, key, signature, data), await crypto.subtle.verify(hash, key, signature, data.slice(1)));
+  }
+  throw JSON.stringify(results);
+}`,
+  });
+  expect(errors).toEqual(['[true,false,true,false]']);
+});

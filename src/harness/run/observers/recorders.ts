@@ -1,20 +1,11 @@
-// The observers that only feed a recorder: point files, details.json and simulated disks.
+// The observers that only feed a recorder: details.json and simulated disks.
 
 import { DetailLog } from '../../load/statistics/files/detail-log.ts';
-import type { PointFile } from '../../load/statistics/files/point-files.ts';
 import { DiskRecorder } from '../../load/statistics/timelines/disk-recorder.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { RunLinks } from './links/run-links.ts';
 import { MemberDetails } from './member-details.ts';
 import type { Observer } from './observer.ts';
-
-export function observePoints(files: readonly PointFile[]): Observer {
-  return {
-    attach: ({ generators }) => generators.watchPoints((points) => files.forEach((file) => file.add(points))),
-    watch: () => ({ listeners: files }),
-    finish: () => ({ notes: files.flatMap(({ problem }) => problem ?? []) }),
-  };
-}
 
 export function observeDetails(links: Pick<RunLinks, 'routeNames'>): Observer {
   return {

@@ -1,14 +1,14 @@
 // Lists the observers of a run, and connects those that depend on each other.
 
 import { Random } from '../../../runtime/random.ts';
-import { openPointFiles } from '../../load/statistics/files/point-files.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { RunLinks } from './links/run-links.ts';
 import type { Observer } from './observer.ts';
-import { observeDetails, observeDisks, observePoints } from './recorders.ts';
+import { observeDetails, observeDisks } from './recorders.ts';
 import { RunMembers } from './run-members.ts';
 import { RunTraces } from './run-traces.ts';
+import { observeScriptOutputs } from './script-outputs.ts';
 import { observeSurveyPass } from './survey-pass.ts';
 
 /** @throws ExpectedError if a file or a port of an observer cannot be opened */
@@ -18,7 +18,7 @@ export async function startObservers(
   cleanup: AsyncDisposableStack,
 ): Promise<Observer[]> {
   const { print, traces, clock, seed } = options;
-  const points = scenario.script && print && observePoints(openPointFiles(scenario.script, print));
+  const points = scenario.script && print && (await observeScriptOutputs(scenario.script, { print, clock }, cleanup));
   const members = cleanup.use(new RunMembers(scenario, options));
   const links = new RunLinks();
   const [random, { onSignal }] = [new Random(seed).fork('traces'), members];

@@ -3,17 +3,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { systemClock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../../runtime/exit-code.ts';
-import { shownUrl } from '../../../../runtime/hidden-values.ts';
-import { isSecretName } from '../../../../runtime/secret-names.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { scriptFlagsOf } from '../../../k6/given-variables.ts';
-import type { SampleOutput } from '../../../k6/job-settings.ts';
-import { type Tags, toTexts, type ValidScript } from '../../../k6/valid-script.ts';
+import type { FileOutput } from '../../../k6/job-settings.ts';
+import type { ValidScript } from '../../../k6/valid-script.ts';
 import type { Point } from '../../../workloads/measures.ts';
-import type { Listener } from '../recorder.ts';
+import type { PointOutput } from './point-output.ts';
 import { csvCell } from './request-log.ts';
 
 /** The tags with a column of their own: k6's default system tags. */
@@ -41,7 +36,7 @@ function jsonFormat({ metrics, thresholds }: ValidScript): PointFormat {
   };
 }
 
-function csvFormat({ timeFormat }: SampleOutput): PointFormat {
+function csvFormat({ timeFormat }: FileOutput): PointFormat {
   return {
     head: `metric_name,timestamp,metric_value,${COLUMNS.join()},extra_tags\n`,
     formatTags(tags) {
@@ -53,27 +48,16 @@ function csvFormat({ timeFormat }: SampleOutput): PointFormat {
   };
 }
 
-function formatTime(wallMs: number, format: SampleOutput['timeFormat']): string {
+function formatTime(wallMs: number, format: FileOutput['timeFormat']): string {
   if (format === 'rfc3339_nano') return new Date(wallMs).toISOString();
   if (format === 'rfc3339') return new Date(wallMs).toISOString().replace(/\.\d+/, '');
   if (format === 'unix_nano') return `${Math.floor(wallMs * 1_000)}000`;
   return String(Math.floor(wallMs * { unix: 0.001, unix_milli: 1, unix_micro: 1_000 }[format]));
 }
 
-/** @param given the tags of --tag. They are meant for this file, although a commit or a build's id looks like a token. */
-function withoutSecrets(tags: Point[3], given: Tags): Point[3] {
-  return Object.fromEntries(
-    Object.entries(tags).map(([name, text]) => {
-      if (/^\w+:\/\//.test(text)) return [name, hideSecrets(shownUrl(text))];
-      return [name, given[name] === text && !isSecretName(name) ? text : hideSecrets(text)];
-    }),
-  );
-}
-
-export class PointFile implements Listener {
+export class PointFile implements PointOutput {
   /** Why the file is incomplete. The run goes on without it. */
   problem: string | undefined;
-  readonly #givenTags = scriptFlagsOf(process.env).tags ?? {};
   readonly #path: string;
   readonly #format: PointFormat;
   readonly #print: (text: string) => void;
@@ -82,7 +66,7 @@ export class PointFile implements Listener {
    * @param print writes lines to standard output
    * @throws ExpectedError if the file cannot be written
    */
-  constructor(output: SampleOutput, script: ValidScript, print: (text: string) => void) {
+  constructor(output: FileOutput, script: ValidScript, print: (text: string) => void) {
     this.#path = output.path;
     this.#print = print;
     this.#format = output.format === 'json' ? jsonFormat(script) : csvFormat(output);
@@ -93,14 +77,14 @@ export class PointFile implements Listener {
   add(points: readonly Point[]): void {
     let tags = '';
     const lines = points.map((point, at) => {
-      if (point[3] !== points[at - 1]?.[3]) tags = this.#format.formatTags(withoutSecrets(point[3], this.#givenTags));
+      if (point[3] !== points[at - 1]?.[3]) tags = this.#format.formatTags(point[3]);
       return this.#format.formatLine(point, tags);
     });
     if (this.problem === undefined) this.#write(lines.join(''), 'a');
   }
 
-  sampledForScript(metric: string, value: number, tags: Tags): void {
-    this.add([[metric, systemClock.wallTime(), value, toTexts(tags)]]);
+  notes(): string[] {
+    return this.problem === undefined ? [] : [this.problem];
   }
 
   #write(text: string, flag: 'w' | 'a'): void {
@@ -114,9 +98,4 @@ export class PointFile implements Listener {
       this.problem = `--out cannot write ${path}: ${errorMessage(error)}`;
     }
   }
-}
-
-/** @throws ExpectedError */
-export function openPointFiles(script: ValidScript, print: (text: string, stream: 'stdout') => void): PointFile[] {
-  return script.outputs.map((output) => new PointFile(output, script, (text) => print(text, 'stdout')));
 }
