@@ -136,6 +136,16 @@ test('a form is submitted from its page, with only what the user changed', () =>
 });
 
 test.for([
+  ['q', "{ name: 'POST /save' }"],
+  ['note', "{ name: 'POST /save', form: '/save' }"],
+])('a form with a random name is found by its fields, or by its action beside a form with the field %s', ([other, options]) => {
+  const answer = `<form method=post action=/find name=form-7c1e><input name=${other}></form>
+    <form method=post action=/save name=form-02d9><input name=note></form>`;
+  const { lines } = flowOf(['GET /edit', { answer }], ['POST /save', { body: [FORM, 'note=why'] }]);
+  expect(lines[1]?.replace(', redirects: 0', '')).toBe(`await submitForm(http, editReply, { note: 'why' }, ${options});`);
+});
+
+test.for([
   ['<p>Hello', true],
   ['<form method=post action=/login><input name=u></form>', false],
 ] as const)('after a redirect to the page %s, expecting that the form is gone is %s', ([answer, isGone]) => {

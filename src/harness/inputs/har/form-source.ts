@@ -130,15 +130,20 @@ function choiceOf({ forms, form, button }: RecordedForm, names: readonly string[
   const label =
     button === undefined ? false : labelsOf(button).find((each) => isStable(each) && chooseButton(form, each) === button);
   const clicked = chooseButton(form, undefined) === button ? undefined : label;
-  const [id] = ['id', 'name'].map((name) => attributeOf(form.element, name)).filter(isStable);
-  const chooses = (wanted: string | undefined) =>
+  const chooses = (wanted: string | undefined, among = forms) =>
     chooseForm(
-      forms,
+      among,
       names,
       { ...(wanted !== undefined && { form: wanted }), ...(clicked !== undefined && { button: clicked }) },
       '',
     ) === form;
-  const wanted = !chooses(id) ? String(forms.indexOf(form)) : id && quote(id);
+  // Some sites draw a new id or name for each page. So the fields choose the form if they can, and labels with digits come last.
+  const isUnique = chooses(undefined) && chooses(undefined, forms.toReversed());
+  const [id] = ['id', 'name', 'action']
+    .map((name) => attributeOf(form.element, name))
+    .filter((each) => !isUnique && isStable(each) && /^[^?]+$/.test(each) && chooses(each))
+    .toSorted((a = '', b = '') => Number(/\d/.test(a)) - Number(/\d/.test(b)));
+  const wanted = id === undefined ? !chooses(undefined) && String(forms.indexOf(form)) : quote(id);
   return [
     ...(wanted ? [['form', wanted] as const] : []),
     ...(clicked === undefined ? [] : [['button', clicked === false ? 'false' : quote(clicked)] as const]),

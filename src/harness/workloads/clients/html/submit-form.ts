@@ -133,7 +133,7 @@ export function chooseForm(forms: readonly HtmlForm[], names: readonly string[],
     throw unsent(`${step} has no form${problem}`, FORM_NOT_FOUND);
   };
   const isWanted = ({ element }: HtmlForm, at: number) =>
-    wanted === undefined || [at, attributeOf(element, 'id'), attributeOf(element, 'name')].includes(wanted);
+    wanted === undefined || [at, ...['id', 'name', 'action'].map((name) => attributeOf(element, name))].includes(wanted);
   const named = forms.filter(isWanted);
   if (named.length === 0) refuse(wanted === undefined ? '' : ` '${wanted}'`);
   const missingIn = (form: HtmlForm) => names.filter((name) => !fieldNamesOf(form).includes(name));
