@@ -4,7 +4,6 @@
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { ContainerRuntimeClient } from 'testcontainers';
-import { known } from '../../../runtime/assert.ts';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -20,6 +19,7 @@ import type { PacketFaults } from '../system-kind.ts';
 import type { ContainerHandle } from './container-handle.ts';
 import { ContainerSockets } from './container-sockets.ts';
 import { labelsOf } from './docker-engine.ts';
+import { awaitPublishedPorts } from './published-ports.ts';
 import { enginePlace } from './engine-place.ts';
 import { startSwitchContainer } from './switch-container.ts';
 import { findWiring, type FoundWiring } from './switch-wiring.ts';
@@ -200,10 +200,10 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       cancel();
       signal?.removeEventListener('abort', giveUp);
     }
-    const [{ host }, facts] = await Promise.all([enginePlace(engine), engine.container.getById(this.#handle.id).inspect()]);
-    this.#published = this.#entrances.map(
-      ({ listens }) => `${host}:${known(facts.NetworkSettings.Ports[`${listens}/tcp`]?.[0], 'it is published').HostPort}`,
-    );
+    const inspect = async () => (await engine.container.getById(this.#handle.id).inspect()).NetworkSettings.Ports;
+    const inside = this.#entrances.map(({ listens }) => listens);
+    const [{ host }, outside] = await Promise.all([enginePlace(engine), awaitPublishedPorts(inside, inspect, clock)]);
+    this.#published = outside.map((port) => `${host}:${port}`);
   }
 
   #concerns(event: { readonly Actor?: { readonly Attributes?: { readonly name?: string } } }): boolean {

@@ -2,6 +2,9 @@
 
 import { networkInterfaces } from 'node:os';
 import type { ContainerRuntimeClient } from 'testcontainers';
+import type { Clock } from '../../../runtime/clock.ts';
+import { poll } from '../../../runtime/wait.ts';
+import { LaunchError } from '../running-system.ts';
 import type { PublishedPort } from '../sockets/bypasses.ts';
 import { enginePlace } from './engine-place.ts';
 
@@ -12,6 +15,29 @@ export type MemberPort = Omit<PublishedPort, 'hosts'>;
 
 /** The addresses of host.docker.internal in Docker Desktop. */
 export const DESKTOP_HOSTS = ['192.168.65.2', '192.168.65.254'];
+
+const PUBLISHED_WITHIN = { intervalMs: 50, timeoutMs: 10_000 };
+
+/**
+ * Resolves with the outside number of each TCP port, in their order. Docker Desktop reports them only some time after the
+ * container's start (moby issue 42860).
+ * @param inspect returns `NetworkSettings.Ports` of a running container
+ * @throws LaunchError
+ */
+export async function awaitPublishedPorts(
+  ports: readonly number[],
+  inspect: () => Promise<Bindings>,
+  clock: Clock,
+): Promise<string[]> {
+  const published = await poll(clock, PUBLISHED_WITHIN, async () => {
+    const bindings = ports.length === 0 ? {} : await inspect();
+    const found = ports.flatMap((port) => bindings[`${port}/tcp`]?.[0]?.HostPort || []);
+    return found.length === ports.length && found;
+  });
+  if (published === undefined)
+    throw new LaunchError(`the Docker engine did not publish the ports of a helper container (${ports.join(', ')})`);
+  return published;
+}
 
 /** @param bindings `NetworkSettings.Ports` of the member's container */
 export function publishedPortsOf(member: string, bindings: Bindings = {}): MemberPort[] {

@@ -82,6 +82,19 @@ async function docker(args: readonly string[], signal?: AbortSignal): Promise<En
   return { code: startError?.code ?? code, out, log: stripVTControlCharacters(log) };
 }
 
+/** A line of the engine's response to a build. Newer engines have deprecated `error`. */
+interface BuildMessage {
+  readonly stream?: string;
+  readonly error?: string;
+  readonly errorDetail?: { readonly message?: string };
+}
+
+/** Returns the command if it builds with BuildKit, because the engine's API has only the classic builder. */
+export async function preferredBuilder(engine: ContainerRuntimeClient): Promise<ImageBuilder> {
+  const hasBuildKit = (await docker(['buildx', 'version'])).code === 0;
+  return (hasBuildKit && (await commandBuilder().catch(() => undefined))) || engineBuilder(engine);
+}
+
 export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {
   const { dockerode } = engine.container;
   return {
@@ -101,8 +114,9 @@ export function engineBuilder(engine: ContainerRuntimeClient): ImageBuilder {
         const context = { context: folder, src: readdirSync(folder) };
         const answer = await dockerode.buildImage(context, { ...options, ...(platform && { platform }) });
         for await (const line of createInterface({ input: answer })) {
-          const { stream = '', error } = (jsonObjectIn(line) ?? {}) as { readonly stream?: string; readonly error?: string };
-          if (error !== undefined) throw new Error(error);
+          const { stream = '', error, errorDetail } = (jsonObjectIn(line) ?? {}) as BuildMessage;
+          if (error !== undefined || errorDetail !== undefined)
+            throw new Error(errorDetail?.message ?? error ?? 'the build failed');
           log += stripVTControlCharacters(stream);
           onOutput?.(stream);
         }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { known } from '../../../../runtime/assert.ts';
+import { awaitPublishedPorts } from '../published-ports.ts';
 import { jsonObjectIn } from '../../../../runtime/attempt.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
@@ -191,12 +192,13 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   async #link(member: LinkedMember, setting: LinkSetting): Promise<void> {
     const { members, seed, callReading, observation, onlyTo } = this.#options;
     const entrances = member.ports.map((port, at) => ({ port, listens: FIRST_ENTRANCE + at }));
+    const ports = onlyTo === undefined ? entrances.map(({ listens }) => listens) : [];
     const container = await LinkContainer.start(setting, {
       name: `${member.container}.links`,
       networks: member.networks,
-      ports: onlyTo === undefined ? entrances.map(({ listens }) => listens) : [],
+      ports,
     });
-    const { Networks: networks, Ports: published } = (await container.inspect()).NetworkSettings;
+    const { Networks: networks } = (await container.inspect()).NetworkSettings;
     const host = Object.values(networks).some(({ GlobalIPv6Address: address }) => address) ? '::' : '0.0.0.0';
     const callers = members.filter(({ id, networks: own }) => id !== member.id && own.length > 0).map(({ id }) => id);
     await container.send('start', { member: member.id, callers, entrances, host, seed }).catch(async (error: unknown) => {
@@ -205,11 +207,11 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     if (callReading !== undefined) await container.send('readCalls', callReading);
     if (observation !== undefined) await container.send('observeCalls', observation);
     this.#watch(member, { setting, onPlace: async (place) => void (await container.send('place', place)) });
-    const endpoints = entrances.flatMap(({ port, listens }) =>
-      (published[`${listens}/tcp`] ?? [])
-        .slice(0, 1)
-        .map(({ HostPort: outside }) => [port, `${setting.place.host}:${outside}`] as const),
-    );
+    const inspect = async () => (await container.inspect()).NetworkSettings.Ports;
+    const outside = await awaitPublishedPorts(ports, inspect, this.#options.clock);
+    const endpoints = entrances
+      .slice(0, outside.length)
+      .map(({ port }, at) => [port, `${setting.place.host}:${outside[at]}`] as const);
     this.#linked.set(member.id, { member, container, endpoints: new Map(endpoints) });
     void container.ended.then((how) => this.#fail(how));
   }

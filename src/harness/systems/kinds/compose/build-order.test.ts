@@ -42,3 +42,14 @@ test("the file's build arguments replace the Dockerfile's", () => {
 test('images that need each other are refused', () => {
   expect(() => ordered('FROM shop-base', 'FROM myshop_api')).toThrow('the images of api, base cannot be built');
 });
+
+test.each([
+  ['shop-base', 'run:base'],
+  ['myshop-base:latest', 'run:base'],
+  ['busybox', 'busybox'],
+])('a mount, a service and an init container of the image %s get %s', (name, image) => {
+  const user = (each: string) => ({ image: each, volumes: [{ type: 'image', source: each }], pre_start: [{ image: each }] });
+  const services = { web: user(name), base: { image: 'run:base', build: { dockerfile_inline: 'FROM node' } } };
+  buildOrder({ services }, new Map([['shop-base:latest', 'base']]), '/My Shop', '/none');
+  expect(services.web).toEqual(user(image));
+});

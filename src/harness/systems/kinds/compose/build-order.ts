@@ -1,5 +1,5 @@
-// Lets a Dockerfile that builds on the image of another service use the image of this run. Built images get names of their own,
-// so the name in the Dockerfile would lead to an image that the user built earlier, or to none.
+// Lets a Dockerfile, a mount or a container that names the image of another service use the image of this run. Built images get
+// names of their own, so the old name would lead to an image that the user built earlier, or to none.
 
 import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -19,7 +19,7 @@ export function withTag(image: string): string {
 }
 
 /**
- * Points the builds in `model` at the run's own images. Returns the services to build, in groups that must be built in order.
+ * Points the builds, mounts and containers in `model` at the run's own images. Returns the services to build, in groups that must be built in order.
  * @param builders the service that builds each image, by the image's name and tag in the compose file
  * @param directory the project's folder, after which Compose names the images that have no name
  * @param folder where the rewritten Dockerfiles go
@@ -39,6 +39,13 @@ export function buildOrder(
     .replaceAll(/[^\w-]/g, '');
   const unnamed = built.flatMap(({ name }) => ['-', '_'].map((joint) => [`${project}${joint}${name}:latest`, name] as const));
   const all = new Map([...unnamed, ...builders]);
+  const ownImageOf = (service: string | undefined): string | undefined =>
+    built.some(({ name }) => name === service) ? model.services?.[service ?? '']?.image : undefined;
+  for (const service of Object.values(model.services ?? {})) {
+    redirectUses(service, (image) => ownImageOf(all.get(withTag(image))));
+    // A mount may also name the service that builds its image.
+    redirectMounts(service, (source) => ownImageOf(all.get(withTag(source)) ?? source));
+  }
   let left = built.map(({ name, build }, at) => {
     const bases = new Set<string>();
     redirect(build, join(folder, `${at}.Dockerfile`), (image) => {
@@ -60,6 +67,22 @@ export function buildOrder(
     left = left.filter(({ name }) => !free.includes(name));
   }
   return groups;
+}
+
+/** Replaces the images that a service and its init containers run. */
+function redirectUses(service: ModelService, replace: (image: string) => string | undefined): void {
+  for (const user of [service, ...(service.pre_start ?? [])]) {
+    const image = user.image === undefined ? undefined : replace(user.image);
+    if (image === undefined) continue;
+    user.image = image;
+    if (user === service) delete service.pull_policy;
+  }
+}
+
+function redirectMounts({ volumes = [] }: ModelService, replace: (source: string) => string | undefined): void {
+  for (const mount of volumes)
+    if (typeof mount === 'object' && mount.type === 'image' && mount.source !== undefined)
+      mount.source = replace(mount.source) ?? mount.source;
 }
 
 /** Replaces the images that a build uses. A Dockerfile that changes is copied to `copy`. */

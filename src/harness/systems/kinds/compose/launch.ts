@@ -88,6 +88,11 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const override = unusedOverride(system, folder);
   if (override !== undefined)
     onNote(`${basename(override)} is not used, as with \`docker compose -f\`. To use it, name both files, or only their folder`);
+  const hooked = Object.entries(read.model.services ?? {}).flatMap(([service, own]) =>
+    own.pre_stop === undefined ? [] : service,
+  );
+  if (hooked.length > 0 && options.faults?.some(({ needs }) => needs.includes('processes')) === true)
+    onNote(`faults stop ${hooked.join(', ')} without running the commands of pre_stop`);
   const engine = await dockerEngine();
   const sealPlan = await planSeal(engine, read, outline, system.ports === 'free');
   for (const note of sealPlan.notes) onNote(note);

@@ -103,3 +103,32 @@ test('a bystander that the engine restarts is followed, and only its first exit 
   expect(notes).toHaveLength(1);
   member.assertWasSound();
 });
+
+test.for([
+  ['a database under another command', 3_306, 0],
+  ['a worker with the image of a server', 8_080, 1],
+] as const)('the early health checks of %s whose port is closed', async ([, port, checks]) => {
+  const folder = makeTemporaryFolder('test');
+  const exec = vi.fn(async () => ({ exitCode: 0 }));
+  const facts = {
+    Config: { Healthcheck: { Test: ['CMD', 'true'] } },
+    State: { Running: true, StartedAt: '2020-01-01T00:00:00Z' },
+  };
+  const member = new ComposeServiceMember({
+    member: { name: 'db', endpoint: '127.0.0.1:1', directEndpoint: '127.0.0.1:1' },
+    service: { readyWithin: 60_000, stop: { signal: 'SIGTERM', grace: 1_000 } },
+    outline: { ports: [port], portsFrom: 'image of another program', settings: {} },
+    project: {},
+    container: { created: facts, inspect: async () => facts, exec },
+    logFile: join(folder, 'db.log'),
+    clock: systemClock,
+  } as unknown as ComposeMemberOptions);
+  onTestFinished(async () => {
+    await member.closeLog();
+    rmSync(folder, { recursive: true });
+  });
+  await member.health.read();
+  // A check that needs no port begins in the same turn of the event loop.
+  await new Promise(setImmediate);
+  expect(exec).toHaveBeenCalledTimes(checks);
+});

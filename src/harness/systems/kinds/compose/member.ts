@@ -13,6 +13,7 @@ import type { CommonDefinition, Member } from '../../services/options.ts';
 import { ServiceMember } from '../../services/service-member.ts';
 import { ServiceHandle } from './service-handle.ts';
 import { ServiceContainer } from './container.ts';
+import { isStorePort } from './front.ts';
 import { HealthWatch } from './health-watch.ts';
 import { hasHealthCheck, recentHealth } from './health.ts';
 import {
@@ -75,7 +76,9 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     super({ ...options, service: { ...options.service, ready }, environment: {}, onEvent });
     this.#options = options;
     this.#container = options.container;
-    const hasPort = options.member.endpoint !== '' && options.outline.portsFrom !== 'image of another program';
+    const { portsFrom, ports: [port = 0] = [] } = options.outline;
+    // A database's image may start its server under any command. If it starts none, the engine's own checks decide.
+    const hasPort = options.member.endpoint !== '' && (portsFrom !== 'image of another program' || isStorePort(port));
     this.#health = new HealthWatch({
       inspect: () => this.#container.inspect(),
       exec: async (command) => (await this.#container.exec(command)).exitCode,

@@ -3,7 +3,7 @@
 
 import type * as Yaml from 'yaml';
 import { onDemand } from '../../../../runtime/on-demand.ts';
-import { type ComposeMount, partsOf } from '../../docker/mount-parts.ts';
+import { type ComposeMount, escaped, partsOf } from '../../docker/mount-parts.ts';
 
 const yaml = onDemand<typeof Yaml>('yaml');
 
@@ -56,8 +56,10 @@ export interface ModelService {
   extra_hosts?: string[] | Record<string, string>;
   secrets?: unknown[];
   configs?: unknown[];
-  pre_start?: unknown;
+  pre_start?: { image?: string }[];
   post_start?: unknown;
+  pre_stop?: unknown;
+  use_api_socket?: boolean;
 }
 
 /** A volume or a network. */
@@ -104,10 +106,19 @@ export function parseComposeModel(printed: string): ComposeModel {
   return JSON.parse(JSON.stringify(document.toJS({ maxAliasCount: -1 }) ?? {})) as ComposeModel;
 }
 
+const USUAL_SOCKET = '/var/run/docker.sock';
 export const ENGINE_SOCKET = /(docker|podman)\.sock/;
 
 export function isEngineSocket(mount: ComposeMount): boolean {
   return partsOf(mount).kind === 'path' && ENGINE_SOCKET.test(JSON.stringify(mount));
+}
+
+/** Replaces `use_api_socket` with the mount that Compose would add, so that the service gets the run's filter of the engine. */
+export function mountApiSocket(service: ModelService, dockerHost: string | undefined): void {
+  if (service.use_api_socket !== true) return;
+  delete service.use_api_socket;
+  const [, source = USUAL_SOCKET] = /^unix:\/\/(\/.+)/.exec(dockerHost ?? '') ?? [];
+  service.volumes = [...(service.volumes ?? []), `${escaped(source)}:${USUAL_SOCKET}`];
 }
 
 /** Whether a service can ask the engine about containers, as Traefik does. */

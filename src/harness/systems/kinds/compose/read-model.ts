@@ -8,7 +8,7 @@ import { secretsOfEnvironment } from '../../../../runtime/hidden-values.ts';
 import { readSavedTextSync } from '../../../../runtime/saved-text.ts';
 import { rememberSecrets } from '../../../../runtime/secrets.ts';
 import { askCompose, type Command, installedCompose, MissingError } from './compose-program.ts';
-import { type ComposeModel, parseComposeModel } from './model.ts';
+import { type ComposeModel, mountApiSocket, parseComposeModel } from './model.ts';
 import type { ValidComposeFile } from './options.ts';
 import { removeServices } from './without.ts';
 
@@ -58,7 +58,10 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   }
   const used = ['*', ...Object.values(model.services ?? {}).flatMap(({ profiles = [] }) => profiles)];
   const unknownProfiles = source.profiles?.filter((profile) => !used.includes(profile)) ?? [];
-  for (const service of Object.values(model.services ?? {})) delete service.profiles;
+  for (const service of Object.values(model.services ?? {})) {
+    delete service.profiles;
+    mountApiSocket(service, process.env['DOCKER_HOST']);
+  }
   removeServices(model, source.without ?? []);
   delete model.name;
   return { model, unknownProfiles, program, directory, args, env };

@@ -2,7 +2,7 @@
 
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { buildImage } from '../../packaging/build-image.ts';
-import { engineBuilder } from '../../packaging/image-builder.ts';
+import { preferredBuilder } from '../../packaging/image-builder.ts';
 import { PackagingError } from '../../packaging/installed-packages.ts';
 import { LaunchError } from '../../running-system.ts';
 
@@ -20,7 +20,7 @@ export async function imageOfCheckout(
   signal?: AbortSignal,
 ): Promise<string> {
   try {
-    return await buildImage(engineBuilder(engine), { onBuild, onProgress: onBuild, signal });
+    return await buildImage(await preferredBuilder(engine), { onBuild, onProgress: onBuild, signal });
   } catch (error) {
     throw error instanceof PackagingError ? new LaunchError(error.message, { cause: error }) : error;
   }
