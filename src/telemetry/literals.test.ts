@@ -14,7 +14,10 @@ test.each([
   ],
   ["INSERT INTO t VALUES (1, 'a'), (2, 'b')", 'INSERT INTO t VALUES (?)'],
   ["SELECT $x$ it's $x$, E'a\\'b', 'c:\\' /*traceparent='00-ab'*/ -- why", 'SELECT ?, ?, ?'],
-  ['SELECT items.id, items.name, items.price_in_cents FROM items LIMIT 5', 'SELECT ... FROM items LIMIT ?'],
+  [
+    'SELECT items.id, items.name, items.price_in_cents FROM items',
+    'SELECT items.id, items.name, items.price_in_cents FROM items',
+  ],
   ["UPDATE users SET password = 'hunter2, and the rest was cu…", 'UPDATE users SET password = ?'],
   ['SELECT a$b$, $T1$ $t1$ x $T1$ /* a /* b */ c */ FROM t', 'SELECT a$b$, ? FROM t'],
   ["CALL f(1_000, .5, 0b101, E'a'\n'\\' b')", 'CALL f(?)'],
@@ -52,8 +55,12 @@ test('MySQL has other comments', () => {
   );
 });
 
-test('a long statement is cut', () => {
-  expect(sqlWithoutLiterals(`DELETE FROM t WHERE ${'a = 1 OR '.repeat(900)}`)).toMatch(/^DELETE FROM t WHERE a = \? OR .{130}…$/);
+test('a long statement stays whole, and one beyond the limit still differs from others', () => {
+  const name = (terms: number, end: string) => sqlWithoutLiterals(`DELETE FROM t WHERE ${'a = 1 OR '.repeat(terms)}${end}`);
+  expect(name(900, 'b = 2')).toBe(`DELETE FROM t WHERE ${'a = ? OR '.repeat(900)}b = ?`);
+  expect(name(3_000, 'b = 2')).toHaveLength(16_000);
+  expect(name(3_000, 'b = 2')).toBe(name(3_000, "b = 'other'"));
+  expect(name(3_000, 'b = 2')).not.toBe(name(3_000, 'c = 2'));
 });
 
 test.each([

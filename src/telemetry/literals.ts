@@ -2,11 +2,10 @@
 
 import { looksRandom } from './random-text.ts';
 import { maskSqlValues, UUID } from './sql-values.ts';
+import { MAX_STATEMENT_CHARACTERS, shortenStatement } from './statement-names.ts';
 
-/** Longest name of a part, without its service. */
+/** Longest name of a part that is no statement, without its service. */
 const MAX_CHARACTERS = 160;
-/** Maximum length of a list of columns. A longer one would push the table's name out of the shortened statement. */
-const MAX_COLUMN_CHARACTERS = 30;
 
 /** A value in a list, with its sign or cast. */
 const ITEM = String.raw`(?:-?\?(?:::\w+)?|null|default)`;
@@ -44,11 +43,7 @@ export function nameMaskedSql(masked: string): string {
     .replace(/\(\?$/, '(?)')
     .replace(NUMBERED_NAME, '?')
     .replaceAll(STATEMENT, maskUnquotedValues);
-  return shortened(
-    bare.replace(/^(select )(.*?)( from )/i, (all, select: string, columns: string, from: string) =>
-      columns.length > MAX_COLUMN_CHARACTERS && !/\bselect\b/i.test(columns) ? `${select}...${from}` : all,
-    ),
-  );
+  return bare.length > MAX_STATEMENT_CHARACTERS ? shortenStatement(bare, MAX_STATEMENT_CHARACTERS) : bare;
 }
 
 /** Channels, roles and the values of settings need no quotes, and often name a tenant or a user. */

@@ -1,8 +1,10 @@
 // The rule for the counts of one request: how far they may rise, and which statements or calls account for a change.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { GateCause } from '../../result/documents/causes.ts';
 import type { RouteCount } from '../../result/documents/gate.ts';
 import { callKey, type RouteCalls } from '../../result/parts/calls.ts';
+import { matchStatements } from './older-names.ts';
 
 export type CountedQuantity = RouteCount['quantity'];
 
@@ -35,11 +37,15 @@ export function countLimit(quantity: CountedQuantity, base: number): number {
 export function findCountCauses(base: RouteCalls, head: RouteCalls, quantity: CountedQuantity, direction = 1): GateCause[] {
   const kind = quantity === 'calls' ? 'call' : 'statement';
   const unit = quantity === 'calls' || quantity === 'statements' ? 'calls' : 'rows';
-  const valueIn = ({ byName }: RouteCalls, key: string): number =>
-    byName.find((each) => callKey(each) === key)?.[unit]?.median ?? 0;
-  const named = new Map([...base.byName, ...head.byName].map((each) => [callKey(each), each]));
+  const match = matchStatements([...base.byName, ...head.byName].map(({ name }) => name));
+  const [before = [], after = []] = [base, head].map(({ byName }) => byName.map((each) => ({ ...each, name: match(each.name) })));
+  const [inBase, inHead] = [Map.groupBy(before, callKey), Map.groupBy(after, callKey)];
+  const valueIn = (byKey: typeof inBase, key: string): number => sum(byKey.get(key) ?? [], (each) => each[unit]?.median ?? 0);
+  const named = new Map([...before, ...after].map((each) => [callKey(each), each]));
   const causes = [...named].flatMap(([key, { name, to: service, role, kind: own }]): GateCause[] =>
-    own === kind && role !== 'control' ? [{ kind, name, service, unit, base: valueIn(base, key), head: valueIn(head, key) }] : [],
+    own === kind && role !== 'control'
+      ? [{ kind, name, service, unit, base: valueIn(inBase, key), head: valueIn(inHead, key) }]
+      : [],
   );
   return selectLargest(causes, direction);
 }

@@ -1,8 +1,10 @@
 // Finds the parts of a request's time that account for a slowdown, from the breakdowns of two runs.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { Growth } from '../../result/documents/growth.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
-import type { CriticalPath, ScenarioResult } from '../../result/schema.ts';
+import type { CriticalPath, PathShare, ScenarioResult } from '../../result/schema.ts';
+import { matchStatements } from './older-names.ts';
 
 const MAX_PARTS = 3;
 const MIN_OF_GROWTH = 0.1;
@@ -37,13 +39,17 @@ function timed({ headline = [], loads = [] }: ScenarioResult, path: CriticalPath
 }
 
 function between(bucket: Growth['bucket'], base: CriticalPath, head: CriticalPath, { name, loads = [] }: ScenarioResult): Growth {
-  const parts = head.shares.map(({ part, share, calls = 0 }): Growth['parts'][number] => {
-    const before = base.shares.find((each) => each.part === part);
-    const callsBefore = before?.calls ?? 0;
+  const match = matchStatements([...base.shares, ...head.shares].flatMap((each) => each.name ?? []));
+  const matchPart = ({ part, kind, service, name: own }: PathShare): PathShare['part'] =>
+    kind === 'statement' && own !== undefined && match(own) !== own ? `${service}: ${match(own)}` : part;
+  const inBase = Map.groupBy(base.shares, matchPart);
+  const parts = [...Map.groupBy(head.shares, matchPart)].map(([part, after]): Growth['parts'][number] => {
+    const before = inBase.get(part) ?? [];
+    const [callsBefore, calls] = [sum(before, (each) => each.calls ?? 0), sum(after, (each) => each.calls ?? 0)];
     return {
       part,
-      baseMs: (before?.share ?? 0) * base.responseMs,
-      headMs: share * head.responseMs,
+      baseMs: sum(before, ({ share }) => share) * base.responseMs,
+      headMs: sum(after, ({ share }) => share) * head.responseMs,
       ...(calls >= 2 && calls >= 1.5 * callsBefore && { calls: [callsBefore, calls] }),
     };
   });

@@ -2,13 +2,17 @@
 
 /** Only this much of a message is read. The rest is skipped by its length. */
 export const MAX_READ_BYTES = 16_000;
+/** The same for a message with a statement, whose values may take far more room than its name. */
+export const MAX_STATEMENT_BYTES: number = 256 << 10;
 
 export interface Framing {
   /** Returns the size of the message at `start` with its header, or undefined if the header is not complete. */
   measure(bytes: Buffer, start: number): number | undefined;
   /** Counts the whole rows from `start` on, and returns their end. A loop of its own is several times faster for large results. */
   skipRows?(bytes: Buffer, start: number): number;
-  /** Called when a message has ended. `bytes` has its first `MAX_READ_BYTES` from `start` to `end`. */
+  /** Default `MAX_READ_BYTES`. */
+  readonly maxReadBytes?: number | undefined;
+  /** Called when a message has ended. `bytes` has its first `maxReadBytes` from `start` to `end`. */
   onMessage(bytes: Buffer, start: number, end: number, size: number): void;
 }
 
@@ -29,7 +33,7 @@ export class MessageFramer {
       if (at === bytes.length) return;
       const size = this.#framing.measure(bytes, at);
       if (size === undefined) return void (this.#partialHeader = bytes.subarray(at));
-      const keptBytes = Math.min(size, MAX_READ_BYTES);
+      const keptBytes = Math.min(size, this.#framing.maxReadBytes ?? MAX_READ_BYTES);
       if (at + size <= bytes.length) this.#framing.onMessage(bytes, at, at + keptBytes, size);
       else {
         this.#partial = { kept: Buffer.allocUnsafe(keptBytes), size, received: 0 };

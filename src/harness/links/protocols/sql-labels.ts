@@ -2,6 +2,7 @@
 
 import { nameMaskedSql } from '../../../telemetry/literals.ts';
 import { maskSqlValues } from '../../../telemetry/sql-values.ts';
+import { MAX_STATEMENT_CHARACTERS } from '../../../telemetry/statement-names.ts';
 import { cacheByText } from './text-cache.ts';
 import { type CallLabel, parseTrace } from './wire-protocol.ts';
 
@@ -18,7 +19,8 @@ export class SqlLabels {
   readonly #protocol: string;
   readonly #byMaskedText = cacheByText((masked): CallLabel => {
     const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim().replace(/\s+/, ' ')));
-    return this.#create(nameMaskedSql(masked) || '(empty)', isControl ? 'control' : undefined, masked);
+    const name = nameMaskedSql(masked) || '(empty)';
+    return this.#create(name, isControl ? 'control' : undefined, masked.length > MAX_STATEMENT_CHARACTERS ? name : masked);
   });
 
   constructor(protocol: 'postgresql' | 'mysql') {

@@ -9,7 +9,7 @@ export type Sender = 'caller' | 'member';
 export interface CallLabel extends Pick<CallName, 'protocol' | 'kind' | 'name' | 'role'> {
   /** 'TRACE_ID-SPAN_ID' of a W3C trace context. */
   readonly trace?: string | undefined;
-  /** An SQL statement without its values. Unlike `name`, it is not shortened. */
+  /** An SQL statement without its values. Unlike `name`, it keeps its lists, unless it is very long. */
   readonly sql?: string | undefined;
 }
 

@@ -1,8 +1,10 @@
 // Counts and records the requests and statements from one caller to one member, with the effects that faults had on them.
 
 import type { Clock } from '../../../runtime/clock.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { StatementEffect, StatementTraits } from '../protocols/database-protocol.ts';
 import type { RequestHead } from '../protocols/http-labels.ts';
+import { cacheByText } from '../protocols/text-cache.ts';
 import { type CallLabel, StopReading } from '../protocols/wire-protocol.ts';
 import { RouteNames } from '../route-names.ts';
 import type { Direction } from '../rule.ts';
@@ -23,6 +25,9 @@ const MAX_ROUTES = 100;
 const MAX_STATEMENTS = 500;
 const MAX_SEARCHED_MESSAGES = 2_000;
 const OTHER = '(other)';
+
+/** Each record repeats its name, so whole statements would make details.json too large. */
+const shorten = cacheByText((name) => ({ name: shortenStatement(name) }));
 
 export interface CallRecorderOptions {
   readonly direction: Direction;
@@ -75,13 +80,15 @@ export class CallRecorder {
   }
 
   beginStatement(
-    { protocol, name }: CallLabel,
+    label: CallLabel,
     traits: StatementTraits,
     values: Buffer,
     connection: number,
     effect?: StatementEffect,
   ): OpenStatement {
     const { direction, log, keepsCalls, clock } = this.#options;
+    const { protocol } = label;
+    const { name } = shorten(label.name);
     const isWrite = traits.write !== undefined;
     const isFirst = this.#statements.size === 0;
     const counters = this.#findStatement(name, traits.tables);
@@ -127,14 +134,12 @@ export class CallRecorder {
     return counters;
   }
 
-  /** Long statements are shortened, so two of one name may have different tables. */
   #findStatement(name: string, tables: readonly string[]): StatementCounters {
-    const key = `${name}\n${tables.join()}`;
-    const found = this.#statements.get(key);
+    const found = this.#statements.get(name);
     if (found !== undefined) return found;
     if (this.#statements.size >= MAX_STATEMENTS && name !== OTHER) return this.#findStatement(OTHER, []);
     const counters = { name, tables, calls: 0, writes: 0, lost: 0, refused: 0, blocked: 0, timedOut: 0 };
-    this.#statements.set(key, counters);
+    this.#statements.set(name, counters);
     return counters;
   }
 }

@@ -64,7 +64,7 @@ export interface RecordedCall {
 export type StatementFault = 'lost' | 'refused' | 'blocked';
 
 export interface StatementCounters extends Record<StatementFault, number> {
-  /** The statement without its values. */
+  /** The statement without its values, as `shortenStatement` gives it. */
   readonly name: string;
   readonly tables: readonly string[];
   calls: number;

@@ -6,7 +6,8 @@ import { type CallFigures, callKey, type Dependency } from '../../result/parts/c
 import type { CallReport, CallTotals, Edge, EdgeTotals } from '../../links/call-report.ts';
 import { RouteNames } from '../../links/route-names.ts';
 
-const MAX_NAMES = 1_000;
+/** Beyond this many names, only the slowest of each report are added. Beyond twice as many, they must be the slowest so far. */
+export const MAX_NAMES = 1_000;
 export const OTHER_CALLS = '(other)';
 
 type UnreadReason = EdgeTotals['unread'][number]['reason'];
@@ -49,7 +50,8 @@ export class CallSums {
       sums.roundTrips += each.roundTrips;
       sums.bytes += each.bytes;
     }
-    for (const each of totals) this.#addTotals(each);
+    const slowest = this.#byName.size + totals.length > MAX_NAMES ? this.#findSlowest(totals) : [];
+    for (const each of totals) this.#addTotals(each, slowest.includes(each));
     for (const each of edges) if (each.connectionsOpened > 0) this.#edgeOf(each).connectionsOpened += each.connectionsOpened;
     for (const sums of new Set(edges.filter(({ isRefused }) => isRefused).map((each) => this.#edgeOf(each))))
       sums.refusedReports++;
@@ -111,11 +113,21 @@ export class CallSums {
     return sums;
   }
 
-  #addTotals(totals: CallTotals): void {
+  /** Returns the totals with the slowest call and those with the largest time, for each pair of services. */
+  #findSlowest(totals: readonly CallTotals[]): CallTotals[] {
+    const isTimed = ({ role, name }: CallTotals): boolean => role !== 'wait' && name !== OTHER_CALLS;
+    const earlier = this.#byName.size < 2 * MAX_NAMES ? [] : [...this.#byName.values()].filter(isTimed);
+    return [...Map.groupBy(totals.filter(isTimed), (each) => this.#edgeOf(each))].flatMap(([{ from, to }, own]) => {
+      const rivals = [...earlier.filter((each) => each.from === from && each.to === to), ...own];
+      return (['maxMs', 'totalMs'] as const).map((field) => rivals.reduce((a, b) => (b[field] > a[field] ? b : a)));
+    });
+  }
+
+  #addTotals(totals: CallTotals, isSlowest: boolean): void {
     if (totals.calls === 0) return;
     const { from, to } = this.#edgeOf(totals);
     const name = this.#routeNames.limit(to, totals.name);
-    const hasRoom = this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name }));
+    const hasRoom = isSlowest || this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name }));
     addFigures(this.#byName, { ...totals, from, to, name, ...(!hasRoom && { name: OTHER_CALLS, role: undefined }) });
   }
 }

@@ -5,6 +5,8 @@ import { OWN_SCOPE, type ResourceAttributes } from '../../../telemetry/readable-
 import { HARNESS_SERVICE } from '../../../telemetry/resource.ts';
 import type { Span, SpanContext } from '../../../telemetry/span.ts';
 import { cryptoIds } from '../../../telemetry/trace-ids.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
+import { cacheByText } from '../../links/protocols/text-cache.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../traces/received-span.ts';
 import { isRequest } from '../traces/self-time.ts';
 import { describeSpan, isForeign } from '../traces/span-names.ts';
@@ -12,6 +14,10 @@ import type { SingleRequest } from './attribution.ts';
 import { type Call, liesWithin } from './call.ts';
 
 const MAX_SPANS_OF_REQUEST = 2_000;
+/** Each span of a loop repeats its statement. */
+const MAX_QUERY_TEXT = 2_000;
+
+const shorten = cacheByText((name) => ({ name: shortenStatement(name), text: shortenStatement(name, MAX_QUERY_TEXT) }));
 
 export class LinkSpans {
   readonly #originWallMs: number;
@@ -81,6 +87,7 @@ export class LinkSpans {
       spanId: cryptoIds.spanId(),
       parentSpanId,
       name: call.name,
+      ...(call.kind === 'statement' && { name: shorten(call.name).name, statement: call.name }),
       kind: 'client',
       startMs: this.#originWallMs + call.fromMs,
       endMs: this.#originWallMs + call.toMs,
@@ -124,7 +131,7 @@ function attributesOf({ kind, protocol, name, to, rows, error, responseBytes, is
   return {
     ...common,
     ...(kind === 'statement'
-      ? { 'db.system.name': protocol, 'db.query.text': name }
+      ? { 'db.system.name': protocol, 'db.query.text': shorten(name).text }
       : protocol === 'grpc'
         ? { 'rpc.system.name': protocol, 'rpc.method': name }
         : { 'http.request.method': method, 'url.template': path }),

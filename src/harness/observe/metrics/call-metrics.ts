@@ -1,5 +1,6 @@
 // Exposes the totals of the calls between services.
 
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
 import type { SeriesReaders } from './series-readers.ts';
 
@@ -22,7 +23,7 @@ export class CallMetrics {
     const { from, to, kind, protocol, name, role } = first;
     const labels =
       kind === 'statement'
-        ? { from, to, route: '', db_system_name: protocol, db_query_text: name }
+        ? { from, to, route: '', db_system_name: protocol, db_query_text: shortenStatement(name) }
         : { from, to, route: name, db_system_name: '', db_query_text: '' };
     const now = (): CallFigures => this.#latest.get(callKey(first)) ?? first;
     this.#registry.collect('distributed_dependency_calls_total', labels, () => now().calls);

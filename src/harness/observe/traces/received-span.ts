@@ -17,6 +17,8 @@ export interface ReceivedSpan extends Span {
   readonly resource: ResourceAttributes;
   /** Name of the instrumentation scope. See OWN_SCOPE. */
   readonly scope: string;
+  /** The whole statement of a link's span, whose name is shortened. It is not stored. */
+  readonly statement?: string;
 }
 
 /** Adds the sender's details to spans from Windtunnel's own processes. */

@@ -12,6 +12,7 @@ import {
   pathWithoutLiterals,
   sqlWithoutLiterals,
 } from '../../../telemetry/literals.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 
 /** Identifies one part (row) of the response time breakdown: its name, kind and service. */
 export type PartLabel = Pick<PathShare, 'part' | 'kind' | 'service' | 'name' | 'caller' | 'peer'>;
@@ -33,7 +34,7 @@ export function describeSpan(span: ReceivedSpan): PartLabel {
 function labelOf(span: ReceivedSpan): PartLabel {
   const { service } = span;
   const label = (kind: PartKind, name: string, peer?: string): PartLabel => ({
-    part: `${service}: ${kind === 'own' ? `own time in ${name}` : name}`,
+    part: `${service}: ${kind === 'own' ? `own time in ${name}` : kind === 'statement' ? shortenStatement(name) : name}`,
     kind,
     service,
     name,
@@ -43,7 +44,11 @@ function labelOf(span: ReceivedSpan): PartLabel {
   const database = databaseOf(span);
   // A link has removed the values already.
   if (span.scope === LINK_SCOPE)
-    return label(database ? 'statement' : (methodOf(span) ?? procedureOf(span)) ? 'call' : 'connect', span.name, hostOf(span));
+    return label(
+      database ? 'statement' : (methodOf(span) ?? procedureOf(span)) ? 'call' : 'connect',
+      span.statement ?? span.name,
+      hostOf(span),
+    );
   const wait = queryOf(span) === undefined && methodOf(span) === undefined ? waitOf(span) : undefined;
   if (wait !== undefined) return label(wait, nameWithoutLiterals(span.name), database);
   const statement = statementOf(span);

@@ -88,7 +88,7 @@ const linkStatement = z.strictObject({
   from: z.string(),
   to: z.string(),
   protocol: z.string().describe("'postgresql', 'mysql' or 'redis'"),
-  name: z.string().describe('The statement or command without its values'),
+  name: z.string().describe('The statement or command without its values. A long one is shortened, and ends with a digest'),
   tables: z.array(z.string()),
   connection: count.describe('Numbers the connections between the two members'),
   drivers: z.array(z.string()).optional().describe("In a link's first statement: the libraries that its traffic has revealed"),

@@ -9,7 +9,11 @@ const callName = {
   ...edge,
   protocol: z.string().describe("'http', 'grpc', 'postgresql', 'mysql' or 'redis'"),
   kind: z.enum(['statement', 'call']).describe('A statement or command of a database, or a request to a service'),
-  name: z.string().describe("The statement or route without its values, or '(other)' beyond the limit of names"),
+  name: z
+    .string()
+    .describe(
+      "The statement or route without its values, or '(other)' beyond the limit of names. A statement that exceeds a limit of size is shortened, and ends with a digest",
+    ),
   role: z
     .enum(['control', 'wait'])
     .optional()

@@ -2,6 +2,7 @@
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
 import type { DatabaseProtocol } from '../database-protocol.ts';
+import { MAX_STATEMENT_BYTES } from '../message-framer.ts';
 import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
 import { describeSql } from '../sql-traits.ts';
 import {
@@ -63,13 +64,14 @@ class MysqlDecoder implements CallDecoder {
   readonly #requests = createPacketFramer(
     (packet) => this.#onRequest(packet),
     (size) => this.#addRequestBytes(size),
+    { maxReadBytes: MAX_STATEMENT_BYTES },
   );
   readonly #responses = createPacketFramer(
     (packet) => this.#onResponse(packet),
     (size) => {
       if (this.#pending.first !== undefined) this.#pending.first.call.responseBytes += size;
     },
-    () => (this.#pending.first?.phase === 'rows' ? this.#pending.first.call : undefined),
+    { findReceiver: () => (this.#pending.first?.phase === 'rows' ? this.#pending.first.call : undefined) },
   );
 
   constructor(sink: CallSink) {

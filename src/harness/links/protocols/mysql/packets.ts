@@ -74,15 +74,16 @@ export class Packet {
 
 /**
  * @param onContinuation gets the size of each further packet of a payload of 16 MiB or more
- * @param findReceiver returns the call whose rows come now, if any
+ * @param options `findReceiver` returns the call whose rows come now, if any
  */
 export function createPacketFramer(
   onPacket: (packet: Packet) => void,
   onContinuation: (size: number) => void,
-  findReceiver?: () => PendingCall | undefined,
+  { findReceiver, maxReadBytes }: { findReceiver?: () => PendingCall | undefined; maxReadBytes?: number } = {},
 ): MessageFramer {
   let isContinued = false;
   return new MessageFramer({
+    maxReadBytes,
     measure: (bytes, start) => (start + HEADER_BYTES > bytes.length ? undefined : HEADER_BYTES + bytes.readUIntLE(start, 3)),
     skipRows(bytes, start) {
       const call = isContinued ? undefined : findReceiver?.();

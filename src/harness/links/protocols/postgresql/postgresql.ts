@@ -1,7 +1,7 @@
 // Reads the statements of a PostgreSQL connection. Source: "Message Flow" in PostgreSQL's manual.
 
 import type { DatabaseProtocol } from '../database-protocol.ts';
-import { MessageFramer } from '../message-framer.ts';
+import { MAX_STATEMENT_BYTES, MessageFramer } from '../message-framer.ts';
 import { describeSql } from '../sql-traits.ts';
 import {
   type CallDecoder,
@@ -43,6 +43,7 @@ class PostgresDecoder implements CallDecoder {
   #phase: 'startup' | 'negotiating' | 'started' = 'startup';
   #hasBackslashEscapes = false;
   readonly #requests = new MessageFramer({
+    maxReadBytes: MAX_STATEMENT_BYTES,
     measure: (bytes, start) => measureMessage(bytes, start, this.#phase === 'started' ? 1 : 0),
     onMessage: (bytes, start, end, size) => {
       if (this.#phase !== 'started') return this.#onStartup(bytes.subarray(start, end).readInt32BE(4));

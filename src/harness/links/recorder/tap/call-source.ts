@@ -1,11 +1,14 @@
 // Joins the reports of the links' processes, on the clock of the run.
 
 import type { Clock } from '../../../../runtime/clock.ts';
+import { WholeStatements } from '../../../../telemetry/statement-names.ts';
 import type { CallReport, CallSource } from '../../call-report.ts';
 import { type PackedReport, unpackReport } from './packed-report.ts';
 
 /** @param processes a function for each process of links that takes its report. No two of them may carry the same edge. */
 export function createCallSource(clock: Clock, processes: readonly (() => Promise<PackedReport>)[]): CallSource {
+  // Single calls are kept for long, and would otherwise hold a copy of their name from each report.
+  const statements = new WholeStatements();
   const takers = processes.map((take) => {
     let offsetMs = 0;
     return async (): Promise<CallReport> => {
@@ -13,7 +16,10 @@ export function createCallSource(clock: Clock, processes: readonly (() => Promis
       const packed = await take();
       // An engine's machine may have another time. A report is made between its request and its arrival, which bounds the offset.
       offsetMs = Math.min(Math.max(offsetMs, askedMs - packed.nowMs), clock.wallTime() - packed.nowMs);
-      return unpackReport(packed, offsetMs);
+      const totals = packed.totals.map((each) =>
+        each.kind === 'statement' ? { ...each, name: statements.keep(each.name) } : each,
+      );
+      return unpackReport({ ...packed, totals }, offsetMs);
     };
   });
   return { take: async () => mergeReports(await Promise.all(takers.map((take) => take()))) };

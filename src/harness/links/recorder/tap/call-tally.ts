@@ -1,5 +1,6 @@
 // Counts the calls and connections of one process of links, from one report to the next.
 
+import { WholeStatements } from '../../../../telemetry/statement-names.ts';
 import type { CallTotals, Edge, EdgeTotals, ObservedConnection } from '../../call-report.ts';
 import type { CallLabel, PendingCall, UnreadReason } from '../../protocols/wire-protocol.ts';
 import { RouteNames } from '../../route-names.ts';
@@ -13,6 +14,7 @@ const MAX_SINGLE_CONNECTIONS = 2_000;
 const OTHER = '(other)';
 
 type Mutable<Type> = { -readonly [Name in keyof Type]: Type[Name] };
+type Totals = Mutable<CallTotals>;
 
 interface EdgeState extends Edge {
   lastConnection: number;
@@ -20,8 +22,8 @@ interface EdgeState extends Edge {
   connectionsOpen: number;
   readonly unread: Mutable<EdgeTotals['unread'][number]>[];
   readonly unreadTally: UnreadTally;
-  /** The positions of each name in the totals. A name has several if its calls differ in their protocol or role. */
-  readonly positions: Map<string, number[]>;
+  /** A name has several totals if its calls differ in their protocol or role. */
+  readonly byName: Map<string, Totals[]>;
 }
 
 export interface TalliedConnection {
@@ -32,7 +34,9 @@ export interface TalliedConnection {
 
 export class CallTally {
   readonly #edges = new Map<string, EdgeState>();
-  readonly #totals: Mutable<CallTotals>[] = [];
+  readonly #totals = new Set<Totals>();
+  readonly #mergedInto = new WeakMap<CallTotals, Totals>();
+  readonly #statements = new WholeStatements();
   readonly #connections: ObservedConnection[] = [];
   readonly #routeNames = new RouteNames();
   readonly #packer = new CallPacker();
@@ -48,7 +52,7 @@ export class CallTally {
       connectionsOpen: 0,
       unread: [],
       unreadTally: new UnreadTally(),
-      positions: new Map(),
+      byName: new Map(),
     };
     this.#edges.set(key, edge);
     edge.connectionsOpened++;
@@ -76,10 +80,10 @@ export class CallTally {
   }
 
   addCall({ edge, number }: TalliedConnection, call: PendingCall, endMs: number): void {
-    const { name } = call.label;
-    const isCrowded = edge.positions.size >= MAX_NAMES / 2;
-    const position = this.#findTotals(edge, call.label, isCrowded ? this.#routeNames.name(edge.to, name) : name);
-    const totals = this.#totals[position] as Mutable<CallTotals>;
+    if (edge.byName.size >= 2 * MAX_NAMES) this.#limitNames(edge);
+    const name = call.label.kind === 'statement' ? this.#statements.keep(call.label.name) : call.label.name;
+    const isCrowded = edge.byName.size >= MAX_NAMES / 2;
+    const totals = this.#findTotals(edge, call.label, isCrowded ? this.#routeNames.name(edge.to, name) : name);
     const durationMs = endMs - call.startMs;
     totals.calls++;
     if (call.error !== undefined) totals.errors++;
@@ -89,36 +93,38 @@ export class CallTally {
     if (call.rows !== undefined) totals.rows = (totals.rows ?? 0) + call.rows;
     totals.requestBytes += call.requestBytes;
     totals.responseBytes += call.responseBytes;
-    if (!this.#packer.add(call, endMs, position, number)) this.#truncatedFromMs ??= endMs;
+    if (!this.#packer.add(call, endMs, totals, number)) this.#truncatedFromMs ??= endMs;
   }
 
   take(): Omit<PackedReport, 'nowMs' | 'busyShare'> {
     const edges = [...this.#edges.values()].map((edge): EdgeTotals => {
       const { from, to, connectionsOpened, connectionsOpen } = edge;
       edge.connectionsOpened = 0;
-      edge.positions.clear();
+      this.#limitNames(edge);
+      edge.byName.clear();
       return { from, to, connectionsOpened, connectionsOpen, unread: edge.unread.splice(0) };
     });
     const truncatedFromMs = this.#truncatedFromMs;
     this.#truncatedFromMs = undefined;
+    const totals = [...this.#totals];
+    const positions = new Map<CallTotals, number>(totals.map((each, at) => [each, at]));
+    this.#totals.clear();
     return {
       edges,
-      totals: this.#totals.splice(0),
+      totals,
       connections: this.#connections.splice(0),
-      calls: this.#packer.take(),
+      calls: this.#packer.take((each) => positions.get(this.#mergedInto.get(each) ?? each) as number),
       unreadTraffic: [...this.#edges.values()].map(({ from, to, unreadTally }) => ({ from, to, steps: unreadTally.take() })),
       truncatedFromMs,
     };
   }
 
-  #findTotals(edge: EdgeState, label: CallLabel, name: string): number {
+  #findTotals(edge: EdgeState, label: Pick<CallLabel, 'protocol' | 'kind' | 'role'>, name: string): Totals {
     const { protocol, kind, role } = label;
-    const positions = edge.positions.get(name) ?? [];
-    for (const at of positions) if (this.#totals[at]?.protocol === protocol && this.#totals[at].role === role) return at;
-    if (edge.positions.size >= MAX_NAMES && name !== OTHER) return this.#findTotals(edge, label, OTHER);
+    const same = edge.byName.get(name) ?? [];
+    for (const each of same) if (each.protocol === protocol && each.role === role) return each;
     const { from, to } = edge;
-    const position = this.#totals.length;
-    this.#totals.push({
+    const totals: Totals = {
       from,
       to,
       protocol,
@@ -133,8 +139,37 @@ export class CallTally {
       rows: undefined,
       requestBytes: 0,
       responseBytes: 0,
-    });
-    edge.positions.set(name, [...positions, position]);
-    return position;
+    };
+    edge.byName.set(name, [...same, totals]);
+    this.#totals.add(totals);
+    return totals;
   }
+
+  /** Keeps the names with the slowest calls and those with the largest total times, and counts the rest as '(other)'. */
+  #limitNames(edge: EdgeState): void {
+    const named = [...edge.byName].filter(([name]) => name !== OTHER);
+    if (named.length <= MAX_NAMES) return;
+    const rank = (field: 'maxMs' | 'totalMs'): string[] =>
+      named
+        .map(([name, all]) => ({ name, ms: Math.max(...all.map((each) => (each.role === 'wait' ? 0 : each[field]))) }))
+        .sort((a, b) => b.ms - a.ms)
+        .map(({ name }) => name);
+    const ranked = new Set([...rank('maxMs').slice(0, MAX_NAMES / 2), ...rank('totalMs')]);
+    for (const name of [...ranked].slice(MAX_NAMES)) {
+      for (const each of edge.byName.get(name) ?? []) {
+        const other = this.#findTotals(edge, each, OTHER);
+        addTotals(other, each);
+        this.#totals.delete(each);
+        this.#mergedInto.set(each, other);
+      }
+      edge.byName.delete(name);
+    }
+  }
+}
+
+function addTotals(sums: Totals, more: CallTotals): void {
+  for (const field of ['calls', 'errors', 'totalMs', 'requestBytes', 'responseBytes'] as const) sums[field] += more[field];
+  if (more.rows !== undefined) sums.rows = (sums.rows ?? 0) + more.rows;
+  sums.minMs = Math.min(sums.minMs, more.minMs);
+  sums.maxMs = Math.max(sums.maxMs, more.maxMs);
 }

@@ -36,13 +36,14 @@ export class CallPacker {
   readonly #rows = new Float64Array(MAX_SINGLE_CALLS * COLUMNS);
   #length = 0;
   readonly #texts: string[] = [];
+  readonly #totals: CallTotals[] = [];
 
-  /** Returns false if there is no room. @param totals the position of the call's name in the report's totals */
-  add(call: PendingCall, endMs: number, totals: number, connection: number): boolean {
+  /** Returns false if there is no room. @param totals those that count the call */
+  add(call: PendingCall, endMs: number, totals: CallTotals, connection: number): boolean {
     const [rows, at] = [this.#rows, this.#length];
     if (at === rows.length) return false;
     this.#length += COLUMNS;
-    rows[at + COLUMN.totals] = totals;
+    this.#totals.push(totals);
     rows[at + COLUMN.startMs] = call.startMs;
     rows[at + COLUMN.endMs] = endMs;
     rows[at + COLUMN.queuedMs] = call.queuedMs;
@@ -56,7 +57,10 @@ export class CallPacker {
     return true;
   }
 
-  take(): PackedReport['calls'] {
+  /** @param findPosition returns the position of a call's totals in the report */
+  take(findPosition: (totals: CallTotals) => number): PackedReport['calls'] {
+    for (const [row, totals] of this.#totals.splice(0).entries())
+      this.#rows[row * COLUMNS + COLUMN.totals] = findPosition(totals);
     const rows = Buffer.from(this.#rows.buffer, 0, this.#length * Float64Array.BYTES_PER_ELEMENT).toString('base64');
     this.#length = 0;
     return { rows, texts: this.#texts.splice(0) };
