@@ -3,6 +3,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { plural } from '../../../runtime/numbers.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Details, LinkCall, LinkStatement } from '../../result/documents/details.ts';
 import type { CallFigures } from '../../result/parts/calls.ts';
@@ -191,7 +192,7 @@ function countByTable({ from, to }: Dependency, { result, details: { statements 
   const tablesByName = new Map(statements.map(({ name, tables }) => [name, tables]));
   const counts = new Map<string, number>();
   for (const { name, calls } of result.calls?.byName.filter((each) => each.from === from && each.to === to) ?? [])
-    for (const table of tablesByName.get(name) ?? []) counts.set(table, (counts.get(table) ?? 0) + calls);
+    for (const table of tablesByName.get(shortenStatement(name)) ?? []) counts.set(table, (counts.get(table) ?? 0) + calls);
   return counts;
 }
 

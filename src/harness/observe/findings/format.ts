@@ -6,14 +6,16 @@ import { safeLine } from '../../../runtime/plain-text.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { Detection, Evidence } from './detector.ts';
 import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
+const STATEMENT = /^\(?(?:select|with|insert|update|delete|merge|replace|declare|prepare|copy|begin|batch)\b/i;
 
 /** Makes text from the system under test safe to show, and puts it in backticks. */
 export function named(text: string): string {
-  return `\`${safeLine(text, MAX_NAME).replaceAll('`', '"')}\``;
+  return `\`${safeLine(STATEMENT.test(text) ? shortenStatement(text, MAX_NAME) : text, MAX_NAME).replaceAll('`', '"')}\``;
 }
 
 export const time: (ms: number) => string = formatDuration;

@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { RunEvidence } from '../run-evidence.ts';
 import { membersOf } from '../traffic.ts';
 
@@ -18,7 +19,7 @@ export function describeWaitingCalls({ row: { from, to }, result }: RunEvidence)
     .filter((call) => call.from === from && call.to === to && call.role !== 'wait' && call.maxMs >= MIN_WAIT_MS)
     .toSorted((a, b) => b.maxMs - a.maxMs)
     .slice(0, MAX_CALLS)
-    .map(({ name, maxMs }) => `${formatDuration(maxMs)} for \`${name.replaceAll('`', '')}\``);
+    .map(({ name, maxMs }) => `${formatDuration(maxMs)} for \`${shortenStatement(name).replaceAll('`', '')}\``);
   return calls.length === 0 ? [] : [`\`${from}\` waited up to ${calls.join(', and ')}`];
 }
 

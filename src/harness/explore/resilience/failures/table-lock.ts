@@ -1,5 +1,6 @@
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import { listDatabases } from '../../../links/protocols/registry.ts';
 import { REMEDIES } from '../advice/remedies.ts';
@@ -51,7 +52,8 @@ export const tableLock: Failure = {
       (each) => each.load === load && (each.name === operation || [each.name, `${load}: ${each.name}`].includes(column)),
     );
     const mayUse = ({ name }: { readonly name: string }): boolean => {
-      const same = details.statements?.filter((each) => each.name === name) ?? [];
+      const shortName = shortenStatement(name);
+      const same = details.statements?.filter((each) => each.name === shortName) ?? [];
       return same.length === 0 || same.some(({ tables }) => tables.includes(table));
     };
     if (route === undefined || route.byName.filter(({ to, role }) => to === row.to && role === undefined).some(mayUse))

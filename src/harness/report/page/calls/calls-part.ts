@@ -1,6 +1,7 @@
 // Shows the calls between the services: a map, the statements by total time, and the calls of each request.
 
 import { formatBytes, formatCount, formatLatency, formatValue, plural } from '../../../../runtime/numbers.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { CallFigures, RouteCalls } from '../../../result/parts/calls.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { markup, type Part } from '../html/markup.ts';
@@ -26,9 +27,9 @@ function numberColumn(
 const COLUMNS: readonly SortableColumn<CallFigures>[] = [
   {
     head: 'statement or route',
-    value: ({ name }) => name,
+    value: ({ name }) => shortenStatement(name),
     cell: ({ name, role }) =>
-      markup`<code>${name}</code>${role === 'wait' && markup` <span class="note">waits for an event</span>`}`,
+      markup`<code${shortenStatement(name) !== name && markup` title="${name}"`}>${shortenStatement(name)}</code>${role === 'wait' && markup` <span class="note">waits for an event</span>`}`,
   },
   { head: 'between', value: ({ from, to }) => `${from} ${to}`, cell: ({ from, to }) => `${from} → ${to}` },
   numberColumn('total time', ({ totalMs }) => totalMs, formatLatency),

@@ -2,6 +2,7 @@
 
 import { formatLatency, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { RouteCalls } from '../../../result/parts/calls.ts';
 import { describeCallCount, formatPerRequest } from '../../text/causes/call-lines.ts';
 import { type Markup, markup } from '../html/markup.ts';
@@ -22,7 +23,7 @@ export function routeWaterfall(route: RouteCalls, title: string, isOpen: boolean
     )}</svg><span class="took">${formatLatency(bars.length === 0 ? undefined : sum(bars, (bar) => bar.durationMs))}</span></li>`;
   const rows = route.byName.map(({ to, name, kind, calls: count }, index) =>
     row(
-      markup`<span class="note">${to}</span> ${(count.max > 1 || count.min === 0) && markup`<strong>${formatPerRequest(count)} ×</strong> `}<code>${name}</code>`,
+      markup`<span class="note">${to}</span> ${(count.max > 1 || count.min === 0) && markup`<strong>${formatPerRequest(count)} ×</strong> `}<code>${shortenStatement(name)}</code>`,
       calls.filter((each) => each.index === index),
       kind === 'statement' ? 'part-own-0' : 'part-own-1',
     ),

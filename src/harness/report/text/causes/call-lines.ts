@@ -1,6 +1,7 @@
 // Describes the calls between services in the terminal.
 
 import { formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { PerRequest, RouteCalls } from '../../../result/parts/calls.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { shownText } from '../exchange-lines.ts';
@@ -40,7 +41,7 @@ export function callSentences({ calls, steps = [], requests: requestRows = [], c
         .sort((a, b) => b.errors - a.errors);
       const [mean, failed] = [
         meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
-        `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${worst.name}\``}`,
+        `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${shortenStatement(worst.name)}\``}`,
       ];
       return `${from} → ${to}: ${plural(count, 'call')}${mean}${errors > 0 ? failed : ''}`;
     }),
@@ -55,7 +56,7 @@ export function routeLines(routes: readonly RouteCalls[], notes: readonly string
       `${describeCallCount(route)} during ${shownText(route.name)}`,
       ...route.byName.map(({ from, to, name, calls, rows }) => {
         const returned = rows === undefined || rows.median === 0 ? '' : `  (${plural(rows.median, 'row')})`;
-        return `  ${formatPerRequest(calls).padStart(4)} × ${shownText(`${from} → ${to}  ${name}`)}${returned}`;
+        return `  ${formatPerRequest(calls).padStart(4)} × ${shownText(`${from} → ${to}  ${shortenStatement(name)}`)}${returned}`;
       }),
     ]);
   return [...lines, ...notes.map((note) => `! ${shownText(note)}`)];

@@ -4,6 +4,7 @@
 import { formatNanoseconds, formatValue } from '../../../../runtime/numbers.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import type { RouteCount } from '../../../result/documents/gate.ts';
@@ -130,8 +131,7 @@ export function causePhrase(cause: GateCause): Phrase {
 const MAX_CAUSE_LENGTH = 160;
 
 function nameCause({ kind, name, service }: GateCause): Phrase {
-  // The columns that an ORM lists would push the table and the condition out of sight.
-  const shown = quoteName(fit(name.replace(/^(select) (?:(?! from ).){60,}? (from) /is, '$1 … $2 '), MAX_CAUSE_LENGTH));
+  const shown = quoteName(kind === 'statement' ? shortenStatement(name) : fit(name, MAX_CAUSE_LENGTH));
   return kind === 'statement' || service === '' ? shown : phrase`${shown} ${kind === 'call' ? 'to' : 'in'} ${quoteName(service)}`;
 }
 
