@@ -53,6 +53,16 @@ test('very many words in one place are values, unless the document names them', 
   expect(namePaths([...paths, '/posts/latest'], names)).toEqual(['/posts/{id}', '/posts/latest']);
 });
 
+test('thirty slugs are one path, but thirty operations are not', () => {
+  const names = 'train feed wash ride draw name'
+    .split(' ')
+    .flatMap((verb) => 'dragon cat horse robot dog'.split(' ').map((noun) => `${verb}-your-${noun}`));
+  const articles = names.flatMap((name) => [`/articles/how-to-${name}`, `/articles/${name}/comments`]);
+  expect(namePaths([...articles, '/articles/feed'])).toEqual(['/articles/{id}', '/articles/{id}/comments', '/articles/feed']);
+  for (const prefix of ['', '/api', '/shop/v2']) expect(namePaths(names.map((name) => `${prefix}/${name}`))).toHaveLength(30);
+  expect(namePaths(names.slice(0, 8).map((name) => `/account/${name}`))).toHaveLength(8);
+});
+
 test("a document's parameter is a value at once", () => {
   const names = new RouteNames();
   for (const route of ['GET /users/{name}', 'GET /users/me', 'GET /{slug}']) names.document(route);

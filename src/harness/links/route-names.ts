@@ -13,6 +13,11 @@ const MIN_UNEVEN_TOKENS = 8;
 const ANY_LENGTH = { lengths: 4, minLength: 6 };
 /** More different words in one place are values, such as the names of users. */
 const MAX_WORDS = 64;
+/** This many slugs in one place, such as 'how-to-train-your-dragon', are values, provided that they outnumber the other words. */
+const MIN_SLUGS = 16;
+const SLUG = /^[a-z\d]+(?:[-_][a-z\d]+)+$/i;
+/** An API names its operations like slugs at these places, as in /api/create-order. */
+const OPERATIONS_PLACE = /(?:^|\/(?:api|rpc|internal|admin|actions|v\d\w*))$/i;
 /** `limit` leaves this many routes as they are, which is enough to tell that a place varies. */
 const MAX_UNCHANGED_ROUTES = 70;
 /** Limit for the segments in memory. Further ones count as values. */
@@ -27,6 +32,8 @@ interface PathPlace {
   /** Whether a number or another certain value has stood here. */
   hasValue: boolean;
   hasTokens: boolean;
+  /** The number of different slugs. Undefined where they name operations. */
+  slugs: number | undefined;
 }
 
 /** A route is a method and a path, such as 'GET /sessions/abc'. Other names, as of statements and gRPC methods, stay as they are. */
@@ -110,7 +117,7 @@ export class RouteNames {
     let path = '';
     for (const segment of segments) {
       const key = `${this.#serviceOf(to)} ${segments.length} ${path}`;
-      const place = this.#places.get(key) ?? createPlace();
+      const place = this.#places.get(key) ?? createPlace(path);
       if (this.#segments < MAX_SEGMENTS) this.#places.set(key, place);
       path += `/${segment === '' ? '' : rename(place, segment)}`;
     }
@@ -132,14 +139,16 @@ export function isRoute(name: string): boolean {
   return /^[A-Z-]+ \//.test(name);
 }
 
-function createPlace(): PathPlace {
-  return { words: new Set(), unusual: new Set(), unusualByLength: new Map(), hasValue: false, hasTokens: false };
+function createPlace(prefix: string): PathPlace {
+  const slugs = OPERATIONS_PLACE.test(prefix) ? undefined : 0;
+  return { words: new Set(), unusual: new Set(), unusualByLength: new Map(), hasValue: false, hasTokens: false, slugs };
 }
 
 function addSegment(place: PathPlace, segment: string): void {
   const { words, unusual, unusualByLength } = place;
   place.hasValue ||= segment === VALUE || looksRandom(segment);
   if (segment === VALUE) return;
+  if (place.slugs !== undefined && SLUG.test(segment)) place.slugs++;
   if (!looksUnusual(segment)) return void words.add(segment);
   unusual.add(segment);
   unusualByLength.set(segment.length, (unusualByLength.get(segment.length) ?? 0) + 1);
@@ -147,7 +156,9 @@ function addSegment(place: PathPlace, segment: string): void {
 }
 
 /** Whether segments like this one vary in the place. A word of another length than the tokens, as in /sessions/count, does not. */
-function varies({ words, unusualByLength, hasValue, hasTokens }: PathPlace, { length }: string): boolean {
+function varies({ words, unusual, unusualByLength, hasValue, hasTokens, slugs = 0 }: PathPlace, segment: string): boolean {
+  const { length } = segment;
+  if (slugs >= Math.max(MIN_SLUGS, words.size + unusual.size - slugs) && SLUG.test(segment)) return true;
   if (hasTokens && unusualByLength.size >= ANY_LENGTH.lengths && length >= ANY_LENGTH.minLength) return true;
   return words.size + Number(hasValue) > MAX_WORDS || (unusualByLength.get(length) ?? 0) >= (hasTokens ? 1 : MIN_TOKENS);
 }
