@@ -2,7 +2,7 @@
 
 import { looksRandom } from './random-text.ts';
 import { maskSqlValues, UUID } from './sql-values.ts';
-import { MAX_STATEMENT_CHARACTERS, shortenStatement } from './statement-names.ts';
+import { DIGEST_LENGTH, MAX_STATEMENT_CHARACTERS, shortenStatement } from './statement-names.ts';
 
 /** Longest name of a part that is no statement, without its service. */
 const MAX_CHARACTERS = 160;
@@ -69,6 +69,10 @@ export function nameCommand(args: readonly string[]): string {
   const [command, key] = [args[0]?.toUpperCase() ?? '', args[1]];
   if (!/^[A-Z][\w.-]{0,40}$/.test(command)) return '?';
   if (key === undefined) return command;
+  // A script is named by the start of its SHA-1, which links also put in place of the script of EVAL.
+  if (/^EVAL(?:SHA)?(?:_RO)?$/.test(command) && /^[\da-f]{40}$/i.test(key))
+    return `${command.replace('SHA', '')} ${key.slice(0, DIGEST_LENGTH).toLowerCase()}`;
+  if (/^FCALL(?:_RO)?$/.test(command) && /^\w{1,100}$/.test(key)) return `${command} ${key}`;
   if (HAS_SUBCOMMAND.test(command) && /^[a-z_-]{1,30}$/i.test(key)) return `${command} ${key.toUpperCase()}`;
   if (command.startsWith('XREAD') && args.some((arg) => /^block$/i.test(arg))) return `${command} BLOCK ?`;
   const prefix = HAS_NO_KEY.test(command) ? undefined : /^(?:[a-z_.-]{1,60}|[A-Za-z_.-]{1,19}):/.exec(key)?.[0];

@@ -19,6 +19,8 @@ async function usePg() {
   await db.query('UPDATE items case_write SET note = $1 WHERE id = 1', ['secret'.repeat(20_000)]);
   const cursor = db.query(new Cursor('SELECT id AS case_cursor FROM items LIMIT 100'));
   while ((await cursor.read(30)).length > 0);
+  await db.query('DECLARE c1 CURSOR FOR SELECT id AS case_cursor_declared FROM items LIMIT 100');
+  while ((await db.query('FETCH 30 FROM c1')).rowCount > 0);
   await db.query('COMMIT');
   await db.query('SELECT note AS case_all FROM items');
   await db.end();
@@ -53,6 +55,10 @@ async function useIoredis(protocol) {
   await listener.unsubscribe();
   await redis.incr('write:secret').catch(ignore);
   await redis.eval('return {1, {"secret", {}}}', 0);
+  await redis.evalsha(await redis.script('LOAD', 'return {1, {"secret", {}}}'), 0);
+  await redis.del('cursor:stream');
+  await Promise.all(Array.from({ length: 100 }, () => redis.xadd('cursor:stream', '*', 'note', 'secret')));
+  await redis.multi().get('other:secret').xread('STREAMS', 'cursor:stream', 0).exec();
   await redis.blpop('empty', 0.01);
   await redis.lrange('all:items', 0, -1);
   await Promise.all([redis.quit(), listener.quit()]);

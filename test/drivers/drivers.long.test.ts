@@ -118,6 +118,9 @@ test.runIf(canRun).each(DRIVERS)('a link counts the calls of %s (%s) as %s does'
   expect(named(/^(SELECT id AS case_one FROM items WHERE id = \?|GET one:\?)$/)).toHaveLength(20);
   expect(named(/case_all|^LRANGE/)).toMatchObject([{ from: 'api', to: protocol, protocol, rows: ROWS }]);
   expect(named(/case_write|^SET/)[0]?.transaction).toBeGreaterThan(0);
+  if (protocol !== 'redis') expect(named(/case_write/)[0]?.affectedRows).toBeOneOf(protocol === 'mysql' ? [0, 1] : [1]);
+  for (const { rows } of named(/case_cursor|^XREAD/)) expect(rows).toBeOneOf([100, 120]);
+  expect(new Set(named(/^EVAL/).map(({ name }) => name)).size).toBeLessThan(2);
   expect(work.flatMap(({ error }) => error ?? [])).toEqual([ERRORS[protocol]]);
   expect(JSON.stringify(report)).not.toContain('secret');
 });

@@ -1,6 +1,9 @@
 // The data that links report about the calls between members. It holds no literals, parameters, rows or passwords.
 // All instants are wall times in milliseconds, with fractions, on the clock of the run (`Clock.wallTime`).
 
+/** Begins the name of a `control` call that has the time of several different statements whose responses came together. */
+export const BATCH = '(batch)';
+
 /** Two members. `from` opened the connection. */
 export interface Edge {
   readonly from: string;
@@ -25,6 +28,7 @@ export interface CallName extends Edge {
 export interface ObservedCall extends CallName {
   /** When the request arrived. For a pipelined call, when the call before it ended, if that is later. */
   readonly startMs: number;
+  /** A call whose rows are fetched in parts ends earlier by the caller's pauses. */
   readonly endMs: number;
   /** Whether the call was sent before the previous one of its connection had ended, so that it cost no round trip. */
   readonly isPipelined?: boolean | undefined;
@@ -34,6 +38,8 @@ export interface ObservedCall extends CallName {
   readonly error?: string | undefined;
   /** Rows or elements that the response returned. Absent if the protocol has none. */
   readonly rows?: number | undefined;
+  /** Rows or elements that a write has added, changed or removed, if its response tells. */
+  readonly affectedRows?: number | undefined;
   readonly requestBytes: number;
   readonly responseBytes: number;
   /** Numbers the connections of one edge. */
@@ -53,6 +59,7 @@ export interface CallTotals extends CallName {
   readonly minMs: number;
   readonly maxMs: number;
   readonly rows?: number | undefined;
+  readonly affectedRows?: number | undefined;
   readonly requestBytes: number;
   readonly responseBytes: number;
 }

@@ -52,9 +52,9 @@ const postgresql: CountingServer = {
   readCounts: (port) =>
     psql(
       port,
-      "SELECT json_build_array(query, calls) FROM pg_stat_statements WHERE query !~ 'pg_stat_statements|^DEALLOCATE'",
+      "SELECT json_build_array(query, calls) FROM pg_stat_statements WHERE query !~ 'pg_stat_statements|^DEALLOCATE|^FETCH'",
     ).map((line) => JSON.parse(line) as Count),
-  counted: ({ name, calls, errors }) => (/^(PREPARE|DEALLOCATE|\(empty)/.test(name) ? 0 : calls - errors),
+  counted: ({ name, calls, errors }) => (/^(PREPARE|DEALLOCATE|\(empty|\(batch)/.test(name) ? 0 : calls - errors),
 };
 
 const mysql: CountingServer = {
@@ -108,9 +108,9 @@ const redis: CountingServer = {
       ...redisCli(port, 'INFO', 'commandstats')
         .join('\n')
         .matchAll(/cmdstat_(?!config)(\S+):calls=(\d+)/g),
-    ].map(([, name = '', calls]) => [name, Number(calls)]),
+    ].map(([, name = '', calls]) => [name.replace('evalsha', 'eval'), Number(calls)]),
   // Redis does not count the subcommands that only its later versions know.
-  counted: ({ name, calls, errors }) => (name.startsWith('CLIENT') ? calls - errors : calls),
+  counted: ({ name, calls, errors }) => (name.startsWith('(batch)') ? 0 : name.startsWith('CLIENT') ? calls - errors : calls),
 };
 
 export const SERVERS = { postgresql, mysql, redis };

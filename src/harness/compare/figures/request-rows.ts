@@ -2,6 +2,7 @@
 // own page, so that the three commands differ only in their statistics.
 
 import { sum } from '../../../runtime/sum.ts';
+import { withoutForwarded } from '../../observe/calls/forwarded-calls.ts';
 import type { PerRequest, RouteCalls } from '../../result/parts/calls.ts';
 import { percentilesMs } from '../../result/parts/latency.ts';
 import type { RequestFigures, RequestTimes } from '../../result/parts/requests.ts';
@@ -100,7 +101,7 @@ function findCalls(
     const mean = Number((total / count).toFixed(1));
     return { min: mean, median: mean, max: mean };
   };
-  const counted = calls.byName.filter(({ role }) => role === undefined);
+  const counted = withoutForwarded(calls.byName.filter(({ role }) => role === undefined));
   return {
     load: load ?? '',
     name: name ?? '',
@@ -110,6 +111,7 @@ function findCalls(
       ...each,
       calls: perRequest(each.calls),
       rows: perRequest(each.rows ?? 0),
+      affectedRows: each.affectedRows === undefined ? undefined : perRequest(each.affectedRows),
       responseBytes: perRequest(each.responseBytes),
     })),
     example: { durationMs: 0, calls: [] },

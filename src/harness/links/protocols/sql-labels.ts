@@ -4,7 +4,7 @@ import { nameMaskedSql } from '../../../telemetry/literals.ts';
 import { maskSqlValues } from '../../../telemetry/sql-values.ts';
 import { MAX_STATEMENT_CHARACTERS } from '../../../telemetry/statement-names.ts';
 import { cacheByText } from './text-cache.ts';
-import { type CallLabel, parseTrace } from './wire-protocol.ts';
+import { type CallLabel, type CursorUse, parseTrace } from './wire-protocol.ts';
 
 /** Limit for the prepared statements of one connection. Beyond it, the oldest one loses its name. */
 const MAX_PREPARED = 10_000;
@@ -20,7 +20,13 @@ export class SqlLabels {
   readonly #byMaskedText = cacheByText((masked): CallLabel => {
     const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim().replace(/\s+/, ' ')));
     const name = nameMaskedSql(masked) || '(empty)';
-    return this.#create(name, isControl ? 'control' : undefined, masked.length > MAX_STATEMENT_CHARACTERS ? name : masked);
+    const sql = masked.length > MAX_STATEMENT_CHARACTERS ? name : masked;
+    return this.#create(
+      name,
+      isControl ? 'control' : undefined,
+      sql,
+      this.#protocol === 'postgresql' ? findCursor(masked) : undefined,
+    );
   });
 
   constructor(protocol: 'postgresql' | 'mysql') {
@@ -44,9 +50,23 @@ export class SqlLabels {
     return this.control(`PREPARE ${name}`);
   }
 
-  #create(name: string, role: CallLabel['role'], sql?: string): CallLabel {
-    return { protocol: this.#protocol, kind: 'statement', name, role, trace: undefined, sql };
+  #create(name: string, role: CallLabel['role'], sql?: string, cursor?: CursorUse): CallLabel {
+    return { protocol: this.#protocol, kind: 'statement', name, role, trace: undefined, sql, cursor };
   }
+}
+
+const CURSOR = String.raw`("[^"]+"|[^\s";]+)`;
+const DECLARE = new RegExp(String.raw`(?:^|;)\s*declare\s+${CURSOR}[\sa-z]{0,60}?\bcursor\s+(with\s+hold)?`, 'i');
+const FETCH_OR_CLOSE = new RegExp(String.raw`^\s*(fetch|move|close)\s+(?:[^\s";]+\s+){0,3}${CURSOR}[\s;]*$`, 'i');
+
+/** Sources: DECLARE, FETCH, MOVE and CLOSE in PostgreSQL's manual. */
+function findCursor(masked: string): CursorUse | undefined {
+  const toId = (name: string): string => (name.startsWith('"') ? name.slice(1, -1) : name.toLowerCase());
+  const [, declared, hold] = DECLARE.exec(masked) ?? [];
+  if (declared !== undefined) return { action: hold === undefined ? 'open' : 'hold', id: toId(declared) };
+  if (/^\s*(?:close|discard)\s+all\b/i.test(masked)) return { action: 'close', id: undefined };
+  const [, verb, name] = FETCH_OR_CLOSE.exec(masked) ?? [];
+  return name === undefined ? undefined : { action: verb?.toLowerCase() === 'close' ? 'close' : 'fetch', id: toId(name) };
 }
 
 export function rememberPrepared<Key>(prepared: Map<Key, CallLabel>, key: Key, label: CallLabel): void {

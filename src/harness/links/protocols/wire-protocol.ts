@@ -11,6 +11,14 @@ export interface CallLabel extends Pick<CallName, 'protocol' | 'kind' | 'name' |
   readonly trace?: string | undefined;
   /** An SQL statement without its values. Unlike `name`, it keeps its lists, unless it is very long. */
   readonly sql?: string | undefined;
+  readonly cursor?: CursorUse | undefined;
+}
+
+export interface CursorUse {
+  /** 'open' opens a cursor that ends with its transaction, and 'hold' one that outlives it. */
+  readonly action: 'open' | 'hold' | 'fetch' | 'close';
+  /** Identifies the cursor on its connection, and is never reported. Undefined closes all cursors. */
+  readonly id: string | undefined;
 }
 
 /** A call in progress. The fields mean the same as in `ObservedCall`. */
@@ -18,9 +26,12 @@ export interface PendingCall {
   label: CallLabel;
   startMs: number;
   endMs: number | undefined;
+  /** When the caller has asked for further rows, until they have come. */
+  resumedMs: number | undefined;
   queuedMs: number;
   error: string | undefined;
   rows: number | undefined;
+  affectedRows: number | undefined;
   requestBytes: number;
   responseBytes: number;
   transaction: number | undefined;
@@ -33,15 +44,23 @@ export function createPendingCall(label: CallLabel, requestBytes: number, startM
     label,
     startMs,
     endMs: undefined,
+    resumedMs: undefined,
     queuedMs: 0,
     error: undefined,
     rows: undefined,
+    affectedRows: undefined,
     requestBytes,
     responseBytes: 0,
     transaction: undefined,
     hasNoEffect: undefined,
   };
 }
+
+/**
+ * 'no-work': the server has nothing to do for this call, as for BEGIN, so its time is that of the later calls. Otherwise a function
+ * that lists the later calls which the server may have run before it sent this response.
+ */
+export type Batch = 'no-work' | (() => Iterable<PendingCall>);
 
 /** Receives the events of one connection. Each happens at the time of the chunk that is being decoded. */
 export interface CallSink {
@@ -50,9 +69,13 @@ export interface CallSink {
   begin(label: CallLabel, requestBytes: number): PendingCall;
   /**
    * Notes the end of a response, on a connection whose responses come in the order of their requests.
-   * @param isBatched whether the server may have held this response back, to send it with the next one
+   * @param batch given if the server may have held this response back, to send it with those of later calls
    */
-  endTurn(call: PendingCall, isBatched?: boolean): void;
+  endTurn(call: PendingCall, batch?: Batch): void;
+  /** The caller asks for further rows of a call whose turn has ended. The time since then is the caller's own. */
+  resume?(call: PendingCall): void;
+  /** The caller closes a cursor by a message that has no response. */
+  closeCursor?(id: string): void;
   /** Sets whether a transaction is open after `call`. The call belongs to a transaction that is open before or after it. */
   setTransaction(isOpen: boolean, call?: PendingCall): void;
   /** Counts a call. It ends now, unless `endTurn` has ended it. */
@@ -95,6 +118,9 @@ export class StopReading extends Error {
 export function expectReadable(condition: boolean): asserts condition {
   if (!condition) throw new StopReading('unreadable');
 }
+
+/** A link does not tell shorter times apart, because it may wait as long for a core. */
+export const RESOLUTION_MS = 1;
 
 /** Limit for the calls of one connection that wait for their responses. */
 export const MAX_PENDING_CALLS = 100_000;

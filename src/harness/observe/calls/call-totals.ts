@@ -3,11 +3,13 @@
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { type CallFigures, callKey, type Dependency } from '../../result/parts/calls.ts';
-import type { CallReport, CallTotals, Edge, EdgeTotals } from '../../links/call-report.ts';
+import { BATCH, type CallReport, type CallTotals, type Edge, type EdgeTotals } from '../../links/call-report.ts';
 import { RouteNames } from '../../links/route-names.ts';
 
 /** Beyond this many names, only the slowest of each report are added. Beyond twice as many, they must be the slowest so far. */
 export const MAX_NAMES = 1_000;
+/** Batches are named after their statements, and a shared connection mixes those in many ways. */
+const MAX_BATCH_NAMES = 50;
 export const OTHER_CALLS = '(other)';
 
 type UnreadReason = EdgeTotals['unread'][number]['reason'];
@@ -37,6 +39,7 @@ export class CallSums {
   readonly #byName = new Map<string, CallFigures>();
   readonly #edges = new Map<string, EdgeSums>();
   readonly #routeNames: RouteNames;
+  readonly #batchNames = new Set<string>();
   #reports = 0;
 
   constructor(serviceOf: (member: string) => string, routeNames: RouteNames = new RouteNames(serviceOf)) {
@@ -77,13 +80,16 @@ export class CallSums {
     return [...this.#edges.values()].map(({ from, to, connectionsOpened, refusedReports, unread, unreadTraffic }) => {
       const own = [...this.#byName.values()].filter((each) => each.from === from && each.to === to);
       const timed = own.filter(({ role }) => role !== 'wait');
+      // A batch has only the time of its statements, which are counted themselves.
+      const countCalls = (all: readonly CallFigures[]): number =>
+        sum(all, ({ name, calls }) => (name.startsWith(BATCH) ? 0 : calls));
       return {
         from,
         to,
         protocols: [...new Set(own.map(({ protocol }) => protocol))],
-        calls: sum(own, ({ calls }) => calls),
+        calls: countCalls(own),
         errors: sum(own, ({ errors }) => errors),
-        ...(timed.length > 0 && { meanMs: sum(timed, ({ totalMs }) => totalMs) / sum(timed, ({ calls }) => calls) }),
+        ...(countCalls(timed) > 0 && { meanMs: sum(timed, ({ totalMs }) => totalMs) / countCalls(timed) }),
         connectionsOpened,
         ...(refusedReports > this.#reports / 2 && { refused: true }),
         ...(unread.size > 0 && { unread: [...unread.keys()] }),
@@ -126,8 +132,10 @@ export class CallSums {
   #addTotals(totals: CallTotals, isSlowest: boolean): void {
     if (totals.calls === 0) return;
     const { from, to } = this.#edgeOf(totals);
-    const name = this.#routeNames.limit(to, totals.name);
-    const hasRoom = isSlowest || this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name }));
+    const isBatch = totals.name.startsWith(BATCH);
+    if (isBatch && this.#batchNames.size < MAX_BATCH_NAMES) this.#batchNames.add(totals.name);
+    const name = isBatch && !this.#batchNames.has(totals.name) ? BATCH : this.#routeNames.limit(to, totals.name);
+    const hasRoom = isSlowest || isBatch || this.#byName.size < MAX_NAMES || this.#byName.has(callKey({ from, to, name }));
     addFigures(this.#byName, { ...totals, from, to, name, ...(!hasRoom && { name: OTHER_CALLS, role: undefined }) });
   }
 }
@@ -136,7 +144,7 @@ function addFigures(byName: Map<string, CallFigures>, totals: CallTotals): void 
   const { from, to, protocol, kind, name, role } = totals;
   const key = callKey({ from, to, name });
   const before = byName.get(key);
-  const added = (field: 'calls' | 'errors' | 'totalMs' | 'rows' | 'requestBytes' | 'responseBytes'): number =>
+  const added = (field: 'calls' | 'errors' | 'totalMs' | 'rows' | 'affectedRows' | 'requestBytes' | 'responseBytes'): number =>
     (before?.[field] ?? 0) + (totals[field] ?? 0);
   byName.set(key, {
     from,
@@ -151,6 +159,7 @@ function addFigures(byName: Map<string, CallFigures>, totals: CallTotals): void 
     minMs: Math.min(before?.minMs ?? Infinity, totals.minMs),
     maxMs: Math.max(before?.maxMs ?? 0, totals.maxMs),
     ...((totals.rows ?? before?.rows) !== undefined && { rows: added('rows') }),
+    ...((totals.affectedRows ?? before?.affectedRows) !== undefined && { affectedRows: added('affectedRows') }),
     requestBytes: added('requestBytes'),
     responseBytes: added('responseBytes'),
   });

@@ -1,6 +1,7 @@
 // Exposes the totals of the calls between services.
 
 import { shortenStatement } from '../../../telemetry/statement-names.ts';
+import { BATCH } from '../../links/call-report.ts';
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
 import type { SeriesReaders } from './series-readers.ts';
 
@@ -26,7 +27,8 @@ export class CallMetrics {
         ? { from, to, route: '', db_system_name: protocol, db_query_text: shortenStatement(name) }
         : { from, to, route: name, db_system_name: '', db_query_text: '' };
     const now = (): CallFigures => this.#latest.get(callKey(first)) ?? first;
-    this.#registry.collect('distributed_dependency_calls_total', labels, () => now().calls);
+    // A batch has only the time of its statements, which are counted themselves.
+    if (!name.startsWith(BATCH)) this.#registry.collect('distributed_dependency_calls_total', labels, () => now().calls);
     this.#registry.collect('distributed_dependency_errors_total', labels, () => now().errors);
     if (role !== 'wait') this.#registry.collect('distributed_dependency_call_seconds_total', labels, () => now().totalMs / 1_000);
   }

@@ -17,7 +17,9 @@ const callName = {
   role: z
     .enum(['control', 'wait'])
     .optional()
-    .describe('`control` manages a session or transaction, as BEGIN does. `wait` waits for an event, as BLPOP does'),
+    .describe(
+      '`control` manages a session or transaction, as BEGIN does, or has the time of a batch. `wait` waits for an event, as BLPOP does',
+    ),
 };
 
 const dependency = z.strictObject({
@@ -47,6 +49,7 @@ const callFigures = z.strictObject({
   minMs: ms,
   maxMs: ms,
   rows: count.optional().describe('Rows or elements of all responses'),
+  affectedRows: count.optional().describe('Rows or elements that these writes have added, changed or removed'),
   requestBytes: count,
   responseBytes: count,
 });
@@ -62,7 +65,15 @@ const routeCalls = z.strictObject({
   requests: count.describe('Successful requests that were alone in the system. The other figures are for one of them'),
   responseBytes: perRequest.optional(),
   calls: perRequest.describe('Calls to all dependencies, without those whose role is `control`'),
-  byName: z.array(z.strictObject({ ...callName, calls: perRequest, rows: perRequest.optional(), responseBytes: perRequest })),
+  byName: z.array(
+    z.strictObject({
+      ...callName,
+      calls: perRequest,
+      rows: perRequest.optional(),
+      affectedRows: perRequest.optional(),
+      responseBytes: perRequest,
+    }),
+  ),
   example: z
     .strictObject({
       durationMs: ms,

@@ -30,14 +30,28 @@ testTranscripts({
       ...login(),
       [packets(0, '\x16SELECT f(?)'), respond('\0\x07\0\0\0\x01\0\x01\0\0\0\0', column, eof(), column, eof())],
       [packets(0, '\x17\x07\0\0\0\x01secret'), respond('\x01', column, eof(0x40))],
-      [packets(0, '\x1c\x07\0\0\0'), respond(ROW, eof())],
+      [packets(0, '\x1c\x07\0\0\0'), respond(ROW, eof(0x40))],
+      [packets(0, '\x1c\x07\0\0\0'), respond(ROW, ROW, eof(0x80))],
+      [packets(0, '\x17\x07\0\0\0\x01secret'), respond('\x01', column, eof(0x40))],
+      [packets(0, '\x1c\x07\0\0\0'), respond(ROW, '\xff\x25\x05#70100secret')],
+      [packets(0, '\x17\x07\0\0\0\x01secret'), respond('\x01', column, eof(0x40))],
       [packets(0, '\x19\x07\0\0\0') + packets(0, '\x01'), ''],
     ],
     calls: [
       { name: 'PREPARE SELECT f(?)', role: 'control' },
-      { name: 'SELECT f(?)', role: undefined },
-      { name: 'FETCH', rows: 1 },
+      { name: 'SELECT f(?)', role: undefined, rows: 3, startMs: 30, endMs: 45 },
+      { name: 'SELECT f(?)', rows: 1, error: '1317' },
+      { name: 'SELECT f(?)', rows: 0 },
     ],
+  },
+  'writes have their affected rows': {
+    trips: [
+      ...login(),
+      [query('UPDATE t SET a = 1'), respond('\0\xfc\x2c\x01\0\0\0\0\0')],
+      [query('DELETE FROM t'), respond(ok())],
+      [query('DO 1'), respond(ok())],
+    ],
+    calls: [{ rows: 0, affectedRows: 300 }, { affectedRows: 0 }, { affectedRows: undefined }],
   },
   'a failed statement stays in its transaction': {
     trips: [

@@ -31,16 +31,14 @@ const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: R
   0x09: ['STATISTICS', 'single'],
   0x0c: ['KILL ?', 'single'],
   0x0e: ['PING', 'single'],
-  0x11: ['CHANGE USER', 'login'],
   0x15: ['REGISTER REPLICA', 'single'],
-  0x1a: ['RESET STATEMENT', 'single'],
   0x1b: ['SET OPTION', 'single'],
-  0x1c: ['FETCH', 'rows'],
-  0x1f: ['RESET CONNECTION', 'single'],
 };
 
 /** MariaDB's drivers execute a statement under this ID before they know its own. */
 const LAST_PREPARED = 0xffff_ffff;
+/** The flags with which COM_STMT_EXECUTE asks for a cursor. */
+const CURSOR_TYPES = 7;
 
 export const mysql: DatabaseProtocol = {
   name: 'mysql',
@@ -59,6 +57,7 @@ class MysqlDecoder implements CallDecoder {
   #offer: ServerOffer | undefined;
   #capabilities: MysqlCapabilities | undefined;
   #hasBackslashEscapes = true;
+  #lastPreparedId = LAST_PREPARED;
   /** Whether the caller sends a file for LOAD DATA LOCAL. An empty packet ends it. */
   #isUploading = false;
   readonly #requests = createPacketFramer(
@@ -114,10 +113,27 @@ class MysqlDecoder implements CallDecoder {
         return this.#begin(label, 'prepared', packet);
       }
       case COMMAND.execute:
-      case COMMAND.bulkExecute:
-        return this.#begin(this.#statements.get(packet.integer(4)) ?? LABELS.unknown, 'result', packet);
-      case COMMAND.close:
-        return void this.#statements.delete(packet.integer(4));
+      case COMMAND.bulkExecute: {
+        const id = packet.integer(4);
+        // A server may also report the cursor of a stored procedure, from which the caller never fetches.
+        const wantsCursor = command === COMMAND.execute && (packet.integer(1) & CURSOR_TYPES) !== 0;
+        return this.#begin(this.#statements.get(id) ?? LABELS.unknown, 'result', packet, wantsCursor ? id : undefined);
+      }
+      case COMMAND.fetch: {
+        const id = packet.integer(4);
+        return this.#begin({ ...LABELS.control('FETCH'), cursor: { action: 'fetch', id: String(id) } }, 'rows', packet, id);
+      }
+      case COMMAND.reset:
+        return this.#begin(labelClosing('RESET STATEMENT', String(packet.integer(4))), 'single', packet);
+      case COMMAND.resetConnection:
+        return this.#begin(labelClosing('RESET CONNECTION'), 'single', packet);
+      case COMMAND.changeUser:
+        return this.#begin(labelClosing('CHANGE USER'), 'login', packet);
+      case COMMAND.close: {
+        const id = packet.integer(4);
+        this.#statements.delete(id);
+        return this.#sink.closeCursor?.(String(id));
+      }
       case COMMAND.quit:
       case COMMAND.longData:
         return;
@@ -132,9 +148,11 @@ class MysqlDecoder implements CallDecoder {
     }
   }
 
-  #begin(label: CallLabel, phase: ResponsePhase, { size }: Packet): void {
+  #begin(label: CallLabel, phase: ResponsePhase, { size }: Packet, cursorId?: number): void {
     expectReadable(this.#capabilities !== undefined && this.#pending.length < MAX_PENDING_CALLS);
-    this.#pending.push(new MysqlResponse(this.#sink.begin(label, size), phase, this.#capabilities));
+    const response = new MysqlResponse(this.#sink.begin(label, size), phase, this.#capabilities);
+    response.cursorId = cursorId;
+    this.#pending.push(response);
   }
 
   #addRequestBytes(size: number): void {
@@ -158,16 +176,28 @@ class MysqlDecoder implements CallDecoder {
     if (response.phase === 'done') this.#complete(response);
   }
 
-  #complete({ call, status, statementId }: MysqlResponse): void {
+  #complete({ call, status, statementId, cursorId }: MysqlResponse): void {
     this.#pending.shift();
     if (status !== undefined) this.#hasBackslashEscapes = (status & STATUS.noBackslashEscapes) === 0;
     if (call.label === LOGIN && call.error === undefined) return this.#sink.ready('now');
     if (statementId !== undefined) {
       rememberPrepared(this.#statements, statementId, call.label);
+      this.#lastPreparedId = statementId;
       call.label = LABELS.preparation(call.label);
     }
     this.#sink.endTurn(call);
     if (status !== undefined) this.#sink.setTransaction((status & STATUS.inTransaction) !== 0, call);
+    if (cursorId === undefined) return this.#sink.report(call);
+    const id = String(cursorId === LAST_PREPARED ? this.#lastPreparedId : cursorId);
+    const isOpen =
+      call.error === undefined && ((status ?? 0) & (STATUS.cursorExists | STATUS.lastRowSent)) === STATUS.cursorExists;
+    if (isOpen && call.label.cursor === undefined) call.label = { ...call.label, cursor: { action: 'hold', id } };
     this.#sink.report(call);
+    if (!isOpen) this.#sink.closeCursor?.(id);
   }
+}
+
+/** @param id the prepared statement whose cursor the command closes. Default: all of them. */
+function labelClosing(name: string, id?: string): CallLabel {
+  return { ...LABELS.control(name), cursor: { action: 'close', id } };
 }

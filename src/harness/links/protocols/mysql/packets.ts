@@ -11,18 +11,22 @@ export const FULL_PACKET_BYTES: number = HEADER_BYTES + 0xff_ffff;
 export const COMMAND = {
   quit: 0x01,
   query: 0x03,
+  changeUser: 0x11,
   binlog: 0x12,
   prepare: 0x16,
   execute: 0x17,
   longData: 0x18,
   close: 0x19,
+  reset: 0x1a,
+  fetch: 0x1c,
   binlogByGtid: 0x1e,
+  resetConnection: 0x1f,
   bulkExecute: 0xfa,
 };
 
 /** The first byte of a response's packet. */
 export const MARKER = { ok: 0, localFile: 0xfb, eof: 0xfe, error: 0xff };
-export const STATUS = { inTransaction: 1, moreResults: 8, cursorExists: 0x40, noBackslashEscapes: 0x200 };
+export const STATUS = { inTransaction: 1, moreResults: 8, cursorExists: 0x40, lastRowSent: 0x80, noBackslashEscapes: 0x200 };
 
 /** Reads the fields of a packet in their order. Reading beyond the end stops the reading of the connection. */
 export class Packet {
@@ -111,11 +115,11 @@ function skipRowPackets(bytes: Buffer, start: number, call: PendingCall): number
   return at;
 }
 
-/** Reads the status flags of an OK packet, which follow the affected rows and the last ID. */
-export function readOkStatus(packet: Packet): number {
-  packet.skip(1).lengthEncoded();
+/** The status flags of an OK packet follow the affected rows and the last ID. */
+export function readOk(packet: Packet): { readonly affectedRows: number; readonly status: number } {
+  const affectedRows = packet.skip(1).lengthEncoded();
   packet.lengthEncoded();
-  return packet.integer(2);
+  return { affectedRows, status: packet.integer(2) };
 }
 
 /** The sizes of the binary types that do not begin with their length, by the type's number. */

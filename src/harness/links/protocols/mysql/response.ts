@@ -2,10 +2,12 @@
 
 import { expectReadable, type PendingCall } from '../wire-protocol.ts';
 import type { MysqlCapabilities } from './handshake.ts';
-import { FULL_PACKET_BYTES, MARKER, type Packet, readOkStatus, STATUS } from './packets.ts';
+import { FULL_PACKET_BYTES, MARKER, type Packet, readOk, STATUS } from './packets.ts';
 
 /** MariaDB reports the progress of a long statement as an error with this code. */
 const PROGRESS = 0xffff;
+/** Any statement without a result has a count of affected rows. A count of 0 tells something only for these. */
+const WRITE = /^(?:insert|replace|update|delete|load)\b/i;
 
 /** The packet that comes next. 'definitions' describe a prepared statement, and 'columns' a result. */
 export type ResponsePhase =
@@ -26,6 +28,8 @@ export class MysqlResponse {
   status: number | undefined;
   /** Set if the command has prepared a statement. */
   statementId: number | undefined;
+  /** The prepared statement whose cursor the command opens or fetches from. */
+  cursorId: number | undefined;
   readonly #capabilities: MysqlCapabilities;
   #missingPackets = 0;
 
@@ -92,7 +96,11 @@ export class MysqlResponse {
 
   #readStatus(packet: Packet): number {
     const isEof = packet.marker === MARKER.eof && this.#capabilities.hasEofPackets;
-    return (this.status = isEof ? packet.skip(3).integer(2) : readOkStatus(packet));
+    if (isEof) return (this.status = packet.skip(3).integer(2));
+    const [{ affectedRows, status }, { call }] = [readOk(packet), this];
+    if (this.phase === 'result' && (affectedRows > 0 || WRITE.test(call.label.name)))
+      call.affectedRows = (call.affectedRows ?? 0) + affectedRows;
+    return (this.status = status);
   }
 
   #readPrepared(packet: Packet): ResponsePhase {

@@ -55,10 +55,7 @@ export function readErrorCode(bytes: Buffer, start: number, end: number): string
   return fields.find((field) => /^C[\dA-Z]{5}$/.test(field))?.slice(1) ?? 'error';
 }
 
-/** Reads `PendingCall.hasNoEffect` from the tag of a CommandComplete. Undefined unless the tag is that of a write or a rollback. */
-export function hasNoEffect(bytes: Buffer, start: number, end: number): boolean | undefined {
-  // Most tags are those of a SELECT, which need no string.
-  if (readType(bytes, start) === 'S') return undefined;
-  const tag = readName(bytes, start, end);
-  return /^(?:INSERT|UPDATE|DELETE|MERGE) /.test(tag) ? tag.endsWith(' 0') : tag === 'ROLLBACK' || undefined;
+/** Reads the tag of a CommandComplete, such as 'INSERT 0 5'. Most tags are those of a SELECT, which need no string, and give ''. */
+export function readTag(bytes: Buffer, start: number, end: number): string {
+  return readType(bytes, start) === 'S' ? '' : readName(bytes, start, end);
 }

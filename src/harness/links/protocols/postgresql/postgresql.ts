@@ -13,11 +13,11 @@ import {
 } from '../wire-protocol.ts';
 import { PostgresInterceptor } from './interceptor.ts';
 import {
-  hasNoEffect,
   HEADER_BYTES,
   measureMessage,
   readErrorCode,
   readName,
+  readTag,
   readText,
   readType,
   skipDataRows,
@@ -128,7 +128,7 @@ class PostgresDecoder implements CallDecoder {
       case '1':
         return session.onParseComplete();
       case 'C':
-        return session.onCommandComplete(hasNoEffect(bytes, start, end));
+        return session.onCommandComplete(readTag(bytes, start, end));
       case 'I':
         return session.onCommandComplete();
       case 's':
@@ -139,6 +139,8 @@ class PostgresDecoder implements CallDecoder {
         return session.onReadyForQuery(readType(bytes, start) !== 'I');
       case 'G':
         return session.onCopyIn();
+      case 'H':
+        return session.onCopyOut();
       case 'W':
         throw new StopReading('no-calls');
       case 'S': {
@@ -148,7 +150,7 @@ class PostgresDecoder implements CallDecoder {
       }
       default:
         // Descriptions, notices, confirmations and the messages of a login.
-        return expectReadable('2T3ntNARKHcVv'.includes(type));
+        return expectReadable('2T3ntNARKcVv'.includes(type));
     }
   }
 

@@ -2,12 +2,20 @@
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
 import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
-import { type CallLabel, type CallSink, expectReadable, MAX_PENDING_CALLS, type PendingCall } from '../wire-protocol.ts';
+import {
+  type Batch,
+  type CallLabel,
+  type CallSink,
+  expectReadable,
+  MAX_PENDING_CALLS,
+  type PendingCall,
+} from '../wire-protocol.ts';
 
 export const LABELS: SqlLabels = new SqlLabels('postgresql');
 
 const MAX_PORTALS = 1_000;
 const BEGINS = /^(?:begin|start transaction)\b/i;
+const COUNTING_TAG = /^(INSERT \d+|UPDATE|DELETE|MERGE|COPY) (\d{1,15})$/;
 const ENDS = /^(?:commit|end|rollback|abort)\b(?!.* to )/i;
 
 /** A statement with its parameters. It is one call, however many Execute messages fetch its rows. */
@@ -43,6 +51,8 @@ export class PostgresSession {
   /** After an error, the server ignores all requests up to the next Sync. */
   #isSkipping = false;
   #executes = 0;
+  /** The value of `rows` when a COPY TO began. */
+  #rowsBeforeCopy: number | undefined;
 
   constructor(sink: CallSink) {
     this.#sink = sink;
@@ -68,6 +78,7 @@ export class PostgresSession {
     const portal: Portal = this.#portals.get(name) ?? { label: LABELS.unknown, call: undefined, state: 'bound' };
     const call = (portal.call ??= this.#sink.begin(portal.label, 0));
     call.requestBytes += this.#takeRequestBytes();
+    if (portal.state === 'suspended') this.#sink.resume?.(call);
     if (portal.state !== 'done') portal.state = 'running';
     this.#executes++;
     this.#enqueue({ type: 'execute', call, portal });
@@ -102,10 +113,10 @@ export class PostgresSession {
   }
 
   /** A simple query may have several statements, whose responses come together. It is one call, up to ReadyForQuery. */
-  onCommandComplete(hasNoEffect?: boolean): void {
+  onCommandComplete(tag = ''): void {
     const request = this.#pending.first;
     expectReadable(request?.type === 'execute' || request?.type === 'query');
-    request.call.hasNoEffect ||= hasNoEffect;
+    if (tag !== '') this.#readTag(request.call, tag);
     if (request.type === 'query') return;
     this.#pending.shift();
     if (request.portal.state !== 'done') this.#complete(request.call);
@@ -118,7 +129,7 @@ export class PostgresSession {
     if (request.portal.state === 'closing') return this.onCommandComplete();
     this.#pending.shift();
     request.portal.state = 'suspended';
-    this.#endTurn(request.call);
+    this.#endTurn(request.call, () => this.#listBatch());
   }
 
   /** The server ignores a Sync that was sent with COPY FROM STDIN. The caller sends another one after the data. */
@@ -126,7 +137,12 @@ export class PostgresSession {
     if (this.#pending.length === 2 && this.#pending.last === SYNC) this.#pending.pop();
   }
 
+  onCopyOut(): void {
+    this.#rowsBeforeCopy = this.rows;
+  }
+
   onError(code: string): void {
+    this.#rowsBeforeCopy = undefined;
     const { first } = this.#pending;
     const running = this.#login ?? (first?.type === 'query' ? first.call : this.#committing);
     if (running !== undefined) return void (running.error = code);
@@ -173,18 +189,40 @@ export class PostgresSession {
 
   #complete(call: PendingCall): void {
     if (this.#pending.first === SYNC) return void (this.#committing = call);
-    this.#endTurn(call, this.#pending.length > 0);
-    // Only ReadyForQuery has the state of the transaction, and it comes after the whole batch.
     const { name, role } = call.label;
+    // JDBC sends BEGIN together with the first statement.
+    const isBatched = this.#pending.length > 0;
+    const isIdle = role === 'control' && !ENDS.test(name);
+    this.#endTurn(call, !isBatched ? undefined : isIdle ? 'no-work' : () => this.#listBatch());
+    // Only ReadyForQuery has the state of the transaction, and it comes after the whole batch.
     if (role === 'control' && (BEGINS.test(name) || ENDS.test(name))) this.#sink.setTransaction(BEGINS.test(name), call);
     this.#sink.report(call);
   }
 
-  #endTurn(call: PendingCall, isBatched = false): void {
+  /** The server sends its responses at a Sync, at the end of a simple query, and when its buffer is full. */
+  *#listBatch(): Generator<PendingCall> {
+    for (const request of this.#pending) {
+      if (request.type === 'sync') return;
+      if (request.type !== 'parse') yield request.call;
+      if (request.type === 'query') return;
+    }
+  }
+
+  #readTag(call: PendingCall, tag: string): void {
+    const [, verb, count] = COUNTING_TAG.exec(tag) ?? [];
+    if (tag === 'ROLLBACK' || (count === '0' && verb !== 'COPY')) call.hasNoEffect = true;
+    if (count === undefined) return;
+    // A header and the trailer of the binary format come in messages like those of rows.
+    if (this.#rowsBeforeCopy !== undefined) this.rows = this.#rowsBeforeCopy + Number(count);
+    else call.affectedRows = (call.affectedRows ?? 0) + Number(count);
+    this.#rowsBeforeCopy = undefined;
+  }
+
+  #endTurn(call: PendingCall, batch?: Batch): void {
     call.rows = (call.rows ?? 0) + this.rows;
     call.responseBytes += this.responseBytes;
     this.rows = this.responseBytes = 0;
-    this.#sink.endTurn(call, isBatched);
+    this.#sink.endTurn(call, batch);
   }
 
   #releaseSuspended(): void {

@@ -5,12 +5,14 @@ import { nameCommand } from '../../../../telemetry/literals.ts';
 import type { DatabaseProtocol } from '../database-protocol.ts';
 import { cacheByText } from '../text-cache.ts';
 import {
+  type Batch,
   type CallDecoder,
   type CallLabel,
   type CallSink,
   expectReadable,
   MAX_PENDING_CALLS,
   type PendingCall,
+  RESOLUTION_MS,
   StopReading,
 } from '../wire-protocol.ts';
 import { describeRedisCommand } from './command-traits.ts';
@@ -25,18 +27,37 @@ const BLOCKING = /^(?:B[LR]POP|BRPOPLPUSH|BLMOVE|B[LZ]MPOP|BZPOPM(?:IN|AX)|WAIT(
 /** BLOCK is among the first words of `XREADGROUP GROUP group consumer COUNT 1 NOACK BLOCK 0`. */
 const MAX_WORDS = 8;
 const HAS_OPTIONS = /^(?:xread|client)/i;
+const HAS_SCRIPT = /^eval(?:_ro)?$/i;
+/** The reply to these commands is a cursor or a key, with a list of the elements. */
+const HAS_INNER_LIST = /^(?:[HSZ]?SCAN|XAUTOCLAIM|B?[LZ]MPOP)$/;
+/** The reply to these commands is the number of elements that they have added or removed. */
+const COUNTS_CHANGES = /^(?:DEL|UNLINK|[HX]DEL|[LSZ]REM|ZREMRANGEBY\w+|SADD|XTRIM)$/;
+/** Redis runs these commands at once, even after MULTI. */
+const NEVER_QUEUED = /^(?:MULTI|EXEC|DISCARD|WATCH|RESET|QUIT)$/;
 
 interface Command {
   readonly label: CallLabel;
   readonly verb: string;
   readonly isSubscription: boolean;
+  /** Where the reply has its rows: in itself, in an inner list, or in a list for each stream. */
+  readonly rowsIn: 'reply' | 'list' | 'streams';
+  readonly countsChanges: boolean;
+}
+
+interface SentCommand {
+  readonly command: Command;
+  readonly call: PendingCall;
+  /** A subscription gets a confirmation for each of its `args`. */
+  args: number;
 }
 
 const describeCommand = cacheByText((name): Command => {
   const isSubscription = SUBSCRIPTION.test(name);
   const role = isSubscription || LOGIN.test(name) || CONTROL.test(name) ? 'control' : BLOCKING.test(name) ? 'wait' : undefined;
   const label: CallLabel = { protocol: 'redis', kind: 'statement', name, role, trace: undefined };
-  return { label, verb: name.replace(/ .*/, ''), isSubscription };
+  const verb = name.replace(/ .*/, '');
+  const rowsIn = verb.startsWith('XREAD') ? 'streams' : HAS_INNER_LIST.test(verb) ? 'list' : 'reply';
+  return { label, verb, isSubscription, rowsIn, countsChanges: COUNTS_CHANGES.test(verb) };
 });
 
 export const redis: DatabaseProtocol = {
@@ -50,19 +71,31 @@ export const redis: DatabaseProtocol = {
 
 class RedisDecoder implements CallDecoder {
   readonly #sink: CallSink;
-  /** A subscription gets a confirmation for each of its `args`. */
-  readonly #pending = new RingQueue<{ readonly command: Command; readonly call: PendingCall; args: number }>();
+  readonly #pending = new RingQueue<SentCommand>();
+  /** The commands since MULTI, whose results come in the reply to EXEC. Undefined outside a transaction. */
+  #queued: SentCommand[] | undefined;
+  /** The header of the reply to EXEC, while its elements are read. */
+  #execution: { readonly reply: RespValue; results: number } | undefined;
+  #lastEndMs = 0;
   /** The kinds of channels with subscriptions in RESP2, where a message looks like a reply. Redis counts them apart. */
   readonly #subscribed = new Set<'sharded' | 'plain'>();
   #isReady = false;
   readonly #requests = new RespParser({
     takesInline: true,
     wantsWord: ({ words }) => words.length < 2 || (words.length < MAX_WORDS && HAS_OPTIONS.test(words[0] as string)),
+    wantsDigest: ({ words }) => words.length === 1 && HAS_SCRIPT.test(words[0] as string),
     onValue: (value) => this.#onCommand(value),
   });
   readonly #responses = new RespParser({
     takesInline: false,
-    wantsWord: (value) => value.words.length < 3 && (isError(value) || this.#mayBePush(value)),
+    wantsWord: (value) => value.words.length < 3 && (isError(value) || this.#mayBePush(value) || this.#isCount(value)),
+    splitsArray: () =>
+      this.#execution === undefined && this.#queued !== undefined && this.#pending.first?.command.verb === 'EXEC',
+    listDepth: ({ type }) => {
+      const rowsIn = this.#findAnswered()?.command.rowsIn;
+      // RESP3 has a map of the streams, and RESP2 an array of pairs.
+      return rowsIn === 'streams' ? (type === '%' ? 1 : 2) : Number(rowsIn === 'list');
+    },
     onValue: (value) => this.#onReply(value),
   });
 
@@ -80,7 +113,7 @@ class RedisDecoder implements CallDecoder {
 
   close(): PendingCall[] {
     // Clients often close the connection without waiting for the reply to QUIT.
-    return [...this.#pending].filter(({ command }) => command.verb !== 'QUIT').map(({ call }) => call);
+    return [...(this.#queued ?? []), ...this.#pending].filter(({ command }) => command.verb !== 'QUIT').map(({ call }) => call);
   }
 
   #onCommand({ words, elements, bytes }: RespValue): void {
@@ -101,11 +134,31 @@ class RedisDecoder implements CallDecoder {
     return type === '>' || (type === '*' && (this.#subscribed.size > 0 || this.#pending.first?.command.isSubscription === true));
   }
 
+  /** Returns the command whose result comes now. */
+  #findAnswered(): SentCommand | undefined {
+    return this.#execution === undefined ? this.#pending.first : this.#queued?.[this.#execution.results];
+  }
+
+  #isCount({ type }: RespValue): boolean {
+    return type === ':' && this.#findAnswered()?.command.countsChanges === true;
+  }
+
   #onReply(reply: RespValue): void {
+    const isExec = reply.type === '*' && this.#queued !== undefined && this.#pending.first?.command.verb === 'EXEC';
+    if (this.#execution !== undefined) return this.#onQueuedResult(this.#execution, reply);
+    if (isExec && reply.elements > 0) return void (this.#execution = { reply, results: 0 });
     if (!this.#mayBePush(reply)) return this.#complete(reply);
     const kind = reply.words[0] ?? '';
     if (SUBSCRIPTION.test(kind)) this.#onConfirmation(kind.toUpperCase(), reply);
     else if (reply.type === '*' && !kind.endsWith('message')) this.#complete(reply);
+  }
+
+  #onQueuedResult(execution: { readonly reply: RespValue; results: number }, result: RespValue): void {
+    const queued = this.#findAnswered();
+    if (queued !== undefined) readResult(queued, result);
+    if (++execution.results < execution.reply.elements) return;
+    this.#execution = undefined;
+    this.#complete(execution.reply);
   }
 
   #onConfirmation(verb: string, reply: RespValue): void {
@@ -123,16 +176,59 @@ class RedisDecoder implements CallDecoder {
       call,
       command: { verb },
     } = request;
-    call.responseBytes = reply.bytes;
-    if (isError(reply)) call.error = /^[A-Z]{2,20}(?= |$)/.exec(reply.words[0] ?? '')?.[0] ?? 'ERR';
-    else call.rows = reply.type === '+' ? 0 : reply.elements;
+    readResult(request, reply);
+    const isQueued = this.#queued !== undefined && call.error === undefined && !NEVER_QUEUED.test(verb);
     if (verb === 'EXEC') call.hasNoEffect = call.rows === 0;
-    this.#sink.endTurn(call, verb === 'MULTI' && this.#pending.length > 0);
-    if (verb === 'MULTI' && call.error === undefined) this.#sink.setTransaction(true, call);
-    if (verb === 'EXEC' || verb === 'DISCARD' || verb === 'RESET') this.#sink.setTransaction(false, call);
+    this.#sink.endTurn(call, this.#describeBatch(call, isQueued || (call.label.role === 'control' && verb !== 'EXEC')));
+    this.#lastEndMs = call.endMs ?? 0;
+    if (isQueued) return expectReadable((this.#queued?.push(request) ?? 0) < MAX_PENDING_CALLS);
+    if (verb === 'MULTI' && call.error === undefined) {
+      this.#queued = [];
+      this.#sink.setTransaction(true, call);
+    }
+    if (verb === 'EXEC' || verb === 'DISCARD' || verb === 'RESET') this.#endTransaction(call, verb === 'EXEC');
     if (verb === 'RESET') this.#subscribed.clear();
     this.#sink.report(call);
   }
+
+  /** EXEC keeps the time of its commands, because Redis runs them all before it replies. A single command gets that time. */
+  #endTransaction(end: PendingCall, isExec: boolean): void {
+    const queued = (this.#queued ?? []).map(({ call }) => call);
+    const [only] = queued;
+    if (isExec && only !== undefined && queued.length === 1 && end.rows === 1 && end.endMs !== undefined) {
+      Object.assign(only, { startMs: end.startMs, endMs: end.endMs, queuedMs: end.queuedMs });
+      Object.assign(end, { startMs: end.endMs, queuedMs: end.queuedMs + end.endMs - end.startMs });
+    }
+    this.#queued = undefined;
+    for (const call of queued) this.#sink.report(call);
+    this.#sink.setTransaction(false, end);
+  }
+
+  #describeBatch(call: PendingCall, isIdle: boolean): Batch | undefined {
+    const next = this.#pending.first;
+    if (next === undefined || call.label.role === 'wait') return undefined;
+    const readUntilMs = Math.max(call.startMs, this.#lastEndMs) + RESOLUTION_MS;
+    if (next.call.startMs > readUntilMs || next.command.label.role === 'wait') return undefined;
+    return isIdle ? 'no-work' : () => this.#listBatch(readUntilMs);
+  }
+
+  /** Redis runs all commands that it has read at once, and then replies. It replies earlier if one of them blocks. */
+  *#listBatch(readUntilMs: number): Generator<PendingCall> {
+    for (const { call } of this.#pending) {
+      if (call.startMs > readUntilMs || call.label.role === 'wait') return;
+      yield call;
+    }
+  }
+}
+
+function readResult({ command, call }: SentCommand, reply: RespValue): void {
+  call.responseBytes += reply.bytes;
+  if (isError(reply)) {
+    call.error = /^[A-Z]{2,20}(?= |$)/.exec(reply.words[0] ?? '')?.[0] ?? 'ERR';
+    call.rows = undefined;
+  } else call.rows = reply.type === '+' ? 0 : command.rowsIn === 'reply' ? reply.elements : reply.listed;
+  if (command.countsChanges && reply.type === ':' && /^\d{1,15}$/.test(reply.words[0] ?? ''))
+    call.affectedRows = Number(reply.words[0]);
 }
 
 function isError({ type }: RespValue): boolean {

@@ -1,5 +1,6 @@
 // Finds the values of RESP2 and RESP3 in a stream. Source: "Redis serialization protocol specification".
 
+import { createHash, type Hash } from 'node:crypto';
 import { expectReadable } from '../wire-protocol.ts';
 
 /** Only the start of a string or a line is read. */
@@ -14,6 +15,8 @@ export interface RespValue {
   type: string;
   /** The elements of an aggregate, or the pairs of a map. 0 for null, and 1 for any other value. */
   elements: number;
+  /** The elements of the aggregates at `RespListener.listDepth`. */
+  listed: number;
   bytes: number;
   /** The first strings and numbers, as far as they were wanted. */
   readonly words: string[];
@@ -23,6 +26,12 @@ export interface RespListener {
   /** Whether a value that is no array is a command in one line, as people type it. */
   readonly takesInline: boolean;
   wantsWord(value: RespValue): boolean;
+  /** Whether the string that comes next is wanted as its SHA-1, whatever its length. */
+  wantsDigest?(value: RespValue): boolean;
+  /** Whether this outermost array ends with its header, so that each of its elements is a value of its own. */
+  splitsArray?(): boolean;
+  /** Returns the depth of the aggregates whose elements `listed` counts, or 0 for none. 1 is directly within the outermost one. */
+  listDepth?(value: RespValue): number;
   onValue(value: RespValue): void;
 }
 
@@ -34,6 +43,10 @@ export class RespParser {
   /** Bytes that remain of a bulk string, with its line end. */
   #bulkBytes = 0;
   #word: string | undefined;
+  #hash: Hash | undefined;
+  #listDepth = 0;
+  /** For each open aggregate above `#listDepth`, the value of `#missingItems` at its end. */
+  readonly #ends: number[] = [];
   #partialLine: Buffer | undefined;
 
   constructor(listener: RespListener) {
@@ -73,12 +86,13 @@ export class RespParser {
 
   #readBulk(bytes: Buffer, start: number): number {
     const end = Math.min(bytes.length, start + this.#bulkBytes);
-    if (this.#word !== undefined)
+    if (this.#hash !== undefined) this.#hash.update(bytes.subarray(start, start + Math.max(0, this.#bulkBytes - 2)));
+    else if (this.#word !== undefined)
       this.#word += bytes.toString('latin1', start, start + Math.min(this.#bulkBytes - 2, MAX_WORD_BYTES - this.#word.length));
     this.#bulkBytes -= end - start;
     if (this.#bulkBytes > 0) return end;
     expectReadable(bytes[end - 1] === LINE_FEED);
-    if (this.#word !== undefined) this.#value.words.push(this.#word);
+    if (this.#word !== undefined) this.#value.words.push(this.#hash?.digest('hex') ?? this.#word);
     return end;
   }
 
@@ -106,8 +120,23 @@ export class RespParser {
       value.elements = value.words.push(...(bytes.toString('latin1', start, end).match(/\S+/g) ?? []));
       return;
     }
+    const missingAfter = this.#missingItems;
     const elements = this.#readItem(type, bytes, start + 1, end);
     if (isOutermost) value.elements = elements;
+    if (this.#missingItems === missingAfter || type === '|') return;
+    if (isOutermost && type === '*' && this.#listener.splitsArray?.() === true) this.#missingItems = 0;
+    else if (isOutermost) this.#listDepth = this.#listener.listDepth?.(value) ?? 0;
+    if (isOutermost) this.#ends.length = 0;
+    if (this.#listDepth > 0) this.#countListed(elements, missingAfter);
+  }
+
+  /** Call this when an aggregate begins. @param missingAfter the items that the value lacks beyond this aggregate */
+  #countListed(elements: number, missingAfter: number): void {
+    const ends = this.#ends;
+    while ((ends.at(-1) ?? -1) > missingAfter) ends.pop();
+    if (ends.length > this.#listDepth) return;
+    if (ends.length === this.#listDepth) this.#value.listed += elements;
+    ends.push(missingAfter);
   }
 
   /** Returns the item's number of elements. */
@@ -119,6 +148,8 @@ export class RespParser {
         if (bytes[start] === MINUS) return 0;
         this.#bulkBytes = readLength(bytes, start, end) + 2;
         this.#word = this.#listener.wantsWord(this.#value) ? '' : undefined;
+        this.#hash =
+          this.#word !== undefined && this.#listener.wantsDigest?.(this.#value) === true ? createHash('sha1') : undefined;
         return 1;
       case '*':
       case '~':
@@ -138,7 +169,7 @@ export class RespParser {
 }
 
 function newValue(): RespValue {
-  return { type: '', elements: 0, bytes: 0, words: [] };
+  return { type: '', elements: 0, listed: 0, bytes: 0, words: [] };
 }
 
 function readLength(bytes: Buffer, start: number, end: number): number {

@@ -91,6 +91,7 @@ export class CallTally {
     totals.minMs = Math.min(totals.minMs, durationMs);
     totals.maxMs = Math.max(totals.maxMs, durationMs);
     if (call.rows !== undefined) totals.rows = (totals.rows ?? 0) + call.rows;
+    if (call.affectedRows !== undefined) totals.affectedRows = (totals.affectedRows ?? 0) + call.affectedRows;
     totals.requestBytes += call.requestBytes;
     totals.responseBytes += call.responseBytes;
     if (!this.#packer.add(call, endMs, totals, number)) this.#truncatedFromMs ??= endMs;
@@ -137,6 +138,7 @@ export class CallTally {
       minMs: Infinity,
       maxMs: 0,
       rows: undefined,
+      affectedRows: undefined,
       requestBytes: 0,
       responseBytes: 0,
     };
@@ -169,7 +171,8 @@ export class CallTally {
 
 function addTotals(sums: Totals, more: CallTotals): void {
   for (const field of ['calls', 'errors', 'totalMs', 'requestBytes', 'responseBytes'] as const) sums[field] += more[field];
-  if (more.rows !== undefined) sums.rows = (sums.rows ?? 0) + more.rows;
+  for (const field of ['rows', 'affectedRows'] as const)
+    if (more[field] !== undefined) sums[field] = (sums[field] ?? 0) + more[field];
   sums.minMs = Math.min(sums.minMs, more.minMs);
   sums.maxMs = Math.max(sums.maxMs, more.maxMs);
 }

@@ -9,7 +9,7 @@ import { Random } from '../../../../runtime/random.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { LinkTable } from '../../link-table.ts';
-import { pg, resp } from '../../protocols/testing/messages.ts';
+import { pg, resp, type RoundTrip } from '../../protocols/testing/messages.ts';
 import { play } from '../../protocols/testing/transcripts.ts';
 import { CLIENT } from '../../rule.ts';
 import { CallObserver } from './call-observer.ts';
@@ -94,7 +94,19 @@ test('totals stay exact beyond the limits on names and single calls', () => {
   const queries = Array.from({ length: MAX_SINGLE_CALLS + 7 }, (_, at) => pg.query(`TABLE t${Math.min(at, MAX_NAMES + 9)}`));
   const { totals, calls, truncatedFromMs } = play([pg.login, [queries.join(''), pg.ready().repeat(queries.length)]]);
   expect([totals.length, calls.length, truncatedFromMs]).toEqual([MAX_NAMES + 1, MAX_SINGLE_CALLS, 15]);
-  expect(totals.at(-1)).toMatchObject({ name: '(other)', calls: queries.length - MAX_NAMES });
+  expect(sum(totals, (each) => each.calls)).toBe(queries.length);
+  expect(calls.filter(({ name }) => name === '(other)').length).toBeGreaterThan(0);
+});
+
+test('the slowest statement keeps its name among thousands', () => {
+  const quick = (from: number): RoundTrip => [
+    Array.from({ length: 3 * MAX_NAMES }, (_, at) => pg.query(`TABLE t${from + at}`)).join(''),
+    pg.ready().repeat(3 * MAX_NAMES),
+  ];
+  const { totals, calls } = play([pg.login, quick(0), [pg.query('TABLE slow'), ''], ['', pg.ready()], quick(10_000)]);
+  expect(totals).toHaveLength(MAX_NAMES + 1);
+  expect(totals.find(({ name }) => name === 'TABLE slow')).toMatchObject({ calls: 1, maxMs: 15 });
+  expect(calls[3 * MAX_NAMES]?.name).toBe('TABLE slow');
 });
 
 test('calls from machines with other clocks are on the clock of the run', async () => {

@@ -3,6 +3,7 @@
 
 import { detectProtocol, type FirstBytes } from '../../protocols/detector.ts';
 import {
+  type Batch,
   type CallDecoder,
   type CallLabel,
   type CallSink,
@@ -13,6 +14,8 @@ import {
   type UnreadReason,
 } from '../../protocols/wire-protocol.ts';
 import type { CallTally, TalliedConnection } from './call-tally.ts';
+import { OpenCursors } from './open-cursors.ts';
+import { TurnTimes } from './turn-times.ts';
 
 const REMEDIES: Readonly<Record<UnreadReason, string>> = {
   tls: 'Connect without TLS in the test, or let the caller send OpenTelemetry spans.',
@@ -33,14 +36,16 @@ export class ConnectionCalls implements CallSink {
   /** Whether those bytes are a response. */
   #isResponse = false;
   #nowMs: number;
-  #lastEndMs: number;
+  readonly #times: TurnTimes;
+  readonly #cursors = new OpenCursors((call) => this.#tally.addCall(this.#connection, call, call.endMs ?? this.#nowMs));
   #transactions = 0;
   #transaction: number | undefined;
 
   constructor(tally: CallTally, connection: TalliedConnection) {
     this.#tally = tally;
     this.#connection = connection;
-    this.#nowMs = this.#lastEndMs = connection.openedMs;
+    this.#nowMs = connection.openedMs;
+    this.#times = new TurnTimes(connection.openedMs);
   }
 
   /** Never throws. Even a bug in a decoder must not end the process that carries the traffic. */
@@ -62,6 +67,7 @@ export class ConnectionCalls implements CallSink {
       if (reason === 'no-calls') this.isReading = false;
       else this.#beginUnread(reason, remedy);
       this.#stop();
+      this.#cursors.close();
     }
   }
 
@@ -73,38 +79,46 @@ export class ConnectionCalls implements CallSink {
     for (const call of this.#stop()) {
       call.error ??= 'closed';
       call.transaction ??= this.#transaction;
-      this.#tally.addCall(this.#connection, call, atMs);
+      call.endMs = call.endMs === undefined ? atMs : call.endMs + atMs - (call.resumedMs ?? atMs);
+      this.report(call);
     }
+    this.#cursors.close();
     this.#tally.close(this.#connection);
   }
 
   ready(when: 'now' | 'earlier'): void {
-    if (when === 'now') this.#lastEndMs = this.#nowMs;
-    this.#tally.addReady(this.#connection, this.#lastEndMs);
+    if (when === 'now') this.#times.lastEndMs = this.#nowMs;
+    this.#tally.addReady(this.#connection, this.#times.lastEndMs);
   }
 
   begin(label: CallLabel, requestBytes: number): PendingCall {
     return createPendingCall(label, requestBytes, this.#nowMs);
   }
 
-  endTurn(call: PendingCall, isBatched = false): void {
-    if (call.endMs === undefined && call.startMs < this.#lastEndMs) {
-      call.queuedMs = this.#lastEndMs - call.startMs;
-      call.startMs = this.#lastEndMs;
-    }
-    // JDBC sends BEGIN together with the first statement. The time until both responses come is that of the statement.
-    call.endMs = this.#lastEndMs = isBatched && call.label.role === 'control' ? call.startMs : this.#nowMs;
+  endTurn(call: PendingCall, batch?: Batch): void {
+    const whole = this.#times.end(call, this.#nowMs, batch);
+    if (whole !== undefined) this.report({ ...whole, transaction: this.#transaction });
     call.transaction ??= this.#transaction;
+  }
+
+  resume(call: PendingCall): void {
+    call.resumedMs ??= this.#nowMs;
+  }
+
+  closeCursor(id: string): void {
+    this.#cursors.close(id);
   }
 
   setTransaction(isOpen: boolean, call?: PendingCall): void {
     if (isOpen) this.#transaction ??= ++this.#transactions;
     if (call !== undefined) call.transaction ??= this.#transaction;
-    if (!isOpen) this.#transaction = undefined;
+    if (isOpen) return;
+    this.#transaction = undefined;
+    this.#cursors.endTransaction();
   }
 
   report(call: PendingCall): void {
-    this.#tally.addCall(this.#connection, call, call.endMs ?? this.#nowMs);
+    this.#cursors.add(call, this.#transaction !== undefined);
   }
 
   #detect(sender: Sender, bytes: Buffer): void {

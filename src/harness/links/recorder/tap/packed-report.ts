@@ -20,6 +20,7 @@ const COLUMN = {
   transaction: 8,
   error: 9,
   trace: 10,
+  affectedRows: 11,
 };
 const COLUMNS = Object.keys(COLUMN).length;
 const ABSENT = -1;
@@ -48,6 +49,7 @@ export class CallPacker {
     rows[at + COLUMN.endMs] = endMs;
     rows[at + COLUMN.queuedMs] = call.queuedMs;
     rows[at + COLUMN.rows] = call.rows ?? ABSENT;
+    rows[at + COLUMN.affectedRows] = call.affectedRows ?? ABSENT;
     rows[at + COLUMN.requestBytes] = call.requestBytes;
     rows[at + COLUMN.responseBytes] = call.responseBytes;
     rows[at + COLUMN.connection] = connection;
@@ -94,6 +96,7 @@ export function unpackReport(packed: PackedReport, offsetMs: number): CallReport
       queuedMs: read(COLUMN.queuedMs) || undefined,
       error: text(COLUMN.error),
       rows: optional(COLUMN.rows),
+      affectedRows: optional(COLUMN.affectedRows),
       requestBytes: read(COLUMN.requestBytes),
       responseBytes: read(COLUMN.responseBytes),
       connection: read(COLUMN.connection),
