@@ -29,7 +29,7 @@ public class Client {
     var address = "://127.0.0.1:" + args[1];
     switch (args[0]) {
       case "pgjdbc" -> useJdbc("jdbc:postgresql" + address + "/postgres?user=postgres");
-      case "connector-j" -> useJdbc("jdbc:mysql" + address + "/shop?user=root");
+      case "connector-j" -> useJdbc("jdbc:mysql" + address + "/shop?user=root" + (isShell ? "" : "&useCursorFetch=true"));
       case "mariadb-java" -> useJdbc("jdbc:mariadb" + address + "/shop?user=root&useServerPrepStmts=true");
       default -> useJedis("redis" + address);
     }

@@ -20,7 +20,7 @@ const CALLERS: Listing = {
   'only the request knows its own secrets': 'workloads/http/answer',
   'the text is cut or split before its exit': `runtime/plain-text check/output/stored-pictures observe/profiles/call-tree
     gate/trees/packages/provide-packages inputs/openapi/trial/openapi-trial scenario/hooks systems/packaging/build-image
-    systems/kinds/compose/setup-commands workloads/clients/event-stream`,
+    systems/kinds/compose/setup-commands workloads/clients/event-stream telemetry/statement-names`,
   'the text is an id, which is matched or grouped as it is shown': `gate/lists/listed-ids benchmarks/formats/figures
     run/observers/links/link-results
     observe/calls/call-totals observe/calls/route-calls observe/logs/log-patterns observe/otlp/member-signals`,
@@ -53,7 +53,7 @@ const WRITERS: Listing = {
 };
 
 const KEPT_FIELDS: Listing = {
-  'ids, and names from the scenario or the system': `* added after before benchmark caller code count figure formerId from id load
+  'ids, and names from the scenario or the system': `* added after before benchmark caller code count figure formerId forwardedTo from id load
     member metric name node nodes operation operations part path peer profile removed route scenario service subject target
     threshold timed to type variables withMostCalls workload`,
   'paths and addresses':

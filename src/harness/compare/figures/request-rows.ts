@@ -109,6 +109,7 @@ function findCalls(
     calls: perRequest(sum(counted, (each) => each.calls)),
     byName: counted.map((each) => ({
       ...each,
+      forwardedTo: each.forwardedTo?.slice(),
       calls: perRequest(each.calls),
       rows: perRequest(each.rows ?? 0),
       affectedRows: each.affectedRows === undefined ? undefined : perRequest(each.affectedRows),

@@ -6,6 +6,7 @@ import { sum } from '../../../runtime/sum.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import { Background, TRAILING_MS, workEndMs } from './background.ts';
 import { type Call, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
+import { withoutForwarded } from './forwarded-calls.ts';
 
 /** A successful request that was alone, with its calls. */
 export interface SingleRequest extends SentRequest {
@@ -24,7 +25,7 @@ export function attributeCalls(traffic: Traffic, minRequests = MIN_REQUESTS): Si
   const background = new Background(traffic);
   return [...Map.groupBy(findSingleRequests(traffic), routeKey).values()]
     .filter((requests) => requests.length >= minRequests)
-    .map((requests) => withoutBackground(requests, background));
+    .map((requests) => withoutBackground(requests, background).map((each) => ({ ...each, calls: withoutForwarded(each.calls) })));
 }
 
 function findSingleRequests({ requests, calls, complete }: Traffic): SingleRequest[] {

@@ -8,7 +8,7 @@ import type { ThresholdTags } from '../../scenario/thresholds.ts';
 import type { Aggregation } from '../../options/threshold-expression.ts';
 import type { LinkGap } from '../../links/call-report.ts';
 import type { SingleRequest } from './attribution.ts';
-import { isCounted, routeKey, type SentRequest } from './call.ts';
+import { type Call, isCounted, routeKey, type SentRequest } from './call.ts';
 
 export const NO_LINKS =
   'no link reads calls in this run: it must start the service and its dependencies, and --read-calls must not be off';
@@ -28,7 +28,8 @@ export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdT
   if (counted === undefined) return { note: NO_LINKS };
   const isChosen = ({ load, operation }: SentRequest): boolean =>
     (tags.load ?? load) === load && (tags.operation ?? operation) === operation;
-  const isCalled = ({ to }: { readonly to: string }): boolean => (tags.member ?? to) === to;
+  const isCalled = ({ to, forwardedTo = [] }: Pick<Call, 'to' | 'forwardedTo'>): boolean =>
+    [to, ...forwardedTo].includes(tags.member ?? to);
   const dependencies = counted.dependencies.filter(isCalled);
   if (dependencies.length === 0) {
     const called = [...new Set(counted.dependencies.map(({ to }) => to))].join(', ');

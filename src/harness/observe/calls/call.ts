@@ -2,9 +2,10 @@
 
 import type { Interval } from '../../../runtime/intervals.ts';
 import type { ObservedCall, UnreadTraffic } from '../../links/call-report.ts';
+import type { ForwardedCall } from './forwarded-calls.ts';
 
 /** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
-export interface Call extends Interval, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {
+export interface Call extends Interval, ForwardedCall, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {
   readonly kind: ObservedCall['kind'] | 'connect';
   /** The calling member. */
   readonly member: string;

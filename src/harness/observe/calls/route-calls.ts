@@ -4,11 +4,14 @@ import { known } from '../../../runtime/assert.ts';
 import { lengthOf, quantileOf } from '../../../runtime/intervals.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { WholeStatements } from '../../../telemetry/statement-names.ts';
 import { callKey, type PerRequest, type RouteCalls } from '../../result/parts/calls.ts';
 import type { SingleRequest } from './attribution.ts';
 import { type Call, isCounted } from './call.ts';
 
 const MAX_NAMES = 100;
+/** Routes repeat the statements that they share. Beyond this size of a route's names, further ones are shortened. */
+const MAX_NAME_CHARACTERS = 50_000;
 const MAX_EXAMPLE_CALLS = 200;
 
 /** Returns the request with the median duration. */
@@ -28,6 +31,7 @@ export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
   });
   const omitted = example.calls.filter(isOnConnection).length - Math.min(shown.length, MAX_EXAMPLE_CALLS);
   const responseBytes = requests.flatMap((each) => each.responseBytes ?? []);
+  const statements = new WholeStatements(MAX_NAME_CHARACTERS);
   return {
     load: example.load,
     name: hideSecrets(example.name),
@@ -36,6 +40,7 @@ export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
     calls: rangeOf(requests.map(({ calls }) => calls.filter(isCounted).length)),
     byName: names.map(([key, calls]) => {
       const { from, to, protocol, kind, name, role } = known(calls[0], 'a name has calls');
+      const forwardedTo = [...new Set(calls.flatMap((call) => call.forwardedTo ?? []))];
       const perRequest = (value: (call: Call) => number): PerRequest =>
         rangeOf(grouped.map((byKey) => sum(byKey.get(key) ?? [], value)));
       return {
@@ -43,10 +48,14 @@ export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
         to,
         protocol,
         kind,
-        name: hideSecrets(name),
+        name: statements.keep(hideSecrets(name)),
         ...(role !== undefined && { role }),
+        ...(forwardedTo.length > 0 && { forwardedTo }),
         calls: perRequest(() => 1),
         ...(calls.some(({ rows }) => rows !== undefined) && { rows: perRequest(({ rows = 0 }) => rows) }),
+        ...(calls.some(({ affectedRows }) => affectedRows !== undefined) && {
+          affectedRows: perRequest(({ affectedRows = 0 }) => affectedRows),
+        }),
         responseBytes: perRequest((call) => call.responseBytes),
       };
     }),

@@ -71,6 +71,10 @@ const routeCalls = z.strictObject({
       calls: perRequest,
       rows: perRequest.optional(),
       affectedRows: perRequest.optional(),
+      forwardedTo: z
+        .array(z.string())
+        .optional()
+        .describe('The services to which a proxy has passed the statement on. It is not listed again for them'),
       responseBytes: perRequest,
     }),
   ),

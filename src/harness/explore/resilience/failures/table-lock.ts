@@ -56,7 +56,12 @@ export const tableLock: Failure = {
       const same = details.statements?.filter((each) => each.name === shortName) ?? [];
       return same.length === 0 || same.some(({ tables }) => tables.includes(table));
     };
-    if (route === undefined || route.byName.filter(({ to, role }) => to === row.to && role === undefined).some(mayUse))
+    if (
+      route === undefined ||
+      route.byName
+        .filter(({ to, forwardedTo = [], role }) => [to, ...forwardedTo].includes(row.to) && role === undefined)
+        .some(mayUse)
+    )
       return undefined;
     return { name: table, evidence: `${plural(route.requests, 'single request')} ran no statement on the table \`${table}\`` };
   },
