@@ -23,6 +23,10 @@ test('the table, the condition and a lock stay beside many joins', () => {
   expect(shortenStatement(shortenStatement(whole), 100).slice(-9)).toBe(shortenStatement(whole).slice(-9));
 });
 
+test('keywords that never find their end are cut like any text', () => {
+  expect(shortenStatement('update select into x '.repeat(3_000))).toHaveLength(160);
+});
+
 test('different statements stay different, and a short one stays as it is', () => {
   const names = Array.from({ length: 12 }, (_, at) => shortenStatement(`SELECT ${COLUMNS}, c${at} FROM orders`));
   expect(new Set(names).size).toBe(12);

@@ -12,18 +12,16 @@ export const DIGEST_LENGTH = 8;
 const DIGEST = / #[\da-f]{8}$/;
 const LOCKING = / (?:for (?:no key |key )?(?:update|share)|lock in share mode)\b.{0,40}$/i;
 
-/**
- * The lists that tell least about a statement, in the order in which they are left out. Each pattern matches the statement's
- * outline, and its group is the list.
- */
+/** The lists that tell least about a statement, in the order in which they are left out. Each lies between its two patterns. */
 const LISTS = [
-  /(?:^| )select (.{20,}?) from /di,
-  /(?:^| )returning (.{20,})/di,
-  /(?:^| )into \S+ ?\((_{20,})\)/di,
-  /(?:^| )values ?\((_{20,})\)/di,
-  /(?:^| )update (?:.*? )?set (.{20,}?) (?:from|where) /di,
-  /^with (.{20,}?) (?:select|insert|update|delete) /di,
-];
+  [/\bselect /i, / from /i],
+  [/ returning /i, /;|$/],
+  [/\binto [^ (]{1,200} ?\(/i, /\)/],
+  [/ values ?\(/i, /\)/],
+  [/ set /i, / (?:from|where) /i],
+  [/^with /i, / (?:select|insert|update|delete) /i],
+] as const;
+const MIN_LIST_CHARACTERS = 20;
 const INNER_COLUMNS = /(?<=\( ?select )(?:(?!\bselect\b| from ).){20,}(?= from )/gi;
 
 /**
@@ -38,13 +36,19 @@ export function shortenStatement(name: string, width: number = SHOWN_CHARACTERS)
   const digest = DIGEST.exec(whole)?.[0] ?? ` #${createHash('sha256').update(whole).digest('hex').slice(0, DIGEST_LENGTH)}`;
   const room = width - digest.length;
   let text = whole.replace(DIGEST, '');
-  for (const list of LISTS) {
-    const [from, to] = (text.length > room ? list.exec(outline(text))?.indices?.[1] : undefined) ?? [];
-    if (from !== undefined) text = `${text.slice(0, from)}…${text.slice(to)}`;
-  }
+  for (const [before, after] of LISTS) if (text.length > room) text = omitList(text, before, after);
   if (text.length > room) text = text.replaceAll(INNER_COLUMNS, '…');
   // Copy the text, because a slice would keep the whole original in memory.
   return Buffer.from(cutClauses(text, room) + digest).toString();
+}
+
+function omitList(text: string, before: RegExp, after: RegExp): string {
+  const outer = outline(text);
+  const start = before.exec(outer);
+  if (start === null) return text;
+  const from = start.index + start[0].length;
+  const length = outer.slice(from).search(after);
+  return length < MIN_LIST_CHARACTERS ? text : `${text.slice(0, from)}…${text.slice(from + length)}`;
 }
 
 /** Cuts the part before the condition and the condition, so that each gets at least half of the room. */

@@ -3,7 +3,7 @@
 /** Only this much of a message is read. The rest is skipped by its length. */
 export const MAX_READ_BYTES = 16_000;
 /** The same for a message with a statement, whose values may take far more room than its name. */
-export const MAX_STATEMENT_BYTES: number = 256 << 10;
+export const MAX_STATEMENT_BYTES: number = 64 << 10;
 
 export interface Framing {
   /** Returns the size of the message at `start` with its header, or undefined if the header is not complete. */

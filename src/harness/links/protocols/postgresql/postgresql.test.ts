@@ -161,7 +161,7 @@ testTranscripts({
   'long statements and rows are skipped by their length': {
     trips: [
       login,
-      [query(`UPDATE t SET a = '${'secret'.repeat(50_000)}'`), rows(2, 'secret'.repeat(3_000)) + complete + ready()],
+      [query(`UPDATE t SET a = '${'secret'.repeat(12_000)}'`), rows(2, 'secret'.repeat(3_000)) + complete + ready()],
     ],
     calls: [{ name: 'UPDATE t SET a = ?', rows: 2 }],
   },
