@@ -10,7 +10,7 @@ import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { Survey } from '../survey/survey.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
-import { createSurvey } from './observers/links/create-survey.ts';
+import { createRunCalls, createSurvey } from './observers/links/create-survey.ts';
 import { RunMembers } from './observers/run-members.ts';
 import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
@@ -88,7 +88,9 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   }
 
   async function beginPass(): Promise<Survey> {
-    const survey = createSurvey({ ...launched, scenario, options, generators });
+    const run = { ...launched, scenario, options, generators };
+    // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
+    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true });
     await survey.warmUp();
     return survey;
   }

@@ -1,43 +1,49 @@
 // Shows the calls of the requests of `run --once`. Each request is sent once, so a timer's call cannot always be told from its own.
 
-import { sleep } from '../../runtime/clock.ts';
+import { wallOffsetMs } from '../../runtime/clock.ts';
 import { SingleRequests } from '../load/generators/single-requests.ts';
 import { attributeCalls } from '../observe/calls/attribution.ts';
 import { nameTraffic } from '../observe/calls/call-names.ts';
+import type { SentRequest } from '../observe/calls/call.ts';
 import { summariseRoute } from '../observe/calls/route-calls.ts';
-import { TrafficLog } from '../observe/calls/traffic-log.ts';
 import type { RouteCalls } from '../result/parts/calls.ts';
-import type { SurveyLinks, SurveyOptions } from './survey.ts';
+import { FINAL_IDLE_MS, Pacer } from './pacer.ts';
+import type { SurveyLinks } from './survey-links.ts';
+import { SurveyLog } from './survey-log.ts';
+import type { SurveyOptions } from './survey.ts';
 
 export class OnceCalls {
   readonly single: SingleRequests;
   readonly #links: SurveyLinks;
-  readonly #options: Pick<SurveyOptions, 'clock' | 'signal'>;
-  readonly #log: TrafficLog;
+  readonly #clock: SurveyOptions['clock'];
+  readonly #pacer: Pacer;
+  readonly #ended: SentRequest[] = [];
+  #log: SurveyLog | undefined;
 
-  constructor(links: SurveyLinks, options: Pick<SurveyOptions, 'clock' | 'signal'>) {
-    const { clock } = options;
-    [this.#links, this.#options] = [links, options];
-    this.#log = new TrafficLog({ serviceOf: links.serviceOf, originWallMs: 0, fromMs: clock.wallTime() });
+  constructor(links: SurveyLinks, { clock, signal }: Pick<SurveyOptions, 'clock' | 'signal'>) {
+    [this.#links, this.#clock, this.#pacer] = [links, clock, new Pacer(links, clock, signal)];
     this.single = new SingleRequests({
       clock,
-      onRequest: (each) => this.#log.addRequest(links.describeRequest(each)),
-      pace: () => sleep(clock, 50),
+      onRequest: (each) => this.#ended.push(links.describeRequest(each)),
+      pace: () => this.#pause(this.#pacer.planIdleMs(0)),
     });
   }
 
   async begin(): Promise<void> {
-    const { clock } = this.#options;
     await this.#links.read();
-    this.single.begin(clock.now() - clock.wallTime());
+    this.#log = new SurveyLog(this.#links.serviceOf, this.#clock.wallTime());
+    this.single.begin(-wallOffsetMs(this.#clock));
   }
 
   async finish(): Promise<RouteCalls[]> {
-    const { clock, signal } = this.#options;
     this.single.end();
-    await sleep(clock, 300, signal).catch(() => {});
-    const report = await this.#links.read();
-    if (report !== undefined) this.#log.addReport(report, clock.wallTime());
-    return attributeCalls(nameTraffic(this.#log.traffic(), this.#links.routeNames), 1).map(summariseRoute);
+    await this.#pause(FINAL_IDLE_MS);
+    const traffic = this.#log && nameTraffic(this.#log.traffic(), this.#links.routeNames);
+    return traffic === undefined ? [] : attributeCalls(traffic, 1).map(summariseRoute);
+  }
+
+  async #pause(idleMs: number): Promise<void> {
+    const pause = await this.#pacer.pause(this.#ended.splice(0), idleMs).catch(() => undefined);
+    if (pause !== undefined) this.#log?.add(pause.requests, pause.reports, this.#clock.wallTime());
   }
 }

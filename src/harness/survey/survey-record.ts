@@ -1,72 +1,139 @@
-// Sums up a survey for run.json.
+// Sums up the routes of a survey for run.json.
 
-import { known } from '../../runtime/assert.ts';
 import { largestOf, lengthOf, quantileOf } from '../../runtime/intervals.ts';
+import { plural } from '../../runtime/numbers.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
-import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
-import { type Call, isCounted, routeKey } from '../observe/calls/call.ts';
-import type { RequestWithTraffic } from '../observe/calls/round-trips.ts';
-import { rangeOf } from '../observe/calls/route-calls.ts';
+import type { Edge } from '../links/call-report.ts';
+import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
+import { type Call, isCounted, routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { rangeOf, rangeWithDoubt } from '../observe/calls/route-calls.ts';
 import { callKey, linkName } from '../result/parts/calls.ts';
 import type { RouteFigures, SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
 import type { SurveyReading } from './survey.ts';
 
-export function recordSurvey(
-  reading: SurveyReading,
-  { durationMs, problem }: { readonly durationMs: number; readonly problem: string | undefined },
-): SurveyResult {
+export interface RouteState {
+  readonly route: SurveyedRoute;
+  /** Whether further rounds could settle the route. */
+  readonly needsMore: boolean;
+}
+
+const NEVER_SENT = 'the survey never sent it, although the load did';
+
+/** @param expected routes that are listed even if the survey has not sent them */
+export function recordRoutes(reading: SurveyReading, expected: readonly SentRequest[] = []): RouteState[] {
   const [sentOf, singleOf] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
-  const all = new Map([...reading.warmUp, ...reading.sent].map((request) => [routeKey(request), request]));
-  const routes = [...all].map(([key, { load, name }]): SurveyedRoute => {
+  const [inWarmUp, inLoad] = [new Set(reading.warmUp.map(routeKey)), new Set(expected.map(routeKey))];
+  const all = new Map([...reading.warmUp, ...reading.sent, ...expected].map((request) => [routeKey(request), request]));
+  return [...all].map(([key, { load, name }]): RouteState => {
     const [sent = [], single = []] = [sentOf.get(key), singleOf.get(key)];
     const failed = sent.filter(({ outcome }) => outcome !== 'ok');
     const last = failed.at(-1);
-    const hasFigures = single.length >= MIN_REQUESTS;
-    const open = problem ?? (hasFigures ? undefined : 'too few of its requests succeeded alone');
+    const figures = single.length < MIN_REQUESTS ? undefined : computeFigures(single, reading.links);
+    const doubt =
+      figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
+    const open = doubt ?? (figures && explainGap(reading));
+    const isHopeless = sent.length === 0 ? !inLoad.has(key) : sent.length >= MIN_REQUESTS && single.length === 0;
     return {
-      load,
-      name: hideSecrets(name),
-      sent: sent.length,
-      failed: failed.length,
-      ...(last !== undefined && { failure: String(last.status ?? last.code) }),
-      ...(hasFigures && { figures: computeFigures(single, reading) }),
-      ...(open !== undefined && { open }),
+      route: {
+        load,
+        name: hideSecrets(name),
+        sent: sent.length,
+        failed: failed.length,
+        ...(last !== undefined && {
+          failure: hideSecrets(String(last.status === undefined || last.status < 400 ? (last.code ?? last.status) : last.status)),
+        }),
+        ...(figures && { figures }),
+        ...(open !== undefined && { open: hideSecrets(open) }),
+      },
+      needsMore: doubt !== undefined && !isHopeless,
     };
   });
-  return { durationMs, rounds: reading.rounds, routes };
 }
 
-function computeFigures(requests: readonly RequestWithTraffic[], { links }: SurveyReading): RouteFigures {
-  const total = (value: (call: Call) => number) => rangeOf(requests.map(({ calls }) => sum(calls.filter(isCounted), value)));
+/** Adds the routes that only a later load has sent, so that the record does not look complete without them. */
+export function addMissedRoutes(record: SurveyResult, ofLoad: readonly SentRequest[]): SurveyResult {
+  const listed = new Set(record.routes.map(routeKey));
+  const missed = ofLoad
+    .map(({ load, name }) => ({ load, name: hideSecrets(name), sent: 0, failed: 0, open: NEVER_SENT }))
+    .filter((route) => !listed.has(routeKey(route)));
+  return { ...record, routes: [...record.routes, ...missed] };
+}
+
+function explainNoFigures(sent: readonly SentRequest[], failed: number, wasInWarmUp: boolean, reading: SurveyReading): string {
+  if (sent.length === 0) return wasInWarmUp ? 'it was sent only in the warm-up' : NEVER_SENT;
+  if (failed > 0 && sent.length - failed < MIN_REQUESTS) return `${failed} of ${plural(sent.length, 'request')} failed`;
+  if (sent.length < MIN_REQUESTS)
+    return `it was sent only ${sent.length === 1 ? 'once' : 'twice'} in ${plural(reading.rounds, 'round')}`;
+  return reading.isTruncated ? 'the system made more calls than a link keeps' : 'its requests overlapped with others';
+}
+
+function explainDoubt(requests: readonly SingleRequest[], { links }: SurveyReading): string | undefined {
+  const request = requests.find(isInDoubt);
+  if (request === undefined) return undefined;
+  const call = request.doubtful.find(isCounted);
+  if (call !== undefined) return `a timer or a job of ${call.from} may have made some of its calls to ${call.to}`;
+  const link = links.find((each) => request.unread.get(linkName(each))?.doubtful !== undefined);
+  return `some traffic from ${link?.from} to ${link?.to} cannot be read, and may be that of a heartbeat or a timer`;
+}
+
+/** A call to a service without links would not even show that the request reached it, so a gap concerns every route. */
+function explainGap({ gaps: [gap] }: SurveyReading): string | undefined {
+  return gap && `some calls were not seen, because ${gap.reason}`;
+}
+
+function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]): RouteFigures {
+  const total = (value: (call: Call) => number) => rangeWithDoubt(requests, ({ calls }) => sum(calls.filter(isCounted), value));
   const bytes = requests.flatMap(({ responseBytes }) => responseBytes ?? []);
   const repeats = requests.map(({ calls }) =>
     largestOf([...Map.groupBy(calls.filter(isCounted), callKey).values()].map(({ length }) => length)),
   );
+  const links = all.flatMap((link) => summariseLink(link, requests));
+  const cpuMs = summariseCpu(requests, links);
   return {
     timeMs: rangeOf(requests.map(lengthOf)),
+    ...(cpuMs && { cpuMs }),
     ...(bytes.length > 0 && { responseBytes: rangeOf(bytes) }),
     statements: total(({ kind }) => Number(kind === 'statement')),
     rows: total(({ rows = 0 }) => rows),
     calls: total(({ kind }) => Number(kind === 'call')),
     repeats: quantileOf(repeats, 0.5),
-    links: links.flatMap((link) => {
-      const name = linkName(link);
-      const own = requests.map(({ calls, unread }) => ({
-        calls: calls.filter((call) => linkName(call) === name),
-        unread: unread.get(name),
-      }));
-      if (own.every(({ calls, unread }) => calls.length === 0 && unread === undefined)) return [];
-      return [
-        {
-          ...known(link, 'a link'),
-          calls: rangeOf(own.map(({ calls, unread }) => calls.filter(isCounted).length + (unread?.roundTrips ?? 0))),
-          bytes: rangeOf(
-            own.map(({ calls, unread }) => sum(calls, (call) => call.requestBytes + call.responseBytes) + (unread?.bytes ?? 0)),
-          ),
-          ...(own.some(({ unread }) => unread !== undefined) && { unread: true as const }),
-        },
-      ];
-    }),
+    links,
   };
+}
+
+function summariseLink({ from, to }: Edge, all: readonly SingleRequest[]): RouteFigures['links'] {
+  const name = linkName({ from, to });
+  const callsOf = ({ calls }: SingleRequest): Call[] => calls.filter((call) => call.from === from && call.to === to);
+  // A doubtful call that does not count, such as a pool's PING, leaves the route exact, and so must not add a link.
+  const isUsed = (each: SingleRequest): boolean =>
+    callsOf(each).length > 0 || callsOf(includeDoubtful(each)).some(isCounted) || each.unread.has(name);
+  if (!all.some(isUsed)) return [];
+  const settled = all.filter(({ unread }) => unread.get(name)?.growsPool !== true);
+  const requests = settled.length >= MIN_REQUESTS ? settled : all;
+  return [
+    {
+      from,
+      to,
+      calls: rangeWithDoubt(
+        requests,
+        (each) => callsOf(each).filter(isCounted).length + (each.unread.get(name)?.roundTrips ?? 0),
+      ),
+      bytes: rangeWithDoubt(
+        requests,
+        (each) => sum(callsOf(each), (call) => call.requestBytes + call.responseBytes) + (each.unread.get(name)?.bytes ?? 0),
+      ),
+      ...(all.some(({ unread }) => unread.has(name)) && { unread: true as const }),
+    },
+  ];
+}
+
+/** Returns the median of each service that the route reached, and that could be read. */
+function summariseCpu(requests: readonly SingleRequest[], links: readonly Edge[]): RouteFigures['cpuMs'] {
+  const reached = new Set([...requests.flatMap(({ service }) => service ?? []), ...links.flatMap(({ from, to }) => [from, to])]);
+  const medians = [...reached].flatMap((service): [string, number][] => {
+    const times = requests.flatMap(({ cpuMs }) => cpuMs?.get(service) ?? []);
+    return times.length === 0 ? [] : [[service, quantileOf(times, 0.5)]];
+  });
+  return medians.length === 0 ? undefined : Object.fromEntries(medians);
 }

@@ -2,15 +2,23 @@
 
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { plural } from '../../runtime/numbers.ts';
+import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
-import type { SurveyResult } from '../result/parts/survey.ts';
-import { recordSurvey } from './survey-record.ts';
+import type { SentRequest } from '../observe/calls/call.ts';
+import type { SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
+import { recordRoutes, type RouteState } from './survey-record.ts';
 import type { Survey } from './survey.ts';
+
+/** Rounds are added while a route is open, up to the longest of these times: in all, for each route, and for slow routes. */
+const TIME_LIMIT = { ms: 4_500, perRouteMs: 375, timesResponses: 12 };
 
 export interface SurveyRoutesOptions {
   readonly clock: Clock;
   /** Called before each round. */
   readonly onProgress: (text: string) => void;
+  /** Routes that a load has sent already. The survey waits for those that a flow sends only at times. */
+  readonly expected?: readonly SentRequest[] | undefined;
 }
 
 export interface SurveyOutcome {
@@ -18,20 +26,58 @@ export interface SurveyOutcome {
   readonly notes: readonly string[];
 }
 
-/** Never rejects. If the survey fails, every route is open. */
-export async function surveyRoutes(survey: Survey, { clock, onProgress }: SurveyRoutesOptions): Promise<SurveyOutcome> {
+/** Plays rounds until the counts of every route repeat, or the time is up. Never rejects: if the survey fails, every route is open. */
+export async function surveyRoutes(
+  survey: Survey,
+  { clock, onProgress, expected = [] }: SurveyRoutesOptions,
+): Promise<SurveyOutcome> {
   const startMs = clock.now();
+  const elapsedMs = (): number => clock.now() - startMs;
+  const roundsMs: number[] = [];
+  let states: RouteState[] = [];
   let problem: string | undefined;
+  const evaluate = async (): Promise<void> => {
+    const reading = await survey.read();
+    const failure = reading.gaps.find(({ isFailure }) => isFailure);
+    problem ??= failure && failure.reason;
+    states = recordRoutes(reading, expected);
+  };
+  const play = async (detail: string): Promise<void> => {
+    onProgress(`surveying the routes, round ${roundsMs.length + 1}: ${detail}`);
+    const fromMs = clock.now();
+    await survey.playRound();
+    roundsMs.push(clock.now() - fromMs);
+  };
   try {
-    onProgress('surveying the routes: warm-up');
+    onProgress('surveying the routes, warm-up');
     await survey.warmUp();
-    for (let round = 1; round <= MIN_REQUESTS; round++) {
-      onProgress(`surveying the routes: round ${round}`);
-      await survey.playRound();
+    while (roundsMs.length < MIN_REQUESTS) await play(plural(survey.routeCount, 'route'));
+    await evaluate();
+    const responsesMs = sum(states, ({ route }) => route.figures?.timeMs.median ?? 0);
+    const limitMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
+    // The pauses of the rounds repeat after three.
+    while (elapsedMs() + (roundsMs.at(-3) ?? 0) < limitMs) {
+      const unsettled = states.filter(({ needsMore }) => needsMore).length;
+      if (unsettled === 0 || problem !== undefined) break;
+      await play(`${unsettled} of ${plural(states.length, 'route')} still open`);
+      await evaluate();
     }
   } catch (error) {
-    problem = `the survey did not finish: ${errorMessage(error)}`;
+    problem = errorMessage(error);
+    await evaluate();
   }
-  const record = recordSurvey(await survey.read(), { durationMs: clock.now() - startMs, problem });
-  return { record, notes: problem === undefined ? [] : [problem] };
+  const open = problem === undefined ? undefined : `the survey did not finish: ${problem}`;
+  const routes = states.map(({ route }) => (open === undefined ? route : { ...route, open }));
+  return {
+    record: { durationMs: elapsedMs(), rounds: roundsMs.length, routes, ...(problem !== undefined && { problem }) },
+    notes: open === undefined ? describeFailures(routes) : [open],
+  };
+}
+
+/** No statistic of the load has the survey's requests, so their failures would not show anywhere else. */
+function describeFailures(routes: readonly SurveyedRoute[]): string[] {
+  const [first, ...others] = routes.filter(({ failed }) => failed > 0);
+  if (first === undefined) return [];
+  const more = others.length === 0 ? '' : `, and so did requests of ${plural(others.length, 'other route')}`;
+  return [`${first.failed} of ${plural(first.sent, 'request')} of ${first.name} failed in the survey (${first.failure})${more}`];
 }

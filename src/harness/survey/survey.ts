@@ -1,40 +1,35 @@
 // Sends each route of a running system alone, round by round, and keeps what the links have seen meanwhile.
 
-import { type Clock, sleep } from '../../runtime/clock.ts';
-import { abortable } from '../../runtime/wait.ts';
+import { type Clock, wallOffsetMs } from '../../runtime/clock.ts';
+import { abortable, withTimeout } from '../../runtime/wait.ts';
+import type { Edge, LinkGap } from '../links/call-report.ts';
 import type { RouteNames } from '../links/route-names.ts';
-import type { CallReport, Edge, LinkGap } from '../links/call-report.ts';
-import type { EndedRequest } from '../load/generators/single-requests.ts';
 import type { SingleStep, StepOrder } from '../load/generators/single-rounds.ts';
-import { attributeCalls } from '../observe/calls/attribution.ts';
+import { attributeCalls, type SingleRequest } from '../observe/calls/attribution.ts';
 import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
-import { liesWithin, type SentRequest, type Traffic } from '../observe/calls/call.ts';
-import { attributeUnreadTraffic, type RequestWithTraffic } from '../observe/calls/round-trips.ts';
-import { TrafficLog } from '../observe/calls/traffic-log.ts';
+import { liesWithin, routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
 import { linkName } from '../result/parts/calls.ts';
+import { FINAL_IDLE_MS, Pacer } from './pacer.ts';
+import type { SurveyLinks } from './survey-links.ts';
+import { SurveyLog } from './survey-log.ts';
 
-const PAUSE_MS = 50;
-const IDLE_MS = 300;
+/** Time for the sender to end its round after an interrupt. */
+const CANCEL_MS = 1_000;
 
-/** The links of the surveyed system, and the names of its services and routes. */
-export interface SurveyLinks {
-  readonly routeNames: RouteNames;
-  readonly serviceOf: (member: string) => string;
-  /** False if no link reads calls. */
-  readonly hasLinks: boolean;
-  readonly unreadLinks: readonly UnreadLink[];
-  /** The calls that pass no link, or that links have stopped to report. */
-  readonly gaps: readonly LinkGap[];
-  /** Takes the links' report. Undefined if they have failed. Never rejects. */
-  read(): Promise<CallReport | undefined>;
-  describeRequest(request: EndedRequest): SentRequest;
+/** Sends the requests: see `SingleRounds`. */
+export interface SurveySender {
+  step(order: StepOrder): Promise<SingleStep>;
+  cancel(): void;
 }
 
 export interface SurveyOptions {
-  /** Carries out one step of `SingleRounds`. */
-  readonly step: (order: StepOrder) => Promise<SingleStep>;
+  readonly sender: SurveySender;
   readonly links: SurveyLinks;
+  /** Whether flows always pause as long as they say. Default: only if their requests fail otherwise. */
+  readonly keepsThinkTime?: boolean;
+  /** Returns a function that gives the CPU time of each service since then. Default: it is not measured. */
+  readonly startCpuMeter?: () => () => ReadonlyMap<string, number>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -42,12 +37,12 @@ export interface SurveyOptions {
 /** All times are wall times. */
 export interface SurveyReading {
   readonly rounds: number;
-  /** The requests of the round that does not count. */
+  /** The requests that do not count, because they warm the system up. */
   readonly warmUp: readonly SentRequest[];
   /** All later requests, also those that failed. */
   readonly sent: readonly SentRequest[];
   /** The successful requests whose calls are known. */
-  readonly single: readonly RequestWithTraffic[];
+  readonly single: readonly SingleRequest[];
   /** Whether some requests are missing from `single` because there were too many calls to keep. */
   readonly isTruncated: boolean;
   readonly hasLinks: boolean;
@@ -57,48 +52,65 @@ export interface SurveyReading {
   readonly gaps: readonly LinkGap[];
 }
 
+interface RoundSummary {
+  readonly failures: number;
+  readonly hasCutThinkTime: boolean;
+}
+
 export class Survey {
   readonly #options: SurveyOptions;
+  readonly #pacer: Pacer;
   /** The reading of the clock at the wall time 0. */
   readonly #originMs: number;
   readonly #warmUp: SentRequest[] = [];
-  #log: TrafficLog | undefined;
+  /** The requests that have ended since the last pause. */
+  #ended: SentRequest[] = [];
+  #log: SurveyLog | undefined;
   #rounds = 0;
+  #keepsThinkTime: boolean;
+  #hasIdled = false;
 
   constructor(options: SurveyOptions) {
-    const { clock } = options;
+    const { links, clock, signal, keepsThinkTime = false } = options;
     this.#options = options;
-    // A delay between the two readings would shift every request against its calls, so use the pair with the smallest delay.
-    this.#originMs = -Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
+    this.#pacer = new Pacer(links, clock, signal);
+    this.#originMs = -wallOffsetMs(clock);
+    this.#keepsThinkTime = keepsThinkTime;
   }
 
   get routeNames(): RouteNames {
     return this.#options.links.routeNames;
   }
 
-  /** Plays one round that does not count, because first requests open connections and fill caches. Rejects like `playRound`. */
+  /** The number of routes in the warm-up. */
+  get routeCount(): number {
+    return new Set(this.#warmUp.map(routeKey)).size;
+  }
+
+  /** Plays a round that does not count, because first requests open connections and fill caches. Rejects like `playRound`. */
   async warmUp(): Promise<void> {
     const { links, clock } = this.#options;
-    for (let isRoundOver = false; !isRoundOver;) isRoundOver = await this.#step((request) => this.#warmUp.push(request));
-    await links.read();
-    this.#log = new TrafficLog({ serviceOf: links.serviceOf, originWallMs: 0, fromMs: clock.wallTime(), keepsUnread: true });
+    const hurried = await this.#play();
+    if (hurried.failures > 0 && hurried.hasCutThinkTime) {
+      // The flow may need its think time, as when it waits for a job or keeps to a rate limit.
+      this.#keepsThinkTime = true;
+      this.#keepsThinkTime = (await this.#play()).failures < hurried.failures;
+    }
+    await this.#pacer.pause(this.#ended.splice(0), 0);
+    this.#log = new SurveyLog(links.serviceOf, clock.wallTime());
   }
 
   /** Runs each load once. @throws GeneratorError, or the signal's reason */
   async playRound(): Promise<void> {
-    const { clock, signal } = this.#options;
     this.#rounds++;
-    while (!(await this.#step((request) => this.#log?.addRequest(request)))) {
-      await sleep(clock, PAUSE_MS, signal);
-      await this.#readLinks();
-    }
+    await this.#play();
   }
 
-  /** Watches the idle system for a moment, and evaluates all rounds so far. */
+  /** Waits for the calls of the last request, and evaluates all rounds so far. Never rejects. */
   async read(): Promise<SurveyReading> {
-    const { clock, signal } = this.#options;
-    await sleep(clock, IDLE_MS, signal).catch(() => {});
-    await this.#readLinks();
+    const idleMs = this.#hasIdled ? 0 : FINAL_IDLE_MS + this.#pacer.longestShadowMs;
+    this.#hasIdled = true;
+    await this.#pause(idleMs).catch(() => {});
     const { hasLinks, unreadLinks, gaps } = this.#options.links;
     const traffic = this.traffic();
     const { requests, calls, unread = [], complete } = traffic;
@@ -106,7 +118,7 @@ export class Survey {
       rounds: this.#rounds,
       warmUp: this.#warmUp,
       sent: requests,
-      single: attributeUnreadTraffic(attributeCalls(traffic, 1).flat(), traffic, unread),
+      single: attributeCalls(traffic, 1).flat(),
       isTruncated: complete.length > 1 || requests.some((each) => !complete.some((time) => liesWithin(each, time))),
       hasLinks,
       links: [...new Map([...calls, ...unread].map(({ from, to }) => [linkName({ from, to }), { from, to }])).values()],
@@ -120,16 +132,48 @@ export class Survey {
     return nameTraffic(this.#log?.traffic() ?? { requests: [], calls: [], complete: [] }, this.routeNames);
   }
 
-  /** Resolves with whether the round is over. */
-  async #step(onRequest: (request: SentRequest) => unknown): Promise<boolean> {
-    const { step, links, signal } = this.#options;
-    const { requests, isRoundOver } = await abortable(step({ originMs: this.#originMs, keepsThinkTime: false }), signal);
-    for (const request of requests) onRequest(links.describeRequest(request));
-    return isRoundOver;
+  async #play(): Promise<RoundSummary> {
+    const { sender, clock, signal } = this.#options;
+    let summary: RoundSummary = { failures: 0, hasCutThinkTime: false };
+    let pending: Promise<SingleStep> | undefined;
+    this.#pacer.learn([]);
+    try {
+      // The first step only brings the first request to its turn. So does the step that begins a flow, which needs no second pause.
+      for (let needsPause = true, isFirst = true; ; isFirst = false) {
+        signal.throwIfAborted();
+        if (!isFirst && needsPause) await this.#pause(this.#pacer.planIdleMs(this.#rounds));
+        const step = await abortable((pending = this.#step()), signal);
+        needsPause = isFirst || step.requests.length > 0;
+        summary = {
+          failures: summary.failures + step.failures.length + step.requests.filter(({ outcome }) => outcome !== 'ok').length,
+          hasCutThinkTime: summary.hasCutThinkTime || step.hasCutThinkTime,
+        };
+        if (step.isRoundOver) return summary;
+      }
+    } catch (error) {
+      sender.cancel();
+      if (pending !== undefined) await withTimeout(clock, CANCEL_MS, pending, () => {}).catch(() => {});
+      throw error;
+    }
   }
 
-  async #readLinks(): Promise<void> {
-    const report = await this.#options.links.read();
-    if (report !== undefined) this.#log?.addReport(report, this.#options.clock.wallTime());
+  async #step(): Promise<SingleStep> {
+    const { sender, links, startCpuMeter } = this.#options;
+    const readCpu = this.#log && startCpuMeter?.();
+    const step = await sender.step({ originMs: this.#originMs, keepsThinkTime: this.#keepsThinkTime });
+    const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
+    const requests = step.requests.map((each): SentRequest => ({ ...links.describeRequest(each), cpuMs }));
+    if (requests.length > 0) this.#pacer.learn(requests);
+    if (this.#log === undefined) this.#warmUp.push(...requests);
+    this.#ended.push(...requests);
+    return step;
+  }
+
+  /** The warm-up has no pauses. */
+  async #pause(idleMs: number): Promise<void> {
+    if (this.#log === undefined) return;
+    const { requests, reports } = await this.#pacer.pause(this.#ended, idleMs);
+    this.#ended = [];
+    this.#log.add(requests, reports, this.#options.clock.wallTime());
   }
 }

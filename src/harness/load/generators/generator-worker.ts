@@ -205,6 +205,8 @@ class GeneratorHost {
         const players = { drivers: this.#drivers, started: this.#started, generators: this.#data.share.of, random: this.#random };
         return this.#post({ type: 'sent-single', step: await single.step(order, players) });
       }
+      case 'cancel-single':
+        return this.#single?.cancel();
       case 'stop':
         return this.#stop.abort(new Error('the load was stopped because the run is ending'));
       case 'take-spans':

@@ -253,6 +253,11 @@ export class Generators {
     return (await known(this.#threads[0], 'there is a generator').ask(message, 'sent-single')).step;
   }
 
+  /** Ends the round of single requests. */
+  cancelSingle(): void {
+    this.#threads[0]?.tell({ type: 'cancel-single' });
+  }
+
   /** The trace ids of each generator. Empty if nothing is traced. */
   get operationIds(): readonly OperationIds[] {
     return this.#threads.flatMap(({ ids }) => ids ?? []);

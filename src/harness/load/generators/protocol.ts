@@ -82,6 +82,7 @@ export type ToGenerator =
   | { readonly type: 'reset'; readonly slices?: Slices | undefined }
   /** Carries out one step of `SingleRounds`. It needs the scenario's `countCalls`, and goes to the first generator. */
   | { readonly type: 'send-single'; readonly sharedOriginMs: number; readonly keepsThinkTime: boolean }
+  | { readonly type: 'cancel-single' }
   /** Starts no new operations. Operations in flight get their graceful stop. */
   | { readonly type: 'stop' }
   /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */

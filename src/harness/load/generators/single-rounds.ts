@@ -3,17 +3,18 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
-import { withTimeout } from '../../../runtime/wait.ts';
+import { abortable, withTimeout } from '../../../runtime/wait.ts';
 import { isChecked } from '../../scenario/valid-scenario.ts';
 import type { Measures } from '../../workloads/measures.ts';
 import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import type { ConnectOptions, Drivers } from './connect.ts';
 import { type EndedRequest, planRound, SingleRequests } from './single-requests.ts';
 
-/** An iteration is cut off if it neither ends nor asks for its next request in this time. Its requests so far still count. */
-const MAX_STEP_MS = 60_000;
+/** A longer iteration is cut off. The requests that it has made still count. */
+const MAX_ITERATION_MS = 60_000;
 /** The think time of a flow is cut to this. */
 const SHORT_PAUSE_MS = 10;
+const CUT_OFF: Answer = { outcome: 'info', code: 'cut-off' };
 
 export interface StepOrder {
   /** The reading of the clock to which the times of requests are relative. */
@@ -27,6 +28,7 @@ export interface SingleStep {
   readonly requests: readonly EndedRequest[];
   /** The iterations that failed or were cut off. A failed request may be the reason. */
   readonly failures: readonly Pick<EndedRequest, 'load' | 'operation' | 'code' | 'message'>[];
+  readonly hasCutThinkTime: boolean;
   /** If false, a request waits for the next step. */
   readonly isRoundOver: boolean;
 }
@@ -48,7 +50,9 @@ export class SingleRounds {
   #step: PromiseWithResolvers<SingleStep> | undefined;
   /** Lets the waiting request go. */
   #release: (() => void) | undefined;
-  #turns = 0;
+  #hasCutThinkTime = false;
+  /** Ends the current round. */
+  #cancel = new AbortController();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -66,7 +70,11 @@ export class SingleRounds {
     const isActive = (): boolean => this.isActive;
     return {
       awaitTurn,
-      limitThinkTime: (ms) => (this.isActive && !this.#keepsThinkTime ? Math.min(ms, SHORT_PAUSE_MS) : ms),
+      limitThinkTime: (ms) => {
+        if (!this.isActive || this.#keepsThinkTime || ms <= SHORT_PAUSE_MS) return ms;
+        this.#hasCutThinkTime = true;
+        return SHORT_PAUSE_MS;
+      },
       measures: {
         get points() {
           return isActive() ? [] : (measures.points ?? []);
@@ -90,7 +98,17 @@ export class SingleRounds {
     return step.promise;
   }
 
+  /** Ends the round at once. A step that is under way resolves. */
+  cancel(): void {
+    this.#single.end();
+    this.#cancel.abort(new Error('the survey was interrupted'));
+    this.#release?.();
+    this.#release = undefined;
+  }
+
   async #play(originMs: number, { drivers, started, generators, random }: RoundPlayers): Promise<void> {
+    const { signal } = (this.#cancel = new AbortController());
+    this.#hasCutThinkTime = false;
     this.#single.begin(originMs);
     try {
       for (const [name, load] of Object.entries(drivers.loads ?? {})) {
@@ -99,7 +117,8 @@ export class SingleRounds {
         const operations = planRound(name, load, random.fork(`single ${before}`), before * generators, generators);
         started.set(name, before + operations.length);
         for (const operation of operations) {
-          const answer = await this.#single.run(operation, () => this.#invoke(operation, drivers));
+          if (signal.aborted) break;
+          const answer = await this.#single.run(operation, () => this.#invoke(operation, drivers, signal));
           if (answer.outcome !== 'ok')
             this.#failures.push({ load: name, operation: operation.operation, code: answer.code, message: answer.message });
         }
@@ -112,24 +131,23 @@ export class SingleRounds {
     this.#report(true);
   }
 
-  async #invoke(operation: PlannedOperation, drivers: Drivers): Promise<Answer> {
+  async #invoke(operation: PlannedOperation, drivers: Drivers, cancel: AbortSignal): Promise<Answer> {
+    if (cancel.aborted) return CUT_OFF;
     const cutOff = new AbortController();
-    const running = drivers.invoke(operation, cutOff.signal);
-    for (let turns = -1; turns !== this.#turns;) {
-      turns = this.#turns;
-      const answer = await withTimeout(this.#clock, MAX_STEP_MS, running, () => undefined);
-      if (answer !== undefined) return answer;
-    }
+    const running = abortable(drivers.invoke(operation, cutOff.signal), cancel).catch((error: unknown) => {
+      if (!cancel.aborted) throw error;
+    });
+    const answer = await withTimeout(this.#clock, MAX_ITERATION_MS, running, () => undefined);
+    if (answer !== undefined) return answer;
     drivers.byLoad?.get(operation.load)?.cutOff?.(operation);
     cutOff.abort(new Error('the iteration was cut off'));
-    return { outcome: 'info', code: 'cut-off' };
+    return CUT_OFF;
   }
 
   #awaitStep(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const earlier = this.#release;
     this.#release = () => {
-      this.#turns++;
       earlier?.();
       resolve();
     };
@@ -138,7 +156,12 @@ export class SingleRounds {
   }
 
   #report(isRoundOver: boolean): void {
-    this.#step?.resolve({ requests: this.#requests.splice(0), failures: this.#failures.splice(0), isRoundOver });
+    this.#step?.resolve({
+      requests: this.#requests.splice(0),
+      failures: this.#failures.splice(0),
+      hasCutThinkTime: this.#hasCutThinkTime,
+      isRoundOver,
+    });
     this.#step = undefined;
   }
 }

@@ -1,35 +1,78 @@
-// Gives calls to the requests that caused them. Time shows that only for a request that was alone in the system.
+// Gives calls to the requests that caused them. Time shows that only for a request that was alone in the system. No estimate is
+// subtracted: a call is the request's own, somebody else's, or doubtful.
 
-import { firstAfter, quantileOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
-import { highMedianOf } from '../../../runtime/median.ts';
+import { firstAfter, type Interval, totalMs, unionOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { callKey } from '../../result/parts/calls.ts';
-import { Background, TRAILING_MS, workEndMs } from './background.ts';
-import { type Call, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
+import type { UnreadTraffic } from '../../links/call-report.ts';
+import { callKey, linkName } from '../../result/parts/calls.ts';
+import { findIdleTimes, TRAILING_MS, workEndMs } from './background.ts';
+import { type Call, CLOCK_SLACK_MS, isCounted, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
+import { IdleProfile, type IdleTimes, indexIdleTimes, MAX_CHANCE } from './idle-profile.ts';
+import { MIN_REQUESTS, type OwnShare, type Repeat, type Separated, separateOwnShare, type Signal } from './own-share.ts';
+import { selectReached } from './reach.ts';
+
+export { MIN_REQUESTS };
+
+export type TrafficAmount = Pick<UnreadTraffic, 'roundTrips' | 'bytes'>;
+
+/** The traffic of one request on the unread connections of one link. */
+export interface RequestTraffic extends TrafficAmount {
+  /** Further traffic, which may be that of heartbeats or polls. */
+  readonly doubtful?: TrafficAmount | undefined;
+  /** Whether the request left more connections open, so that the figures include the handshakes of a growing pool. */
+  readonly growsPool: boolean;
+}
 
 /** A successful request that was alone, with its calls. */
 export interface SingleRequest extends SentRequest {
+  /** The calls that are certainly its own. */
   readonly calls: readonly Call[];
+  /** Further calls, which a timer or a job may have made. */
+  readonly doubtful: readonly Call[];
+  /** The traffic of unread connections, by `linkName`. */
+  readonly unread: ReadonlyMap<string, RequestTraffic>;
   /** The time in which its calls began. */
   readonly window: Interval;
 }
 
-/** With fewer requests of a route, a timer's call cannot be told from their own. */
-export const MIN_REQUESTS = 3;
-/** A call that only some requests have is theirs if a timer would fall into as many of them with less than this chance. */
-const MAX_CHANCE = 0.02;
+type Step = UnreadTraffic & { readonly fromMs: number };
 
-/** Returns the requests that were alone, grouped by route. */
-export function attributeCalls(traffic: Traffic, minRequests = MIN_REQUESTS): SingleRequest[][] {
-  const background = new Background(traffic);
-  return [...Map.groupBy(findSingleRequests(traffic), routeKey).values()]
-    .filter((requests) => requests.length >= minRequests)
-    .map((requests) => withoutBackground(requests, background));
+interface AloneRequest extends Omit<Repeat<never>, 'events'> {
+  readonly request: SentRequest;
+  readonly calls: ReadonlyMap<string, Call[]>;
+  readonly steps: ReadonlyMap<string, Step[]>;
 }
 
-function findSingleRequests({ requests, calls, complete }: Traffic): SingleRequest[] {
-  const starts = calls.map(({ fromMs }) => fromMs);
-  const found: SingleRequest[] = [];
+/** Returns the requests that were alone, grouped by route. Requests to which a timer has evidently added calls are left out. */
+export function attributeCalls(traffic: Traffic, minRequests = MIN_REQUESTS): SingleRequest[][] {
+  const steps = (traffic.unread ?? []).map((step) => ({ ...step, fromMs: step.atMs }));
+  const idle = indexIdleTimes(findIdleTimes(traffic));
+  const routes = [...Map.groupBy(findAloneRequests(traffic, steps, idle), ({ request }) => routeKey(request)).values()].filter(
+    ({ length }) => length >= minRequests,
+  );
+  if (routes.length === 0) return [];
+  const signals = new Signals(traffic, steps, idle);
+  return routes.map((requests) => attributeRoute(requests, signals));
+}
+
+/** Whether a statement, call or round trip of the request may be somebody else's. */
+export function isInDoubt({ doubtful, unread }: SingleRequest): boolean {
+  return doubtful.some(isCounted) || [...unread.values()].some((each) => each.doubtful !== undefined);
+}
+
+/** Returns the request as if all that is doubtful were its own. */
+export function includeDoubtful(request: SingleRequest): SingleRequest {
+  if (request.doubtful.length === 0 && !isInDoubt(request)) return request;
+  const unread = [...request.unread].map(([link, { roundTrips, bytes, growsPool, doubtful }]): [string, RequestTraffic] => [
+    link,
+    { roundTrips: roundTrips + (doubtful?.roundTrips ?? 0), bytes: bytes + (doubtful?.bytes ?? 0), growsPool },
+  ]);
+  return { ...request, calls: sortByStart([...request.calls, ...request.doubtful]), doubtful: [], unread: new Map(unread) };
+}
+
+function findAloneRequests({ requests, calls, complete }: Traffic, steps: readonly Step[], idle: IdleTimes): AloneRequest[] {
+  const [callStarts, stepStarts] = [calls.map(({ fromMs }) => fromMs), steps.map(({ fromMs }) => fromMs)];
+  const found: AloneRequest[] = [];
   let busyUntilMs = -Infinity;
   /** The end of the work for the requests before the current series of one route. */
   let othersUntilMs = -Infinity;
@@ -39,29 +82,144 @@ function findSingleRequests({ requests, calls, complete }: Traffic): SingleReque
     const nextMs = requests[at + 1]?.fromMs ?? Infinity;
     // Trailing calls of an earlier request do no harm if it had the same route.
     const isAlone = fromMs >= Math.max(busyUntilMs, othersUntilMs + TRAILING_MS) && toMs <= nextMs;
+    const idleBeforeMs = fromMs - Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
     busyUntilMs = Math.max(busyUntilMs, workEndMs(request));
     const window = { fromMs, toMs: Math.min(toMs + TRAILING_MS, nextMs) };
-    if (isAlone && request.outcome === 'ok' && complete.some((each) => liesWithin(window, each)))
-      found.push({ ...request, window, calls: calls.slice(firstAfter(starts, fromMs), firstAfter(starts, window.toMs)) });
+    if (!isAlone || request.outcome !== 'ok' || !complete.some((each) => liesWithin(window, each))) continue;
+    const reached = selectReached<Call | Step>(request.service, [
+      ...calls.slice(firstAfter(callStarts, fromMs), firstAfter(callStarts, window.toMs)),
+      // A step has the time at which its millisecond began.
+      ...steps.slice(firstAfter(stepStarts, fromMs - CLOCK_SLACK_MS), firstAfter(stepStarts, window.toMs)),
+    ]);
+    found.push({
+      request,
+      fromMs,
+      toMs,
+      window,
+      idleBeforeMs,
+      calls: Map.groupBy(
+        reached.filter((each) => 'name' in each),
+        callKey,
+      ),
+      steps: Map.groupBy(
+        reached.filter((each) => 'roundTrips' in each),
+        linkName,
+      ),
+    });
   }
   return found;
 }
 
-/** Removes the calls that timers and workers happened to make during the requests of one route. */
-function withoutBackground(requests: readonly SingleRequest[], background: Background): SingleRequest[] {
-  const grouped = requests.map(({ calls }) => Map.groupBy(calls, callKey));
-  const durationMs = totalMs(requests.map(({ window }) => window));
-  const maxCallsOf = (key: string): number => {
-    const counts = grouped.map((byKey) => byKey.get(key)?.length ?? 0);
-    if (background.explains(key, sum(counts), durationMs)) return 0;
-    // A timer that runs the same statement adds to some requests, so the lowest count is the request's own.
-    if (background.has(key)) return quantileOf(counts, 0);
-    const chance = background.busyShare ** counts.filter((count) => count > 0).length;
-    return highMedianOf(counts) > 0 || chance < MAX_CHANCE ? Infinity : 0;
+/** The behaviour of each statement, call and unread link in the idle time. */
+class Signals {
+  /** The shares of the time before responses, and of the time in which calls count for a request. */
+  readonly shares: { readonly early: number; readonly whole: number };
+  readonly #idle: IdleTimes;
+  readonly #calls: ReadonlyMap<string, Call[]>;
+  readonly #steps: ReadonlyMap<string, Step[]>;
+  readonly #ofCalls = new Map<string, Signal<Call>>();
+  readonly #ofLinks = new Map<string, Record<keyof TrafficAmount, Signal<Step>>>();
+
+  constructor({ requests, calls, complete }: Traffic, steps: readonly Step[], idle: IdleTimes) {
+    [this.#idle, this.#calls, this.#steps] = [idle, Map.groupBy(calls, callKey), Map.groupBy(steps, linkName)];
+    const whole = 1 - idle.totalMs / (totalMs(complete) || 1);
+    this.shares = { whole, early: Math.min(whole, totalMs(unionOf(requests)) / (totalMs(complete) || 1)) };
+  }
+
+  ofCall(key: string): Signal<Call> {
+    let signal = this.#ofCalls.get(key);
+    if (signal !== undefined) return signal;
+    const calls = this.#calls.get(key) ?? [];
+    const profile = new IdleProfile(calls, this.#idle);
+    // Each member has a timer of its own.
+    const members = profile.isSilent ? [] : [...Map.groupBy(calls, ({ member }) => member).values()];
+    const ticks = new Set(members.flatMap((own) => [...new IdleProfile(own, this.#idle).findTicks()]));
+    signal = { profile, amountOf: () => 1, largestIn: profile.indexLargest(() => 1), isTick: (call) => ticks.has(call) };
+    this.#ofCalls.set(key, signal);
+    return signal;
+  }
+
+  ofLink(link: string): Record<keyof TrafficAmount, Signal<Step>> {
+    let signals = this.#ofLinks.get(link);
+    if (signals !== undefined) return signals;
+    const profile = new IdleProfile(this.#steps.get(link) ?? [], this.#idle);
+    // A connection's own traffic postpones its heartbeat, so a beat proves nothing here.
+    const create = (figure: keyof TrafficAmount): Signal<Step> => {
+      const amountOf = (step: Step): number => step[figure];
+      return { profile, amountOf, largestIn: profile.indexLargest(amountOf), isTick: () => false };
+    };
+    signals = { roundTrips: create('roundTrips'), bytes: create('bytes') };
+    this.#ofLinks.set(link, signals);
+    return signals;
+  }
+}
+
+function attributeRoute(requests: readonly AloneRequest[], signals: Signals): SingleRequest[] {
+  const ofCalls = [...new Set(requests.flatMap(({ calls }) => [...calls.keys()]))].map((key) =>
+    separateOwnShare(
+      requests.map((each) => ({ ...each, events: each.calls.get(key) ?? [] })),
+      signals.ofCall(key),
+    ),
+  );
+  const ofLinks = [...new Set(requests.flatMap(({ steps }) => [...steps.keys()]))].map((link) => {
+    const repeats = requests.map((each) => ({ ...each, events: each.steps.get(link) ?? [] }));
+    // Messages without a reply have only bytes.
+    const figure = repeats.every(({ events }) => events.length === 0 || events.some(({ roundTrips }) => roundTrips > 0))
+      ? 'roundTrips'
+      : 'bytes';
+    return { link, figure, ...separateOwnShare(repeats, signals.ofLink(link)[figure]) } as const;
+  });
+  const all: readonly Separated<unknown>[] = [...ofCalls, ...ofLinks];
+  const isOwnSurplus = judgeSurplus(all, requests.length, signals.shares);
+  const shareOf = <Event>({ shares, surplus }: Separated<Event>, at: number): OwnShare<Event> => {
+    const [{ events = [], doubt = 0 } = {}, more] = [shares[at], surplus?.[at]];
+    return { events, doubt: more !== undefined && isOwnSurplus(more.isBeforeResponse) ? doubt - more.amount : doubt };
   };
-  const limits = new Map([...new Set(grouped.flatMap((byKey) => [...byKey.keys()]))].map((key) => [key, maxCallsOf(key)]));
-  return requests.map((request, at) => ({
-    ...request,
-    calls: [...(grouped[at] ?? [])].flatMap(([key, own]) => own.slice(0, limits.get(key))).sort((a, b) => a.fromMs - b.fromMs),
-  }));
+  const single = requests.map(({ request, window }, at): SingleRequest => {
+    const shares = ofCalls.map((each) => shareOf(each, at));
+    const unread = ofLinks.flatMap((each): [string, RequestTraffic][] => {
+      const share = shareOf(each, at);
+      const bytesOfTimers = signals.ofLink(each.link).bytes.largestIn(window.toMs - window.fromMs);
+      return share.events.length === 0 ? [] : [[each.link, sumTraffic(share, each.figure, bytesOfTimers)]];
+    });
+    return {
+      ...request,
+      window,
+      calls: sortByStart(shares.flatMap(({ events, doubt }) => events.slice(0, events.length - doubt))),
+      doubtful: sortByStart(shares.flatMap(({ events, doubt }) => events.slice(events.length - doubt))),
+      unread: new Map(unread),
+    };
+  });
+  const undisturbed = single.filter((_, at) => !all.some(({ shares }) => shares[at]?.isDisturbed === true));
+  return undisturbed.length >= Math.min(MIN_REQUESTS, single.length) ? undisturbed : single;
+}
+
+/** A route's counts vary by themselves if a timer would hardly have fallen into so many of its requests, and never beside one. */
+function judgeSurplus(
+  all: readonly Separated<unknown>[],
+  length: number,
+  shares: Signals['shares'],
+): (isBeforeResponse: boolean) => boolean {
+  const found = Array.from({ length }, (_, at) =>
+    all.flatMap(({ surplus }) => surplus?.[at] ?? []).filter(({ amount }) => amount > 0),
+  );
+  const early = found.filter((own) => own.some(({ isBeforeResponse }) => isBeforeResponse)).length;
+  const isAnyOwn = shares.whole ** found.filter((own) => own.length > 0).length < MAX_CHANCE;
+  const isEarlyOwn = shares.early ** early < MAX_CHANCE;
+  return (isBeforeResponse) => isAnyOwn || (isBeforeResponse && isEarlyOwn);
+}
+
+function sumTraffic({ events, doubt }: OwnShare<Step>, figure: keyof TrafficAmount, bytesOfTimers: number): RequestTraffic {
+  const [roundTrips, bytes] = [sum(events, (step) => step.roundTrips), sum(events, (step) => step.bytes)];
+  const growsPool = sum(events, (step) => step.addedConnections) > 0;
+  if (doubt === 0) return { roundTrips, bytes, growsPool };
+  const doubtful =
+    figure === 'bytes'
+      ? { roundTrips, bytes: doubt }
+      : { roundTrips: doubt, bytes: doubt === roundTrips || bytesOfTimers === 0 ? bytes : Math.min(bytes, bytesOfTimers) };
+  return { roundTrips: roundTrips - doubtful.roundTrips, bytes: bytes - doubtful.bytes, doubtful, growsPool };
+}
+
+function sortByStart(calls: Call[]): Call[] {
+  return calls.sort((a, b) => a.fromMs - b.fromMs);
 }

@@ -6,13 +6,13 @@ import { CLOCK_SLACK_MS, type SentRequest, type Traffic } from './call.ts';
 
 /** A service may still make calls for a request during this time after its response, such as a COMMIT. */
 export const TRAILING_MS = 40;
-/** The system is taken to work this long on a request that got no response. */
-const ABANDONED_MS = 30_000;
+/** The system is taken to work this long on a request that got no response, unless it was seen to be quiet. */
+export const ABANDONED_MS = 30_000;
 const MIN_IDLE_CALLS = 3;
 
 /** Returns the time until which the system may have prepared the response. */
-export function workEndMs({ toMs, outcome }: SentRequest): number {
-  return outcome === 'abandoned' ? toMs + ABANDONED_MS : toMs;
+export function workEndMs({ toMs, outcome, quietFromMs }: SentRequest): number {
+  return outcome === 'abandoned' ? (quietFromMs ?? toMs + ABANDONED_MS) : toMs;
 }
 
 export function findIdleTimes({ requests, complete }: Traffic): Interval[] {
@@ -22,27 +22,20 @@ export function findIdleTimes({ requests, complete }: Traffic): Interval[] {
   return complete.flatMap((window) => holesOf(window, busy));
 }
 
+/** Clears calls of blame while requests overlap. No count depends on it. */
 export class Background {
   readonly #idleMs: number;
-  /** Share of the time in which a request was in flight. */
-  readonly busyShare: number;
   readonly #idleCalls = new Map<string, number>();
 
   constructor(traffic: Traffic) {
-    const { calls, complete } = traffic;
+    const { calls } = traffic;
     const idle = findIdleTimes(traffic);
     const starts = idle.map(({ fromMs }) => fromMs);
     this.#idleMs = totalMs(idle);
-    this.busyShare = 1 - this.#idleMs / (totalMs(complete) || 1);
     for (const call of calls) {
       if (call.fromMs > (idle[firstAfter(starts, call.fromMs) - 1]?.toMs ?? -Infinity)) continue;
       this.#idleCalls.set(callKey(call), (this.#idleCalls.get(callKey(call)) ?? 0) + 1);
     }
-  }
-
-  /** Whether such a call began while no request was in flight. */
-  has(key: string): boolean {
-    return this.#idleCalls.has(key);
   }
 
   /** Whether the system would have made at least half of these calls in that time without any request. */

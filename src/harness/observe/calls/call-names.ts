@@ -54,7 +54,11 @@ function listRoutes({ single }: NamedRequests): [to: string, route: string][] {
 function renameCalls<Reading extends NamedRequests>(reading: Reading, rename: Rename): Reading {
   return {
     ...reading,
-    single: reading.single.map((each) => ({ ...each, calls: each.calls.map((call) => renameCall(call, rename)) })),
+    single: reading.single.map((each) => ({
+      ...each,
+      calls: each.calls.map((call) => renameCall(call, rename)),
+      doubtful: each.doubtful.map((call) => renameCall(call, rename)),
+    })),
   };
 }
 

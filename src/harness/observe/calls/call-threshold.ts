@@ -5,9 +5,9 @@ import { sum } from '../../../runtime/sum.ts';
 import type { Observation } from '../../load/statistics/thresholds/threshold-verdicts.ts';
 import type { Dependency } from '../../result/parts/calls.ts';
 import type { ThresholdTags } from '../../scenario/thresholds.ts';
-import type { Aggregation } from '../../options/threshold-expression.ts';
+import { type Aggregation, holds, type ThresholdExpression } from '../../options/threshold-expression.ts';
 import type { LinkGap } from '../../links/call-report.ts';
-import type { SingleRequest } from './attribution.ts';
+import { includeDoubtful, type SingleRequest } from './attribution.ts';
 import { isCounted, routeKey, type SentRequest } from './call.ts';
 
 export const NO_LINKS =
@@ -23,8 +23,16 @@ export interface CountedCalls {
   readonly hasPass: boolean;
 }
 
-/** Returns no value, but a note, if any of the selected calls or requests could not be counted. */
-export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdTags, { kind }: Aggregation): Observation {
+/**
+ * Returns no value, but a note, if any of the selected calls or requests could not be counted.
+ * @param expression decides whether a range has a value, which it has if all of it is on one side of the limit
+ */
+export function observeCalls(
+  counted: CountedCalls | undefined,
+  tags: ThresholdTags,
+  { kind }: Aggregation,
+  expression?: ThresholdExpression,
+): Observation {
   if (counted === undefined) return { note: NO_LINKS };
   const isChosen = ({ load, operation }: SentRequest): boolean =>
     (tags.load ?? load) === load && (tags.operation ?? operation) === operation;
@@ -49,8 +57,16 @@ export function observeCalls(counted: CountedCalls | undefined, tags: ThresholdT
         : `${missing.name} was too rarely alone to count its calls; add --count-calls`,
     };
   if (requests.length === 0) return { note: 'no such request has succeeded' };
-  const counts = requests.map(({ calls }) => calls.filter((call) => isCounted(call) && isCalled(call)).length);
-  if (kind === 'avg') return { observed: sum(counts) / counts.length };
-  const observed = quantileOf(counts, kind === 'min' ? 0 : kind === 'med' ? 0.5 : 1);
-  return { observed, ...(kind === 'max' && seen.size > 1 && { note: `in ${requests[counts.indexOf(observed)]?.name}` }) };
+  const count = ({ calls }: SingleRequest): number => calls.filter((call) => isCounted(call) && isCalled(call)).length;
+  const aggregate = (counts: readonly number[]): number =>
+    kind === 'avg' ? sum(counts) / counts.length : quantileOf(counts, kind === 'min' ? 0 : kind === 'med' ? 0.5 : 1);
+  const [certain, possible] = [requests.map(count), requests.map((request) => count(includeDoubtful(request)))];
+  const [low, high] = [aggregate(certain), aggregate(possible)];
+  if (low === high)
+    return { observed: low, ...(kind === 'max' && seen.size > 1 && { note: `in ${requests[certain.indexOf(low)]?.name}` }) };
+  const route = requests.find((_, at) => certain[at] !== possible[at])?.name;
+  const note = `between ${Number(low.toFixed(2))} and ${Number(high.toFixed(2))}, because a timer or a job may have made some calls during ${route}`;
+  if (expression === undefined) return { note };
+  const answers = new Set([low, high, Math.min(high, Math.max(low, expression.limit))].map((value) => holds(value, expression)));
+  return answers.size > 1 ? { note } : { observed: answers.has(true) ? high : low, note };
 }

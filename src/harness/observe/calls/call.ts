@@ -27,6 +27,12 @@ export interface SentRequest extends Interval {
   /** The error code of a request that did not succeed. */
   readonly code?: string | undefined;
   readonly responseBytes?: number | undefined;
+  /** The service that got the request, if that is known and every call passes a link. */
+  readonly service?: string | undefined;
+  /** For an abandoned request: the time from which the survey has seen the system quiet. */
+  readonly quietFromMs?: number | undefined;
+  /** The CPU time of each service during the request. Only the survey measures it. */
+  readonly cpuMs?: ReadonlyMap<string, number> | undefined;
 }
 
 /** The requests and the calls of one stretch of time. Both lists are sorted by start. */
@@ -64,7 +70,10 @@ export function waitOf({ fromMs, toMs, queuedMs = 0 }: Call): Interval {
 export function shiftTraffic({ requests, calls, unread, complete }: Traffic, originMs: number): Traffic {
   const shift = <T extends Interval>(each: T): T => ({ ...each, fromMs: each.fromMs - originMs, toMs: each.toMs - originMs });
   return {
-    requests: requests.map(shift),
+    requests: requests.map(({ quietFromMs, ...each }) => ({
+      ...shift(each),
+      quietFromMs: quietFromMs && quietFromMs - originMs,
+    })),
     calls: calls.map(shift),
     unread: unread?.map((step) => ({ ...step, atMs: step.atMs - originMs })),
     complete: complete.map(shift),

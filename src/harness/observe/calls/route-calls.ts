@@ -1,11 +1,11 @@
 // Sums up the calls of a route's single requests for run.json.
 
 import { known } from '../../../runtime/assert.ts';
-import { lengthOf, quantileOf } from '../../../runtime/intervals.ts';
+import { largestOf, lengthOf, quantileOf } from '../../../runtime/intervals.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { callKey, type PerRequest, type RouteCalls } from '../../result/parts/calls.ts';
-import type { SingleRequest } from './attribution.ts';
+import { includeDoubtful, type SingleRequest } from './attribution.ts';
 import { type Call, isCounted } from './call.ts';
 
 const MAX_NAMES = 100;
@@ -19,7 +19,13 @@ export function typicalRequest(requests: readonly SingleRequest[]): SingleReques
 export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
   const example = typicalRequest(requests);
   const grouped = requests.map(({ calls }) => Map.groupBy(calls.filter(isOnConnection), callKey));
-  const all = [example, ...requests].flatMap(({ calls }) => calls.filter(isOnConnection));
+  const withDoubt = requests.map(({ calls, doubtful }) =>
+    Map.groupBy([...calls, ...doubtful.filter(isCounted)].filter(isOnConnection), callKey),
+  );
+  const all = [
+    ...[example, ...requests].flatMap(({ calls }) => calls),
+    ...requests.flatMap(({ doubtful }) => doubtful.filter(isCounted)),
+  ].filter(isOnConnection);
   const names = [...Map.groupBy(all, callKey)].slice(0, MAX_NAMES);
   const indexes = new Map(names.map(([key], index) => [key, index]));
   const shown = example.calls.flatMap((call) => {
@@ -33,11 +39,14 @@ export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
     name: hideSecrets(example.name),
     requests: requests.length,
     ...(responseBytes.length > 0 && { responseBytes: rangeOf(responseBytes) }),
-    calls: rangeOf(requests.map(({ calls }) => calls.filter(isCounted).length)),
+    calls: rangeWithDoubt(requests, ({ calls }) => calls.filter(isCounted).length),
+    ...(requests.some(({ doubtful }) => doubtful.some(isCounted)) && { open: true as const }),
     byName: names.map(([key, calls]) => {
       const { from, to, protocol, kind, name, role } = known(calls[0], 'a name has calls');
-      const perRequest = (value: (call: Call) => number): PerRequest =>
-        rangeOf(grouped.map((byKey) => sum(byKey.get(key) ?? [], value)));
+      const perRequest = (value: (call: Call) => number): PerRequest => ({
+        ...rangeOf(grouped.map((byKey) => sum(byKey.get(key) ?? [], value))),
+        max: largestOf(withDoubt.map((byKey) => sum(byKey.get(key) ?? [], value))),
+      });
       return {
         from,
         to,
@@ -60,4 +69,9 @@ function isOnConnection(call: Call): call is Call & { readonly kind: 'statement'
 
 export function rangeOf(values: readonly number[]): PerRequest {
   return { min: quantileOf(values, 0), median: quantileOf(values, 0.5), max: quantileOf(values, 1) };
+}
+
+/** The lowest and the middle value have only what is certainly the requests' own. The highest also has what is doubtful. */
+export function rangeWithDoubt(requests: readonly SingleRequest[], valueOf: (request: SingleRequest) => number): PerRequest {
+  return { ...rangeOf(requests.map(valueOf)), max: largestOf(requests.map((request) => valueOf(includeDoubtful(request)))) };
 }

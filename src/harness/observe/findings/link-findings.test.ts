@@ -164,9 +164,9 @@ describe('the calls of a route', () => {
     expect(counts(traffic)).toEqual([['GET /orders', 2, 2]]);
   });
 
-  test('leave out a statement that ran once, which a rare timer explains as well', () => {
+  test('are open if a statement ran once, which a rare timer explains as well', () => {
     const traffic = every(500, (r) => r.call(ITEM, 200).number === 5 && r.call(SEARCH, 1));
-    expect(counts(traffic)).toEqual([['GET /orders', 1, 1]]);
+    expect(traffic.analyse().result.routes).toMatchObject([{ calls: { min: 1, median: 1, max: 2 }, open: true }]);
   });
 
   test('keep the statements of a cache miss', () => {

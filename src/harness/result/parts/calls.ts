@@ -58,6 +58,7 @@ const routeCalls = z.strictObject({
   requests: count.describe('Successful requests that were alone in the system. The other figures are for one of them'),
   responseBytes: perRequest.optional(),
   calls: perRequest.describe('Calls to all dependencies, without those whose role is `control`'),
+  open: z.literal(true).optional().describe('Present if a timer may have made some calls. Only each `max` includes those'),
   byName: z.array(z.strictObject({ ...callName, calls: perRequest, rows: perRequest.optional(), responseBytes: perRequest })),
   example: z
     .strictObject({

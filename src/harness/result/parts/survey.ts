@@ -17,7 +17,7 @@ const routeFigures = z.strictObject({
   cpuMs: z
     .record(z.string(), ms)
     .optional()
-    .describe('CPU time of each service that the request reached. Absent if it could not be read'),
+    .describe('Median CPU time of each service that the request reached, during the request. Absent if it could not be read'),
   responseBytes: perRequest.optional(),
   statements: perRequest.describe('Statements and commands to databases, without those that control a transaction'),
   rows: perRequest.describe('Rows or elements that these statements returned'),
@@ -38,7 +38,7 @@ const surveyedRoute = z.strictObject({
     .string()
     .optional()
     .describe(
-      "Why the figures are absent, or why their ranges may include calls that are not the route's. Absent if they are exact",
+      "Why the figures are absent, or why they are not exact. Only each `max` includes calls that may be a timer's. Absent if they are exact",
     ),
 });
 export type SurveyedRoute = z.infer<typeof surveyedRoute>;
@@ -47,6 +47,7 @@ export const surveyResult = z.strictObject({
   durationMs: ms.describe('Time for the single requests'),
   rounds: count.describe('Iterations of each load after the warm-up'),
   routes: z.array(surveyedRoute),
+  problem: z.string().optional().describe('Why the single requests did not end as planned. Every route is then open'),
   ownSystem: z
     .strictObject({
       loadMs: ms.describe('Duration of the short load that followed the single requests'),

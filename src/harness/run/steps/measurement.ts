@@ -1,7 +1,7 @@
 // The second step of a run: applies the load and the faults on one clock, and returns what was measured.
 
 import { createCleanup } from '../../../runtime/clean-up.ts';
-import { every } from '../../../runtime/clock.ts';
+import { every, wallOffsetMs } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
@@ -125,11 +125,9 @@ class Measurement {
     this.#recorder.sampledInHook(parts.generators.hooks.samples.splice(0), 0);
     this.#live = new LiveThresholds(allThresholds(scenario), this.#recorder);
     this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
-    // Measure the offset between the wall clock and the monotonic clock. A delay between the two readings would shift every root
-    // span, so use the pair with the smallest delay out of 100.
-    const wallOffsetMs = Math.max(...Array.from({ length: 100 }, () => clock.wallTime() - clock.now()));
+    const offsetMs = wallOffsetMs(clock);
     this.#originMs = clock.now();
-    this.#startedWallMs = this.#originMs + wallOffsetMs;
+    this.#startedWallMs = this.#originMs + offsetMs;
     this.#stop.addEventListener('abort', () => this.#times.stopped(this.elapsedMs), { once: true });
   }
 

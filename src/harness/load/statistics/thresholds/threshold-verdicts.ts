@@ -55,7 +55,7 @@ export interface Findings {
   /** Metrics of members; undefined if there are none, and before the end. */
   readonly members?: MemberFigures | undefined;
   /** The calls of single requests. Undefined before the end. */
-  readonly calls?: ((tags: ThresholdTags, aggregation: Aggregation) => Observation) | undefined;
+  readonly calls?: ((tags: ThresholdTags, aggregation: Aggregation, expression: ThresholdExpression) => Observation) | undefined;
   /** The members' use of resources. Undefined before the end. */
   readonly resources?: ResourceFigures | undefined;
   /**
@@ -302,7 +302,7 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
     case 'metric':
       return findings.members?.(tags, expression.aggregation, expression);
     case 'calls':
-      return findings.calls?.(tags, expression.aggregation);
+      return findings.calls?.(tags, expression.aggregation, expression);
     case 'operations_lost':
       return findings.operationsLost;
     case 'knee':

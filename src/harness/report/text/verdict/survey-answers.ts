@@ -16,7 +16,7 @@ function answerSurvey(scenario: ScenarioResult): Question[] {
   const { name, status, survey } = scenario;
   if (survey === undefined || status === 'interrupted') return [];
   const asked = new ScenarioTopics(name).survey();
-  const problem = survey.ownSystem?.problem;
+  const problem = survey.problem ?? survey.ownSystem?.problem;
   const failing = survey.routes.filter((route) => failsOnlyInSurvey(route, scenario));
   if (problem === undefined && failing.length === 0) return [{ ...asked, answer: 'held' }];
   const logs = survey.ownSystem === undefined ? '' : `Its services' output is in ${survey.ownSystem.folder}, beside run.json. `;

@@ -1,27 +1,62 @@
 // Connects a survey to the generators and the links of a running system.
 
+import { sum } from '../../../../runtime/sum.ts';
 import type { LinkGap } from '../../../links/call-report.ts';
+import { CpuMeter } from '../../../observe/resources/cpu-meter.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { Survey } from '../../../survey/survey.ts';
+import { Survey, type SurveyOptions, type SurveySender } from '../../../survey/survey.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { RunScenarioOptions } from '../../run-options.ts';
 import type { LaunchedRun } from '../../run-state.ts';
+import { indexEntryMembers } from './entry-services.ts';
 import { RunCalls } from './run-calls.ts';
 
 interface SurveyedRun extends Pick<LaunchedRun, 'scenario' | 'system' | 'addresses'> {
   readonly options: Pick<RunScenarioOptions, 'clock' | 'signal'>;
-  readonly generators: Pick<LaunchedRun['generators'], 'stepSingle'>;
+  readonly generators: Pick<LaunchedRun['generators'], 'stepSingle' | 'cancelSingle'>;
 }
 
-export function createSurvey(run: SurveyedRun, links: RunCalls = createRunCalls(run)): Survey {
-  const { clock, signal } = run.options;
-  return new Survey({ step: (order) => run.generators.stepSingle(order), links, clock, signal });
+export function createSurvey(
+  run: SurveyedRun,
+  given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter'> & { readonly links: RunCalls },
+): Survey {
+  const { generators, options } = run;
+  const sender: SurveySender = { step: (order) => generators.stepSingle(order), cancel: () => generators.cancelSingle() };
+  return new Survey({ ...given, sender, clock: options.clock, signal: options.signal });
 }
 
-export function createRunCalls({ scenario, system, options }: Omit<SurveyedRun, 'generators'>): RunCalls {
+/** A service has a time only if all its running members can be read. `signal` ends the look-up of containers. */
+export function meterServices(
+  { system }: Pick<SurveyedRun, 'system'>,
+  serviceOf: (member: string) => string,
+  signal: AbortSignal,
+): NonNullable<SurveyOptions['startCpuMeter']> {
+  const members = system.seen ?? [];
+  const meter = new CpuMeter(members, signal);
+  return () => {
+    const read = meter.start();
+    return () => {
+      const times = read();
+      const running = members.filter(({ family, usage }) => family !== undefined || usage !== undefined);
+      const services = [...Map.groupBy(running, ({ id }) => serviceOf(id))].filter(([, own]) =>
+        own.every(({ id }) => times.has(id)),
+      );
+      return new Map(services.map(([service, own]) => [service, sum(own, ({ id }) => times.get(id) ?? 0)]));
+    };
+  };
+}
+
+export function createRunCalls({ scenario, system, addresses, options }: Omit<SurveyedRun, 'generators'>): RunCalls {
   const { calls, linkGaps = [] } = system;
   const gaps = calls === undefined && linkGaps.length === 0 ? explainNoLinks(scenario) : linkGaps;
-  return new RunCalls(factsOf(scenario.system).members, scenario.loads, calls, options.clock, gaps);
+  return new RunCalls(
+    factsOf(scenario.system).members,
+    scenario.loads,
+    calls,
+    options.clock,
+    gaps,
+    indexEntryMembers(system, addresses),
+  );
 }
 
 /** A single service calls no other, so nothing is missed. */

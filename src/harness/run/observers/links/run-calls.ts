@@ -17,7 +17,7 @@ import type { CallFigures } from '../../../result/parts/calls.ts';
 import { requestLine } from '../../../scenario/request-line.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { CallReport, CallSource, LinkGap } from '../../../links/call-report.ts';
-import type { SurveyLinks } from '../../../survey/survey.ts';
+import type { SurveyLinks } from '../../../survey/survey-links.ts';
 import type { SystemFacts } from '../../../systems/system-kind.ts';
 
 const POLL_INTERVAL_MS = 1_000;
@@ -34,6 +34,7 @@ export class RunCalls implements Listener, SurveyLinks {
   readonly #liveRoutes: LiveRoutes;
   readonly #source: CallSource | undefined;
   readonly #gaps: readonly LinkGap[];
+  readonly #memberAt: (url: string) => string | undefined;
   readonly #clock: Clock;
   readonly #requestLines: ReadonlyMap<string, string | undefined>;
   readonly #sums: CallSums;
@@ -56,11 +57,13 @@ export class RunCalls implements Listener, SurveyLinks {
     source: CallSource | undefined,
     clock: Clock,
     gaps: readonly LinkGap[] = [],
+    memberAt: (url: string) => string | undefined = () => undefined,
   ) {
     const services = new Map(members.map(({ id, service }) => [id, service || id]));
     this.#requestLines = new Map(Object.keys(loads).map((load) => [load, requestLine(load, loads)]));
     this.#source = source;
     this.#gaps = gaps;
+    this.#memberAt = memberAt;
     this.#clock = clock;
     this.serviceOf = (member) => services.get(member) ?? member;
     this.routeNames = new RouteNames(this.serviceOf);
@@ -119,10 +122,19 @@ export class RunCalls implements Listener, SurveyLinks {
     this.#addRequest(request);
   }
 
+  describeRequest(ended: EndedRequest): SentRequest {
+    const { line, redirected } = ended.exchange ?? {};
+    // A redirect may lead to another service. A call that passes no link may reach any.
+    const isTraceable =
+      line !== undefined && redirected?.place?.startsWith('/') !== false && (this.#gaps.length === 0 || !this.hasLinks);
+    const member = isTraceable ? this.#memberAt(line.url) : undefined;
+    return { ...this.#toRequest(ended, 0), service: member && this.serviceOf(member) };
+  }
+
   /** @param offsetMs is added to the request's times */
-  describeRequest(
+  #toRequest(
     { load, operation, outcome, code, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest,
-    offsetMs = 0,
+    offsetMs: number,
   ): SentRequest {
     const isAbandoned = outcome === 'info' && exchange?.status === undefined;
     const request: SentRequest = {
@@ -140,6 +152,11 @@ export class RunCalls implements Listener, SurveyLinks {
     this.routeNames.document(request.name);
     if (outcome === 'ok') this.#routes.set(routeKey(request), request);
     return request;
+  }
+
+  /** One request of each route that has had a success. */
+  get routes(): SentRequest[] {
+    return [...this.#routes.values()];
   }
 
   get unreadLinks(): UnreadLink[] {
@@ -167,7 +184,7 @@ export class RunCalls implements Listener, SurveyLinks {
       sums: this.#sums,
       load,
       pass,
-      routes: [...this.#routes.values()],
+      routes: this.routes,
       originWallMs: this.#originWallMs,
       gaps: this.#gaps,
     });
@@ -195,7 +212,7 @@ export class RunCalls implements Listener, SurveyLinks {
   }
 
   #addRequest(ended: EndedRequest): void {
-    const request = this.describeRequest(ended, this.#startedWallMs - this.#originWallMs);
+    const request = this.#toRequest(ended, this.#startedWallMs - this.#originWallMs);
     this.#active?.addRequest(request);
   }
 

@@ -3,14 +3,17 @@
 import { type Cancel, every } from '../../../../runtime/clock.ts';
 import { RouteNames } from '../../../links/route-names.ts';
 import { NO_LINKS } from '../../../observe/calls/call-threshold.ts';
+import type { SentRequest } from '../../../observe/calls/call.ts';
 import type { LinkCost, LinkResult } from '../../../result/parts/links.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
+import { isChecked } from '../../../scenario/valid-scenario.ts';
+import { addMissedRoutes } from '../../../survey/survey-record.ts';
 import { surveyRoutes } from '../../../survey/survey-routes.ts';
 import type { Survey } from '../../../survey/survey.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import { type LaunchedRun, isWhole, type MeasuredRun } from '../../run-state.ts';
 import type { LoadWatch, Observation, Observer } from '../observer.ts';
-import { createRunCalls, createSurvey } from './create-survey.ts';
+import { createRunCalls, createSurvey, meterServices } from './create-survey.ts';
 import { LinkMeter } from './link-meter.ts';
 import { recordLinkUse } from '../../link-need.ts';
 import { readLinkResults } from './link-results.ts';
@@ -82,7 +85,7 @@ export class RunLinks implements Observer {
       describe: () => ({
         ...(this.#links.length > 0 && { links: this.#links }),
         ...(calls?.result && { calls: calls.result }),
-        ...(this.#surveyed && { survey: this.#surveyed.record }),
+        ...(this.#surveyed && { survey: addMissedRoutes(this.#surveyed.record, listRoutes({ scenario }, this.#calls)) }),
         linkUse: recordLinkUse(scenario, system, calls?.result, this.#cost),
       }),
       notes: [...this.#notes, ...(this.#calls?.notes ?? [])],
@@ -91,10 +94,19 @@ export class RunLinks implements Observer {
 
   async #survey(run: LaunchedRun): Promise<SurveyResult> {
     const { clock, onStep } = run.options;
-    const survey = createSurvey(run, this.#calls);
-    const { record, notes } = await surveyRoutes(survey, { clock, onProgress: (text) => onStep(text, 'surveying') });
+    const links = this.#calls ?? createRunCalls(run);
+    const ended = new AbortController();
+    const survey = createSurvey(run, { links, startCpuMeter: meterServices(run, links.serviceOf, ended.signal) });
+    const onProgress = (text: string): void => onStep(text, 'surveying');
+    const { record, notes } = await surveyRoutes(survey, { clock, onProgress, expected: listRoutes(run, links) });
+    ended.abort();
     this.#surveyed = { survey, record };
     this.#notes.push(...notes);
     return record;
   }
+}
+
+/** Returns the routes that have succeeded so far, without those of checked loads, which the survey leaves out. */
+function listRoutes({ scenario: { loads } }: Pick<LaunchedRun, 'scenario'>, calls: RunCalls | undefined): SentRequest[] {
+  return (calls?.routes ?? []).filter(({ load }) => loads[load] !== undefined && !isChecked(loads[load].workload));
 }

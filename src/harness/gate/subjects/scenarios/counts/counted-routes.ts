@@ -5,7 +5,6 @@ import { sum } from '../../../../../runtime/sum.ts';
 import { findCountCauses } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
-import type { RequestWithTraffic } from '../../../../observe/calls/round-trips.ts';
 import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
@@ -23,7 +22,7 @@ export interface RouteSide {
   /** The HTTP status of the last request that failed, if it got a response. */
   readonly failedStatus: number | undefined;
   /** Empty if too few requests succeeded alone. One or two suffice if no others were sent. */
-  readonly requests: readonly RequestWithTraffic[];
+  readonly requests: readonly SingleRequest[];
 }
 
 export interface CountedRoute extends Pick<SentRequest, 'load' | 'name' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
@@ -64,7 +63,7 @@ export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
       .map(linkName)
       .filter((link) => !isPartlyRead(link)),
   );
-  const toComparable = (request: RequestWithTraffic): RequestWithTraffic => {
+  const toComparable = (request: SingleRequest): SingleRequest => {
     const linked = request.calls.filter((call) => !gaps.some((gap) => isMissed(call, gap)));
     const { read = [], unread = [] } = Object.groupBy(linked, (call) => (unreadLinks.has(linkName(call)) ? 'unread' : 'read'));
     return { ...request, calls: read, unread: addAsRoundTrips(request.unread, unread) };

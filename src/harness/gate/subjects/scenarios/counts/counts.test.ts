@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
-import type { RequestTraffic, RequestWithTraffic } from '../../../../observe/calls/round-trips.ts';
+import type { RequestTraffic, SingleRequest } from '../../../../observe/calls/attribution.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import { accept } from '../../../lists/accepted.ts';
 import { ignoreSmallChanges } from '../../../lists/min-change.ts';
@@ -26,6 +26,8 @@ interface Behaviour {
   readonly outcome?: 'ok' | 'failed';
   /** How often the request makes further statements. */
   readonly others?: Readonly<Record<string, number>>;
+  /** Further queries for items, which a timer may have made. */
+  readonly doubtful?: number;
   /** Replaces all statements. */
   readonly tls?: Partial<RequestTraffic>;
 }
@@ -40,8 +42,9 @@ function createRequest({
   ownMs = 1,
   outcome = 'ok',
   others = {},
+  doubtful = 0,
   tls,
-}: Behaviour): RequestWithTraffic {
+}: Behaviour): SingleRequest {
   const call = (name: string, fromMs: number, ms: number, more: Partial<Call> = {}) =>
     ({ ...LINK, requestBytes: 0, kind: 'statement', name, fromMs, toMs: fromMs + ms, responseBytes: 0, ...more }) as Call;
   const loop = Array.from({ length: items }, (_, at) => call('SELECT items', ordersMs + at, 1));
@@ -49,7 +52,6 @@ function createRequest({
   const traffic = {
     roundTrips: 1,
     bytes: 100 * (tls?.roundTrips ?? 1),
-    background: { roundTrips: 0, bytes: 0 },
     growsPool: false,
     ...tls,
   };
@@ -65,6 +67,7 @@ function createRequest({
     outcome,
     responseBytes: bytes,
     calls,
+    doubtful: Array.from({ length: doubtful }, () => call('SELECT items', 0, 0)),
     unread,
     window,
     ...window,
@@ -112,7 +115,13 @@ test.for<[Behaviour, Behaviour, ...string[]]>([
   [{ tls: {} }, { tls: { roundTrips: 31 } }, 'round trips 1 31 slower'],
   [{ tls: {} }, { tls: { roundTrips: 31, bytes: 100 } }, 'round trips 1 31 slower'],
   [{ tls: {} }, { tls: { bytes: 300_000 } }, 'link bytes 100 300000 slower'],
-  [{ tls: {} }, { tls: { roundTrips: 9, background: { roundTrips: 50, bytes: 0 } } }, 'round trips 1 9 undecided'],
+  [{ tls: {} }, { tls: { doubtful: { roundTrips: 8, bytes: 800 } } }, 'round trips 1 9 undecided'],
+  [{ tls: { doubtful: { roundTrips: 1, bytes: 100 } } }, { tls: { doubtful: { roundTrips: 1, bytes: 100 } } }],
+  [{ doubtful: 2 }, { doubtful: 2 }],
+  [{ doubtful: 12 }, { doubtful: 12 }, 'statements 1 13 undecided'],
+  [{ doubtful: 1 }, { items: 8, doubtful: 12 }, 'statements 2 9 slower'],
+  [{ doubtful: 12 }, { items: 8 }, 'statements 1 9 undecided'],
+  [{ items: 20, doubtful: 1 }, { doubtful: 1 }, 'statements 21 2 faster'],
   [{ items: 20 }, { tls: { roundTrips: 22 } }],
   [{}, { tls: { roundTrips: 32 } }, 'round trips 2 32 slower'],
   [{ tls: { roundTrips: 2 } }, { items: 30 }, 'round trips 2 32 slower'],

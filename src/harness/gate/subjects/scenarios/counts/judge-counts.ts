@@ -2,13 +2,15 @@
 
 import { plural } from '../../../../../runtime/numbers.ts';
 import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
-import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import { includeDoubtful, isInDoubt, MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import { routeKey } from '../../../../observe/calls/call.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { nameCount, showFigure } from '../../../../result/shown-names.ts';
 import type { Edge } from '../../../../links/call-report.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
 import type { CountChange } from './count-change.ts';
 import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
 import {
@@ -54,6 +56,13 @@ const TOTALS: Partial<Record<CountChange['quantity'], CountChange['quantity']>> 
   'repeated calls': 'calls',
 };
 const LOOP_REMEDY = 'Make the link readable, or list the rise in results/accepted.json.';
+const OPEN_RANGE = {
+  verdict: 'undecided',
+  fewSamples: true,
+  reason:
+    "the count is open, because a timer or a job makes the same calls. These are BASE's lowest and HEAD's highest possible value",
+  remedy: 'Turn that timer or job off in the tested system, or move it to a service of its own.',
+} as const;
 const NO_ROUNDS: GateRatios = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
 const COUNT = {
   kind: 'scenario',
@@ -67,7 +76,7 @@ const COUNT = {
 export function judgeCounts(scenario: string, readings: PassReadings, thresholds: readonly Threshold[]): JudgedCounts {
   const routes = pairRoutes(readings);
   const context: CountContext = { scenario, thresholds, readings, unreadLinks: listUnreadLinks(readings) };
-  const changes = routes.filter(isCompared).flatMap((route) => judgeRoute(route, context));
+  const changes = judgeRoutes(routes, context);
   const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
@@ -109,6 +118,36 @@ function isRare(route: CountedRoute, rounds: number): boolean {
   // A flow that skips a route in some iterations may have branches that it has not taken yet.
   if (rounds < MIN_ROUNDS_FOR_BRANCHES) return isOccasional || !isCompared(route);
   return isOccasional && !isCompared(route) && sides.some(({ sent, failed }) => sent - failed < MIN_REQUESTS);
+}
+
+/** Where timers may have made some calls, a count is a range. The routes are then judged in the best and in the worst case for HEAD. */
+function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): GateSubject[] {
+  const { readings } = context;
+  const open = new Set([...readings.base.single, ...readings.head.single].filter(isInDoubt).map(routeKey));
+  const pairWithMost = (side: Side): Map<string, CountedRoute> => {
+    if (open.size === 0) return new Map();
+    const widened = { ...readings, [side]: { ...readings[side], single: readings[side].single.map(includeDoubtful) } };
+    return new Map(pairRoutes(widened).map((route) => [routeKey(route), route]));
+  };
+  const [best, worst] = [pairWithMost('base'), pairWithMost('head')];
+  return routes.filter(isCompared).flatMap((route) => {
+    const key = routeKey(route);
+    if (!open.has(key)) return judgeRoute(route, context);
+    return judgeRanges(judgeRoute(best.get(key) ?? route, context), judgeRoute(worst.get(key) ?? route, context));
+  });
+}
+
+function judgeRanges(best: readonly GateSubject[], worst: readonly GateSubject[]): GateSubject[] {
+  const certain = best.filter(({ verdict }) => verdict === 'slower');
+  const possible = worst.flatMap((subject): GateSubject[] => {
+    const { id, verdict, base, head } = subject;
+    if (certain.some((each) => each.id === id)) return [];
+    const isSame = best.some((each) => each.id === id && each.base === base && each.head === head);
+    if (isSame || verdict === 'faster') return [subject];
+    // A certain rise has failed the route already.
+    return verdict === 'same' || certain.length > 0 ? [] : [{ ...subject, ...OPEN_RANGE }];
+  });
+  return [...certain, ...possible];
 }
 
 function judgeRoute(route: CountedRoute, context: CountContext): GateSubject[] {

@@ -2,19 +2,23 @@
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
-import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import {
+  MIN_REQUESTS,
+  type RequestTraffic,
+  type SingleRequest,
+  type TrafficAmount,
+} from '../../../../observe/calls/attribution.ts';
 import type { Call } from '../../../../observe/calls/call.ts';
-import type { RequestTraffic, RequestWithTraffic, TrafficAmount } from '../../../../observe/calls/round-trips.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { Edge } from '../../../../links/call-report.ts';
 import { compareCounts, type CountChange } from './count-change.ts';
 
-const NO_TRAFFIC: RequestTraffic = { roundTrips: 0, bytes: 0, background: { roundTrips: 0, bytes: 0 }, growsPool: false };
+const NO_TRAFFIC: RequestTraffic = { roundTrips: 0, bytes: 0, growsPool: false };
 /** The bytes of the same messages differ by less than this factor, however they are batched. */
 const SAME_BYTES = 1.1;
 
 /** Counts calls that were read as if they were not, so that they can be compared with the other side's round trips. */
-export function addAsRoundTrips(unread: RequestWithTraffic['unread'], calls: readonly Call[]): Map<string, RequestTraffic> {
+export function addAsRoundTrips(unread: SingleRequest['unread'], calls: readonly Call[]): Map<string, RequestTraffic> {
   const all = new Map(unread);
   for (const call of calls) {
     const traffic = all.get(linkName(call)) ?? NO_TRAFFIC;
@@ -26,22 +30,18 @@ export function addAsRoundTrips(unread: RequestWithTraffic['unread'], calls: rea
 
 export function findTrafficChanges(
   link: Edge,
-  ...sides: [base: readonly RequestWithTraffic[], head: readonly RequestWithTraffic[]]
+  ...sides: [base: readonly SingleRequest[], head: readonly SingleRequest[]]
 ): CountChange[] {
   const all = sides.map((requests) => requests.map(({ unread }) => unread.get(linkName(link)) ?? NO_TRAFFIC));
   const settled = all.map((side) => side.filter(({ growsPool }) => !growsPool));
   const [before = [], after = []] = settled.every(({ length }) => length >= MIN_REQUESTS) ? settled : all;
-  const backgrounds = [before, after].map((side) => side.map(({ background }) => background));
   const compare = (quantity: CountChange['quantity'], figure: keyof TrafficAmount): CountChange[] => {
     const change = compareCounts(
       quantity,
       before.map((each) => each[figure]),
       after.map((each) => each[figure]),
     );
-    if (change === undefined) return [];
-    // The background is an estimate, and may be wrong by its own size.
-    const exceedsBackground = backgrounds.every((side) => Math.abs(change.head - change.base) > valueAt(side, figure, 0.5));
-    return [{ ...change, link, isCertain: change.isCertain && exceedsBackground }];
+    return change === undefined ? [] : [{ ...change, link }];
   };
   return [
     ...compare('round trips', 'roundTrips').flatMap((change) => discountBatching(change, before, after)),

@@ -1,0 +1,143 @@
+// Decides how long the survey waits before a request. The pause is an experiment: it shows what the system does by itself.
+
+import { type Clock, sleep } from '../../runtime/clock.ts';
+import { largestOf, lengthOf } from '../../runtime/intervals.ts';
+import { Random } from '../../runtime/random.ts';
+import type { CallReport } from '../links/call-report.ts';
+import { ABANDONED_MS, TRAILING_MS } from '../observe/calls/background.ts';
+import { routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { type LinkEvent, selectReached } from '../observe/calls/reach.ts';
+import { callKey, linkName } from '../result/parts/calls.ts';
+import type { SurveyLinks } from './survey-links.ts';
+
+/** The idle time after the last request. Timers that are rarer than the pauses between requests show in it. */
+export const FINAL_IDLE_MS = 300;
+const MIN_IDLE_MS = 2;
+/** Each pause is longer by a random time up to this, so that the requests do not keep step with a timer. */
+const MAX_JITTER_MS = 12;
+/** A pause also lasts as long as the next request will, up to this. A job that would fall into the request falls into the pause. */
+const MAX_SHADOW_MS = 1_000;
+/** The longest wait for the end of the calls that follow a response. Calls that go on beyond it are a timer's. */
+const MAX_BUSY_MS = 1_000;
+/** After a request without a response, the services that it reached must be silent for this long. */
+const ABANDONED_SILENCE_MS = 1_000;
+
+interface Heard extends LinkEvent {
+  readonly key: string;
+  readonly toMs: number;
+}
+
+export interface Pause {
+  /** The reports of the links since the last pause. */
+  readonly reports: readonly CallReport[];
+  /** The requests before the pause. One that got no response now says when its work had ended. */
+  readonly requests: readonly SentRequest[];
+}
+
+export class Pacer {
+  readonly #links: SurveyLinks;
+  readonly #clock: Clock;
+  readonly #signal: AbortSignal;
+  readonly #random = new Random(0);
+  /** The statements, calls and unread links that have not ended within a wait. */
+  readonly #endless = new Set<string>();
+  /** Those that were heard in a pause, so that the system is never silent for long. */
+  readonly #recurring = new Set<string>();
+  /** The latest duration of each route, by the route that came before it. */
+  readonly #followers = new Map<string, Map<string, number>>();
+  #lastRoute = '';
+
+  constructor(links: SurveyLinks, clock: Clock, signal: AbortSignal) {
+    [this.#links, this.#clock, this.#signal] = [links, clock, signal];
+  }
+
+  /** The longest time for which a request has been shadowed. */
+  get longestShadowMs(): number {
+    return largestOf([...this.#followers.keys()].map((route) => this.#shadowMs(route)));
+  }
+
+  /** Learns the order and the durations of the routes. An empty list marks the start of a round. */
+  learn(requests: readonly SentRequest[]): void {
+    for (const request of requests) {
+      const followers = this.#followers.get(this.#lastRoute) ?? new Map<string, number>();
+      this.#followers.set(this.#lastRoute, followers.set(routeKey(request), request.outcome === 'ok' ? lengthOf(request) : 0));
+      this.#lastRoute = routeKey(request);
+    }
+    if (requests.length === 0) this.#lastRoute = '';
+  }
+
+  /** Returns the idle time that the next request needs before it. */
+  planIdleMs(round: number): number {
+    const shadowMs = this.#shadowMs(this.#lastRoute);
+    // One round in three sends a request only when it would be over in the others, so that no job can meet it in all rounds.
+    const shiftMs = round % 3 === 2 ? MAX_JITTER_MS + shadowMs + TRAILING_MS : 0;
+    return MIN_IDLE_MS + MAX_JITTER_MS * this.#random.float() + shadowMs + shiftMs;
+  }
+
+  /** Waits until the services that these requests reached are quiet, and then for `idleMs`. @throws the signal's reason */
+  async pause(requests: readonly SentRequest[], idleMs: number): Promise<Pause> {
+    const reports: CallReport[] = [];
+    const endedMs = largestOf(requests.map(({ toMs }) => toMs)) || this.#clock.wallTime() - TRAILING_MS;
+    const isAbandoned = requests.some(({ outcome }) => outcome === 'abandoned');
+    const [silenceMs, limitMs] = isAbandoned ? [ABANDONED_SILENCE_MS, ABANDONED_MS] : [TRAILING_MS, MAX_BUSY_MS];
+    let busyUntilMs = endedMs;
+    for (let untilMs = endedMs + silenceMs + idleMs; ; untilMs = busyUntilMs + silenceMs + idleMs) {
+      await this.#sleepUntil(untilMs);
+      const report = await this.#links.read();
+      if (report !== undefined) reports.push(report);
+      const heard = this.#listHeard(requests, reports).filter(
+        ({ key }) => !this.#endless.has(key) && !(isAbandoned && this.#recurring.has(key)),
+      );
+      const endMs = findBusyEndMs(heard, busyUntilMs, silenceMs, untilMs);
+      const isQuiet = endMs <= Math.max(busyUntilMs, endedMs + TRAILING_MS);
+      if (isQuiet) {
+        for (const { key, fromMs } of heard) if (fromMs > endMs) this.#recurring.add(key);
+        break;
+      }
+      busyUntilMs = endMs;
+      if (busyUntilMs < endedMs + limitMs) continue;
+      for (const { key, fromMs } of heard) if (fromMs > endMs - 2 * silenceMs) this.#endless.add(key);
+      break;
+    }
+    const withEnd = (each: SentRequest): SentRequest =>
+      each.outcome === 'abandoned' ? { ...each, quietFromMs: busyUntilMs } : each;
+    return { reports, requests: requests.map(withEnd) };
+  }
+
+  async #sleepUntil(wallMs: number): Promise<void> {
+    // A timer may fire a millisecond early.
+    while (this.#clock.wallTime() < wallMs) await sleep(this.#clock, wallMs - this.#clock.wallTime(), this.#signal);
+  }
+
+  #shadowMs(route: string): number {
+    return Math.min(MAX_SHADOW_MS, largestOf([...(this.#followers.get(route)?.values() ?? [])]));
+  }
+
+  /** Returns the traffic of the reached services, in its order. */
+  #listHeard(requests: readonly SentRequest[], reports: readonly CallReport[]): Heard[] {
+    if (requests.length === 0) return [];
+    const { serviceOf } = this.#links;
+    const events = reports.flatMap(({ calls, unreadTraffic = [] }): Heard[] => [
+      ...calls.flatMap(({ from, to, name, role, startMs, endMs }) => {
+        const edge = { from: serviceOf(from), to: serviceOf(to) };
+        return role === 'wait' ? [] : [{ ...edge, key: callKey({ ...edge, name }), fromMs: startMs, toMs: endMs }];
+      }),
+      ...unreadTraffic.map(({ from, to, atMs }) => {
+        const edge = { from: serviceOf(from), to: serviceOf(to) };
+        return { ...edge, key: linkName(edge), fromMs: atMs, toMs: atMs };
+      }),
+    ]);
+    const services = new Set(requests.map(({ service }) => service));
+    return selectReached(services.size === 1 ? requests[0]?.service : undefined, events).toSorted((a, b) => a.fromMs - b.fromMs);
+  }
+}
+
+/** Returns the end of the calls that follow `fromMs` without a silence, or of a burst that is still under way at `nowMs`. */
+function findBusyEndMs(heard: readonly Heard[], fromMs: number, silenceMs: number, nowMs: number): number {
+  const latest = heard.filter(({ toMs }) => toMs > nowMs - TRAILING_MS / 4);
+  const chainEndMs = heard.reduce(
+    (endMs, each) => (each.fromMs <= endMs + silenceMs ? Math.max(endMs, each.toMs) : endMs),
+    fromMs,
+  );
+  return latest.length < 2 ? chainEndMs : Math.max(chainEndMs, largestOf(latest.map(({ toMs }) => toMs)));
+}
