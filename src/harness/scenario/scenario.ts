@@ -190,8 +190,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    */
   readonly passes?: 'both' | 'survey' | 'timed' | 'combined';
   /**
-   * Whether to send up to ten more iterations after the load, one request at a time, to count the statements and calls of each
-   * request. No other figure includes them. Default false.
+   * Whether to survey the routes after the load, one request at a time, to count the statements and calls of each request. No
+   * other figure includes these requests. Default false.
    */
   readonly countCalls?: boolean;
   /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */

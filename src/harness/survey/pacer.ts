@@ -45,6 +45,7 @@ export class Pacer {
   readonly #recurring = new Set<string>();
   /** The latest duration of each route, by the route that came before it. */
   readonly #followers = new Map<string, Map<string, number>>();
+  readonly #reports: CallReport[] = [];
   #lastRoute = '';
 
   constructor(links: SurveyLinks, clock: Clock, signal: AbortSignal) {
@@ -74,18 +75,22 @@ export class Pacer {
     return MIN_IDLE_MS + MAX_JITTER_MS * this.#random.float() + shadowMs + shiftMs;
   }
 
+  /** Keeps the links' report for the next pause to return. Never rejects. */
+  async readLinks(): Promise<void> {
+    const report = await this.#links.read();
+    if (report !== undefined) this.#reports.push(report);
+  }
+
   /** Waits until the services that these requests reached are quiet, and then for `idleMs`. @throws the signal's reason */
   async pause(requests: readonly SentRequest[], idleMs: number): Promise<Pause> {
-    const reports: CallReport[] = [];
     const endedMs = largestOf(requests.map(({ toMs }) => toMs)) || this.#clock.wallTime() - TRAILING_MS;
     const isAbandoned = requests.some(({ outcome }) => outcome === 'abandoned');
     const [silenceMs, limitMs] = isAbandoned ? [ABANDONED_SILENCE_MS, ABANDONED_MS] : [TRAILING_MS, MAX_BUSY_MS];
     let busyUntilMs = endedMs;
     for (let untilMs = endedMs + silenceMs + idleMs; ; untilMs = busyUntilMs + silenceMs + idleMs) {
       await this.#sleepUntil(untilMs);
-      const report = await this.#links.read();
-      if (report !== undefined) reports.push(report);
-      const heard = this.#listHeard(requests, reports).filter(
+      await this.readLinks();
+      const heard = this.#listHeard(requests, this.#reports).filter(
         ({ key }) => !this.#endless.has(key) && !(isAbandoned && this.#recurring.has(key)),
       );
       const endMs = findBusyEndMs(heard, busyUntilMs, silenceMs, untilMs);
@@ -101,7 +106,7 @@ export class Pacer {
     }
     const withEnd = (each: SentRequest): SentRequest =>
       each.outcome === 'abandoned' ? { ...each, quietFromMs: busyUntilMs } : each;
-    return { reports, requests: requests.map(withEnd) };
+    return { reports: this.#reports.splice(0), requests: requests.map(withEnd) };
   }
 
   async #sleepUntil(wallMs: number): Promise<void> {

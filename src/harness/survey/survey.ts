@@ -1,6 +1,6 @@
 // Sends each route of a running system alone, round by round, and keeps what the links have seen meanwhile.
 
-import { type Clock, wallOffsetMs } from '../../runtime/clock.ts';
+import { type Clock, every, wallOffsetMs } from '../../runtime/clock.ts';
 import { abortable, withTimeout } from '../../runtime/wait.ts';
 import type { Edge, LinkGap } from '../links/call-report.ts';
 import type { RouteNames } from '../links/route-names.ts';
@@ -14,6 +14,8 @@ import { FINAL_IDLE_MS, Pacer } from './pacer.ts';
 import type { SurveyLinks } from './survey-links.ts';
 import { SurveyLog } from './survey-log.ts';
 
+/** A link reports a limited number of calls at a time, so it is also read during a slow request. */
+const POLL_INTERVAL_MS = 250;
 /** Time for the sender to end its round after an interrupt. */
 const CANCEL_MS = 1_000;
 
@@ -137,6 +139,7 @@ export class Survey {
     let summary: RoundSummary = { failures: 0, hasCutThinkTime: false };
     let pending: Promise<SingleStep> | undefined;
     this.#pacer.learn([]);
+    const stopPolling = this.#log && every(clock, POLL_INTERVAL_MS, () => void this.#pacer.readLinks());
     try {
       // The first step only brings the first request to its turn. So does the step that begins a flow, which needs no second pause.
       for (let needsPause = true, isFirst = true; ; isFirst = false) {
@@ -154,6 +157,8 @@ export class Survey {
       sender.cancel();
       if (pending !== undefined) await withTimeout(clock, CANCEL_MS, pending, () => {}).catch(() => {});
       throw error;
+    } finally {
+      stopPolling?.();
     }
   }
 

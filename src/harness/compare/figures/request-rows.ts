@@ -95,6 +95,8 @@ function findCalls(
   isFixed: boolean,
 ): RouteCalls | undefined {
   const own = calls?.routes.find((each) => each.load === load && (isFixed || each.name === name));
+  // An open count is only a lower bound.
+  if (own?.open === true) return undefined;
   if (own !== undefined || calls === undefined || count === 0 || count !== requests?.[0]?.count) return own;
   const perRequest = (total: number): PerRequest => {
     const mean = Number((total / count).toFixed(1));

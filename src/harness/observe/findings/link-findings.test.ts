@@ -190,6 +190,20 @@ describe('the calls of a route', () => {
     expect(observe(every(50, three), {})).toEqual({ note: expect.stringContaining('add --count-calls') });
   });
 
+  test('give a threshold a value only if their whole range is on one side of it', () => {
+    const { counted } = every(500, (r) => three(r.own(200)) && r.number === 5 && repeat(4, () => r.call(SEARCH, 1))).analyse();
+    const aggregation = { kind: 'max' } as const;
+    const observe = ([operator, limit]) => observeCalls(counted, {}, aggregation, { aggregation, operator, limit }).observed;
+    const limits = [
+      ['<=', 7],
+      ['<=', 5],
+      ['<=', 2],
+      ['==', 5],
+      ['!=', 5],
+    ];
+    expect(limits.map(observe)).toEqual([7, undefined, 3, undefined, undefined]);
+  });
+
   test('follow a trace context while requests overlap', () => {
     const traffic = every(50, (r) => r.call('GET /prices', 200, { ...HTTP, traceId: `t${r.number}` }));
     const added = traffic.analyse().completeTrace([traffic.requestSpan(7, 't7')]);
