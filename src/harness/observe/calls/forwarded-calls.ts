@@ -10,7 +10,7 @@ export interface ForwardedCall {
 /**
  * Leaves out the statements that a service sends after it has received the same one in the same protocol. The caller's statement
  * stays, because its time includes the wait for the proxy's pool.
- * @param calls those of one request, or totals
+ * @param calls single calls, or totals
  */
 export function withoutForwarded<Call extends Omit<CallName, 'kind'> & { readonly kind: string }>(
   calls: readonly Call[],

@@ -164,9 +164,9 @@ describe('the calls of a route', () => {
     expect(counts(traffic)).toEqual([['GET /orders', 2, 2]]);
   });
 
-  test('leave out a statement that ran once, which a rare timer explains as well', () => {
+  test('are open if a statement ran once, which a rare timer explains as well', () => {
     const traffic = every(500, (r) => r.call(ITEM, 200).number === 5 && r.call(SEARCH, 1));
-    expect(counts(traffic)).toEqual([['GET /orders', 1, 1]]);
+    expect(traffic.analyse().result.routes).toMatchObject([{ calls: { min: 1, median: 1, max: 2 }, open: true }]);
   });
 
   test('keep the statements of a cache miss', () => {
@@ -188,6 +188,20 @@ describe('the calls of a route', () => {
     expect([observe(alone, {}), observe(alone, { member: 'db' })]).toEqual([{ observed: 4 }, { observed: 3 }]);
     expect(observe(alone, { member: 'pg' })).toEqual({ note: 'no call went to pg, only to db, cache' });
     expect(observe(every(50, three), {})).toEqual({ note: expect.stringContaining('add --count-calls') });
+  });
+
+  test('give a threshold a value only if their whole range is on one side of it', () => {
+    const { counted } = every(500, (r) => three(r.own(200)) && r.number === 5 && repeat(4, () => r.call(SEARCH, 1))).analyse();
+    const aggregation = { kind: 'max' } as const;
+    const observe = ([operator, limit]) => observeCalls(counted, {}, aggregation, { aggregation, operator, limit }).observed;
+    const limits = [
+      ['<=', 7],
+      ['<=', 5],
+      ['<=', 2],
+      ['==', 5],
+      ['!=', 5],
+    ];
+    expect(limits.map(observe)).toEqual([7, undefined, 3, undefined, undefined]);
   });
 
   test('follow a trace context while requests overlap', () => {
