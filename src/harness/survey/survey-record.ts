@@ -131,6 +131,8 @@ function summariseLink({ from, to }: Edge, all: readonly SingleRequest[]): Route
 /** Returns the median of each service that the route reached, and that could be read. */
 function summariseCpu(requests: readonly SingleRequest[], links: readonly Edge[]): RouteFigures['cpuMs'] {
   const reached = new Set([...requests.flatMap(({ service }) => service ?? []), ...links.flatMap(({ from, to }) => [from, to])]);
+  for (const { forwardedTo = [] } of requests.flatMap(({ calls }) => calls))
+    for (const service of forwardedTo) reached.add(service);
   const medians = [...reached].flatMap((service): [string, number][] => {
     const times = requests.flatMap(({ cpuMs }) => cpuMs?.get(service) ?? []);
     return times.length === 0 ? [] : [[service, quantileOf(times, 0.5)]];
