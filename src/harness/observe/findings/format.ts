@@ -11,12 +11,13 @@ import type { Detection, Evidence } from './detector.ts';
 import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
-const STATEMENT = /^\(?(?:select|with|insert|update|delete|merge|replace|declare|prepare|copy|begin|batch)\b/i;
 
 /** Makes text from the system under test safe to show, and puts it in backticks. */
 export function named(text: string): string {
   return `\`${safeLine(STATEMENT.test(text) ? shortenStatement(text, MAX_NAME) : text, MAX_NAME).replaceAll('`', '"')}\``;
 }
+
+const STATEMENT = /^\(?(?:select|with|insert|update|delete|merge|replace|declare|prepare|copy|begin|batch)\b/i;
 
 export const time: (ms: number) => string = formatDuration;
 

@@ -9,6 +9,7 @@ import { Background, workEndMs } from '../calls/background.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
 import { OTHER_CALLS } from '../calls/call-totals.ts';
 import { type Call, CLOCK_SLACK_MS, liesWithin, type SentRequest, type Traffic, waitOf } from '../calls/call.ts';
+import { withoutForwarded } from '../calls/forwarded-calls.ts';
 import { LinkSpans } from '../calls/link-spans.ts';
 import { describeSpan } from '../traces/span-names.ts';
 import { named, time } from './format.ts';
@@ -104,7 +105,7 @@ function findAwaited(traffic: Traffic): Call[] {
   const isWithin = ({ fromMs, toMs }: Call): boolean =>
     toMs - CLOCK_SLACK_MS <= (latestEnds[firstAfter(starts, fromMs + CLOCK_SLACK_MS) - 1] ?? -Infinity);
   const [background, busyMs] = [new Background(traffic), totalMs(unionOf(requests))];
-  return [...Map.groupBy(calls.filter(isExamined).filter(isWithin), callKey)]
+  return [...Map.groupBy(withoutForwarded(calls).filter(isExamined).filter(isWithin), callKey)]
     .flatMap(([key, own]) => (background.explains(key, own.length, busyMs) ? [] : own))
     .sort((a, b) => a.fromMs - b.fromMs);
 }
