@@ -9,9 +9,9 @@ import { type Detection, type Detector, type Evidence, MIN_SHARE, sizeOf, stepsO
 import { named, percent, time } from '../format.ts';
 import { meanOf, membersOf } from '../usage.ts';
 
-/** Commands whose time grows with their data. Any other command is slow only while it waits behind one of these. */
+/** Commands whose time grows with their data, also in a batch. Any other command is slow only while it waits behind one of these. */
 const UNBOUNDED =
-  /^(KEYS|EVAL|FCALL|EXEC|SORT|FLUSH|SAVE|DEBUG|DEL|M[GS]ET|[HSZ]?SCAN|SMEMBERS|[SZ](UNION|INTER|DIFF)|H(GETALL|KEYS|VALS)|L(RANGE|REM|INDEX|INSERT|POS|TRIM)|[XZ](REV|REM)?RANGE|GEO|BIT|PFMERGE|FT\.|JSON\.)/i;
+  /(?:^|^\(batch\) |; )(KEYS|EVAL|FCALL|EXEC|SORT|FLUSH|SAVE|DEBUG|DEL|M[GS]ET|[HSZ]?SCAN|SMEMBERS|[SZ](UNION|INTER|DIFF)|H(GETALL|KEYS|VALS)|L(RANGE|REM|INDEX|INSERT|POS|TRIM)|[XZ](REV|REM)?RANGE|GEO|BIT|PFMERGE|FT\.|JSON\.)/i;
 /** The default limit of the slow log of Redis. */
 const MIN_BLOCKING_MS = 10;
 const MIN_CALLS = 2;
