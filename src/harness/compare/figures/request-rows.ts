@@ -2,6 +2,7 @@
 // own page, so that the three commands differ only in their statistics.
 
 import { sum } from '../../../runtime/sum.ts';
+import { withoutForwarded } from '../../observe/calls/forwarded-calls.ts';
 import type { PerRequest, RouteCalls } from '../../result/parts/calls.ts';
 import { percentilesMs } from '../../result/parts/latency.ts';
 import type { RequestFigures, RequestTimes } from '../../result/parts/requests.ts';
@@ -95,12 +96,14 @@ function findCalls(
   isFixed: boolean,
 ): RouteCalls | undefined {
   const own = calls?.routes.find((each) => each.load === load && (isFixed || each.name === name));
+  // An open count is only a lower bound.
+  if (own?.open === true) return undefined;
   if (own !== undefined || calls === undefined || count === 0 || count !== requests?.[0]?.count) return own;
   const perRequest = (total: number): PerRequest => {
     const mean = Number((total / count).toFixed(1));
     return { min: mean, median: mean, max: mean };
   };
-  const counted = calls.byName.filter(({ role }) => role === undefined);
+  const counted = withoutForwarded(calls.byName.filter(({ role }) => role === undefined));
   return {
     load: load ?? '',
     name: name ?? '',
@@ -108,8 +111,10 @@ function findCalls(
     calls: perRequest(sum(counted, (each) => each.calls)),
     byName: counted.map((each) => ({
       ...each,
+      forwardedTo: each.forwardedTo?.slice(),
       calls: perRequest(each.calls),
       rows: perRequest(each.rows ?? 0),
+      affectedRows: each.affectedRows === undefined ? undefined : perRequest(each.affectedRows),
       responseBytes: perRequest(each.responseBytes),
     })),
     example: { durationMs: 0, calls: [] },

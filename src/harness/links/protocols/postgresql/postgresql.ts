@@ -1,7 +1,7 @@
 // Reads the statements of a PostgreSQL connection. Source: "Message Flow" in PostgreSQL's manual.
 
 import type { DatabaseProtocol } from '../database-protocol.ts';
-import { MessageFramer } from '../message-framer.ts';
+import { MAX_STATEMENT_BYTES, MessageFramer } from '../message-framer.ts';
 import { describeSql } from '../sql-traits.ts';
 import {
   type CallDecoder,
@@ -13,11 +13,11 @@ import {
 } from '../wire-protocol.ts';
 import { PostgresInterceptor } from './interceptor.ts';
 import {
-  hasNoEffect,
   HEADER_BYTES,
   measureMessage,
   readErrorCode,
   readName,
+  readTag,
   readText,
   readType,
   skipDataRows,
@@ -43,6 +43,7 @@ class PostgresDecoder implements CallDecoder {
   #phase: 'startup' | 'negotiating' | 'started' = 'startup';
   #hasBackslashEscapes = false;
   readonly #requests = new MessageFramer({
+    maxReadBytes: MAX_STATEMENT_BYTES,
     measure: (bytes, start) => measureMessage(bytes, start, this.#phase === 'started' ? 1 : 0),
     onMessage: (bytes, start, end, size) => {
       if (this.#phase !== 'started') return this.#onStartup(bytes.subarray(start, end).readInt32BE(4));
@@ -127,7 +128,7 @@ class PostgresDecoder implements CallDecoder {
       case '1':
         return session.onParseComplete();
       case 'C':
-        return session.onCommandComplete(hasNoEffect(bytes, start, end));
+        return session.onCommandComplete(readTag(bytes, start, end));
       case 'I':
         return session.onCommandComplete();
       case 's':
@@ -138,6 +139,8 @@ class PostgresDecoder implements CallDecoder {
         return session.onReadyForQuery(readType(bytes, start) !== 'I');
       case 'G':
         return session.onCopyIn();
+      case 'H':
+        return session.onCopyOut();
       case 'W':
         throw new StopReading('no-calls');
       case 'S': {
@@ -147,7 +150,7 @@ class PostgresDecoder implements CallDecoder {
       }
       default:
         // Descriptions, notices, confirmations and the messages of a login.
-        return expectReadable('2T3ntNARKHcVv'.includes(type));
+        return expectReadable('2T3ntNARKcVv'.includes(type));
     }
   }
 
