@@ -23,7 +23,7 @@ const CALLERS: Listing = {
     systems/kinds/compose/setup-commands workloads/clients/event-stream`,
   'the text is an id, which is matched or grouped as it is shown': `gate/lists/listed-ids benchmarks/formats/figures
     run/observers/links/link-results
-    observe/calls/call-totals observe/calls/route-calls observe/logs/log-patterns observe/otlp/member-signals`,
+    observe/calls/call-totals observe/calls/route-calls survey/survey-record observe/logs/log-patterns observe/otlp/member-signals`,
   'a generated scenario gets a variable in place of a secret': 'inputs/har/values inputs/source/request-variables',
 };
 

@@ -1,6 +1,6 @@
 // Shows the calls of the requests of `run --once`. Each request is sent once, so a timer's call cannot always be told from its own.
 
-import { wallOffsetMs } from '../../runtime/clock.ts';
+import { wallOffsetMs } from '../../runtime/wall-offset.ts';
 import { SingleRequests } from '../load/generators/single-requests.ts';
 import { attributeCalls } from '../observe/calls/attribution.ts';
 import { nameTraffic } from '../observe/calls/call-names.ts';

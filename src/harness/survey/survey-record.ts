@@ -40,11 +40,9 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
         name: hideSecrets(name),
         sent: sent.length,
         failed: failed.length,
-        ...(last !== undefined && {
-          failure: hideSecrets(String(last.status === undefined || last.status < 400 ? (last.code ?? last.status) : last.status)),
-        }),
+        ...(last !== undefined && { failure: describeFailure(last) }),
         ...(figures && { figures }),
-        ...(open !== undefined && { open: hideSecrets(open) }),
+        ...(open !== undefined && { open }),
       },
       needsMore: doubt !== undefined && !isHopeless,
     };
@@ -58,6 +56,11 @@ export function addMissedRoutes(record: SurveyResult, ofLoad: readonly SentReque
     .map(({ load, name }) => ({ load, name: hideSecrets(name), sent: 0, failed: 0, open: NEVER_SENT }))
     .filter((route) => !listed.has(routeKey(route)));
   return { ...record, routes: [...record.routes, ...missed] };
+}
+
+/** A response with a good status may have failed a check. */
+function describeFailure({ status, code }: SentRequest): string {
+  return String(status !== undefined && status >= 400 ? status : (code ?? status));
 }
 
 function explainNoFigures(sent: readonly SentRequest[], failed: number, wasInWarmUp: boolean, reading: SurveyReading): string {

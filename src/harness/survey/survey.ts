@@ -1,7 +1,8 @@
 // Sends each route of a running system alone, round by round, and keeps what the links have seen meanwhile.
 
-import { type Clock, every, wallOffsetMs } from '../../runtime/clock.ts';
+import { type Clock, every } from '../../runtime/clock.ts';
 import { abortable, withTimeout } from '../../runtime/wait.ts';
+import { wallOffsetMs } from '../../runtime/wall-offset.ts';
 import type { Edge, LinkGap } from '../links/call-report.ts';
 import type { RouteNames } from '../links/route-names.ts';
 import type { SingleStep, StepOrder } from '../load/generators/single-rounds.ts';

@@ -10,7 +10,7 @@ const CALL = `const http = require('node:http');
 const callStore = () => new Promise((done) => http.get('http://' + process.env.STORE + '/item', (reply) => reply.resume().on('end', done)).on('error', done));`;
 const FILES = {
   'store.cjs': `require('node:http').createServer((_, response) => response.end()).listen(process.env.PORT, '127.0.0.1');`,
-  'worker.cjs': `${CALL} console.log('started'); setInterval(callStore, 20);`,
+  'worker.cjs': `${CALL} console.log('started'); (async () => { for (;;) { await callStore(); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20); } })();`,
   'api.cjs': `${CALL}
 http.createServer(async ({ url }, response) => {
   if (url === '/list') for (let calls = 3; calls > 0; calls--) await callStore();

@@ -1,8 +1,9 @@
 // The second step of a run: applies the load and the faults on one clock, and returns what was measured.
 
 import { createCleanup } from '../../../runtime/clean-up.ts';
-import { every, wallOffsetMs } from '../../../runtime/clock.ts';
+import { every } from '../../../runtime/clock.ts';
 import { Random } from '../../../runtime/random.ts';
+import { wallOffsetMs } from '../../../runtime/wall-offset.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../../faults/scheduling/schedule.ts';
