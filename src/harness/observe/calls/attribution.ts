@@ -13,6 +13,10 @@ import { selectReached } from './reach.ts';
 
 export { MIN_REQUESTS };
 
+/** Requests times statements that are compared at once, and the fewest requests that are. */
+const MAX_COMPARISONS = 100_000;
+const MIN_PART = 200;
+
 export type TrafficAmount = Pick<UnreadTraffic, 'roundTrips' | 'bytes'>;
 
 /** The traffic of one request on the unread connections of one link. */
@@ -52,7 +56,14 @@ export function attributeCalls(traffic: Traffic, minRequests = MIN_REQUESTS): Si
   );
   if (routes.length === 0) return [];
   const signals = new Signals(traffic, steps, idle);
-  return routes.map((requests) => attributeRoute(requests, signals));
+  return routes.map((requests) => splitRoute(requests).flatMap((part) => attributeRoute(part, signals)));
+}
+
+/** Each statement is compared across all requests, so a load's many requests with many statements are taken in equal parts. */
+function splitRoute(requests: readonly AloneRequest[]): AloneRequest[][] {
+  const { size } = new Set(requests.flatMap(({ calls }) => [...calls.keys()]));
+  const parts = Math.max(1, Math.floor(requests.length / Math.max(MIN_PART, MAX_COMPARISONS / size)));
+  return [...Map.groupBy(requests, (_, at) => Math.floor((at * parts) / requests.length)).values()];
 }
 
 /** Whether a statement, call or round trip of the request may be somebody else's. */
@@ -157,12 +168,12 @@ class Signals {
 function attributeRoute(requests: readonly AloneRequest[], signals: Signals): SingleRequest[] {
   const ofCalls = [...new Set(requests.flatMap(({ calls }) => [...calls.keys()]))].map((key) =>
     separateOwnShare(
-      requests.map((each) => ({ ...each, events: each.calls.get(key) ?? [] })),
+      requests.map((each) => toRepeat(each, each.calls.get(key))),
       signals.ofCall(key),
     ),
   );
   const ofLinks = [...new Set(requests.flatMap(({ steps }) => [...steps.keys()]))].map((link) => {
-    const repeats = requests.map((each) => ({ ...each, events: each.steps.get(link) ?? [] }));
+    const repeats = requests.map((each) => toRepeat(each, each.steps.get(link)));
     // Messages without a reply have only bytes.
     const figure = repeats.every(({ events }) => events.length === 0 || events.some(({ roundTrips }) => roundTrips > 0))
       ? 'roundTrips'
@@ -192,6 +203,10 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
   });
   const undisturbed = single.filter((_, at) => !all.some(({ shares }) => shares[at]?.isDisturbed === true));
   return undisturbed.length >= Math.min(MIN_REQUESTS, single.length) ? undisturbed : single;
+}
+
+function toRepeat<Event>({ fromMs, toMs, window, idleBeforeMs }: AloneRequest, events: readonly Event[] = []): Repeat<Event> {
+  return { fromMs, toMs, window, idleBeforeMs, events };
 }
 
 /** A route's counts vary by themselves if a timer would hardly have fallen into so many of its requests, and never beside one. */

@@ -87,7 +87,13 @@ export async function surveySimulation(simulation: Simulation): Promise<SurveyOu
     gaps,
     read: () => Promise.resolve(take()),
     describeRequest: ({ load, operation, outcome, code, sentMs: fromMs, atMs: toMs }) => ({
-      ...{ load, operation, name: operation, code, fromMs, toMs, service: 'api' },
+      load,
+      operation,
+      name: operation,
+      code,
+      fromMs,
+      toMs,
+      service: 'api',
       outcome: outcome === 'ok' ? 'ok' : outcome === 'fail' ? 'failed' : 'abandoned',
     }),
   };
