@@ -9,6 +9,9 @@ import { type IdleProfile, MAX_CHANCE, type TimedEvent } from './idle-profile.ts
 /** With fewer requests of a route, a timer's call cannot be told from their own. */
 export const MIN_REQUESTS = 3;
 
+/** The chance that a timer has met every request of a route. It is lower than other chances, because a survey takes it for each route. */
+const MAX_CHANCE_OF_ALL = MAX_CHANCE / 10;
+
 /** One request of the route. */
 export interface Repeat<Event> extends Interval {
   /** The request and its trailing time. */
@@ -81,7 +84,7 @@ function findRepeated<Event extends TimedEvent>(
   const lengths = repeats.map(({ window }) => lengthOf(window));
   const higher = lengths.filter((_, at) => amounts[at] !== lowest);
   if (repeats.length - higher.length < Math.min(MIN_REQUESTS, repeats.length)) return undefined;
-  if (lowest > 0 && profile.chanceWithin(quantileOf(lengths, 0.5)) ** repeats.length >= MAX_CHANCE) return undefined;
+  if (lowest > 0 && profile.chanceWithin(sum(lengths) / lengths.length) ** repeats.length >= MAX_CHANCE_OF_ALL) return undefined;
   if (higher.length > 0) {
     const chance = profile.chanceWithin(largestOf(higher));
     // The number of ways to choose these requests, times the chance for each way, is above the chance of so many.

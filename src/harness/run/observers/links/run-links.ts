@@ -2,6 +2,7 @@
 
 import { type Cancel, every } from '../../../../runtime/clock.ts';
 import { RouteNames } from '../../../links/route-names.ts';
+import { OTHER } from '../../../load/statistics/name-limit.ts';
 import { NO_LINKS } from '../../../observe/calls/call-threshold.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import type { LinkCost, LinkResult } from '../../../result/parts/links.ts';
@@ -106,7 +107,9 @@ export class RunLinks implements Observer {
   }
 }
 
-/** Returns the routes that have succeeded so far, without those of checked loads, which the survey leaves out. */
+/** Returns the routes that have succeeded so far. Checked loads are not surveyed, and the names beyond a load's limit are no route. */
 function listRoutes({ scenario: { loads } }: Pick<LaunchedRun, 'scenario'>, calls: RunCalls | undefined): SentRequest[] {
-  return (calls?.routes ?? []).filter(({ load }) => loads[load] !== undefined && !isChecked(loads[load].workload));
+  return (calls?.routes ?? []).filter(
+    ({ load, name }) => name !== OTHER && loads[load] !== undefined && !isChecked(loads[load].workload),
+  );
 }
