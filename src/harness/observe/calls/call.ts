@@ -33,6 +33,8 @@ export interface Traffic {
   readonly calls: readonly Call[];
   /** The times for which both lists are complete. */
   readonly complete: readonly Interval[];
+  /** The highest number of open connections, by `linkName`. It includes those that carried no call. */
+  readonly maxOpen?: ReadonlyMap<string, number>;
 }
 
 /** The clocks of two processes on one machine differ by less than this. */

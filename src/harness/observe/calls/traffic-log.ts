@@ -1,6 +1,8 @@
 // Keeps the latest single calls and requests of a run, in limited memory.
 
 import { holesOf, type Interval } from '../../../runtime/intervals.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { linkName } from '../../result/parts/calls.ts';
 import type { CallReport, ObservedCall, ObservedConnection } from '../../links/call-report.ts';
 import type { Call, SentRequest, Traffic } from './call.ts';
 
@@ -20,6 +22,7 @@ export class TrafficLog {
   readonly #options: TrafficLogOptions;
   readonly #calls: Call[] = [];
   readonly #requests: SentRequest[] = [];
+  readonly #maxOpen = new Map<string, number>();
   /** The times for which the links sent only totals. */
   #truncated: Interval[] = [];
   #fromMs: number;
@@ -31,13 +34,21 @@ export class TrafficLog {
   }
 
   /** @param wallMs when the report was taken */
-  addReport({ calls, connections, truncatedFromMs }: CallReport, wallMs: number): void {
-    const { originWallMs } = this.#options;
+  addReport({ calls, connections, edges, truncatedFromMs }: CallReport, wallMs: number): void {
+    const { originWallMs, serviceOf } = this.#options;
     this.#toMs = wallMs - originWallMs;
     if (truncatedFromMs !== undefined) this.#truncated.push({ fromMs: truncatedFromMs - originWallMs, toMs: this.#toMs });
     for (const each of connections) this.#calls.push(this.#toOpening(each));
     for (const each of calls) this.#calls.push(this.#toCall(each));
     this.#trim(this.#calls);
+    for (const [link, own] of Map.groupBy(edges, ({ from, to }) => linkName({ from: serviceOf(from), to: serviceOf(to) })))
+      this.#maxOpen.set(
+        link,
+        Math.max(
+          this.#maxOpen.get(link) ?? 0,
+          sum(own, ({ connectionsOpen }) => connectionsOpen),
+        ),
+      );
   }
 
   addRequest(request: SentRequest): void {
@@ -48,7 +59,7 @@ export class TrafficLog {
   traffic(): Traffic {
     const sorted = <T extends Interval>(all: readonly T[]): T[] => all.toSorted((a, b) => a.fromMs - b.fromMs);
     const complete = holesOf({ fromMs: this.#fromMs, toMs: this.#toMs }, this.#truncated);
-    return { requests: sorted(this.#requests), calls: sorted(this.#calls), complete };
+    return { requests: sorted(this.#requests), calls: sorted(this.#calls), complete, maxOpen: this.#maxOpen };
   }
 
   #trim(entries: Interval[]): void {
