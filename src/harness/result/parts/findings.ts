@@ -29,6 +29,11 @@ export const finding = z.strictObject({
     .max(1)
     .optional()
     .describe("Share of the time of that load's slow requests. Absent when it is not about time"),
+  minor: z.literal(true).optional().describe('Present for a fact that costs too little to be a cause, such as a quick loop'),
+  pass: z
+    .literal('survey')
+    .optional()
+    .describe("Present if the figures are from the survey's own system, and not from the timed one"),
 });
 export type Finding = z.infer<typeof finding>;
 

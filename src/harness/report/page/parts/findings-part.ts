@@ -29,9 +29,9 @@ export function openQuestionPart(scenario: ScenarioResult): Part {
   return list !== false && markup`<section class="part">${list}</section>`;
 }
 
-/** Whether there is a finding, or a threshold that did not hold. */
+/** Whether there is a finding of a cause, or a threshold that did not hold. */
 export function hasTrouble({ diagnosis, thresholds }: ScenarioResult): boolean {
-  return (diagnosis?.findings.length ?? 0) > 0 || thresholds.some(({ passed }) => !passed);
+  return diagnosis?.findings.some(({ minor }) => minor === undefined) === true || thresholds.some(({ passed }) => !passed);
 }
 
 function questionList({ diagnosis }: ScenarioResult): Markup | false {

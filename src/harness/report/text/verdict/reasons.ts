@@ -20,7 +20,7 @@ import { kneeWords } from '../figures/saturation-table.ts';
  */
 export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures' | 'unexplained slowness')[] = []): string[] {
   const { saturation, diagnosis } = scenario;
-  const isExplained = diagnosis?.findings.some(({ link }) => linkKind(link) === 'calls') === true;
+  const isExplained = diagnosis?.findings.some(({ link, minor }) => minor === undefined && linkKind(link) === 'calls') === true;
   const needsCause = isExplained || leftOut.includes('unexplained slowness');
   return [
     faultWords(scenario),
