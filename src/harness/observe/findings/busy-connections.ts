@@ -1,13 +1,10 @@
 // Recognises a pool from outside: a fixed number of connections that are all in use while more requests are in flight.
 
-import { type Interval, lengthOf, meanAtOnce, mostAtOnce, overlapWith, quantileOf, totalMs } from '../../../runtime/intervals.ts';
+import { type Interval, meanAtOnce, mostAtOnce, overlapWith, totalMs } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Call } from '../calls/call.ts';
 import { FULL } from './queues.ts';
 import { transactionsOf } from './transactions.ts';
-
-/** Connections that are used more briefly look busy only while the machine or the database is saturated. */
-const MIN_USE_MS = 10;
 
 export interface BusyConnections {
   readonly size: number;
@@ -19,33 +16,43 @@ export interface BusyConnections {
   readonly idleShare: number;
 }
 
-/** @param calls those from one service to one dependency */
-export function findBusyConnections(calls: readonly Call[], requests: readonly Interval[]): BusyConnections | undefined {
+/**
+ * @param calls those from one service to one dependency, for which requests can have waited
+ * @param countOpen returns the number of open connections that may belong to the same pool as the given ones
+ */
+export function findBusyConnections(
+  calls: readonly Call[],
+  requests: readonly Interval[],
+  countOpen: (pool: ReadonlySet<string>) => number,
+): BusyConnections | undefined {
   const single = calls.filter(({ transaction }) => transaction === undefined);
   // A client that pipelines needs no free connection.
   if (single.filter(({ isPipelined }) => isPipelined === true).length > calls.length / 10) return undefined;
-  const transactions = transactionsOf(calls);
-  const uses = [...single, ...transactions];
-  const kinds = [
-    ...Map.groupBy(single, ({ name }) => name).values(),
-    ...Map.groupBy(transactions, (each) => each.calls[1]?.name).values(),
+  const all = [
+    ...single,
+    ...transactionsOf(calls).map(({ calls: [first, second], ...times }) => ({
+      ...times,
+      connection: first?.connection ?? '',
+      name: second?.name,
+    })),
   ];
-  const long = kinds.filter((own: readonly Interval[]) => quantileOf(own.map(lengthOf), 0.05) >= MIN_USE_MS);
-  if (sum(long, totalMs) < totalMs(uses) / 2) return undefined;
-  // Short calls may come from a second pool, or from a health check with a connection of its own.
-  const size = mostAtOnce(long.flat());
+  // A service may have a second pool, or a health check with a connection of its own. The pool is the one with the most work.
+  const [main = []] = [...Map.groupBy(all, ({ name }) => name).values()].toSorted((a, b) => totalMs(b) - totalMs(a));
+  const pool = new Set(main.map(({ connection }) => connection));
+  const uses = all.filter(({ connection }) => pool.has(connection));
+  const size = mostAtOnce(uses);
   const firstMs = calls[0]?.fromMs ?? 0;
   const crowded = timesAbove(requests, size).map(({ fromMs, toMs }) => ({
     fromMs: Math.min(toMs, Math.max(fromMs, firstMs)),
     toMs,
   }));
-  if (meanAtOnce(uses, crowded) < FULL * size) return undefined;
+  if (size === 0 || meanAtOnce(uses, crowded) < FULL * Math.max(size, countOpen(pool))) return undefined;
   // Requests that need the pool use it, whereas a worker's connection is busy whatever they do.
   const crowdedMs = overlapWith(crowded);
-  const countIn = (all: readonly Interval[]): number => all.filter((each) => crowdedMs(each) > 0).length;
+  const countIn = (some: readonly Interval[]): number => some.filter((each) => crowdedMs(each) > 0).length;
   if (countIn(uses) < countIn(requests) / 2) return undefined;
   const waitedMs = sum(requests, crowdedMs) - size * totalMs(crowded);
-  return { size, crowded, waitedMs, idleShare: 1 - totalMs(calls) / totalMs(uses) };
+  return { size, crowded, waitedMs, idleShare: 1 - totalMs(calls) / totalMs(all) };
 }
 
 /** Returns the times in which more than `limit` of the intervals overlap. */

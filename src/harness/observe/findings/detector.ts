@@ -1,11 +1,13 @@
 // Defines a detector's input and output, and the tests of significance that all detectors share.
 
-import { largestOf, lengthOf, quantileOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
+import { largestOf, lengthOf, totalMs, type Interval } from '../../../runtime/intervals.ts';
 import type { FindingLink } from '../../result/parts/findings.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
 import type { PartKind } from '../../result/parts/path-details.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { Call } from '../calls/call.ts';
 import type { Activity } from './activity.ts';
+import { isReached, type Reached } from './reach.ts';
 import type { Sample, Step } from './samples.ts';
 import { busyShareOf, isStrained, membersOf, readingsOf } from './usage.ts';
 
@@ -18,6 +20,10 @@ export interface Detector {
   readonly duringFaults?: true;
   /** Where the calls of its samples may come from. Default: only from the system's spans. */
   readonly sources?: readonly ('spans' | 'links')[];
+  /** Whether the cause is a wait that other requests bring about, so that a request which is alone does not have it. */
+  readonly isQueue?: true;
+  /** Whether the cause shows in counts or in a server's own work, so that the cost of links cannot bring it about. */
+  readonly holdsWithoutLinks?: true;
   /** Returns nothing when in doubt: a wrong finding is worse than none. */
   detect(evidence: Evidence): Detection[];
 }
@@ -26,6 +32,10 @@ export interface Evidence {
   readonly result: ScenarioResult;
   readonly activity: Activity;
   readonly sample: Sample;
+  /** The services that the sample's requests have reached. A detection about any other is dropped. */
+  readonly reached: Reached;
+  /** The highest number of open connections, by `linkName`. */
+  readonly maxOpen: ReadonlyMap<string, number>;
   /** The critical-path steps of the sampled requests that no earlier detector has accounted for. */
   readonly steps: readonly Step[];
   /** Whether an earlier detector has accounted for the failures of the sample. */
@@ -42,6 +52,10 @@ export interface Detection {
   readonly minCalls?: number;
   /** The called service, if a link has shown it. */
   readonly peer?: string | undefined;
+  /** The service in which the requests met the cause, if that is not `service`. */
+  readonly metIn?: string;
+  /** Whether this is a fact that costs too little to be a cause. It is listed last, and accounts for no time. */
+  readonly isMinor?: boolean;
   /** Whether the evidence is of a kind that spans do not have, such as transactions. */
   readonly needsLinks?: boolean;
   /** The conclusion, without a full stop. The share of `steps` is appended to it. */
@@ -72,6 +86,8 @@ export interface Detection {
  */
 export const MIN_MS = 30;
 export const MIN_SHARE = 0.3;
+/** Fewer observations of a cause may be chance. */
+export const MIN_OBSERVATIONS = 3;
 
 /** Returns the mean time of these steps per request of the sample, in milliseconds. */
 export function costOf(steps: readonly Step[], sample: Sample): number {
@@ -94,6 +110,11 @@ export function shareOf(steps: readonly Step[], sample: Sample): number {
 
 export function matters(steps: readonly Step[], sample: Sample): boolean {
   return costOf(steps, sample) >= MIN_MS && shareOf(steps, sample) >= MIN_SHARE;
+}
+
+/** Returns the members of the services that the sample's requests have reached. */
+export function reachedMembers({ result, reached }: Evidence): MemberResources[] {
+  return (result.memberResources ?? []).filter(({ service }) => isReached(service, reached));
 }
 
 /** Returns the language of a service, as its OpenTelemetry SDK names it. Undefined if the sample has no span that says so. */
@@ -156,17 +177,9 @@ export function silentSteps(steps: readonly Step[], { activity }: Evidence): Ste
  * stall of the process itself looks like a slow statement or call.
  */
 export function isTrusted({ service, worst, steps }: Group, evidence: Evidence): boolean {
-  if (worst.call !== undefined) return standsOut(worst.call, evidence);
+  // A link measures outside the service. Its times hold if the machine had a free core.
+  if (worst.call !== undefined) return busyShareOf(evidence.result, evidence.sample.during) < 0.8;
   if (membersOf(evidence.result, service).some((member) => isStrained(member, steps))) return false;
   const language = worst.span.resource['telemetry.sdk.language'] ?? 'nodejs';
   return language !== 'nodejs' || totalMs(silentSteps(steps, evidence)) < totalMs(steps) / 2;
-}
-
-/** A link measures outside the service. Its times hold if the machine had a free core, or if other calls stayed fast. */
-function standsOut(slow: Call, { result, sample, activity }: Evidence): boolean {
-  if (busyShareOf(result, sample.during) < 0.8) return true;
-  const others = activity.calls.filter(
-    ({ to, name, kind, role }) => to === slow.to && name !== slow.name && kind === slow.kind && role === undefined,
-  );
-  return others.length >= 20 && lengthOf(slow) >= Math.max(5 * MIN_MS, 10 * quantileOf(others.map(lengthOf), 0.99));
 }

@@ -126,7 +126,7 @@ describe('statements', () => {
       },
       { rate: 4 },
     );
-    expect(kinds(result)).toEqual(['slow-statement']);
+    expect(result.diagnosis?.findings).toMatchObject([{ kind: 'slow-statement' }, { kind: 'n-plus-one', minor: true }]);
   });
 });
 

@@ -2,27 +2,30 @@
 
 import { join } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { totalMs } from '../../../runtime/intervals.ts';
-import type { Finding, FindingLink } from '../../result/parts/findings.ts';
+import { largestOf } from '../../../runtime/intervals.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
+import type { Call } from '../calls/call.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../traces/received-span.ts';
 import { readTraces } from '../traces/trace-file.ts';
 import { Activity } from './activity.ts';
-import { type Detection, type Detector, type Evidence, shareOf, sizeOf } from './detector.ts';
-import { DETECTORS } from './detectors/registry.ts';
+import { isSlowWhenTimed } from './alone.ts';
+import type { Evidence } from './detector.ts';
+import { idleTransaction } from './detectors/idle-transaction.ts';
+import { nPlusOne } from './detectors/n-plus-one.ts';
+import { examine } from './examine.ts';
 import { LinkLog } from './link-log.ts';
-import { linkSamplesOf } from './link-samples.ts';
-import { type Found, mergeFindings } from './merge-findings.ts';
+import { findAwaited, linkSamplesOf } from './link-samples.ts';
+import { causeKey, type Found, mergeFindings, replaces } from './merge-findings.ts';
 import { questionsOf } from './not-known.ts';
-import { type Sample, samplesOf } from './samples.ts';
-import { isDisturbed } from '../../result/parts/subjects.ts';
-import { withNamesOf } from './service-names.ts';
+import { Reach } from './reach.ts';
+import { samplesOf } from './samples.ts';
+import { namesInSpans, withNames } from './service-names.ts';
 import type { SpanLog } from './span-log.ts';
 import { verdictOf } from './verdict.ts';
-import { percent, routeWords, whereWords } from './format.ts';
 
 const MAX_QUESTIONS = 3;
+const FROM_SURVEY = 'These figures are from the survey, which ran on a system of its own, with links.';
 
 /**
  * Adds the diagnosis and the verdict `explained`. If the diagnosis throws, the result gets a note instead.
@@ -57,110 +60,108 @@ export function diagnose(
   surveyed: ScenarioResult = result,
 ): ScenarioResult {
   const activity = new Activity(log, Date.parse(result.startedAt));
-  const renamed = withNamesOf(activity.services, result);
+  const rename = namesInSpans(activity.services, result);
+  const renamed = withNames(rename, result);
+  const services = renamed.memberResources?.map(({ service }) => service) ?? [];
+  const awaited = calls === undefined ? [] : findAwaited(calls);
+  const reach = new Reach(result, calls?.load?.requests ?? [], awaited);
+  const maxOpen = calls?.load?.maxOpen ?? new Map<string, number>();
   // Only some traces have the links' spans. The samples of the links have all calls.
   const sent = new Map([...spans].map(([traceId, own]) => [traceId, own.filter(({ scope }) => scope !== LINK_SCOPE)]));
-  const examined = samplesOf(result, sent).map((sample) =>
-    examine({ result: renamed, activity, sample, steps: sample.requests.flatMap(({ steps }) => steps) }),
+  const examined = samplesOf(result, sent).map((sample) => {
+    const steps = sample.requests.flatMap((request) => request.steps);
+    return examine(
+      { result: renamed, activity, sample, steps, maxOpen, reached: reach.ofSample(sample, services, rename) },
+      result,
+    );
+  });
+  const inSpans = examined.flatMap(({ found }) => found);
+  const onLinks = (calls === undefined ? [] : examineLinks(result, surveyed, calls, awaited, reach)).filter(
+    (each) => !isInSpans(each, rename(each.detection.service), result, activity, inSpans),
   );
-  const onLinks =
-    calls === undefined ? [] : examineLinks(surveyed, calls).filter((each) => !isInSpans(each, result, renamed, activity));
-  const all = [...examined.flatMap(({ found }) => found), ...onLinks];
+  const all = [...inSpans, ...onLinks];
   const findings = mergeFindings(all);
-  const isShown = ({ finding }: Found): boolean => findings.some(({ sentence }) => sentence === finding.sentence);
+  const causes = findings.filter(({ minor }) => minor === undefined);
+  const isShown = ({ finding }: Found): boolean => causes.some(({ sentence }) => sentence === finding.sentence);
   const isUndecided = all.some((each) => each.detection.isUndecided === true && isShown(each));
-  const left = examined.map((each) => withoutTimeOf(onLinks.filter(isShown), each.left));
-  const notKnown = left.flatMap(questionsOf).slice(0, MAX_QUESTIONS);
-  const { explained, summary } = verdictOf(result, left, { findings, notKnown }, isUndecided);
+  const named = onLinks.filter(isShown);
+  // The finding of a lock also names the time for which its holder is idle.
+  const idle = onLinks.filter((each) => each.detector === idleTransaction && named.some((cause) => replaces(cause, each)));
+  const shown = [...named, ...new Map(idle.map((each) => [causeKey(each), each])).values()].map((each) =>
+    withHighestCost(each, onLinks),
+  );
+  const left = examined.map((each) => withoutTimeOf(shown, each.left));
+  const notKnown = left.flatMap((each) => questionsOf(each, causes)).slice(0, MAX_QUESTIONS);
+  const { explained, summary } = verdictOf(result, left, { findings: causes, notKnown }, isUndecided);
   return { ...result, diagnosis: { findings, notKnown, summary }, verdicts: { ...result.verdicts, explained } };
 }
 
-function examineLinks(result: ScenarioResult, calls: CallAnalysis): Found[] {
+function examineLinks(
+  timed: ScenarioResult,
+  surveyed: ScenarioResult,
+  calls: CallAnalysis,
+  awaited: readonly Call[],
+  reach: Reach,
+): Found[] {
   const activity = new Activity(new LinkLog([...(calls.load?.calls ?? []), ...(calls.pass?.calls ?? [])]), 0);
   if (activity.services.length === 0 && calls.result?.dependencies.some(({ refused }) => refused) !== true) return [];
-  return linkSamplesOf(result, calls).flatMap((each) => examine({ ...each, result, activity }).found);
+  const reached = reach.ofLoad('');
+  const common = { result: surveyed, activity, reached, maxOpen: calls.load?.maxOpen ?? new Map<string, number>() };
+  const found = linkSamplesOf(surveyed, calls, awaited, reached).flatMap((each) => examine({ ...each, ...common }, timed).found);
+  if (surveyed === timed) return found;
+  return found
+    .filter(({ detector, sample, costMs }) => detector.holdsWithoutLinks === true || isSlowWhenTimed(timed, sample, costMs))
+    .map(({ finding, ...rest }) => ({
+      ...rest,
+      finding: { ...finding, evidence: [...finding.evidence, FROM_SURVEY], pass: 'survey' },
+    }));
 }
 
-/** Whether the service's own spans have shown these calls to the same detector. */
-function isInSpans({ detector, detection }: Found, result: ScenarioResult, renamed: ScenarioResult, spans: Activity): boolean {
-  const at = result.memberResources?.findIndex(({ service }) => service === detection.service) ?? -1;
-  const service = renamed.memberResources?.[at]?.service ?? detection.service;
+/**
+ * Whether the service's own spans have shown these calls to the same detector.
+ * @param service the name of the calling service in spans
+ */
+function isInSpans(
+  { detector, detection, sample }: Found,
+  service: string,
+  result: ScenarioResult,
+  spans: Activity,
+  inSpans: readonly Found[],
+): boolean {
+  // The kept traces may lack the route that has a loop.
+  if (detector === nPlusOne && sample.links?.route !== undefined)
+    return inSpans.some(
+      (each) =>
+        each.detector === nPlusOne &&
+        each.detection.service === service &&
+        (detection.isMinor === true || each.detection.isMinor !== true),
+    );
   const name = detection.subject ?? detection.filledBy;
   const { kind = 'statement' } = result.calls?.byName.find((each) => each.name === name) ?? {};
   const isNew = detection.needsLinks === true || detector.sources?.includes('spans') !== true;
   return !isNew && spans.executions({ service, kind }).length > 0;
 }
 
+/** A cause costs the slow requests of a load more than it costs a request that is alone. */
+function withHighestCost(shown: Found, all: readonly Found[]): Found {
+  return { ...shown, costMs: largestOf(all.filter((each) => causeKey(each) === causeKey(shown)).map(({ costMs }) => costMs)) };
+}
+
 /** Shortens the time for which the traces have no span by the share that findings on the links account for. */
 function withoutTimeOf(onLinks: readonly Found[], left: Evidence): Evidence {
-  const { load, phase, requests, noun } = left.sample;
+  const { load, phase, requests, noun, meanMs } = left.sample;
   const concerns = ({ sample }: Found): boolean =>
     sample.phase === phase &&
     (sample.links?.route === undefined ||
       (sample.load === load &&
         (noun === 'iteration' || requests.some(({ kept }) => kept.operation === sample.links?.sent[0]?.operation))));
-  const rest = onLinks.filter(concerns).reduce((share, { finding }) => share * (1 - (finding.share ?? 0)), 1);
+  // A cause explains no more time in the timed pass than it took in the survey, except for a queue, which grows with time.
+  const shareOf = ({ finding: { share = 0, pass }, detector, costMs }: Found): number =>
+    pass === undefined || detector.isQueue === true ? share : Math.min(share, costMs / (meanMs || 1));
+  const rest = onLinks.filter(concerns).reduce((share, each) => share * (1 - shareOf(each)), 1);
   if (rest === 1) return left;
   const steps = left.steps.map((step) =>
     step.part === 'other' || step.kind === 'own' ? { ...step, toMs: step.fromMs + rest * (step.toMs - step.fromMs) } : step,
   );
   return { ...left, steps };
-}
-
-/** Runs the detectors on one sample. `left` has the steps that no detector accounted for. */
-function examine(given: Omit<Evidence, 'areFailuresExplained'>): { found: Found[]; left: Evidence } {
-  let left: Evidence = { ...given, areFailuresExplained: false };
-  const found: Found[] = [];
-  const applies = ({ duringFaults, sources = ['spans'] }: Detector): boolean =>
-    sources.includes(given.sample.links === undefined ? 'spans' : 'links') &&
-    (duringFaults === true || !isDisturbed(given.sample));
-  for (const detector of DETECTORS.filter(applies)) {
-    const detections = detector.detect(left);
-    found.push(...detections.flatMap((detection) => foundOf(detector, detection, left)));
-    const taken = new Set(detections.flatMap(({ steps }) => steps));
-    left = {
-      ...left,
-      steps: left.steps.filter((step) => !taken.has(step)),
-      areFailuresExplained: left.areFailuresExplained || detections.some(({ explainsFailures }) => explainsFailures),
-    };
-  }
-  return { found, left };
-}
-
-function foundOf(detector: Detector, detection: Detection, { sample, result }: Evidence): Found[] {
-  const { service, sentence, evidence, including, explainsFailures } = detection;
-  const link =
-    detection.link ?? (sample.links === undefined ? traceOf(detection, sample) : { to: 'log', member: service, calls: true });
-  if (link === undefined) return [];
-  const share = shareOfDetection(detection, sample);
-  const cost = share === undefined ? '' : `: ${percent(share)} of ${sample.words}`;
-  const { load, phase, group, links } = sample;
-  const finding: Finding = {
-    kind: detector.kind,
-    sentence: `${sentence}${cost}${whereWords(sample, result)}${including === undefined ? '' : `, including ${including}`}.`,
-    evidence: [
-      ...evidence,
-      ...(links === undefined ? [] : routeWords(detection, result, share === undefined ? undefined : links.route)),
-    ],
-    link,
-    ...(service !== '' && { service }),
-    ...(load !== '' && { load }),
-    phase,
-    ...(share !== undefined && group === 'tail' && { share }),
-  };
-  // Findings in phases without faults come first. Within a phase, failed requests come first, then slow requests, then typical
-  // requests.
-  const rank = explainsFailures === true ? 2 : group === 'tail' ? 1 : 0;
-  return [{ finding, detector, detection, sample, weight: (isDisturbed(sample) ? 0 : 10) + 2 * rank + (share ?? 0) }];
-}
-
-function shareOfDetection({ steps, totalMs: allMs }: Detection, sample: Sample): number | undefined {
-  if (allMs !== undefined) return Math.min(1, allMs / sizeOf(sample) / (sample.meanMs || 1));
-  return steps.length > 0 ? shareOf(steps, sample) : undefined;
-}
-
-function traceOf({ steps }: Detection, { requests }: Sample): FindingLink | undefined {
-  const [most] = [...Map.groupBy(steps, ({ traceId }) => traceId)].toSorted(([, a], [, b]) => totalMs(b) - totalMs(a));
-  const traceId = most?.[0] ?? requests[0]?.kept.traceId;
-  return traceId === undefined ? undefined : { to: 'trace', traceId };
 }

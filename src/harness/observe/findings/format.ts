@@ -10,6 +10,8 @@ import type { Detection, Evidence } from './detector.ts';
 import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
+/** Limit for the items that one finding lists. */
+export const MAX_LISTED = 3;
 
 /** Makes text from the system under test safe to show, and puts it in backticks. */
 export function named(text: string): string {
@@ -80,7 +82,10 @@ export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResu
   return words.length === 0 ? '' : ` (${words.join(', ')})`;
 }
 
-const MAX_ROUTES = 3;
+/** Whether the run has sent each route alone, so that `--count-calls` would add nothing. */
+export function hasSingleRequests({ survey, configuration }: ScenarioResult): boolean {
+  return survey !== undefined || configuration['countCalls'] === true;
+}
 
 /**
  * Names the requests that make the call of a finding, or says how to find them.
@@ -100,10 +105,8 @@ export function routeWords(
       .filter((route) => route.name !== mentioned && route.byName.some((each) => isSubject(each) && each.calls.max >= minCalls))
       .map(({ name }) => name),
   );
-  const shown = [...names].slice(0, MAX_ROUTES).map(named).join(', ');
-  const more = names.size > MAX_ROUTES ? ` and ${names.size - MAX_ROUTES} more` : '';
+  const shown = [...names].slice(0, MAX_LISTED).map(named).join(', ');
+  const more = names.size > MAX_LISTED ? ` and ${names.size - MAX_LISTED} more` : '';
   if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
-  return mentioned === undefined && result.configuration['countCalls'] !== true
-    ? ['--count-calls shows which requests cause it.']
-    : [];
+  return mentioned === undefined && !hasSingleRequests(result) ? ['--count-calls shows which requests cause it.'] : [];
 }

@@ -10,7 +10,10 @@ export class LinkLog implements ExecutionLog {
   readonly #byService: ReadonlyMap<string, readonly Call[]>;
 
   constructor(calls: readonly Call[]) {
-    this.#byService = Map.groupBy(calls, ({ from }) => from);
+    this.#byService = Map.groupBy(
+      calls.toSorted((a, b) => a.fromMs - b.fromMs),
+      ({ from }) => from,
+    );
   }
 
   get services(): string[] {

@@ -8,11 +8,14 @@ import type { SingleRequest } from '../calls/attribution.ts';
 import { Background, workEndMs } from '../calls/background.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
 import { OTHER_CALLS } from '../calls/call-totals.ts';
-import { type Call, CLOCK_SLACK_MS, liesWithin, type SentRequest, type Traffic, waitOf } from '../calls/call.ts';
+import { type Call, CLOCK_SLACK_MS, liesWithin, routeKey, type SentRequest, type Traffic, waitOf } from '../calls/call.ts';
 import { LinkSpans } from '../calls/link-spans.ts';
 import { describeSpan } from '../traces/span-names.ts';
+import { aloneTimes } from './alone.ts';
+import { MIN_OBSERVATIONS } from './detector.ts';
 import { named, time } from './format.ts';
-import { COLD_MS, type Request, requestOf, type Sample, type Step } from './samples.ts';
+import { isReached, type Reached } from './reach.ts';
+import { COLD_MS, hasWarmPart, type Request, requestOf, type Sample, type Step } from './samples.ts';
 
 /**
  * A call that takes this long belongs to a request that takes at least as long. So its share of those requests' time is known
@@ -21,7 +24,6 @@ import { COLD_MS, type Request, requestOf, type Sample, type Step } from './samp
 const CUTOFFS_MS = [0, 30, 100, 300, 1_000];
 /** Shorter calls are not slow by themselves, and get no step. */
 const MIN_STEP_MS = 5;
-const MIN_REQUESTS = 3;
 /** Slow requests that are rarer than this lie beyond p99. */
 const MIN_SHARE_OF_REQUESTS = 0.01;
 const MAX_REQUESTS_OF_ROUTE = 9;
@@ -31,29 +33,51 @@ export interface LinkSample {
   readonly steps: readonly Step[];
 }
 
-/** Returns a sample for each route whose requests were alone, and samples of all requests together. */
-export function linkSamplesOf(result: ScenarioResult, { load, pass, byRoute }: CallAnalysis): LinkSample[] {
+type Links = NonNullable<Sample['links']>;
+
+/**
+ * Returns a sample for each route whose requests were alone, and samples of all requests together.
+ * @param awaited the calls of the load for which some request can have waited
+ */
+export function linkSamplesOf(
+  result: ScenarioResult,
+  calls: CallAnalysis,
+  awaited: readonly Call[],
+  reached: Reached,
+): LinkSample[] {
+  const { load, pass, byRoute } = calls;
   const originMs = Date.parse(result.startedAt);
-  const spans = new LinkSpans(originMs);
+  const [spans, aloneMs] = [new LinkSpans(originMs), aloneTimes(calls)];
+  const ofRequests = awaited.filter(({ from }) => isReached(from, reached));
   return (['baseline', 'after'] as const).flatMap((phase) => {
-    const windows = result.phases
-      .filter((each) => each.phase === phase)
-      .map(({ startMs, endMs }) => ({ fromMs: endMs >= 3 * COLD_MS ? Math.max(startMs, COLD_MS) : startMs, toMs: endMs }));
-    if (windows.length === 0 || load === undefined) return [];
+    const windows = windowsOfPhase(result, phase, pass);
     const withPass = phase === 'baseline' ? [...windows, ...(pass?.complete ?? [])] : windows;
     const routes = byRoute
       .map((requests) => requests.filter((request) => withPass.some((window) => liesWithin(request, window))))
-      .filter((requests) => requests.length >= MIN_REQUESTS);
+      .filter((requests) => requests.length >= MIN_OBSERVATIONS);
+    const sampled = new Set(routes.flat().map(routeKey));
+    const common = { aloneMs, areRoutesKnown: load?.requests.every((request) => sampled.has(routeKey(request))) ?? true };
     return [
-      ...routes.map((requests) => sampleRoute(requests, { phase, during: extentOf(withPass) }, spans, originMs)),
-      ...sampleAll(load, phase, windows, spans),
+      ...routes.map((requests) => sampleRoute(requests, { phase, during: extentOf(withPass) }, common, spans, originMs)),
+      ...(load === undefined || windows.length === 0
+        ? []
+        : sampleAll({ ...load, calls: ofRequests }, phase, windows, common, spans)),
     ];
   });
+}
+
+/** Leaves out the cold start, unless single requests have warmed the system before the load. */
+function windowsOfPhase({ phases }: ScenarioResult, phase: Phase, pass: Traffic | undefined): Interval[] {
+  const isWarm = pass?.requests.some(({ toMs }) => toMs <= 0) === true;
+  return phases
+    .filter((each) => each.phase === phase)
+    .map(({ startMs, endMs }) => ({ fromMs: isWarm || !hasWarmPart(endMs) ? startMs : Math.max(startMs, COLD_MS), toMs: endMs }));
 }
 
 function sampleRoute(
   all: readonly SingleRequest[],
   where: Pick<Sample, 'phase' | 'during'>,
+  common: Pick<Links, 'aloneMs' | 'areRoutesKnown'>,
   spans: LinkSpans,
   originMs: number,
 ): LinkSample {
@@ -68,44 +92,53 @@ function sampleRoute(
     const request = requestOf({ ...kept, keptFor: [], outcome: 'ok' }, trace, originMs);
     return { ...request, steps: request.steps.map((step) => ({ ...step, call: spans.callOf(step.span) })) };
   });
-  const links = { route: name, minMs: 0, sent, calls: sent.flatMap(({ calls }) => calls.filter(isExamined)) };
+  const links = { ...common, route: name, minMs: 0, sent, calls: sent.flatMap(({ calls }) => calls.filter(isExamined)) };
   return {
     sample: { ...describe(sent, `the time of ${named(name)}`), ...where, load, requests, links },
     steps: requests.flatMap(({ steps }) => steps),
   };
 }
 
-function sampleAll(traffic: Traffic, phase: Phase, windows: readonly Interval[], spans: LinkSpans): LinkSample[] {
+function sampleAll(
+  traffic: Traffic,
+  phase: Phase,
+  windows: readonly Interval[],
+  common: Pick<Links, 'aloneMs' | 'areRoutesKnown'>,
+  spans: LinkSpans,
+): LinkSample[] {
   const endsIn = ({ toMs }: Interval, all: readonly Interval[]): boolean =>
     all.some((window) => toMs >= window.fromMs && toMs <= window.toMs + CLOCK_SLACK_MS);
   const isIncluded = (each: Interval): boolean => endsIn(each, windows) && endsIn(each, traffic.complete);
   const requests = traffic.requests.filter(isIncluded);
-  const awaited = findAwaited(traffic).filter(isIncluded);
+  const awaited = traffic.calls.filter(isIncluded);
   const steps = awaited.filter((call) => lengthOf(call) >= MIN_STEP_MS).map((call) => stepOf(call, spans));
   let before = Infinity;
   return CUTOFFS_MS.flatMap((minMs): LinkSample[] => {
     const isLong = (each: Interval): boolean => lengthOf(each) >= minMs;
     const sent = requests.filter(isLong);
-    if (sent.length === before || sent.length < Math.max(MIN_REQUESTS, MIN_SHARE_OF_REQUESTS * requests.length)) return [];
+    if (sent.length === before || sent.length < Math.max(MIN_OBSERVATIONS, MIN_SHARE_OF_REQUESTS * requests.length)) return [];
     before = sent.length;
     const words = minMs === 0 ? "the requests' time" : `the time of requests over ${time(minMs)}`;
-    const links = { minMs, sent, calls: awaited.filter((call) => isLong(waitOf(call))) };
+    const links = { ...common, minMs, sent, calls: awaited.filter((call) => isLong(waitOf(call))) };
     const sample = { ...describe(sent, words), phase, during: extentOf(windows), load: '', requests: [], links };
     return [{ sample, steps: steps.filter(isLong) }];
   });
 }
 
 /** Returns the calls for which some request can have waited: those within a request, unless they also happen without any. */
-function findAwaited(traffic: Traffic): Call[] {
-  const { requests, calls } = traffic;
+export function findAwaited({ load, pass }: CallAnalysis): Call[] {
+  if (load === undefined) return [];
+  const { requests, calls } = load;
   const starts = requests.map(({ fromMs }) => fromMs);
   let latestMs = -Infinity;
   const latestEnds = requests.map((request) => (latestMs = Math.max(latestMs, workEndMs(request))));
   const isWithin = ({ fromMs, toMs }: Call): boolean =>
     toMs - CLOCK_SLACK_MS <= (latestEnds[firstAfter(starts, fromMs + CLOCK_SLACK_MS) - 1] ?? -Infinity);
-  const [background, busyMs] = [new Background(traffic), totalMs(unionOf(requests))];
+  // A load may never pause, whereas a pass of single requests does.
+  const backgrounds = [load, pass].flatMap((traffic) => (traffic === undefined ? [] : new Background(traffic)));
+  const busyMs = totalMs(unionOf(requests));
   return [...Map.groupBy(calls.filter(isExamined).filter(isWithin), callKey)]
-    .flatMap(([key, own]) => (background.explains(key, own.length, busyMs) ? [] : own))
+    .flatMap(([key, own]) => (backgrounds.some((each) => each.explains(key, own.length, busyMs)) ? [] : own))
     .sort((a, b) => a.fromMs - b.fromMs);
 }
 

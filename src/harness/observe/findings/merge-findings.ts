@@ -1,7 +1,8 @@
 // Leaves one finding for each cause, although several samples, detectors and sources may have seen it.
 
 import type { Finding } from '../../result/parts/findings.ts';
-import type { Detection, Detector } from './detector.ts';
+import { isDisturbed } from '../../result/parts/subjects.ts';
+import { type Detection, type Detector, MIN_MS, MIN_SHARE } from './detector.ts';
 import { largeResult } from './detectors/large-result.ts';
 import { lock } from './detectors/lock.ts';
 import { nPlusOne } from './detectors/n-plus-one.ts';
@@ -18,15 +19,20 @@ export interface Found {
   readonly detector: Detector;
   readonly detection: Detection;
   readonly sample: Sample;
-  readonly weight: number;
+  /** Share of the sample's time, and the time for each of its requests. Both are 0 if the finding is not about time. */
+  readonly share: number;
+  readonly costMs: number;
+}
+
+/** Identifies the findings that have the same cause. */
+export function causeKey({ detector, detection: { service, subject = '' } }: Found): string {
+  return JSON.stringify([detector.kind, service, subject]);
 }
 
 /** Returns one finding for each cause, the most important first. A symptom becomes evidence of its cause. */
 export function mergeFindings(found: readonly Found[]): Finding[] {
-  const keyOf = ({ detector, detection: { service, subject = '' } }: Found): string =>
-    JSON.stringify([detector.kind, service, subject]);
-  const best = [...Map.groupBy(found, keyOf).values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
-  const distinct = best.filter((each) => !found.some((other) => replaces(other, each))).sort((a, b) => b.weight - a.weight);
+  const best = [...Map.groupBy(found, causeKey).values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
+  const distinct = best.filter((each) => !found.some((other) => replaces(other, each))).sort(compareImportance);
   const causeOf = (symptom: Found): Found => {
     const cause = distinct.find((each) => isSymptomOf(symptom, each));
     return cause === undefined ? symptom : causeOf(cause);
@@ -37,26 +43,57 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
   });
 }
 
+/** Whether the finding is a loop that is listed for its count, and would be too quick for any other finding. */
+function isQuickLoop({ detector, detection, costMs }: Found): boolean {
+  return detector === nPlusOne && (detection.isMinor === true || costMs < MIN_MS);
+}
+
+/**
+ * Quick loops come last, by their cost. Before them, findings in phases without faults come first. Within a phase, failed
+ * requests come first, then slow requests, then typical requests.
+ */
+function compareImportance(one: Found, other: Found): number {
+  const by = (value: (each: Found) => number | boolean): number => Number(value(other)) - Number(value(one));
+  if (isQuickLoop(one) || isQuickLoop(other))
+    return -by(isQuickLoop) || by(({ detection }) => detection.isMinor !== true) || by(({ costMs }) => costMs);
+  return (
+    by(({ sample }) => !isDisturbed(sample)) ||
+    by(({ detection }) => detection.explainsFailures === true) ||
+    by(({ sample }) => sample.group === 'tail') ||
+    by(({ share }) => share)
+  );
+}
+
 /**
  * Spans say the most about a cause, unless it lies in a transaction.
  * The calls of one route follow, then those of all requests, then those of the slow ones.
  */
 function isBetter(one: Found, other: Found): boolean {
-  const rankOf = ({ sample: { links } }: Found): number =>
-    links === undefined ? -2 : links.route === undefined ? links.minMs : -1;
-  const knowsMore = Number(one.detection.needsLinks === true) - Number(other.detection.needsLinks === true);
-  return (knowsMore || rankOf(other) - rankOf(one) || one.weight - other.weight) > 0;
+  const by = (value: (each: Found) => number | boolean): number => Number(value(one)) - Number(value(other));
+  const order =
+    by(({ detection }) => detection.isMinor !== true) ||
+    by(({ detection }) => detection.needsLinks === true) ||
+    by(({ sample }) => sample.links === undefined) ||
+    by(({ sample }) => sample.links?.route !== undefined) ||
+    -by(({ sample }) => sample.links?.minMs ?? 0);
+  return (order || compareImportance(other, one)) > 0;
 }
 
 /** Whether `cause` accounts for what `other` says. Within one sample, the order of the detectors ensures that. */
-function replaces(cause: Found, other: Found): boolean {
+export function replaces(cause: Found, other: Found): boolean {
   if (cause.sample.links === undefined && other.sample.links === undefined) return false;
   const [{ service, subject, covers = [] }, seen] = [cause.detection, other.detection];
   // A proxy waits for the service behind it, whose own finding says why.
   if (other.detector === slowDownstream && seen.peer === service && seen.service !== cause.detection.peer)
     return cause.finding.share !== undefined;
   if (cause.detector === nPlusOne && other.detector === nPlusOne)
-    return other.sample.requests.length === 0 && covers.includes(seen.subject ?? '');
+    return (
+      other.sample.requests.length === 0 &&
+      covers.includes(seen.subject ?? '') &&
+      (seen.isMinor === true || cause.detection.isMinor !== true)
+    );
+  // A loop does not explain why its statement waits.
+  if (isQuickLoop(cause) || (cause.detector === nPlusOne && other.detector === lock)) return false;
   if (seen.subject === undefined || DETECTORS.indexOf(cause.detector) >= DETECTORS.indexOf(other.detector)) return false;
   return (subject === seen.subject && service === seen.service) || covers.includes(seen.subject);
 }
@@ -64,9 +101,10 @@ function replaces(cause: Found, other: Found): boolean {
 /** Whether `symptom` is a queue that `cause` fills, or a CPU that it keeps busy. */
 function isSymptomOf(symptom: Found, cause: Found): boolean {
   const [queue, filler] = [symptom.detection, cause.detection];
+  if (filler.isMinor === true) return false;
   if (symptom.detector === saturatedCpu && cause.sample.links !== undefined) {
     const isWorkOfCaller = cause.detector === nPlusOne || cause.detector === largeResult;
-    const isMuch = isWorkOfCaller || (cause.finding.share ?? 0) >= 0.3;
+    const isMuch = isWorkOfCaller || (cause.finding.share ?? 0) >= MIN_SHARE;
     return queue.service === filler.peer ? isMuch : queue.service === filler.service && isWorkOfCaller;
   }
   if (queue.service !== filler.service) return false;

@@ -1,14 +1,16 @@
 // Describes what the detectors left unexplained, and how the user can find it out.
 
 import { lengthOf, totalMs } from '../../../runtime/intervals.ts';
-import type { OpenQuestion } from '../../result/parts/findings.ts';
+import type { Finding, OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
+import { findWaitingRoute, waitingWords } from './alone.ts';
 import { costOf, type Evidence, isBeyondNoise, languageOf, MIN_MS, shareOf, silentSteps } from './detector.ts';
 import { SERVER_ERROR } from './detectors/exception.ts';
+import { isReached } from './reach.ts';
 import type { Step } from './samples.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
-import { isStarved, meanOf, membersOf, othersShareOf } from './usage.ts';
-import { canProfile, failureWords, named, percent, time, whereWords } from './format.ts';
+import { isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
+import { canProfile, failureWords, hasSingleRequests, named, percent, time, whereWords } from './format.ts';
 
 type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 
@@ -21,12 +23,12 @@ const NEEDS_SPANS =
 /**
  * Returns the open questions about one sample.
  * @param left the evidence, with the steps that no detector accounted for
+ * @param causes the findings of all samples
  */
-export function questionsOf(left: Evidence): OpenQuestion[] {
+export function questionsOf(left: Evidence, causes: readonly Finding[]): OpenQuestion[] {
   const { sample, result } = left;
   if (isDisturbed(sample) || sample.group === 'typical') return [];
-  const questions =
-    sample.group === 'failed' ? aboutFailures(left) : [...aboutTime(left), ...aboutStart(left), ...aboutStall(left)].slice(0, 1);
+  const questions = sample.group === 'failed' ? aboutFailures(left) : aboutSlowness(left, causes);
   const { load, phase } = sample;
   return questions.map(({ sentence, wouldTell }) => ({
     sentence: `Not known: ${sentence}${whereWords(sample, result)}.`,
@@ -34,6 +36,18 @@ export function questionsOf(left: Evidence): OpenQuestion[] {
     load,
     phase,
   }));
+}
+
+function aboutSlowness(left: Evidence, causes: readonly Finding[]): Question[] {
+  const { sample, result, steps } = left;
+  const [question] = [...aboutTime(left), ...aboutStart(left), ...aboutStall(left)];
+  const hasCause = causes.some(({ load = sample.load, share }) => load === sample.load && share !== undefined);
+  const isOpen = question !== undefined || (!hasCause && (sample.requests.length === 0 || shareOf(steps, sample) > 0.5));
+  const waiting = isOpen ? findWaitingRoute(result, sample.load) : undefined;
+  if (waiting === undefined) return question === undefined ? [] : [question];
+  const wouldTell =
+    question?.wouldTell ?? 'Spans around its waits for locks and connections would tell, or a run at a lower rate.';
+  return [{ sentence: `${question?.sentence ?? 'what requests wait for'}. ${waitingWords(waiting)}`, wouldTell }];
 }
 
 function aboutFailures(left: Evidence): Question[] {
@@ -71,7 +85,20 @@ function aboutTime(left: Evidence): Question[] {
     others >= 0.3 && (hasWaited || !isBeyondNoise(steps, left))
       ? `Other programs used ${percent(others)} of the machine, which may be the only cause. A run on an idle machine would tell.`
       : undefined;
-  return [{ sentence: `${sentence}: ${percent(shareOf(steps, sample))} of ${sample.words}`, wouldTell: machine ?? wouldTell }];
+  return [
+    {
+      sentence: `${sentence}: ${percent(shareOf(steps, sample))} of ${sample.words}`,
+      wouldTell: `${bystanderWords(left)}${machine ?? wouldTell}`,
+    },
+  ];
+}
+
+/** Names a busy service that got no blame, because it may still take cores from the others. */
+function bystanderWords({ result, sample, reached }: Evidence): string {
+  const busy = result.memberResources?.find(
+    (member) => !isReached(member.service, reached) && isStrained(member, [sample.during]),
+  );
+  return busy === undefined ? '' : `${named(busy.service)} was busy, but nothing shows that these requests reach it. `;
 }
 
 /** Asks about named spans that no detector blamed, because their process may have been stalled meanwhile. */
@@ -123,9 +150,9 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
 }
 
 /** Says what the links have ruled out, or what they could still show. */
-function callWords({ result: { calls, configuration } }: Evidence): string {
-  if (calls === undefined || calls.byName.length === 0) return '';
-  return configuration['countCalls'] === true
+function callWords({ result }: Evidence): string {
+  if (result.calls === undefined || result.calls.byName.length === 0) return '';
+  return hasSingleRequests(result)
     ? 'No call between the services accounts for it. '
     : '--count-calls would show the calls of each request. ';
 }

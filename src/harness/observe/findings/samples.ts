@@ -50,6 +50,10 @@ export interface Sample {
     readonly minMs: number;
     readonly sent: readonly SentRequest[];
     readonly calls: readonly Call[];
+    /** Returns the time that a request would have taken alone. */
+    readonly aloneMs: (request: SentRequest) => number;
+    /** Whether each route of `sent` also has a sample of its own. */
+    readonly areRoutesKnown: boolean;
   };
 }
 
@@ -58,6 +62,11 @@ export interface Sample {
  * connections for them, which is not a lasting cause of slowness.
  */
 export const COLD_MS = 1_000;
+
+/** Whether a phase that ends at this time is long enough to do without its cold start. */
+export function hasWarmPart(endMs: number): boolean {
+  return endMs >= 3 * COLD_MS;
+}
 
 type Bucket = 'p99' | 'slowest' | 'p90' | 'p50';
 
@@ -103,7 +112,7 @@ type Where = Pick<Sample, 'load' | 'phase' | 'during' | 'noun'>;
 function timedSamples(requests: readonly Request[], where: Where): Sample[] {
   const whole = requests.filter(({ kept }) => kept.missing === undefined);
   const keptFor = (bucket: Bucket): Request[] => whole.filter(({ kept }) => kept.keptFor.includes(bucket));
-  const isCold = ({ fromMs }: Request): boolean => fromMs < COLD_MS && where.during.toMs >= 3 * COLD_MS;
+  const isCold = ({ fromMs }: Request): boolean => fromMs < COLD_MS && hasWarmPart(where.during.toMs);
   const warm = (bucket: Bucket): Request[] => keptFor(bucket).filter((each) => !isCold(each));
   const tail = (['p99', 'slowest', 'p90', 'p50'] as const).find((bucket) => warm(bucket).length > 0);
   if (tail === undefined) return [];

@@ -11,21 +11,25 @@ export function isStore(service: string): boolean {
 /** Matches the names of brokers, proxies and similar programs, which send no spans for HTTP routes. */
 const MIDDLEMEN = /kafka|nats|rabbit|etcd|nginx|proxy/;
 
-/** Renames the services in the members' resource figures and profiles to the names in `traced`, where the match is clear. */
-export function withNamesOf(traced: readonly string[], result: ScenarioResult): ScenarioResult {
-  const { memberResources = [], profiles = [] } = result;
+/** Returns a function that gives a member's service the name that it has in `traced`, where the match is clear. */
+export function namesInSpans(traced: readonly string[], { memberResources = [] }: ScenarioResult): (service: string) => string {
   const services = new Set(memberResources.map(({ service }) => service));
   const strangers = traced.filter((name) => !services.has(name));
   const silent = [...services].filter((name) => !traced.includes(name) && !isStore(name) && !MIDDLEMEN.test(name));
-  const nameOf = (service: string): string => {
+  return (service) => {
     if (!silent.includes(service)) return service;
     const isOnlyPair = silent.length === 1 && strangers.length === 1;
     const [match, ...others] = strangers.filter((name) => isOnlyPair || name.split(/[^a-z0-9]+/i).includes(service));
     return match !== undefined && others.length === 0 ? match : service;
   };
+}
+
+/** Renames the services in the members' resource figures and profiles. */
+export function withNames(rename: (service: string) => string, result: ScenarioResult): ScenarioResult {
+  const { memberResources = [], profiles = [] } = result;
   return {
     ...result,
-    memberResources: memberResources.map((each) => ({ ...each, service: nameOf(each.service) })),
-    profiles: profiles.map((each) => ({ ...each, service: nameOf(each.service) })),
+    memberResources: memberResources.map((each) => ({ ...each, service: rename(each.service) })),
+    profiles: profiles.map((each) => ({ ...each, service: rename(each.service) })),
   };
 }

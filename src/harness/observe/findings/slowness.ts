@@ -11,6 +11,7 @@ import {
   isBeyondNoise,
   isTrusted,
   MIN_MS,
+  MIN_OBSERVATIONS,
   MIN_SHARE,
   matters,
   silentSteps,
@@ -46,7 +47,8 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
   const lengths = spans.map(({ ms }) => ms);
   const [fastestMs, medianMs] = [quantileOf(lengths, 0), quantileOf(lengths, 0.5)];
   const isSteady = fastestMs >= UNMISTAKABLE_MS || (fastestMs >= UNMISTAKABLE_MS / 2 && medianMs <= 3 * fastestMs);
-  const isAlways = lengths.length >= 3 && (isCalm(service, evidence) ? fastestMs >= MIN_MS / 2 && medianMs >= MIN_MS : isSteady);
+  const isAlways =
+    lengths.length >= MIN_OBSERVATIONS && (isCalm(service, evidence) ? fastestMs >= MIN_MS / 2 && medianMs >= MIN_MS : isSteady);
   const isVerySlow = Math.min(medianMs, costOf(steps, sample)) >= VERY_SLOW_MS;
   if (isOneStall(spans, group, evidence)) return undefined;
   if (isAlways && (isVerySlow || costOf(steps, sample) >= MIN_SHARE * (sample.meanMs - starvedMs(group, evidence)))) {
@@ -73,7 +75,7 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
   if (lengths.length === 0) return { takes: `up to ${time(lengthOf(worst))}`, evidence: [] };
   const slow = lengths.filter((ms) => ms >= slowMs);
   // One or two slow executions may be chance.
-  if (slow.length < 3 || slowMs < MIN_MS / 2) return undefined;
+  if (slow.length < MIN_OBSERVATIONS || slowMs < MIN_MS / 2) return undefined;
   return {
     takes: `up to ${time(lengthOf(worst))} at times`,
     evidence: [

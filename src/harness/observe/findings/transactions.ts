@@ -1,9 +1,19 @@
 // Groups calls into transactions, and finds the transaction behind which a statement has waited.
 
 import { known } from '../../../runtime/assert.ts';
-import { extentOf, firstAfter, lengthOf, mostAtOnce, overlapWith, totalMs, type Interval } from '../../../runtime/intervals.ts';
+import {
+  extentOf,
+  firstAfter,
+  lengthOf,
+  mostAtOnce,
+  overlapWith,
+  quantileOf,
+  totalMs,
+  type Interval,
+} from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Call } from '../calls/call.ts';
+import { MIN_OBSERVATIONS } from './detector.ts';
 
 export interface Transaction extends Interval {
   readonly calls: readonly Call[];
@@ -18,6 +28,8 @@ export interface IdleTime extends Interval {
 export interface Hold extends Interval {
   readonly lockedBy: Call;
   readonly transaction: Transaction;
+  /** Whether the waiting statement names none of the tables of `lockedBy`. */
+  readonly isIndirect: boolean;
 }
 
 /** Matches statements that lock rows. The end of a long SELECT is cut off, and may have asked for a lock. */
@@ -42,27 +54,44 @@ export function idleTimesOf({ calls }: Transaction): IdleTime[] {
 }
 
 /**
- * Returns the holds behind which these executions of one statement have waited: another connection held a lock on the same table
- * meanwhile, and the statement ended when that transaction did. Empty if chance could explain that.
+ * Returns the holds behind which these executions of one statement have waited: another connection held a lock meanwhile, and the
+ * statement ended when that transaction did. Empty if chance could explain that.
  */
 export function findHolds(waits: readonly Call[], all: readonly Call[]): Hold[] {
   const { name, to } = known(waits[0], 'a statement has waited');
   const tables = tablesOf(name);
   const ofDatabase = all.filter((call) => call.to === to);
-  const blocking = new Set(
-    [...new Set(ofDatabase.map((call) => call.name))].filter(
-      (other) =>
-        (LOCKS_TABLE.test(other) || (LOCKS_ROWS.test(other) && LOCKS_ROWS.test(name))) &&
-        [...tablesOf(other)].some((table) => tables.has(table)),
-    ),
+  const locksRows = LOCKS_ROWS.test(name);
+  const locking = [...new Set(ofDatabase.map((call) => call.name))].filter(
+    (other) => LOCKS_TABLE.test(other) || (locksRows && LOCKS_ROWS.test(other)),
   );
-  const holds = transactionsOf(ofDatabase)
+  const transactions = transactionsOf(ofDatabase);
+  const onSameTable = locking.filter((other) => [...tablesOf(other)].some((table) => tables.has(table)));
+  const direct = matchHolds(waits, holdsOf(transactions, onSameTable, false));
+  if (direct.length > 0 || !locksRows) return direct;
+  // A foreign key or a trigger locks rows of a table that the statement does not name. Only the times show that, so the
+  // statement must also be quick when nothing holds it up.
+  const lengths = ofDatabase.filter((call) => call.name === name && call.error === undefined).map(lengthOf);
+  if (quantileOf(lengths, 0) > totalMs(waits) / waits.length / 2) return [];
+  const indirect = locking.filter((other) => !onSameTable.includes(other));
+  // Try each statement by itself, because the transactions of other routes end in between.
+  const matches = indirect.map((other) => matchHolds(waits, holdsOf(transactions, [other], true)));
+  return matches.toSorted((a, b) => b.length - a.length)[0] ?? [];
+}
+
+/** Returns the holds of the transactions that run one of these statements, sorted by their end. */
+function holdsOf(transactions: readonly Transaction[], statements: readonly string[], isIndirect: boolean): Hold[] {
+  return transactions
     .flatMap((transaction): Hold[] => {
-      const lockedBy = transaction.calls.find((call) => blocking.has(call.name));
-      return lockedBy ? [{ lockedBy, transaction, fromMs: lockedBy.toMs, toMs: transaction.calls.at(-1)?.fromMs ?? 0 }] : [];
+      const lockedBy = transaction.calls.find((call) => statements.includes(call.name));
+      const toMs = transaction.calls.at(-1)?.fromMs ?? 0;
+      return lockedBy ? [{ lockedBy, transaction, isIndirect, fromMs: lockedBy.toMs, toMs }] : [];
     })
     .filter((hold) => lengthOf(hold) > 0)
     .sort((a, b) => a.toMs - b.toMs);
+}
+
+function matchHolds(waits: readonly Call[], holds: readonly Hold[]): Hold[] {
   const ends = holds.map(({ toMs }) => toMs);
   const heldMs = overlapWith(holds.map(({ fromMs, transaction }) => ({ fromMs, toMs: transaction.toMs })));
   const explained = waits.flatMap((wait) => {
@@ -71,10 +100,11 @@ export function findHolds(waits: readonly Call[], all: readonly Call[]): Hold[] 
     return wait.toMs <= hold.transaction.toMs + WAKE_UP_MS && heldMs(wait) >= 0.6 * lengthOf(wait) ? [{ wait, hold }] : [];
   });
   const share = sum(explained, ({ wait }) => lengthOf(wait)) / totalMs(waits);
-  // Where transactions on different rows end all the time, any slow statement ends right after one of them.
+  // Where transactions on different rows or tables end all the time, any slow statement ends right after one of them.
   const wakingMs = overlapWith(holds.map(({ toMs, transaction }) => ({ fromMs: toMs, toMs: transaction.toMs + WAKE_UP_MS })));
-  const isChance = mostAtOnce(holds) > 1 && sum(waits, wakingMs) / totalMs(waits) > share / 2;
-  return explained.length >= 3 && share >= 0.6 && !isChance ? explained.map(({ hold }) => hold) : [];
+  const mayBeUnrelated = holds[0]?.isIndirect === true || mostAtOnce(holds) > 1;
+  const isChance = mayBeUnrelated && sum(waits, wakingMs) / totalMs(waits) > share / 2;
+  return explained.length >= MIN_OBSERVATIONS && share >= 0.6 && !isChance ? explained.map(({ hold }) => hold) : [];
 }
 
 function tablesOf(statement: string): Set<string> {

@@ -19,6 +19,7 @@ const MIN_CALLS = 2;
 export const blockingCommand: Detector = {
   kind: 'blocking-command',
   sources: ['links'],
+  holdsWithoutLinks: true,
   detect(evidence) {
     // Take the calls of timers and workers too, because requests wait behind those as well.
     const candidates = evidence.activity.calls.filter(
@@ -57,6 +58,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection[] {
       service,
       subject: name,
       peer: to,
+      metIn: to,
       covers: [...new Set(waiting.map((call) => call.name))],
       sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       evidence: [

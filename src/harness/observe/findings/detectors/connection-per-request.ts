@@ -4,17 +4,16 @@ import { extentOf, lengthOf, mostAtOnce, quantileOf, totalMs } from '../../../..
 import { plural } from '../../../../runtime/numbers.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { Call } from '../../calls/call.ts';
-import { type Detection, type Detector, type Evidence, matters, stepsOfCalls } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, matters, MIN_OBSERVATIONS, MIN_SHARE, stepsOfCalls } from '../detector.ts';
 import { named, time } from '../format.ts';
 
-const MIN_CONNECTIONS = 8;
-const MIN_PER_REQUEST = 0.3;
 /** A pool that only grows has opened about as many connections as it has used at once. */
 const MIN_TURNOVER = 3;
 
 export const connectionPerRequest: Detector = {
   kind: 'connection-per-request',
   sources: ['links'],
+  holdsWithoutLinks: true,
   detect(evidence) {
     const { links } = evidence.sample;
     const opened = links?.minMs === 0 ? links.calls.filter(({ kind }) => kind === 'connect') : [];
@@ -25,7 +24,7 @@ export const connectionPerRequest: Detector = {
 function detectionOf(opened: readonly Call[], evidence: Evidence): Detection[] {
   const { from: service, to } = opened[0] as Call;
   const requests = evidence.sample.links?.sent.length ?? 0;
-  if (opened.length < Math.max(MIN_CONNECTIONS, MIN_PER_REQUEST * requests)) return [];
+  if (opened.length < Math.max(MIN_OBSERVATIONS, MIN_SHARE * requests)) return [];
   const all = evidence.activity.calls.filter((call) => call.from === service && call.to === to);
   const lifetimes = [...Map.groupBy(all, ({ connection }) => connection).values()].map(extentOf);
   if (lifetimes.length < MIN_TURNOVER * mostAtOnce(lifetimes)) return [];

@@ -5,8 +5,9 @@ import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { failuresOf } from '../../traces/exceptions.ts';
-import type { Detection, Detector, Evidence } from '../detector.ts';
-import { failureCount, failureWords, named } from '../format.ts';
+import { type Detection, type Detector, type Evidence, MIN_OBSERVATIONS } from '../detector.ts';
+import { failureCount, failureWords, MAX_LISTED, named } from '../format.ts';
+import { isReached } from '../reach.ts';
 
 /** Error codes that say that the server failed, but not why. */
 export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;
@@ -33,7 +34,7 @@ function fromSpans(evidence: Evidence): Detection[] {
     requests.map(({ trace }) => trace),
     evidence.activity.services,
   );
-  return all.slice(0, 3).map(({ cause, others }) => {
+  return all.slice(0, MAX_LISTED).map(({ cause, others }) => {
     const { service, part, at, traces, traceId } = cause;
     const text = quote(cause);
     const whose = traces === requests.length ? '' : `, ${traces} of ${requests.length} traced ones for this reason`;
@@ -43,7 +44,9 @@ function fromSpans(evidence: Evidence): Detection[] {
       sentence: `${named(service)} fails with ${named(text)}${at === undefined ? '' : ` at ${named(at.replace(FOLDERS, ''))}`}: ${failureWords(evidence)}${whose}`,
       evidence: [
         `It was recorded in ${named(part)}, in ${traces} of ${plural(requests.length, 'trace')} of these failures.`,
-        ...others.slice(0, 3).map((each) => `The same request also recorded ${named(quote(each))} in ${named(each.part)}.`),
+        ...others
+          .slice(0, MAX_LISTED)
+          .map((each) => `The same request also recorded ${named(quote(each))} in ${named(each.part)}.`),
       ],
       steps: [],
       link: { to: 'trace', traceId },
@@ -63,18 +66,21 @@ function fromLogs(evidence: Evidence): Detection[] {
   const withSameCode = (result.failures ?? []).filter(({ code }) => code === sample.code);
   const failures = sum(withSameCode, ({ count }) => count);
   const distance = (count: number): number => Math.abs(Math.log(count / failures));
+  const serviceOf = (member: string): string => result.memberResources?.find((each) => each.member === member)?.service ?? member;
   const [best] = (result.logPatterns ?? [])
+    .filter(({ member }) => isReached(serviceOf(member), evidence.reached))
     .filter(({ level, count, firstMs, lastMs }) => {
       const isThen = overlapMs({ fromMs: firstMs - 1, toMs: lastMs + 1 }, sample.during) > 0;
       return level === 'error' && isThen && distance(count) <= Math.log(1.25);
     })
     .toSorted((a, b) => distance(a.count) - distance(b.count));
   // With fewer than three failures, the two counts may match by chance.
-  if (best === undefined || failureCount(evidence) < 3) return [];
+  if (best === undefined || failureCount(evidence) < MIN_OBSERVATIONS) return [];
   const { member, pattern, count } = best;
   return [
     {
       service: member,
+      metIn: serviceOf(member),
       subject: pattern,
       sentence: `${named(member)} logs ${named(pattern)}: ${failureWords(evidence)}`,
       evidence: [`It logged that ${plural(count, 'time')}, about once for each such failure. No span recorded an exception.`],

@@ -3,6 +3,7 @@
 import { largestOf, lengthOf, meanAtOnce, mostAtOnce, type Interval } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
+import { linkName } from '../../../result/parts/calls.ts';
 import type { MemberResources } from '../../../result/parts/members.ts';
 import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { exceptionsOf } from '../../traces/exceptions.ts';
@@ -22,7 +23,7 @@ import {
   sizeOf,
   windowsOf,
 } from '../detector.ts';
-import { hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from '../queues.ts';
+import { FULL, hiddenQueueOf, hiddenQueueWords, holderOf, holderWords, limitOf } from '../queues.ts';
 import { isStrained, meanOf, membersOf, readingsOf } from '../usage.ts';
 import { failureWords, named, time } from '../format.ts';
 
@@ -34,6 +35,7 @@ export const exhaustedPool: Detector = {
   kind: 'exhausted-pool',
   sources: ['spans', 'links'],
   duringFaults: true,
+  isQueue: true,
   detect(evidence) {
     if (evidence.sample.links !== undefined) return busyPools(evidence);
     const timeouts = exceptionsOf(evidence.sample.requests.map(({ trace }) => trace)).filter(({ type = '', message }) =>
@@ -101,6 +103,7 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
   const queue = matters(steps, evidence.sample) ? hiddenQueueOf(group, evidence) : undefined;
   if (queue?.holder === undefined || queue.limit < 2) return [];
   const { limit, holder } = queue;
+  if (holder.kind === 'statement' && hasIdleConnections(service, limit, evidence)) return [];
   const what = holder.kind === 'statement' ? 'use the database' : `into ${named(holder.name)}`;
   return [
     {
@@ -113,16 +116,32 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
   ];
 }
 
+/** Whether the links to each of the service's databases had more connections open than its processes used at once. */
+function hasIdleConnections(service: string, limit: number, { result, activity, maxOpen }: Evidence): boolean {
+  const processes = new Set(activity.executions({ service, kind: 'statement' }).map(({ work }) => work.process)).size;
+  const links = (result.calls?.byName ?? []).filter(({ from, kind }) => from === service && kind === 'statement').map(linkName);
+  return links.length > 0 && links.every((link) => limit * processes < FULL * (maxOpen.get(link) ?? 0));
+}
+
 /** Detects exhausted pools from the use of their connections. */
-function busyPools({ sample, activity }: Evidence): Detection[] {
+function busyPools({ sample, activity, maxOpen }: Evidence): Detection[] {
   const { links } = sample;
   if (links?.minMs !== 0 || links.route !== undefined) return [];
-  return [...Map.groupBy(links.calls, ({ from, to }) => `${from}\n${to}`).values()].flatMap((calls) => {
-    const [first, pool] = [calls[0], findBusyConnections(calls, links.sent)];
+  const lostMs = sum(links.sent, (request) => lengthOf(request) - links.aloneMs(request)) / sizeOf(sample);
+  return [...Map.groupBy(links.calls, linkName)].flatMap(([link, calls]) => {
+    // Connections that carried only other calls belong to another pool. Those that carried none were free.
+    const countOpen = (own: ReadonlySet<string>): number => {
+      const others = activity.calls.filter(
+        (call) => call.kind !== 'connect' && !own.has(call.connection) && linkName(call) === link,
+      );
+      return (maxOpen.get(link) ?? 0) - new Set(others.map(({ connection }) => connection)).size;
+    };
+    const [first, pool] = [calls[0], findBusyConnections(calls, links.sent, countOpen)];
     if (first === undefined || pool === undefined) return [];
     const [{ from: service, to }, { size, crowded, waitedMs, idleShare }] = [first, pool];
     const waitMs = waitedMs / sizeOf(sample);
-    if (waitMs < Math.max(MIN_MS, MIN_SHARE * sample.meanMs)) return [];
+    // Requests that are as slow alone do something else without a connection, and do not wait for one.
+    if (waitMs < Math.max(MIN_MS, MIN_SHARE * sample.meanMs) || lostMs < MIN_SHARE * waitMs) return [];
     const holder = holderOf(activity, { service }, crowded);
     return {
       service,

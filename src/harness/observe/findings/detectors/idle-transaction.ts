@@ -4,15 +4,9 @@ import { lengthOf, overlapWith, quantileOf, totalMs } from '../../../../runtime/
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
-import { type Detection, type Detector, type Evidence, MIN_MS, noiseMs } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, MIN_MS, MIN_OBSERVATIONS, MIN_SHARE, noiseMs } from '../detector.ts';
 import { named, time } from '../format.ts';
 import { type IdleTime, idleTimesOf, transactionsOf } from '../transactions.ts';
-
-const MIN_TRANSACTIONS = 3;
-/** A busy service is late after every statement. An idle time counts only if it is this many times as long as the others. */
-const MIN_CONTRAST = 5;
-/** Smallest share of the requests' time. It is lower than for other causes, because the transaction harms other requests too. */
-const MIN_SHARE = 0.2;
 
 export const idleTransaction: Detector = {
   kind: 'idle-transaction',
@@ -32,17 +26,15 @@ export const idleTransaction: Detector = {
 
 function detectionOf(own: readonly IdleTime[], all: readonly IdleTime[], evidence: Evidence): Detection[] {
   const [first] = own;
-  const usualMs = quantileOf(own.map(lengthOf), 0.25);
-  if (first === undefined || own.length < MIN_TRANSACTIONS || usualMs < MIN_MS) return [];
+  const shortestMs = quantileOf(own.map(lengthOf), 0);
+  if (first === undefined || own.length < MIN_OBSERVATIONS || shortestMs < MIN_MS) return [];
   const { from: service, to, name } = first.after;
+  // A busy service is late after every statement. Some drivers send BEGIN and the first statement together, which shows nothing
+  // of how busy the service is.
   const others = all.filter(({ after }) => after.from === service && after.name !== name).map(lengthOf);
-  const usualOfOthersMs = others.length > 0 ? MIN_CONTRAST * quantileOf(others, 0.75) : noiseMs(evidence);
-  // Some drivers send BEGIN and the first statement together, which shows nothing of how busy the service is.
-  const isClear = usualMs >= usualOfOthersMs && quantileOf(own.map(lengthOf), 0) >= MIN_MS / 2;
-  if (
-    !isClear ||
-    totalMs(own) < MIN_SHARE * sum(evidence.sample.links?.sent ?? [], (each) => Math.min(lengthOf(each), 2 * usualMs))
-  )
+  if (shortestMs < (others.length > 0 ? MIN_MS + quantileOf(others, 0.5) : noiseMs(evidence))) return [];
+  // Count no request for longer than the idle time, because the transaction may make it wait for a lock or a connection too.
+  if (totalMs(own) < MIN_SHARE * sum(evidence.sample.links?.sent ?? [], (each) => Math.min(lengthOf(each), shortestMs)))
     return [];
   return [
     {

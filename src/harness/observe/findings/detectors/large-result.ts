@@ -4,23 +4,23 @@ import { lengthOf, quantileOf } from '../../../../runtime/intervals.ts';
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { Call } from '../../calls/call.ts';
-import { type Detection, type Detector, type Evidence, matters, stepsOfCalls } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, matters, MIN_OBSERVATIONS, stepsOfCalls } from '../detector.ts';
 import { named, time } from '../format.ts';
 
 const MIN_ROWS = 5_000;
 const MIN_BYTES = 2 ** 20;
-const MIN_CALLS = 3;
 
 export const largeResult: Detector = {
   kind: 'large-result',
   sources: ['links'],
+  holdsWithoutLinks: true,
   detect(evidence) {
     const { calls = [], sent = [] } = evidence.sample.links ?? {};
     const large = calls.filter(
       ({ kind, rows = 0, responseBytes }) => kind === 'statement' && (rows >= MIN_ROWS || responseBytes >= MIN_BYTES),
     );
     return [...Map.groupBy(large, callKey).values()]
-      .filter((own) => own.length >= Math.max(MIN_CALLS, sent.length / 100))
+      .filter((own) => own.length >= Math.max(MIN_OBSERVATIONS, sent.length / 100))
       .map((own) => detectionOf(own, evidence));
   },
 };

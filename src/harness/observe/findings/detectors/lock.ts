@@ -13,6 +13,8 @@ import {
   isTrusted,
   MIN_MS,
   matters,
+  MIN_OBSERVATIONS,
+  reachedMembers,
 } from '../detector.ts';
 import { hiddenQueueOf, hiddenQueueWords, holderOf, turnMs } from '../queues.ts';
 import type { Step } from '../samples.ts';
@@ -28,6 +30,7 @@ const WRITES = /\b(UPDATE|DELETE|INSERT|MERGE|REPLACE|findAndModify)\b/i;
 export const lock: Detector = {
   kind: 'lock',
   sources: ['spans', 'links'],
+  isQueue: true,
   detect: (evidence) => [
     ...groupsOf(evidence.steps, ['lock']).flatMap((group) => namedLock(group, evidence)),
     ...groupsOf(evidence.steps, ['statement']).flatMap(
@@ -59,7 +62,7 @@ function openTransaction({ service, name, steps }: Group, { activity, sample }: 
   const holds = waits.length > 0 && costOf(steps, sample) >= MIN_MS ? findHolds(waits, activity.calls) : [];
   const typical = holds.toSorted((a, b) => lengthOf(a) - lengthOf(b))[holds.length >> 1];
   if (typical === undefined) return undefined;
-  const { lockedBy, transaction } = typical;
+  const { lockedBy, transaction, isIndirect } = typical;
   const later = transaction.calls.filter(({ fromMs }) => fromMs >= lockedBy.toMs);
   const [longest = lockedBy] = later.toSorted((a, b) => lengthOf(b) - lengthOf(a));
   const heldMs = transaction.toMs - lockedBy.toMs;
@@ -72,6 +75,7 @@ function openTransaction({ service, name, steps }: Group, { activity, sample }: 
     sentence: `${named(service)} waits in ${named(name)} behind another connection's open transaction`,
     evidence: [
       `${named(lockedBy.from)} takes the lock with ${lockedBy.name === name ? 'the same statement' : named(lockedBy.name)}, and holds it for ${time(heldMs)}, ${meanwhile}.`,
+      ...(isIndirect ? ['The two statements name different tables, so a foreign key or a trigger probably connects them.'] : []),
       `${holds.length} of ${plural(waits.length, 'wait')} ended together with such a transaction. The longest took ${time(quantileOf(waits.map(lengthOf), 1))}.`,
     ],
     steps,
@@ -119,7 +123,7 @@ function signOfLock(
 ): string | undefined {
   const asks = ASKS_FOR_LOCK.test(name);
   // A busy database CPU also makes statements wait for each other, so waiting is then no sign of a lock.
-  const isDatabaseBusy = (evidence.result.memberResources ?? []).some(
+  const isDatabaseBusy = reachedMembers(evidence).some(
     (member) => member.service !== service && meanOf(member, 'cpu', steps) >= 0.7,
   );
   if (isDatabaseBusy && !asks) return undefined;
@@ -135,7 +139,7 @@ function signOfLock(
     .executions({ service, kind: 'statement' })
     .filter(({ fromMs, toMs }) => fromMs > worst.fromMs + marginMs && toMs < worst.toMs - marginMs);
   // Require that other statements finished meanwhile. Otherwise the whole database may have been stalled, not just one lock held.
-  return released.length >= Math.max(3, 0.8 * piled.length) && spreadMs >= 2 * marginMs && others.length > 0
+  return released.length >= Math.max(MIN_OBSERVATIONS, 0.8 * piled.length) && spreadMs >= 2 * marginMs && others.length > 0
     ? `${released.length} of them piled up and ended together, while other statements completed.`
     : undefined;
 }

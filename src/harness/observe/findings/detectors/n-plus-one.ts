@@ -1,38 +1,30 @@
 // Detects a request that repeats one statement or call for each item, instead of fetching all items at once.
 
-import { extentOf, lengthOf, overlapMs, quantileOf, totalMs, type Interval } from '../../../../runtime/intervals.ts';
+import { extentOf, firstAfter, lengthOf, overlapMs, quantileOf, totalMs, type Interval } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { PartKind } from '../../../result/parts/path-details.ts';
-import { MIN_REQUESTS } from '../../calls/attribution.ts';
-import { type Call, isCounted, type SentRequest, waitOf } from '../../calls/call.ts';
-import { findSoleRoutes } from '../../calls/sole-route.ts';
-import { LINK_SCOPE } from '../../traces/received-span.ts';
-import { hasFailed, isBookkeeping } from '../../traces/span-names.ts';
-import {
-  costOf,
-  type Detection,
-  type Detector,
-  type Evidence,
-  MIN_MS,
-  MIN_SHARE,
-  shareOf,
-  sizeOf,
-  stepsOfCalls,
-} from '../detector.ts';
+import { type Call, CLOCK_SLACK_MS, isCounted, routeKey, type SentRequest, waitOf } from '../../calls/call.ts';
+import { LINK_SCOPE, type ReceivedSpan } from '../../traces/received-span.ts';
+import { hasFailed, isBookkeeping, isForeign } from '../../traces/span-names.ts';
+import { type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE, shareOf, sizeOf, stepsOfCalls } from '../detector.ts';
 import { type Label, labelOf } from '../label.ts';
-import type { Request, Step } from '../samples.ts';
+import type { Request, Sample, Step } from '../samples.ts';
 import { named, percent, time } from '../format.ts';
 
-const MIN_CALLS = 10;
-/** From this many calls on, report an N+1 even if each call is fast. */
+/** The number from which Sentry reports an N+1 query. */
+const MIN_CALLS = 5;
+/** From this many calls on, a loop that takes `MIN_MS_OF_MANY` is a cause, with the time between its calls. */
 const MANY_CALLS = 20;
 const MIN_MS_OF_MANY = 5;
 /** Smallest share of the loop's time that is reported as time outside the calls. */
 const NOTABLE_SHARE = 0.05;
 /** Statements that only control a transaction or a session. Repeating them is not an N+1. */
 const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET(?! \S*\?$))\b/i;
+/** Statements that read the next page of one result. */
+const PAGING = /^(FETCH|[HSZ]?SCAN)\b/i;
+const MINOR = 'It costs little here, and more with more items or across a network.';
 
 interface Repetition extends Label {
   readonly lengthsMs: readonly number[];
@@ -48,10 +40,10 @@ interface Loop extends Repetition {
 export const nPlusOne: Detector = {
   kind: 'n-plus-one',
   sources: ['spans', 'links'],
+  holdsWithoutLinks: true,
   detect(evidence) {
     const { links } = evidence.sample;
-    if (links !== undefined && links.route === undefined)
-      return links.minMs === 0 ? withoutRoute(links.calls, links.sent, evidence) : [];
+    if (links !== undefined && links.route === undefined) return links.minMs === 0 ? withoutRoute(links, evidence) : [];
     const byRequest = evidence.sample.requests.map((request) => repetitionsOf(request, evidence));
     // Rank over all requests, so that the same statement stands for a loop in each of them.
     const timeOf = new Map<string, number>();
@@ -63,35 +55,59 @@ export const nPlusOne: Detector = {
   },
 };
 
-function repetitionsOf({ trace, kept }: Request, { steps, result, activity }: Evidence): Repetition[] {
+function repetitionsOf({ trace, kept, steps: allSteps }: Request, { steps, result, activity }: Evidence): Repetition[] {
   const originMs = Date.parse(result.startedAt);
   const { services } = activity;
-  const calls = trace.spans.filter(
-    (span) =>
-      services.includes(span.service) &&
-      !hasFailed(span) &&
-      !isBookkeeping(span) &&
-      span.attributes['windtunnel.pipelined'] !== true,
-  );
-  return [...Map.groupBy(calls, (span) => labelOf(span).part).values()].flatMap((spans) => {
-    const described = spans[0] && labelOf(spans[0]);
-    if (described === undefined || spans.length < MIN_CALLS || FRAMING.test(described.name)) return [];
+  const control = new Set(allSteps.filter(({ call }) => call?.role === 'control').map(({ name }) => name));
+  const calls = trace.spans.filter((span) => services.includes(span.service) && !hasFailed(span) && !isBookkeeping(span));
+  const byId = new Map(trace.spans.map((span) => [span.spanId, span]));
+  return [...Map.groupBy(calls, (span) => labelOf(span).part).values()].flatMap((all) => {
+    const described = all[0] && labelOf(all[0]);
+    if (described === undefined || all.length < MIN_CALLS || FRAMING.test(described.name) || control.has(described.name))
+      return [];
     if (described.kind !== 'statement' && described.kind !== 'call') return [];
     // If the service is called many times and runs the statement once per call, the loop is in its caller.
-    if (trace.spans.filter((span) => span.kind === 'server' && span.service === described.service).length > spans.length / 2)
-      return [];
-    if (spans[0]?.scope === LINK_SCOPE && new Set(spans.map(({ parentSpanId }) => parentSpanId)).size > spans.length / 2)
-      return [];
+    const [spans = []] = [...Map.groupBy(all, (span) => servedIn(span, byId)).values()].toSorted((a, b) => b.length - a.length);
+    if (countRoundTrips(spans, described.kind) < MIN_CALLS) return [];
     const intervals = spans.map(({ startMs, endMs }) => ({ fromMs: startMs - originMs, toMs: endMs - originMs }));
     const loop = extentOf(intervals);
-    // Other slow work may run between the calls. So only steps that are not much longer than a call
-    // count as the loop's cost.
-    const longestMs = Math.max(MIN_MS, 5 * quantileOf(intervals.map(lengthOf), 0.9));
+    const longestMs = maxStepMs(intervals);
     const own = steps.filter(
       (step) => step.traceId === kept.traceId && overlapMs(step, loop) > lengthOf(step) / 2 && lengthOf(step) <= longestMs,
     );
     return [{ ...described, lengthsMs: intervals.map(lengthOf), loop, steps: own }];
   });
+}
+
+/** Other slow work may run between the calls, and a call may wait for a lock. Such a long step is not the loop's cost. */
+function maxStepMs(calls: readonly Interval[]): number {
+  return Math.max(MIN_MS, 5 * quantileOf(calls.map(lengthOf), 0.75));
+}
+
+/** Returns the id of the span in which the service served the request that made this call. */
+function servedIn(call: ReceivedSpan, byId: ReadonlyMap<string, ReceivedSpan>): string | undefined {
+  const seen = new Set([call]);
+  for (const span of seen) {
+    const parent = byId.get(span.parentSpanId ?? '');
+    if (parent === undefined || parent.kind === 'server' || parent.service !== call.service || !isForeign(parent))
+      return span.parentSpanId;
+    seen.add(parent);
+  }
+  return undefined;
+}
+
+/** A link sees which calls were pipelined. In spans, the statements of a pipeline or batch all begin before the first one ends. */
+function countRoundTrips(spans: readonly ReceivedSpan[], kind: PartKind): number {
+  if (spans[0]?.scope === LINK_SCOPE) {
+    const apart = spans.filter(({ attributes }) => attributes['windtunnel.pipelined'] !== true).length;
+    // A long pipeline arrives in several pieces.
+    return apart > spans.length / 2 ? apart : 1;
+  }
+  if (kind === 'call') return spans.length;
+  let [count, untilMs] = [0, -Infinity];
+  for (const { startMs, endMs } of spans.toSorted((a, b) => a.startMs - b.startMs))
+    [count, untilMs] = startMs >= untilMs ? [count + 1, endMs] : [count, Math.min(untilMs, endMs)];
+  return count;
 }
 
 /** Joins the repetitions of one request that take turns in the same loop. The first of them stands for the loop. */
@@ -116,9 +132,18 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
   const working = sample.requests
     .flatMap((request) => request.steps)
     .filter(({ kind, caller }) => kind !== 'pool' && (kind !== 'queue' || caller !== undefined));
-  const leastMs = calls >= MANY_CALLS ? MIN_MS_OF_MANY : MIN_MS;
-  if (first === undefined || costOf(steps, sample) < leastMs || totalMs(steps) < MIN_SHARE * totalMs(working)) return [];
+  if (first === undefined) return [];
   const { service, name, kind } = first;
+  // A few calls around slow code of the service do not make that code a loop's cost.
+  const counted =
+    calls >= MANY_CALLS
+      ? steps
+      : steps.filter((step) => step.part !== 'other' && !(step.kind === 'own' && step.service === service));
+  const isMinor =
+    totalMs(counted) / sizeOf(sample) < (calls >= MANY_CALLS ? MIN_MS_OF_MANY : MIN_MS) ||
+    totalMs(counted) < MIN_SHARE * totalMs(working);
+  // The calls of a timer may fall into a few of a route's single requests.
+  if (isMinor && (PAGING.test(name) || (sample.links !== undefined && same.length <= sizeOf(sample) / 2))) return [];
   // Use the mean call duration, because the report also shows the mean, below the response time breakdown, and the two numbers
   // should agree.
   const lengthsMs = same.flatMap((each) => each.lengthsMs);
@@ -137,11 +162,13 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
       service,
       subject: name,
       minCalls: MIN_CALLS,
+      isMinor,
       covers: first.others,
       peer: steps.find((step) => step.name === name)?.call?.to,
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
       evidence: [
         `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}. ${advise(kind)}`,
+        ...(isMinor ? [MINOR] : []),
         ...(besides.length > 0 && kind === 'statement' ? [`The statement alone has ${itself} of ${sample.words}.`] : []),
         ...(first.others.length > 0 ? [`The same loop also repeats ${first.others.map(named).join(' and ')}.`] : []),
       ],
@@ -155,67 +182,50 @@ function advise(kind: PartKind): string {
   return `This is an N+1 ${kind === 'statement' ? 'query. Fetch all rows with one query' : 'call. Fetch all items with one call'}.`;
 }
 
-/** Finds a repetition that counts prove without its request: on average, in a route, a transaction, or a trace context. */
-function withoutRoute(calls: readonly Call[], sent: readonly SentRequest[], evidence: Evidence): Detection[] {
-  const { sample } = evidence;
+/** Finds a repetition in the average request, among requests that overlap. */
+function withoutRoute({ calls, sent, areRoutesKnown }: NonNullable<Sample['links']>, evidence: Evidence): Detection[] {
   const succeeded = calls.filter((call) => isCounted(call) && call.error === undefined);
-  const repeated = [...Map.groupBy(succeeded, callKey).values()].filter((own) => own.length >= MIN_CALLS);
-  const [soleRoutes, byRoute] = [findSoleRoutes(sent, succeeded), Map.groupBy(sent, ({ name }) => name)];
-  return repeated.flatMap((own): Detection[] => {
+  return [...Map.groupBy(succeeded, callKey).values()].flatMap((own): Detection[] => {
     const { from: service, to, name, kind } = own[0] as Call;
-    const served = Math.max(sizeOf(sample), succeeded.filter((call) => call.to === service).length);
-    const average = Math.round(own.length / served);
-    const series = [...Map.groupBy(own, seriesOf)].filter(([key, each]) => key !== undefined && countSends(each) >= MANY_CALLS);
-    const inSeries =
-      series.length >= Math.max(3, served / 100)
-        ? quantileOf(
-            series.map(([, each]) => each.length),
-            0.5,
-          )
-        : 0;
-    const isUsual = isRepeated(own, sent, served);
+    if (own.length < MIN_CALLS) return [];
     // A service that gets more calls than the load sends may run the statement once for each of them.
-    const candidates = served > sizeOf(sample) ? [] : [...Map.groupBy(own, (call) => soleRoutes.get(call) ?? '')];
-    const [inRoute] = candidates.flatMap(([route, made]) => {
-      const requests = byRoute.get(route) ?? [];
-      if (requests.length < MIN_REQUESTS || !isRepeated(made, requests, requests.length)) return [];
-      return `at least ${Math.floor(made.length / requests.length)} times for each ${named(route)}, on average`;
-    });
-    const unit = own.some(({ traceId }) => traceId !== undefined) ? 'request' : 'transaction';
-    const often =
-      inSeries > 0 ? `${inSeries} times in one ${unit}` : isUsual ? `${average} times for each request, on average` : inRoute;
-    if (often === undefined) return [];
+    const served = Math.max(sent.length, succeeded.filter((call) => call.to === service).length);
+    const average = Math.round(own.length / served);
+    if (Math.round(countSends(own) / served) < MIN_CALLS || !fillsRequests(own, sent, average)) return [];
+    const longestMs = maxStepMs(own);
+    const usual = own.filter((call) => lengthOf(call) <= longestMs);
+    const isMinor = average < MANY_CALLS && totalMs(usual) < Math.max(MIN_MS * sent.length, MIN_SHARE * totalMs(sent));
+    if (isMinor && (areRoutesKnown || PAGING.test(name))) return [];
     return [
       {
         service,
         subject: name,
         minCalls: MIN_CALLS,
+        isMinor,
         peer: to,
-        sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${often}`,
+        sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${average} times for each request, on average`,
         evidence: [
-          `${named(to)} got it ${plural(own.length, 'time')} during ${plural(sizeOf(sample), 'request')}. One takes ${time(totalMs(own) / own.length)} there, and the service needs time between them too. ${advise(kind)}`,
+          `${named(to)} got it ${plural(own.length, 'time')} during ${plural(sent.length, 'request')}. One takes ${time(totalMs(own) / own.length)} there, and the service needs time between them too. ${advise(kind)}`,
+          ...(isMinor ? [MINOR] : []),
         ],
-        steps: stepsOfCalls(own, evidence),
-        totalMs: totalMs(own),
+        steps: stepsOfCalls(usual, evidence),
+        totalMs: totalMs(usual),
       },
     ];
   });
 }
 
-/** @param served the number of requests that reached the service which made the calls */
-function isRepeated(calls: readonly Call[], requests: readonly SentRequest[], served: number): boolean {
-  const isCostly = totalMs(calls) >= Math.max(MIN_MS * requests.length, MIN_SHARE * totalMs(requests));
-  return Math.round(calls.length / served) >= (isCostly ? MIN_CALLS : MANY_CALLS) && countSends(calls) >= MIN_CALLS * served;
+/** Whether some route's typical request lasts while this many of the calls begin. The bursts of a timer miss most requests. */
+function fillsRequests(calls: readonly Call[], sent: readonly SentRequest[], count: number): boolean {
+  const starts = calls.map(({ fromMs }) => fromMs);
+  const countIn = ({ fromMs, toMs }: SentRequest): number =>
+    firstAfter(starts, toMs) - firstAfter(starts, fromMs - CLOCK_SLACK_MS);
+  return [...Map.groupBy(sent, routeKey).values()].some((own) => quantileOf(own.map(countIn), 0.5) >= count);
 }
 
 /** Counts calls that were sent together as one. Requests that share a connection also pipeline their calls, but send them apart. */
 function countSends(calls: readonly Call[]): number {
   return new Set(calls.map((call) => `${call.connection} ${Math.round(100 * waitOf(call).fromMs)}`)).size;
-}
-
-function seriesOf({ traceId, parentSpanId, connection, transaction }: Call): string | undefined {
-  if (traceId !== undefined) return `${traceId} ${parentSpanId}`;
-  return transaction === undefined ? undefined : `${connection} ${transaction}`;
 }
 
 /** Returns the notable parts of a loop's time that the response time breakdown shows in other rows than that of the calls. */

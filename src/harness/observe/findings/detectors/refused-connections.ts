@@ -7,6 +7,7 @@ import { named, time } from '../format.ts';
 export const refusedConnections: Detector = {
   kind: 'refused-connections',
   sources: ['links'],
+  holdsWithoutLinks: true,
   detect(evidence) {
     const { result, sample } = evidence;
     if (result.faults.length > 0) return [];

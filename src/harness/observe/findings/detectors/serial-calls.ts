@@ -13,10 +13,9 @@ import {
   shareOf,
   sizeOf,
 } from '../detector.ts';
-import { named, time } from '../format.ts';
+import { MAX_LISTED, named, time } from '../format.ts';
 
 const MIN_CALLS = 3;
-const MAX_NAMED = 4;
 
 interface SlowCall extends Group {
   readonly medianMs: number;
@@ -55,7 +54,7 @@ function detectionOf(service: string, slow: readonly SlowCall[], { sample }: Evi
   if (links !== undefined && links.route === undefined && mostAtOnce(steps) > mostAtOnce(links.sent)) return [];
   const list = slow
     .toSorted((a, b) => b.medianMs - a.medianMs)
-    .slice(0, MAX_NAMED)
+    .slice(0, MAX_LISTED)
     .map(({ name, medianMs, count }) => `${named(name)} takes ${time(medianMs)}${count > 1 ? `, ${count} times` : ''}`);
   return [
     {

@@ -1,7 +1,7 @@
 // Makes up the run of a traced service `api` from a description of each request, and diagnoses it.
 
 import { OWN_SCOPE } from '../../../../telemetry/readable-span.ts';
-import type { MemberFigure } from '../../../result/parts/members.ts';
+import type { MemberFigure, MemberResources } from '../../../result/parts/members.ts';
 import type { KeptTrace, Phase, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import type { CallAnalysis } from '../../calls/call-analysis.ts';
@@ -11,6 +11,12 @@ import { SpanLog } from '../span-log.ts';
 
 const SAMPLE = sampleRun().scenarios[0] as ScenarioResult;
 const ORIGIN_MS = Date.parse(SAMPLE.startedAt);
+
+/** The load `calls` goes to `api`, which is the last service. */
+export const CONFIGURATION = {
+  system: { services: [{ name: 'worker' }, { name: 'api' }] },
+  loads: { calls: { workload: { kind: 'http', url: '/cart' } } },
+};
 
 type Extra = Partial<Pick<ReceivedSpan, 'kind' | 'attributes' | 'error' | 'events' | 'service' | 'parentSpanId'>>;
 
@@ -82,12 +88,12 @@ export class MadeRequest {
     return this;
   }
 
-  end(): void {
+  end(route = '/cart'): void {
     const [http, endMs] = [{ 'http.request.method': 'GET' }, this.nowMs + 0.2];
     const server = {
       kind: 'server',
       parentSpanId: idOf(2),
-      attributes: { ...http, 'http.route': '/cart' },
+      attributes: { ...http, 'http.route': route },
       ...this.thrown,
     } as const;
     this.#add('GET /cart', this.#beganMs, this.nowMs, server, 3);
@@ -141,7 +147,13 @@ export interface MadeOptions {
   readonly figures?: Partial<Record<MemberFigure, number | ((second: number) => number)>>;
   readonly more?: Partial<ScenarioResult>;
   readonly log?: SpanLog;
+  /** Whether the services send their spans. Default true. */
+  readonly isTraced?: boolean;
   readonly calls?: CallAnalysis;
+  /** The result of the system on which `calls` were read, if it is another one. */
+  readonly surveyed?: ScenarioResult;
+  /** The members besides `api`, with their figures. */
+  readonly others?: Readonly<Record<string, MadeOptions['figures']>>;
 }
 
 export function diagnosed(describe: (request: MadeRequest) => unknown, options: MadeOptions = {}): ScenarioResult {
@@ -150,6 +162,7 @@ export function diagnosed(describe: (request: MadeRequest) => unknown, options: 
     const request = new MadeRequest(number, (number * 1_000) / rate, language);
     describe(request);
     request.end();
+    if (options.isTraced === false) request.spans.splice(0, request.spans.length - 2);
     log.add(request.spans);
     return request;
   });
@@ -176,10 +189,14 @@ export function diagnosed(describe: (request: MadeRequest) => unknown, options: 
   const statistic = SAMPLE.statistics[0] as Statistic;
   const responseTime = { ...statistic.responseTime, min: Math.min(...ok.map(lengthOf)) };
   const seconds = Array.from({ length: SECONDS }, (_, second) => second);
-  const figures = Object.entries({ cpu: 0.05, busiestThread: 0.05, cpuWait: 0, ...options.figures }).map(([figure, value]) => [
-    figure,
-    seconds.map((second) => (typeof value === 'number' ? value : value(second))),
-  ]);
+  const members = Object.entries({ ...options.others, api: options.figures }).map(([service, given]): MemberResources => {
+    const figures = Object.entries({ cpu: 0.05, busiestThread: 0.05, cpuWait: 0, ...given }).map(([figure, value]) => [
+      figure,
+      seconds.map((second) => (typeof value === 'number' ? value : value(second))),
+    ]);
+    const at = seconds.map((second) => (second + 1) * 1_000);
+    return { member: service, service, source: 'proc', at, figures: Object.fromEntries(figures) };
+  });
   const result: ScenarioResult = {
     ...SAMPLE,
     phases: [{ phase, startMs: 0, endMs: SECONDS * 1_000 }],
@@ -201,17 +218,10 @@ export function diagnosed(describe: (request: MadeRequest) => unknown, options: 
         ? []
         : [{ load: 'calls', operation: 'GET /cart', code: 'HTTP_500', outcome: 'fail', phase, count: failed.length }],
     instrument: { ...SAMPLE.instrument, eventLoopDelay: { p99: 1, max: 2 } },
-    memberResources: [
-      {
-        member: 'api',
-        service: 'api',
-        source: 'proc',
-        at: seconds.map((second) => (second + 1) * 1_000),
-        figures: Object.fromEntries(figures),
-      },
-    ],
+    memberResources: members,
+    configuration: CONFIGURATION,
     traces: { kept: list.length, incomplete: 0, spansReceived: 0, spansDropped: 0, spansLost: 0, list, criticalPaths: [] },
     ...options.more,
   };
-  return diagnose(result, new Map(requests.map(({ traceId, spans }) => [traceId, spans])), log, options.calls);
+  return diagnose(result, new Map(requests.map(({ traceId, spans }) => [traceId, spans])), log, options.calls, options.surveyed);
 }

@@ -3,13 +3,14 @@
 import { OWN_SCOPE } from '../../../../telemetry/readable-span.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
-import type { ObservedCall, ObservedConnection } from '../../../links/call-report.ts';
+import type { EdgeTotals, ObservedCall, ObservedConnection } from '../../../links/call-report.ts';
 import { analyseCalls, type CallAnalysis } from '../../calls/call-analysis.ts';
 import { CallSums } from '../../calls/call-totals.ts';
 import type { SentRequest } from '../../calls/call.ts';
 import { TrafficLog } from '../../calls/traffic-log.ts';
 import { diagnose } from '../diagnose.ts';
 import { SpanLog } from '../span-log.ts';
+import { CONFIGURATION } from './made-run.ts';
 
 const SAMPLE = sampleRun().scenarios[0] as ScenarioResult;
 const ORIGIN_MS = Date.parse(SAMPLE.startedAt);
@@ -21,11 +22,13 @@ class MadeWork {
   readonly calls: ObservedCall[] = [];
   readonly connections: ObservedConnection[] = [];
   readonly number: number;
+  /** The connection of the following calls. */
+  connection: number;
   nowMs: number;
   #transaction: number | undefined;
 
   constructor(number: number, fromMs: number) {
-    this.number = number;
+    this.number = this.connection = number;
     this.nowMs = fromMs + 0.1;
   }
 
@@ -41,11 +44,17 @@ class MadeWork {
       name,
       startMs,
       endMs: startMs + ms,
-      connection: this.number,
+      connection: this.connection,
       transaction: this.#transaction,
       ...extra,
     });
     return this.own(ms + 0.05);
+  }
+
+  /** Uses this connection of a pool. */
+  on(connection: number): this {
+    this.connection = -1 - connection;
+    return this;
   }
 
   connect(ms: number, { to = 'db' } = {}): this {
@@ -54,11 +63,11 @@ class MadeWork {
     return this.own(ms);
   }
 
-  transaction(work: () => unknown): this {
-    this.#transaction = 1;
-    this.call('BEGIN', 0.2, { role: 'control' });
+  transaction(work: () => unknown, from = 'api'): this {
+    this.#transaction = this.number;
+    this.call('BEGIN', 0.2, { role: 'control', from });
     work();
-    this.call('COMMIT', 0.5, { role: 'control' });
+    this.call('COMMIT', 0.5, { role: 'control', from });
     this.#transaction = undefined;
     return this;
   }
@@ -67,15 +76,36 @@ class MadeWork {
 export class MadeTraffic {
   readonly #works: MadeWork[] = [];
   readonly #requests: SentRequest[] = [];
+  readonly #durationMs: number;
+  readonly #edges: EdgeTotals[] = [];
+  #pass: MadeTraffic | undefined;
+  #passFromMs = 0;
+
+  constructor(durationMs = DURATION_MS) {
+    this.#durationMs = durationMs;
+  }
+
+  /** Sends five single requests before the load, as a survey does. */
+  alone(name: string, handle: (work: MadeWork) => unknown): this {
+    const pass = (this.#pass ??= new MadeTraffic(0));
+    for (let round = 0; round < 5; round++) pass.requests(name, Infinity, handle, (this.#passFromMs -= 2_000));
+    return this;
+  }
+
+  /** Sets the number of connections that `api` has open to `db`. */
+  open(connectionsOpen: number): this {
+    this.#edges.push({ from: 'api', to: 'db', connectionsOpen, connectionsOpened: 0, unread: [] });
+    return this;
+  }
 
   requests(name: string, intervalMs: number, handle: (work: MadeWork) => unknown, firstMs = 0): this {
-    for (let fromMs = firstMs; fromMs < DURATION_MS; fromMs += intervalMs)
+    for (let fromMs = firstMs; fromMs < this.#durationMs; fromMs += intervalMs)
       this.#requests.push({ load: 'calls', name, operation: name, outcome: 'ok', fromMs, toMs: this.#work(fromMs, handle) });
     return this;
   }
 
-  timer(intervalMs: number, handle: (work: MadeWork) => unknown): this {
-    for (let fromMs = 0; fromMs < DURATION_MS; fromMs += intervalMs) this.#work(fromMs, handle);
+  timer(intervalMs: number, handle: (work: MadeWork) => unknown, firstMs = 0): this {
+    for (let fromMs = firstMs; fromMs < this.#durationMs; fromMs += intervalMs) this.#work(fromMs, handle);
     return this;
   }
 
@@ -93,28 +123,37 @@ export class MadeTraffic {
     };
   }
 
-  analyse({ truncatedFromMs = Infinity, maxEntries = Infinity } = {}): CallAnalysis {
+  analyse({ truncatedFromMs = Infinity, maxEntries = Infinity, fromMs = 0 } = {}): CallAnalysis {
     const all = this.#works.flatMap(({ calls }) => calls);
     const report = {
       calls: all.filter(({ endMs }) => endMs < ORIGIN_MS + truncatedFromMs),
       connections: this.#works.flatMap(({ connections }) => connections),
       totals: all.map((call) => ({ ...call, calls: 1, errors: 0, totalMs: call.endMs - call.startMs, minMs: 0, maxMs: 0 })),
-      edges: [],
+      edges: this.#edges,
       busyShare: 0,
       ...(truncatedFromMs < Infinity && { truncatedFromMs: ORIGIN_MS + truncatedFromMs }),
     };
-    const log = new TrafficLog({ serviceOf: String, originWallMs: ORIGIN_MS, fromMs: 0, maxEntries });
+    const log = new TrafficLog({ serviceOf: String, originWallMs: ORIGIN_MS, fromMs, maxEntries });
     for (const request of this.#requests) log.addRequest(request);
-    log.addReport(report, ORIGIN_MS + DURATION_MS);
+    log.addReport(report, ORIGIN_MS + this.#durationMs);
     const sums = new CallSums(String);
     sums.add(report);
-    return analyseCalls({ sums, load: log.traffic(), pass: undefined, routes: this.#requests, originWallMs: ORIGIN_MS });
+    const pass = this.#pass?.analyse({ fromMs: this.#passFromMs - 1 }).load;
+    return analyseCalls({ sums, load: log.traffic(), pass, routes: this.#requests, originWallMs: ORIGIN_MS });
   }
 
   diagnose(more: Partial<ScenarioResult> = {}): ScenarioResult {
     const analysis = this.analyse();
-    const phases = [{ phase: 'baseline', startMs: 0, endMs: DURATION_MS } as const];
-    const result = { ...SAMPLE, phases, statistics: [], loads: [], calls: analysis.result, ...more };
+    const phases = [{ phase: 'baseline', startMs: 0, endMs: this.#durationMs } as const];
+    const result = {
+      ...SAMPLE,
+      phases,
+      statistics: [],
+      loads: [],
+      configuration: CONFIGURATION,
+      calls: analysis.result,
+      ...more,
+    };
     return diagnose(result, new Map(), new SpanLog(1), analysis);
   }
 

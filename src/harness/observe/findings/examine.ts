@@ -1,0 +1,74 @@
+// Runs the detectors on one sample, and turns their detections into findings.
+
+import { totalMs } from '../../../runtime/intervals.ts';
+import type { Finding, FindingLink } from '../../result/parts/findings.ts';
+import { isDisturbed } from '../../result/parts/subjects.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { findWaitingRoute, waitingWords } from './alone.ts';
+import { type Detection, type Detector, type Evidence, sizeOf } from './detector.ts';
+import { DETECTORS } from './detectors/registry.ts';
+import { percent, routeWords, whereWords } from './format.ts';
+import type { Found } from './merge-findings.ts';
+import { isReached } from './reach.ts';
+import type { Sample } from './samples.ts';
+
+/**
+ * Runs the detectors on one sample. `left` has the steps that no detector accounted for.
+ * @param timed the result that gets the findings
+ */
+export function examine(
+  given: Omit<Evidence, 'areFailuresExplained'>,
+  timed: ScenarioResult,
+): { found: Found[]; left: Evidence } {
+  let left: Evidence = { ...given, areFailuresExplained: false };
+  const found: Found[] = [];
+  const applies = ({ duringFaults, sources = ['spans'] }: Detector): boolean =>
+    sources.includes(given.sample.links === undefined ? 'spans' : 'links') &&
+    (duringFaults === true || !isDisturbed(given.sample));
+  for (const detector of DETECTORS.filter(applies)) {
+    const detections = detector.detect(left).filter(({ service, metIn = service }) => isReached(metIn, given.reached));
+    found.push(...detections.flatMap((detection) => foundOf(detector, detection, given.sample, timed)));
+    const taken = new Set(detections.flatMap(({ steps, isMinor }) => (isMinor === true ? [] : steps)));
+    left = {
+      ...left,
+      steps: left.steps.filter((step) => !taken.has(step)),
+      areFailuresExplained: left.areFailuresExplained || detections.some(({ explainsFailures }) => explainsFailures),
+    };
+  }
+  return { found, left };
+}
+
+function foundOf(detector: Detector, detection: Detection, sample: Sample, result: ScenarioResult): Found[] {
+  const { service, subject, sentence, evidence, including, steps, isMinor = false } = detection;
+  const { load, phase, group, links } = sample;
+  const link = detection.link ?? (links === undefined ? traceOf(detection, sample) : { to: 'log', member: service, calls: true });
+  if (link === undefined) return [];
+  const costMs = (detection.totalMs ?? totalMs(steps)) / sizeOf(sample);
+  const share = detection.totalMs !== undefined || steps.length > 0 ? Math.min(1, costMs / (sample.meanMs || 1)) : undefined;
+  const cost = share === undefined ? '' : `: ${percent(share)} of ${sample.words}`;
+  const waiting = detector.isQueue === true && !isDisturbed(sample) ? findWaitingRoute(result, load, subject) : undefined;
+  const finding: Finding = {
+    kind: detector.kind,
+    sentence: `${sentence}${cost}${whereWords(sample, result)}${including === undefined ? '' : `, including ${including}`}.`,
+    evidence: [
+      ...evidence,
+      ...(waiting === undefined ? [] : [`${waitingWords(waiting)}.`]),
+      ...(links === undefined
+        ? []
+        : routeWords(detection, result, share === undefined ? waiting?.name : (links.route ?? waiting?.name))),
+    ],
+    link,
+    ...(service !== '' && { service }),
+    ...(load !== '' && { load }),
+    phase,
+    ...(share !== undefined && group === 'tail' && !isMinor && { share }),
+    ...(isMinor && { minor: true }),
+  };
+  return [{ finding, detector, detection, sample, share: share ?? 0, costMs }];
+}
+
+function traceOf({ steps }: Detection, { requests }: Sample): FindingLink | undefined {
+  const [most] = [...Map.groupBy(steps, ({ traceId }) => traceId)].toSorted(([, a], [, b]) => totalMs(b) - totalMs(a));
+  const traceId = most?.[0] ?? requests[0]?.kept.traceId;
+  return traceId === undefined ? undefined : { to: 'trace', traceId };
+}
