@@ -1,6 +1,6 @@
 // The first step of a run: starts the system and the generators, and prepares them for the load.
 
-import { mkdir } from 'node:fs/promises';
+import { cp, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
@@ -21,7 +21,8 @@ import { SystemWatch } from '../../systems/watch.ts';
 import { findLinkNeed } from '../link-need.ts';
 import type { Observer, ObserverSettings } from '../observers/observer.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
-import type { LaunchedRun, StartedSystem } from '../run-state.ts';
+import type { LaunchedRun } from '../run-state.ts';
+import type { HandedSystem, StartedSystem } from '../started-system.ts';
 import { checkClientSources } from './client-check.ts';
 import { withLeader } from './with-leader.ts';
 
@@ -37,11 +38,15 @@ export async function launchRun(
   await mkdir(folder, { recursive: true });
   const facts = factsOf(scenario.system);
   if (facts.isLaunched) await checkClientSources(scenario);
-  onStep(facts.isLaunched ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
+  const { startedSystem } = options;
+  const isStarting = facts.isLaunched && startedSystem === undefined;
+  onStep(isStarting ? `starting ${facts.members.map(({ id }) => id).join(', ')}` : 'connecting', 'starting');
   const agents = options.agents === undefined ? [] : await connectAgents(options.agents, clock, signal);
   cleanup.defer(() => agents.forEach((agent) => agent.close()));
   const settings = observers.reduce<ObserverSettings>((all, each) => ({ ...all, ...each.settings }), {});
-  const started = await startSystem(scenario, folder, options, cleanup, settings);
+  const started = startedSystem
+    ? adoptSystem(startedSystem, folder, cleanup)
+    : await startSystem(scenario, folder, options, cleanup, settings);
   const generators = await withLeader(started.system.roles, async () =>
     cleanup.adopt(await startGenerators(scenario, folder, options, started, agents, settings), (each) => each.terminate()),
   );
@@ -52,10 +57,17 @@ export async function launchRun(
   await generators.hooks.setUp();
   await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
+  for (const observer of observers) await observer.prepare?.(run);
   const warmUp = await warmUpSystem(run);
   await options.beforeLoad?.();
   onStep('load', 'loading');
   return { ...run, warmUp };
+}
+
+function adoptSystem({ logFolder, ...started }: HandedSystem, folder: string, cleanup: AsyncDisposableStack): StartedSystem {
+  cleanup.defer(() => cp(logFolder, folder, { recursive: true }));
+  cleanup.defer(() => started.system.stop());
+  return started;
 }
 
 async function warmUpSystem({ scenario, options, generators }: LaunchedRun): Promise<WarmUp | undefined> {
@@ -114,7 +126,7 @@ export async function startSystem(
 export async function startGenerators(
   scenario: ValidScenario,
   folder: string,
-  { seed, clock }: RunScenarioOptions,
+  { seed, clock, onSurvey }: RunScenarioOptions,
   { addresses, watch }: StartedSystem,
   agents: readonly Agent[] = [],
   { generatorTracing }: ObserverSettings = {},
@@ -123,8 +135,9 @@ export async function startGenerators(
   // Tracing is off if agents (remote load generators) are used. Their clocks differ from this machine's, and they may be unable
   // to reach the address of --traces.
   const tracing = agents.length > 0 ? undefined : generatorTracing;
+  const surveyed = onSurvey === undefined ? scenario : { ...scenario, countCalls: true };
   try {
-    return await Generators.start({ agents, scenario, addresses, folder, seed, clock, tracing });
+    return await Generators.start({ agents, scenario: surveyed, addresses, folder, seed, clock, tracing });
   } catch (error) {
     // If a member exited by itself, report the exit. The client's error is only a consequence of that exit.
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });
