@@ -2,10 +2,10 @@
 
 import { lengthOf, overlapWith, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
-import { type Detection, type Detector, type Evidence, MIN_MS, MIN_OBSERVATIONS, MIN_SHARE, noiseMs } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, MIN_MS, MIN_OBSERVATIONS, noiseMs } from '../detector.ts';
 import { named, time } from '../format.ts';
+import { fillsRequests } from '../timers.ts';
 import { type IdleTime, idleTimesOf, transactionsOf } from '../transactions.ts';
 
 export const idleTransaction: Detector = {
@@ -33,9 +33,7 @@ function detectionOf(own: readonly IdleTime[], all: readonly IdleTime[], evidenc
   // of how busy the service is.
   const others = all.filter(({ after }) => after.from === service && after.name !== name).map(lengthOf);
   if (shortestMs < (others.length > 0 ? MIN_MS + quantileOf(others, 0.5) : noiseMs(evidence))) return [];
-  // Count no request for longer than the idle time, because the transaction may make it wait for a lock or a connection too.
-  if (totalMs(own) < MIN_SHARE * sum(evidence.sample.links?.sent ?? [], (each) => Math.min(lengthOf(each), shortestMs)))
-    return [];
+  if (!fillsRequests(own, evidence.sample.links?.sent ?? [])) return [];
   return [
     {
       service,

@@ -6,6 +6,7 @@ import { callKey } from '../../../result/parts/calls.ts';
 import type { Call } from '../../calls/call.ts';
 import { type Detection, type Detector, type Evidence, matters, MIN_OBSERVATIONS, stepsOfCalls } from '../detector.ts';
 import { named, time } from '../format.ts';
+import { fillsRequests } from '../timers.ts';
 
 const MIN_ROWS = 5_000;
 const MIN_BYTES = 2 ** 20;
@@ -20,7 +21,7 @@ export const largeResult: Detector = {
       ({ kind, rows = 0, responseBytes }) => kind === 'statement' && (rows >= MIN_ROWS || responseBytes >= MIN_BYTES),
     );
     return [...Map.groupBy(large, callKey).values()]
-      .filter((own) => own.length >= Math.max(MIN_OBSERVATIONS, sent.length / 100))
+      .filter((own) => own.length >= MIN_OBSERVATIONS && fillsRequests(own, sent))
       .map((own) => detectionOf(own, evidence));
   },
 };

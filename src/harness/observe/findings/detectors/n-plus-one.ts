@@ -1,17 +1,18 @@
 // Detects a request that repeats one statement or call for each item, instead of fetching all items at once.
 
-import { extentOf, firstAfter, lengthOf, overlapMs, quantileOf, totalMs, type Interval } from '../../../../runtime/intervals.ts';
+import { extentOf, lengthOf, overlapMs, quantileOf, totalMs, type Interval } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { PartKind } from '../../../result/parts/path-details.ts';
-import { type Call, CLOCK_SLACK_MS, isCounted, routeKey, type SentRequest, waitOf } from '../../calls/call.ts';
+import { type Call, isCounted, waitOf } from '../../calls/call.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../../traces/received-span.ts';
 import { hasFailed, isBookkeeping, isForeign } from '../../traces/span-names.ts';
 import { type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE, shareOf, sizeOf, stepsOfCalls } from '../detector.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Sample, Step } from '../samples.ts';
 import { named, percent, time } from '../format.ts';
+import { fillsRequests } from '../timers.ts';
 
 /** The number from which Sentry reports an N+1 query. */
 const MIN_CALLS = 5;
@@ -213,14 +214,6 @@ function withoutRoute({ calls, sent, areRoutesKnown }: NonNullable<Sample['links
       },
     ];
   });
-}
-
-/** Whether some route's typical request lasts while this many of the calls begin. The bursts of a timer miss most requests. */
-function fillsRequests(calls: readonly Call[], sent: readonly SentRequest[], count: number): boolean {
-  const starts = calls.map(({ fromMs }) => fromMs);
-  const countIn = ({ fromMs, toMs }: SentRequest): number =>
-    firstAfter(starts, toMs) - firstAfter(starts, fromMs - CLOCK_SLACK_MS);
-  return [...Map.groupBy(sent, routeKey).values()].some((own) => quantileOf(own.map(countIn), 0.5) >= count);
 }
 
 /** Counts calls that were sent together as one. Requests that share a connection also pipeline their calls, but send them apart. */
