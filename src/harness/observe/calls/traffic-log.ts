@@ -1,6 +1,8 @@
 // Keeps the latest single calls and requests of a run, in limited memory.
 
 import { holesOf, type Interval } from '../../../runtime/intervals.ts';
+import { sum } from '../../../runtime/sum.ts';
+import { linkName } from '../../result/parts/calls.ts';
 import type { CallReport, ObservedCall, ObservedConnection, UnreadTraffic } from '../../links/call-report.ts';
 import type { Call, SentRequest, Traffic } from './call.ts';
 
@@ -23,6 +25,7 @@ export class TrafficLog {
   readonly #calls: Call[] = [];
   readonly #requests: SentRequest[] = [];
   readonly #unread: UnreadTraffic[] = [];
+  readonly #maxOpen = new Map<string, number>();
   /** The times for which the links sent only totals. */
   #truncated: Interval[] = [];
   #fromMs: number;
@@ -34,7 +37,7 @@ export class TrafficLog {
   }
 
   /** @param wallMs when the report was taken */
-  addReport({ calls, connections, unreadTraffic = [], truncatedFromMs }: CallReport, wallMs: number): void {
+  addReport({ calls, connections, edges, unreadTraffic = [], truncatedFromMs }: CallReport, wallMs: number): void {
     const { originWallMs, serviceOf, keepsUnread = false } = this.#options;
     this.#toMs = wallMs - originWallMs;
     if (truncatedFromMs !== undefined) this.#truncated.push({ fromMs: truncatedFromMs - originWallMs, toMs: this.#toMs });
@@ -44,6 +47,10 @@ export class TrafficLog {
       for (const each of unreadTraffic)
         this.#unread.push({ ...each, from: serviceOf(each.from), to: serviceOf(each.to), atMs: each.atMs - originWallMs });
     this.#trim(this.#calls);
+    for (const [link, own] of Map.groupBy(edges, ({ from, to }) => linkName({ from: serviceOf(from), to: serviceOf(to) }))) {
+      const open = sum(own, ({ connectionsOpen }) => connectionsOpen);
+      this.#maxOpen.set(link, Math.max(this.#maxOpen.get(link) ?? 0, open));
+    }
   }
 
   addRequest(request: SentRequest): void {
@@ -59,6 +66,7 @@ export class TrafficLog {
       calls: sorted(this.#calls),
       unread: this.#unread.toSorted((a, b) => a.atMs - b.atMs),
       complete,
+      maxOpen: this.#maxOpen,
     };
   }
 
