@@ -1,9 +1,9 @@
 // `npm run bench:gate -- [--busy] [--counts-only] [CHANGE...]`: measures how long the gate needs to name a regression of a compose project.
 // The shop takes its PostgreSQL client from the examples, so run `npm ci --prefix examples` first.
 
-import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { listGates, readGate } from '../../src/harness/gate/gate-files.ts';
@@ -12,7 +12,7 @@ import { formatDuration } from '../../src/runtime/duration.ts';
 import { EXIT } from '../../src/runtime/exit-code.ts';
 import { windtunnelProgram } from '../../src/runtime/package-files.ts';
 import { runProgram, startProgram } from '../../src/runtime/program.ts';
-import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
+import { copyShop, POSTGRES_CLIENT } from './copy-shop.ts';
 
 interface Change {
   readonly edit?: readonly [file: string, from: string, to: string];
@@ -36,11 +36,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
 
 /** Returns a git repository whose working tree has the change. */
 async function createShop({ edit }: Change): Promise<string> {
-  const cwd = join(makeTemporaryFolder('bench'), 'shop');
-  cpSync(join(import.meta.dirname, 'shop'), cwd, { recursive: true });
-  const packages = globSync(join(import.meta.dirname, '../../examples/node_modules/{pg*,postgres-*,split2,xtend}'));
-  if (packages.length === 0) throw new Error('the shop needs the package pg: run `npm ci --prefix examples`');
-  for (const path of packages) cpSync(path, join(cwd, 'vendor', basename(path)), { recursive: true });
+  const cwd = copyShop(join(import.meta.dirname, 'shop'), [POSTGRES_CLIENT]);
   for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '-m', 'Add the shop']])
     await runProgram(['git', '-c', 'user.name=bench', '-c', 'user.email=bench@example.com', ...args], { cwd });
   if (edit === undefined) return cwd;

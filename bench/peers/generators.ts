@@ -10,7 +10,7 @@ import { isInstalled, type Load, type Peer, PEERS, undici, unpackPackage } from 
 import { processorTimeOf } from './processor-time.ts';
 import { addRound, type Contest, loadOf } from './result.ts';
 import { startGoServer, startServers } from './servers.ts';
-import { measureStart, ONE_REQUEST } from './start.ts';
+import { measureProcess, ONE_REQUEST } from './start.ts';
 
 export interface GeneratorOptions {
   readonly rounds: number;
@@ -68,7 +68,7 @@ export async function compareGenerators(options: GeneratorOptions): Promise<Cont
     }
     // The start comes last, so that the runs before it have filled Node's cache of compiled code, as a user's first run does.
     for (const [name, argsOf] of isInstalled({ name: 'time' }) ? Object.entries(ONE_REQUEST) : [])
-      addRound(start, name, await measureStart(argsOf({ url: urls.node, folder, program }), folder));
+      addRound(start, name, await measureProcess(argsOf({ url: urls.node, folder, program }), folder));
   }
   return [...contests, start].filter(({ peers }) => peers.length > 0);
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { captureEnvironment } from '../../src/harness/result/environment.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import { refuse, wholeNumber } from './flags.ts';
 import { compareGenerators, versionsOfGenerators } from './generators.ts';
 import { MAX_ROUNDS } from './ratios.ts';
 import { peersSchema, peersText } from './result.ts';
@@ -61,17 +62,6 @@ const { values, positionals } = parseArgs({
     help: { type: 'boolean', short: 'h' },
   },
 });
-
-function refuse(problem: string): never {
-  process.stderr.write(`${problem}\n`);
-  process.exit(2);
-}
-
-function wholeNumber(option: string, given: string): number {
-  const number = Number(given);
-  if (Number.isSafeInteger(number) && number >= 1) return number;
-  return refuse(`--${option} must be a whole number from 1 on, not '${given}'`);
-}
 
 const wholeNumbers = (option: string, given: string) => given.split(',').map((each) => wholeNumber(option, each));
 

@@ -68,20 +68,25 @@ export function versionOfPackage(name: string): Promise<string> {
 }
 
 /** The flags that `http` and `grpc` take for a load. */
-export function flagsOf({ loop, n, warmUpSeconds, seconds }: Load): string[] {
+export function flagsOf({ loop, n, warmUpSeconds, seconds }: Omit<Load, 'url'>): string[] {
   const times = ['--warmup', `${warmUpSeconds}s`, '--duration', `${warmUpSeconds + seconds}s`];
   return [loop === 'closed' ? '--vus' : '--rate', String(n), ...times];
 }
 
 export async function runWindtunnel(
   args: readonly string[],
-  { warmUpSeconds, seconds, folder, program }: Load,
+  { warmUpSeconds, seconds, folder, program }: Omit<Load, 'url'>,
 ): Promise<Measurement> {
   const results = mkdtempSync(join(folder, 'windtunnel-'));
   // A run that is invalid, or that crossed a threshold, has a result as well.
   await printed(process.execPath, [program, ...args, '--results', results], warmUpSeconds + seconds, '', [0, 96, 99]);
+  return ofWindtunnel(readOnlyRun(results));
+}
+
+/** Returns the first scenario of the one run in a folder of results. */
+export function readOnlyRun(results: string): ScenarioResult | undefined {
   const run = JSON.parse(readFileSync(join(results, readdirSync(results)[0] ?? '', 'run.json'), 'utf8')) as Run;
-  return ofWindtunnel(run.scenarios[0]);
+  return run.scenarios[0];
 }
 
 const windtunnel: Peer = {
@@ -165,7 +170,7 @@ export function ofAutocannon(output: string): Measurement {
   return { perSecond: requests.average, p50Ms: latency.p50, p99Ms: latency.p99 };
 }
 
-const wrk: Peer = {
+export const wrk: Peer = {
   name: 'wrk',
   // It prints its version and exits with 1.
   version: async () => /wrk (\S+)/.exec(await printed('wrk', ['-v'], 1, '', [0, 1]))?.[1] ?? '',

@@ -14,9 +14,10 @@ export const ONE_REQUEST: Readonly<Record<string, (place: Place) => string[]>> =
   autocannon: ({ url }) => [createRequire(import.meta.url).resolve('autocannon'), '-a', '1', '-c', '1', url],
 };
 
-export async function measureStart(args: readonly string[], folder: string): Promise<Measurement> {
+/** Runs Node with `args`, for about `seconds` at most. */
+export async function measureProcess(args: readonly string[], folder: string, seconds = 1): Promise<Measurement> {
   const file = join(folder, 'time.txt');
-  await printed('time', ['--format', '%e %U %S %M', '--output', file, process.execPath, ...args], 1);
+  await printed('time', ['--format', '%e %U %S %M', '--output', file, process.execPath, ...args], seconds);
   return readTimeOutput(readFileSync(file, 'utf8'));
 }
 

@@ -1,0 +1,87 @@
+// Compares the figures of `windtunnel run compose.yaml` with those of wrk after a plain `docker compose up`. Every turn gets a
+// fresh system, and each round begins with a different turn.
+
+import { basename, dirname, join } from 'node:path';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { medianOf } from '../../src/runtime/median.ts';
+import { runProgram } from '../../src/runtime/program.ts';
+import { poll } from '../../src/runtime/wait.ts';
+import { flagsOf, type Load, runWindtunnel, wrk } from '../peers/peers.ts';
+import { estimateRatio, formatRatio } from '../peers/ratios.ts';
+import type { Measurement } from '../peers/result.ts';
+
+/** A closed loop on the shop in `folder`. */
+export type ShopLoad = Omit<Load, 'url'>;
+
+type Turn = (path: string, load: ShopLoad) => Promise<Measurement>;
+
+const TOLERANCE = 0.05;
+const START_TIMEOUT_MS = 60_000;
+
+async function measurePlain(path: string, load: ShopLoad): Promise<Measurement> {
+  const project = basename(dirname(load.folder)).toLowerCase();
+  const compose = (...args: string[]) => runProgram(['docker', 'compose', '-p', project, ...args], { cwd: load.folder });
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(async () => void (await compose('down', '--volumes')));
+  await compose('up', '--detach');
+  const url = `http://${(await compose('port', 'api', '3000')).trim()}${path}`;
+  const responds = () =>
+    fetch(url).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  if (!(await poll(systemClock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 100 }, responds)))
+    throw new Error(`${url} did not respond`);
+  return (await wrk.measure({ ...load, url })) ?? { perSecond: 0, problem: 'wrk has only closed loops' };
+}
+
+function withWindtunnel(...flags: string[]): Turn {
+  return (path, load) =>
+    runWindtunnel(['run', join(load.folder, 'compose.yaml'), '--url', path, ...flagsOf(load), ...flags], load);
+}
+
+/** Returns a heading, and two rows for each path. @param hasCombined adds turns with `--passes combined` */
+export async function measureOverhead(
+  paths: readonly string[],
+  load: ShopLoad,
+  { rounds, hasCombined }: { readonly rounds: number; readonly hasCombined: boolean },
+): Promise<string[][]> {
+  const turns: [name: string, turn: Turn][] = [
+    ['wrk', measurePlain],
+    ['run', withWindtunnel()],
+  ];
+  if (hasCombined) turns.push(['run --passes combined', withWindtunnel('--passes', 'combined')]);
+  const rows = [['route', 'figure', ...turns.map(([name]) => name), `run within ${100 * TOLERANCE} %`]];
+  for (const path of paths) {
+    const columns = turns.map(([name, turn]) => ({ name, turn, measured: [] as Measurement[] }));
+    for (let round = 0; round < rounds; round++) {
+      const first = round % columns.length;
+      for (const { name, turn, measured } of [...columns.slice(first), ...columns.slice(0, first)]) {
+        const { perSecond, p50Ms, problem } = await turn(path, load);
+        measured.push({ perSecond, p50Ms });
+        const figures = `${Math.round(perSecond)}/s, median ${p50Ms} ms${problem === undefined ? '' : `, INVALID: ${problem}`}`;
+        process.stderr.write(`round ${round + 1} of ${rounds}  ${path}  ${name}: ${figures}\n`);
+        if (!(perSecond > 0)) throw new Error(`no request of ${name} succeeded`);
+      }
+    }
+    const cells = (field: 'perSecond' | 'p50Ms', digits: number) =>
+      compareWithFirst(
+        columns.map(({ measured }) => measured.map((one) => one[field] ?? NaN)),
+        digits,
+      );
+    rows.push([path, 'requests a second', ...cells('perSecond', 0)], [path, 'median, ms', ...cells('p50Ms', 2)]);
+  }
+  return rows;
+}
+
+/** Returns a cell for each column, and the verdict on the second. The goal is decided only by a whole interval. */
+function compareWithFirst([plain = [], ...ours]: readonly (readonly number[])[], digits: number): string[] {
+  const ratios = ours.map((values) => estimateRatio(values, plain));
+  const [low = 0, high = Infinity] = ratios[0]?.interval ?? [];
+  const [min, max] = [1 - TOLERANCE, 1 + TOLERANCE];
+  return [
+    medianOf(plain).toFixed(digits),
+    ...ours.map((values, at) => `${medianOf(values).toFixed(digits)}, ${formatRatio(ratios[at])}`),
+    low >= min && high <= max ? 'reached' : high < min || low > max ? 'missed' : 'undecided',
+  ];
+}

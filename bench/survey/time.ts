@@ -1,0 +1,65 @@
+// Measures the time of the survey after its system is ready, and the peak memory of the harness. It needs GNU time.
+
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatDuration } from '../../src/runtime/duration.ts';
+import { formatBytes, formatCount } from '../../src/runtime/numbers.ts';
+import { sum } from '../../src/runtime/sum.ts';
+import { type Load, readOnlyRun } from '../peers/peers.ts';
+import { measureProcess } from '../peers/start.ts';
+
+interface Size {
+  readonly routes: number;
+  /** Requests a second of the short load. */
+  readonly rate: number;
+  /** The goal on two cores. */
+  readonly goalMs: number;
+}
+
+/** The second size has ten times the load of the first, and the third has twenty times its single requests. */
+const SIZES: readonly Size[] = [
+  { routes: 10, rate: 50, goalMs: 10_000 },
+  { routes: 10, rate: 500, goalMs: 10_000 },
+  { routes: 200, rate: 50, goalMs: 90_000 },
+];
+const MAX_SECONDS = 600;
+
+/** Returns a path without digits, because paths that differ only in a number are one route. */
+const pathAt = (index: number): string => `/${String(index).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`;
+
+/** Returns a heading, and a row for each size. */
+export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'program'>): Promise<string[][]> {
+  const rows = [['routes', 'with exact counts', 'single requests', 'requests of the short load', 'time', 'goal', 'peak memory']];
+  for (const { routes, rate, goalMs } of SIZES) {
+    process.stderr.write(`surveying ${routes} routes, with a load of ${rate}/s\n`);
+    const results = mkdtempSync(join(folder, 'windtunnel-'));
+    const urls = Array.from({ length: routes }, (_, index) => `--url=${pathAt(index)}`);
+    const args = [
+      program,
+      'run',
+      join(folder, 'compose.yaml'),
+      ...urls,
+      `--rate=${rate}`,
+      '--passes=survey',
+      '--results',
+      results,
+    ];
+    const { memoryBytes = NaN } = await measureProcess(args, folder, MAX_SECONDS);
+    const survey = readOnlyRun(results)?.survey;
+    if (survey === undefined) throw new Error('the run has no survey');
+    // Each quick route makes one query and one call to Redis.
+    const exact = survey.routes.filter(
+      ({ figures, open }) => open === undefined && figures?.statements.min === 2 && figures.statements.max === 2,
+    );
+    if (exact.length !== routes) process.exitCode = 1;
+    rows.push([
+      ...[routes, exact.length, sum(survey.routes, ({ sent }) => sent), survey.ownSystem?.requests ?? 0].map((count) =>
+        formatCount(count),
+      ),
+      formatDuration(survey.durationMs + (survey.ownSystem?.loadMs ?? 0)),
+      formatDuration(goalMs),
+      formatBytes(memoryBytes),
+    ]);
+  }
+  return rows;
+}
