@@ -4,7 +4,7 @@ import pg from 'pg';
 
 const pool = new pg.Pool();
 const cache = await createClient({ url: process.env.REDIS_URL })
-  .on('error', (error) => console.error(error.message))
+  .on('error', (error) => process.stderr.write(`${error.message}\n`))
   .connect();
 await cache.mSet(Array.from({ length: 20 }, (_, id) => [`price:${id + 1}`, '4.20']));
 
