@@ -74,7 +74,7 @@ describe('table-lock', () => {
 
   test('names a route that does not use the table, the statement that waited, and the remedy', async () => {
     const { rows, variants } = await testModel(['table-lock'], withSharedPool({}));
-    expect(variants.at(-1)).toMatchObject({ countCalls: true, faults: [{ table: 'orders' }] });
+    expect(variants.at(-1)).toMatchObject({ faults: [{ table: 'orders' }] });
     expect(rows[0]?.weaknesses).toMatchObject([{ label: 'fails, but does not use orders', remedy: REMEDIES.lockTimeout }]);
     expect(rows[0]?.weaknesses[0]?.evidence).toContain(`\`api\` waited up to 11.0s for \`${INSERT}\``);
   });

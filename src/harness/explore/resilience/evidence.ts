@@ -76,7 +76,7 @@ export function gatherEvidence(
       late: after.filter(({ startMs }) => startMs >= fault.endMs + recoveryMs),
       calm: knowledge.calm(name),
       whyUnused: knowledge.whyUnused(operation, row),
-      unusedPart: row.failure.findUnusedPart?.(row, operation, { result, details }, survey),
+      unusedPart: row.failure.findUnusedPart?.(row, operation, survey),
       isOptional: declared.some((selector) => matchesOperation(selector, operation)),
     };
   };

@@ -2,7 +2,6 @@
 
 import type { Call } from '../../result/documents/details.ts';
 import type { OperationId } from './operations.ts';
-import type { Played } from './player.ts';
 import type { Dependency, Extras, Limits, LoadLevel, LoadShape, RowOptions } from './row-plan.ts';
 import type { Survey } from './survey.ts';
 import type { RunEvidence, UnusedPart } from './run-evidence.ts';
@@ -93,7 +92,7 @@ export interface Failure {
    */
   whyUnused?(row: Dependency, before: readonly Call[], during: readonly Call[]): string | undefined;
   /** For a failure of a part of the dependency: returns that part if the run shows that the operation does not use it. */
-  findUnusedPart?(row: Dependency, operation: OperationId, run: Played, survey: Survey): UnusedPart | undefined;
+  findUnusedPart?(row: Dependency, operation: OperationId, survey: Survey): UnusedPart | undefined;
   /** Names the real failure that the run stands for, such as 'a crash', and says what does not help against it. */
   imitates?(run: RunEvidence): string;
   /** Returns the remedy for a kind of weakness, if the detector's own would not help against this failure. */

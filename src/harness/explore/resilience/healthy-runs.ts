@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { INVALID_URL } from '../../k6/modules/http/invalid-url.ts';
+import { NO_LINKS } from '../../observe/calls/call-threshold.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { GUESSED_FRONT } from '../../systems/system-kind.ts';
 import { findJobs } from './jobs.ts';
@@ -9,9 +10,9 @@ import { chooseLeftOut, type LeftOut } from './left-out.ts';
 import { describeHealthyFailures, mostlyFails } from './operations.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
 import type { ResilienceSession } from './session.ts';
-import { mayBeStarting, timeUntilWorking, withMargin } from './start-time.ts';
-import { commonWindows, readSurvey, type Survey, surveyProblem, type SurveyRun, surveyWindows } from './survey.ts';
-import { surveyVariant } from './variant.ts';
+import { mayBeStarting, timeUntilWorking } from './start-time.ts';
+import { readSurvey, type Survey, surveyProblem, type SurveyRun } from './survey.ts';
+import { type LoadWindow, surveyVariant } from './variant.ts';
 
 export type Surveyed = { readonly folder: string | undefined; readonly notes: readonly string[]; readonly runs: number } &
   /** `leftOut` is present if the system may be healthy without some operations. */
@@ -26,12 +27,12 @@ export type Surveyed = { readonly folder: string | undefined; readonly notes: re
 
 const SEEN_FRONT = 'The load goes to';
 
+const LOAD_MS = 4_000;
 /** Durations of the runs that wait for the operations to work, one after the other. */
 const WAITS_MS = [20_000, 75_000];
 
-export function playHealthy(session: ResilienceSession, windows: SurveyRun['windows'], folder: string): Promise<PlayOutcome> {
-  const durationMs = Math.max(...Object.values(windows).map((window) => window.startMs + window.durationMs));
-  return session.play(surveyVariant(session.target, windows), folder, durationMs);
+export function playHealthy(session: ResilienceSession, window: LoadWindow, folder: string): Promise<PlayOutcome> {
+  return session.play(surveyVariant(session.target, window), folder, window.durationMs);
 }
 
 /**
@@ -49,15 +50,16 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     notes.push(text);
     if (!text.startsWith(GUESSED_FRONT) && !text.startsWith(SEEN_FRONT)) session.onProgress(text);
   };
-  const attempt = async (windows: SurveyRun['windows']): Promise<Surveyed & { readonly mayWorkLater?: boolean }> => {
+  const attempt = async (durationMs: number): Promise<Surveyed & { readonly mayWorkLater?: boolean }> => {
     const runs = earlierRuns + ++count;
     const folder = runs === 1 ? 'survey' : `survey-${runs}`;
-    const played = await playHealthy(session, windows, folder);
+    const played = await session.play({ ...surveyVariant(session.target, { durationMs }), countCalls: true }, folder, durationMs);
     const common = { folder: hasReport(played) ? folder : undefined, notes, runs };
-    for (const text of played.notes ?? []) note(text);
+    // The user has not asked for counts, and the rows that need links say that they are missing.
+    for (const text of played.notes ?? []) if (!text.endsWith(NO_LINKS)) note(text);
     if ('problem' in played) return { ...common, problem: played.problem };
     const startMs = timeUntilWorking(played.details);
-    const run = { ...played, windows, readyMs: startMs ?? 0 };
+    const run = { ...played, readyMs: startMs ?? 0 };
     const survey = readSurvey(run, valid, members);
     const isFrontNamed = survey.fronts.every((front) => notes.some((text) => text.startsWith(`${GUESSED_FRONT} ${front},`)));
     if (!isFrontNamed) note(`${SEEN_FRONT} \`${survey.fronts.join('`, `')}\`.`);
@@ -79,18 +81,11 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
   };
 
   if (earlier === undefined) session.onProgress('finding the dependencies in a healthy run');
-  let surveyed = await attempt(surveyWindows(valid));
+  let surveyed = await attempt(LOAD_MS);
   for (const waitMs of WAITS_MS) {
     if (surveyed.mayWorkLater !== true || session.signal.aborted) break;
     session.onProgress(`${surveyed.problem}. Loading it for ${formatDuration(waitMs)}, in case the system is still starting`);
-    surveyed = await attempt(commonWindows(valid, waitMs));
+    surveyed = await attempt(waitMs);
   }
-  if (surveyed.problem !== undefined || (surveyed.survey.startMs === 0 && count === 1)) return surveyed;
-  const windows = surveyWindows(valid, withMargin(surveyed.survey.startMs));
-  const runsAlone = Object.values(windows).some(({ startMs }) => startMs > 0);
-  if (!runsAlone || session.signal.aborted) return surveyed;
-  session.onProgress('running each load alone, after the system has started');
-  const again = await attempt(windows);
-  if (again.problem !== undefined || again.survey.startMs > 0) return surveyed;
-  return { ...again, survey: { ...again.survey, startMs: surveyed.survey.startMs } };
+  return surveyed;
 }

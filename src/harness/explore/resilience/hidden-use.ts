@@ -25,12 +25,13 @@ export function findSuspects({ detected, evidence }: JudgedRun): OperationId[] {
 /** Whether the operation also failed when it ran alone, and its service connected to the dependency for many of these requests, or met the lock. */
 export function showsUse(
   { name }: OperationId,
-  { row, fault, operations, traffic, statements, members, timeoutMs }: RowEvidence,
+  { row, fault, operations, traffic, statements, members, timeoutMs, survey }: RowEvidence,
 ): boolean {
   const during = operations.find((each) => each.name === name)?.during ?? [];
   const failed = new Set([...failuresAmong(during), ...unanswered(during, timeoutMs)]).size;
   const readings = [readingAt(traffic, fault.startMs), readingAt(traffic, fault.endMs + 1_000)] as const;
   const { opened } = trafficBetween(readings, membersOf(row.from, members), membersOf(row.to, members));
   if (failed > 0 && statements.some((each) => each.fault === 'blocked')) return true;
-  return failed >= MIN_FAILURES && opened >= MIN_CONNECTION_SHARE * failed;
+  // In unread traffic, the healthy run cannot show the call that filled a cache.
+  return failed >= MIN_FAILURES && (survey.hasUnreadTraffic(row) || opened >= MIN_CONNECTION_SHARE * failed);
 }

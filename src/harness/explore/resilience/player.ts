@@ -20,7 +20,7 @@ import { findLongCalls, type LongCall } from './long-calls.ts';
 interface Noted {
   /** The run's notes on choices that may surprise the user. */
   readonly notes?: readonly string[];
-  /** Time that the run took besides its load, mostly to start and stop the system. */
+  /** Time that the run took besides its load and its survey, mostly to start and stop the system. */
   readonly overheadMs?: number;
   /** CPU time of the whole machine during the run. */
   readonly cpuMs?: number;
@@ -68,7 +68,8 @@ export async function playVariant(variant: Variant<string>, options: PlayOptions
   await writeFile(file, variantSource({ ...variant, recordDetails: true }, file, []));
   const [startMs, { busySeconds }] = [options.clock.now(), listedMachineTimes()];
   const run = await runScenarioFile(file, { ...options, timeoutMs: durationMs + MAX_OVERRUN_MS });
-  const overheadMs = Math.max(0, options.clock.now() - startMs - durationMs);
+  const surveyMs = run.result?.scenarios[0]?.survey?.durationMs ?? 0;
+  const overheadMs = Math.max(0, options.clock.now() - startMs - durationMs - surveyMs);
   const cpuMs = 1_000 * (listedMachineTimes().busySeconds - busySeconds);
   // A launch prints its notes, and a failed launch has no result to keep them in.
   const printed =

@@ -302,7 +302,7 @@ describe('a row is not tested, and the exit code is 96', () => {
 
   test('if all operations fail in the survey, with the remedy for a redirect', async () => {
     const matrix = await testModel([], { respond: () => ({ error: 'HTTP_307' }) });
-    expect(matrix.problem).toMatch(/^`GET \/orders` fails without any fault: 20 of 20 requests failed \(HTTP_307\).* -L /);
+    expect(matrix.problem).toMatch(/^`GET \/orders` fails without any fault: 40 of 40 requests failed \(HTTP_307\).* -L /);
     expect(exitCodeOf(matrix, false)).toBe(96);
   });
 });
@@ -320,7 +320,7 @@ describe('an operation that fails without any fault', () => {
   test('is named and left out, and the others are tested', async () => {
     const matrix = await testModel(['slow'], { respond: ({ load }) => load === 'price' && { error: 'HTTP_403' } });
     expect(matrix).toMatchObject({
-      leftOut: [{ operation: 'GET /price', reason: 'without any fault, 20 of 20 requests failed (HTTP_403)' }],
+      leftOut: [{ operation: 'GET /price', reason: 'without any fault, 40 of 40 requests failed (HTTP_403)' }],
       operations: ['GET /orders'],
       operationCount: 1,
       survey: 'survey-2',

@@ -64,7 +64,6 @@ export interface LoadShape {
 
 /** Options of the scenario that differ in a row's run. */
 export interface RowOptions {
-  readonly countCalls?: boolean;
   readonly preferLinks?: boolean;
 }
 

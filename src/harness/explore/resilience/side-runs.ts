@@ -9,7 +9,6 @@ import { findLastingInSideRun, type JudgedRun, judgeRun, spoiledRun } from './ju
 import type { RowPlan } from './row-plan.ts';
 import { planRow, type Row, rowId } from './rows.ts';
 import type { ResilienceSession } from './session.ts';
-import { commonWindows } from './survey.ts';
 import { rowVariant } from './variant.ts';
 import { findCollapsed } from './overload.ts';
 
@@ -77,7 +76,7 @@ export class SideRuns {
     if (session.signal.aborted) return;
     session.onProgress('once more: without the failure, to compare');
     const durationMs = Math.ceil(Math.max(warmupMs + CONTROL_MS, ...casualties.map(({ atMs }) => atMs + JOB_MARGIN_MS)));
-    const played = await playHealthy(session, commonWindows(session.target.valid, durationMs), `${this.#folder}/${folder}`);
+    const played = await playHealthy(session, { durationMs }, `${this.#folder}/${folder}`);
     if ('problem' in played) return;
     // Another row may have played a longer one meanwhile.
     if (durationMs >= (knowledge.control?.durationMs ?? 0)) knowledge.control = { durationMs, traffic: played.details.traffic };

@@ -1,8 +1,6 @@
-// The survey is a healthy run. It shows who connects to whom. Its loads run one after another, so it also shows which
-// dependencies a load leaves alone.
+// Reads a healthy run. Its load shows who connects to whom, and its survey of the routes shows which dependencies a load leaves alone.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { plural } from '../../../runtime/numbers.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Details, LinkCall, LinkStatement } from '../../result/documents/details.ts';
 import type { CallFigures } from '../../result/parts/calls.ts';
@@ -13,16 +11,17 @@ import { reasonsFor } from '../../verdict/decide.ts';
 import { callsOn, within } from './call-lists.ts';
 import {
   describeHealthyFailures,
-  failuresAmong,
   groupAssertions,
   groupCalls,
   mostlyFails,
   type Operation,
+  type OperationId,
 } from './operations.ts';
 import type { Played } from './player.ts';
+import { type DependencyUse, findFronts, hasUnreadTraffic, observeUse, whyTableUnused } from './route-use.ts';
 import type { Dependency } from './row-plan.ts';
-import { keepsConnections, exchangedBytes, membersOf, readingAt, totalTraffic, trafficBetween } from './traffic.ts';
-import { hasUniqueUsers, type LoadWindow, MAX_FLOW_MS } from './variant.ts';
+import { keepsConnections, exchangedBytes, membersOf, totalTraffic } from './traffic.ts';
+import { hasUniqueUsers, MAX_FLOW_MS } from './variant.ts';
 
 export interface Survey {
   readonly dependencies: readonly Dependency[];
@@ -47,8 +46,10 @@ export interface Survey {
   readonly startMs: number;
   /** Returns the time that the slowest member of a service needed to become ready. */
   startMsOf(service: string): number;
-  /** Returns what the traffic of a dependency says about its use by a load. Undefined if it says nothing. */
+  /** Returns what the survey of the routes says about the use of a dependency by a load. Undefined if it says nothing. */
   useBy(load: string, dependency: Dependency): DependencyUse | undefined;
+  /** Returns the evidence that an operation runs no statement on a table. Undefined if it does, or if that is not known. */
+  whyTableUnused(operation: OperationId, dependency: Dependency, table: string): string | undefined;
   /** Returns the HTTP and gRPC calls of a dependency since the operations worked. Empty for other protocols and for TLS. */
   callsOf(dependency: Dependency): readonly LinkCall[];
   /** Returns the recorded statements to a database since the operations worked. */
@@ -57,6 +58,8 @@ export interface Survey {
   tablesOf(dependency: Dependency): ReadonlyMap<string, number>;
   /** Whether the link saw TLS, whose calls it can neither read nor change. */
   isEncrypted(dependency: Dependency): boolean;
+  /** Whether the two services exchanged bytes whose calls no link has read. */
+  hasUnreadTraffic(dependency: Dependency): boolean;
   /** Returns the totals of the statements, commands or routes that the link has read. */
   figuresOf(dependency: Dependency): readonly CallFigures[];
   /** Whether the two services exchanged any bytes while the survey's loads ran. */
@@ -65,39 +68,9 @@ export interface Survey {
   servicesOf(load: string): ReadonlySet<string>;
 }
 
-/** A healthy run, and the times of its loads. */
 export interface SurveyRun extends Played {
-  readonly windows: Readonly<Record<string, LoadWindow>>;
   /** Time before which the system was still starting. Earlier calls are ignored. */
   readonly readyMs: number;
-}
-
-export type DependencyUse = { readonly isUsed: true } | { readonly isUsed: false; readonly evidence: string };
-
-/** Time without load at the start, which shows traffic that no request causes. */
-const IDLE_MS = 1_200;
-const ALONE_MS = 2_000;
-/** Time between two loads. It is longer than the interval between two readings of the traffic. */
-const GAP_MS = 1_200;
-const TOGETHER_MS = 4_000;
-/** With more loads than this, the loads run together. */
-const MAX_ALONE = 12;
-const MIN_CALLS = 5;
-
-/** @param waitMs time before the first load, if the loads run one after another */
-export function surveyWindows({ loads }: ValidScenario, waitMs = 0): Record<string, LoadWindow> {
-  const names = Object.keys(loads);
-  const isAlone = names.length > 1 && names.length <= MAX_ALONE;
-  const windowAt = (at: number): LoadWindow =>
-    isAlone
-      ? { startMs: waitMs + IDLE_MS + at * (ALONE_MS + GAP_MS), durationMs: ALONE_MS }
-      : { startMs: 0, durationMs: TOGETHER_MS };
-  return Object.fromEntries(names.map((name, at) => [name, windowAt(at)]));
-}
-
-/** Returns windows in which all loads run together. */
-export function commonWindows({ loads }: ValidScenario, durationMs: number): Record<string, LoadWindow> {
-  return Object.fromEntries(Object.keys(loads).map((name) => [name, { startMs: 0, durationMs }]));
 }
 
 /** Returns why the system is not healthy enough to be tested, or undefined. @param isJob whether a member may end */
@@ -125,7 +98,7 @@ function sinceReady({ details, readyMs }: SurveyRun): Details {
 }
 
 export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: readonly Member[]): Survey {
-  const [details, { windows }] = [sinceReady(run), run];
+  const details = sinceReady(run);
   const last = details.traffic.at(-1);
   const services = [...new Set(members.map(({ service }) => service))];
   const ids = (service: string) => membersOf(service, members);
@@ -143,13 +116,7 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     scenario.loads,
   );
   const flowMs = Math.max(0, ...whole.map(({ calls }) => medianOf(calls.map(({ startMs, endMs }) => endMs - startMs))));
-  const useBy: Survey['useBy'] = (load, dependency) => observeUse(details, windows, load, dependency, members);
-  const frontsOf = (load: string): readonly string[] => {
-    const { startMs = 0, durationMs = 0 } = windows[load] ?? {};
-    const readings = [readingAt(details.traffic, startMs), readingAt(details.traffic, startMs + durationMs + GAP_MS)] as const;
-    const own = fronts.filter((service) => trafficBetween(readings, [CLIENT], ids(service)).bytes > 0);
-    return startMs === 0 || own.length === 0 ? fronts : own;
-  };
+  const useBy: Survey['useBy'] = (load, dependency) => observeUse(run, load, dependency, members);
   const assertions = groupAssertions(details, scenario.loads);
   return {
     dependencies,
@@ -168,6 +135,7 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     startMsOf: (service) =>
       Math.max(0, ...(details.starts ?? []).filter(({ member }) => ids(service).includes(member)).map(({ tookMs }) => tookMs)),
     useBy,
+    whyTableUnused: (operation, { to }, table) => whyTableUnused(run, operation, to, table),
     callsOf: (dependency) => within(callsOn(dependency, details.linkCalls ?? [], members), [run.readyMs, Infinity]),
     statementsOf: (dependency) => within(callsOn(dependency, details.statements ?? [], members), [run.readyMs, Infinity]),
     tablesOf: (dependency) => countByTable(dependency, run),
@@ -176,10 +144,11 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
         (link) => ids(from).includes(link.from) && ids(to).includes(link.to) && link.protocols.includes('tls'),
       ) ||
       (run.result.calls?.dependencies ?? []).some((each) => each.from === from && each.to === to && each.unread?.includes('tls')),
+    hasUnreadTraffic: (dependency) => hasUnreadTraffic(run, dependency, members),
     figuresOf: ({ from, to }) => (run.result.calls?.byName ?? []).filter((each) => each.from === from && each.to === to),
     hasTraffic: ({ from, to }) => exchangedBytes([details.traffic[0], last], ids(from), ids(to)) > 0,
     servicesOf(load) {
-      const reached = new Set(frontsOf(load));
+      const reached = new Set(findFronts(run, load, fronts));
       for (const service of reached)
         for (const each of dependencies) if (each.from === service && useBy(load, each)?.isUsed !== false) reached.add(each.to);
       return reached;
@@ -193,38 +162,4 @@ function countByTable({ from, to }: Dependency, { result, details: { statements 
   for (const { name, calls } of result.calls?.byName.filter((each) => each.from === from && each.to === to) ?? [])
     for (const table of tablesByName.get(name) ?? []) counts.set(table, (counts.get(table) ?? 0) + calls);
   return counts;
-}
-
-function observeUse(
-  { calls, traffic }: Details,
-  windows: SurveyRun['windows'],
-  load: string,
-  { from, to }: Dependency,
-  members: readonly Member[],
-): DependencyUse | undefined {
-  const window = windows[load];
-  if (window === undefined || window.startMs === 0) return undefined;
-  const firstLoadMs = Math.min(...Object.values(windows).map(({ startMs }) => startMs));
-  const bytesBetween = (startMs: number, endMs: number) =>
-    trafficBetween([readingAt(traffic, startMs), readingAt(traffic, endMs)], membersOf(from, members), membersOf(to, members))
-      .bytes;
-  const endMs = readingAt(traffic, window.startMs + window.durationMs + GAP_MS)?.atMs ?? 0;
-  const own = calls.filter((call) => call.load === load);
-  const covered = own.filter((call) => call.endMs <= endMs);
-  if (bytesBetween(window.startMs, endMs) > 0) {
-    // Traffic proves a use only if nothing else can have caused it.
-    const isAlone = calls.every(
-      (call) => call.load === load || call.endMs <= window.startMs - GAP_MS / 2 || call.startMs >= endMs,
-    );
-    const isOneOperation = new Set(own.map(({ operation }) => operation)).size === 1;
-    return isAlone && isOneOperation && bytesBetween(firstLoadMs - IDLE_MS, firstLoadMs) === 0 ? { isUsed: true } : undefined;
-  }
-  const isTold =
-    covered.length >= Math.max(MIN_CALLS, own.length / 2) &&
-    own.every(({ kind }) => kind !== 'step' || covered.length === own.length);
-  if (!isTold || failuresAmong(covered).length > 0 || (traffic[0]?.atMs ?? Infinity) > window.startMs) return undefined;
-  return {
-    isUsed: false,
-    evidence: `while only its load ran, \`${from}\` sent no byte to \`${to}\` for ${plural(covered.length, 'request')}`,
-  };
 }

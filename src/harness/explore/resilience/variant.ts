@@ -21,9 +21,8 @@ export interface ResilienceTarget extends Limits {
   readonly dropsPackets?: boolean;
 }
 
-/** The time in which a load begins operations. */
+/** The time for which a load begins operations, and its rates. */
 export interface LoadWindow extends LoadShape {
-  readonly startMs: number;
   readonly durationMs: number;
 }
 
@@ -37,11 +36,11 @@ const MAX_PREPARED_USERS = 500;
 /** Options of a load that do not belong to its executor. */
 const KEPT = ['workload', 'data', 'files'];
 
-export function surveyVariant(target: ResilienceTarget, windows: Readonly<Record<string, LoadWindow>>): Variant<string> {
+export function surveyVariant(target: ResilienceTarget, window: LoadWindow): Variant<string> {
   return {
     ...commonOptions(target, 'A healthy run that shows who connects to whom.'),
     warmup: '0s',
-    loads: mapLoads(target, (name) => known(windows[name], `${name} has a window`), MAX_FLOW_MS),
+    loads: mapLoads(target, () => window, MAX_FLOW_MS),
     faults: [],
     thresholds: {},
     recordDetails: true,
@@ -60,15 +59,12 @@ export function rowVariant(
   onlyLoad?: string,
 ): Variant<string> {
   const windowOf = (load: string): LoadWindow =>
-    (onlyLoad ?? load) === load
-      ? { startMs: 0, durationMs: plan.durationMs, ...plan.load }
-      : { startMs: 0, durationMs: BRIEF_MS };
+    (onlyLoad ?? load) === load ? { durationMs: plan.durationMs, ...plan.load } : { durationMs: BRIEF_MS };
   return {
     ...commonOptions(target, `The row ${id} of windtunnel resilience.`),
     operationTimeout: durationText(plan.load.giveUpMs ?? target.timeoutMs),
     recovery: durationText(plan.allowedRecoveryMs),
     warmup: durationText(plan.limits.warmupMs),
-    ...(target.valid.countCalls === true && { countCalls: false }),
     ...plan.options,
     loads: mapLoads(target, windowOf, flowMs),
     faults: plan.faults as unknown as NonNullable<Variant<string>['faults']>,
@@ -83,6 +79,7 @@ function commonOptions({ valid, timeoutMs, recoveryMs }: ResilienceTarget, purpo
     operationTimeout: durationText(timeoutMs),
     recovery: durationText(recoveryMs),
     warmupLimit: '0s',
+    ...(valid.countCalls === true && { countCalls: false }),
     ...(valid.passes !== undefined && { passes: 'combined' as const }),
     ...(valid.system.kind !== 'processes' && { preferLinks: true }),
   };
@@ -92,13 +89,11 @@ function mapLoads(target: ResilienceTarget, windowOf: (load: string) => LoadWind
   return Object.fromEntries(
     Object.entries(target.valid.loads).map(([name, load]) => {
       const window = windowOf(name);
-      const { startMs } = window;
       const removed = Object.keys(target.written.loads[name] ?? {}).filter((option) => !KEPT.includes(option));
       const longestMs = target.timeoutMs + flowMs + 1_000;
       const changes = {
         ...Object.fromEntries(removed.map((option) => [option, undefined])),
         ...executorOptions(load, surveyRate(load, target), window.rates?.[name], longestMs, window),
-        ...(startMs > 0 && { startTime: durationText(startMs) }),
         gracefulStop: durationText(longestMs),
       };
       return [name, changes];

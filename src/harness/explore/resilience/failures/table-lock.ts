@@ -1,4 +1,3 @@
-import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { isWorse } from '../../../verdict/recovery-evidence.ts';
 import { listDatabases } from '../../../links/protocols/registry.ts';
@@ -41,22 +40,11 @@ export const tableLock: Failure = {
         durationMs: Math.min(timeoutMs, MAX_TIMEOUT_MS) + 1_000,
       },
     ],
-    // Single requests after the load show which routes use the table.
-    options: { countCalls: survey.operations.length > 1 },
   }),
-  findUnusedPart(row, { load, operation, name: column }, { result, details }, survey) {
+  findUnusedPart(row, operation, survey) {
     const table = chooseTable(row, survey) ?? '';
-    // A load of one request names its route as the matrix does, and not by the operation.
-    const route = result.calls?.routes.find(
-      (each) => each.load === load && (each.name === operation || [each.name, `${load}: ${each.name}`].includes(column)),
-    );
-    const mayUse = ({ name }: { readonly name: string }): boolean => {
-      const same = details.statements?.filter((each) => each.name === name) ?? [];
-      return same.length === 0 || same.some(({ tables }) => tables.includes(table));
-    };
-    if (route === undefined || route.byName.filter(({ to, role }) => to === row.to && role === undefined).some(mayUse))
-      return undefined;
-    return { name: table, evidence: `${plural(route.requests, 'single request')} ran no statement on the table \`${table}\`` };
+    const evidence = survey.whyTableUnused(operation, row, table);
+    return evidence === undefined ? undefined : { name: table, evidence };
   },
   // The link's own statements would count as traffic, and a pool rightly grows while its connections wait.
   skipsDetector: (kind, run) =>

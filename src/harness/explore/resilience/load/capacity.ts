@@ -60,13 +60,9 @@ export async function findCapacity(session: ResilienceSession, search: CapacityS
     atMs: at === 0 ? 0 : fromMs,
     rate: (usual: number) => roundRate(factor * usual),
   }));
-  const window = { startMs: 0, durationMs: steps.at(-1)?.toMs ?? 0, rates: search.rates, changes };
+  const window = { durationMs: steps.at(-1)?.toMs ?? 0, rates: search.rates, changes };
   // No row of a scenario's own can have this name.
-  const played = await playHealthy(
-    session,
-    Object.fromEntries(Object.keys(loads).map((name) => [name, window])),
-    'survey_capacity',
-  );
+  const played = await playHealthy(session, window, 'survey_capacity');
   if ('problem' in played) return { factor: 0, cores: 0, doubt: `the run with rising rates failed: ${played.problem}` };
   return readCapacity(played, groupCalls(played.details.calls, loads), steps, search);
 }

@@ -61,6 +61,8 @@ export interface Model {
   /** Time that a stopped member needs to start. */
   readonly comebackMs?: number;
   readonly isOnPackets?: boolean;
+  /** Whether the link to `db` cannot read its protocol. */
+  readonly isUnread?: boolean;
   readonly dropsPackets?: boolean;
   /** The calls between services in the result of every run. */
   readonly callTotals?: ScenarioResult['calls'];
@@ -209,9 +211,11 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
       return { atMs, isOnPackets: model.isOnPackets ?? false, directions, resetsOfMachine };
     });
   const memoryBytes = seconds.map((atMs) => model.memory?.(begun(atMs), atMs) ?? 1e8);
+  const surveyed = surveyModel(sent, api, model);
   const result = {
     faults,
-    calls: model.callTotals,
+    ...(valid.countCalls === true && { survey: surveyed.survey, calls: surveyed.calls }),
+    ...(model.callTotals && { calls: model.callTotals }),
     checks: [],
     invalid: [],
     reasons: [],
@@ -232,7 +236,40 @@ function playModel(scenario: Scenario, run: number, model: Model): Played {
   const details = { calls: model.calls?.(valid) ?? sent.map(({ call }) => call), checks, traffic, isCut: false };
   return {
     result: result as unknown as ScenarioResult,
-    details: { ...details, ...model.details?.(failures[0], valid.totalDurationMs) },
+    details: {
+      ...details,
+      ...(valid.countCalls === true && { statements: surveyed.statements }),
+      ...model.details?.(failures[0], valid.totalDurationMs),
+    },
+  };
+}
+
+/** Each load has one route with a statement of its own. The warm route makes that statement if the load's last request did. */
+function surveyModel(sent: readonly { readonly call: Call; readonly bytes: number }[], api: string, model: Model) {
+  const hasLinks = model.isOnPackets !== true;
+  const link = { from: 'api', to: 'db' };
+  const loads = [...Map.groupBy(sent, ({ call }) => call.load)].map(([load, own]) => ({
+    route: { load, name: `GET /${load}`, sent: 3, failed: own.at(-1)?.call.error === undefined ? 0 : 3 },
+    statement: { ...link, name: `SELECT * FROM ${load}`, tables: [load] },
+    startMs: own.find(({ bytes }) => bytes > 0)?.call.startMs,
+    isUsing: hasLinks && own.at(-1)?.bytes !== 0,
+  }));
+  const read = loads.filter(({ startMs }) => startMs !== undefined && hasLinks && model.isUnread !== true);
+  const calls = {
+    dependencies: [{ ...link, ...(model.isUnread === true && { unread: ['unknown-protocol'] }) }],
+    byName: read.map(({ statement }) => statement),
+    routes: read.map(({ route, statement, isUsing }) => ({ ...route, byName: isUsing ? [statement] : [] })),
+  };
+  return {
+    survey: { routes: loads.map(({ route, isUsing }) => ({ ...route, figures: { links: isUsing ? [link] : [] } })) },
+    calls: hasLinks ? calls : undefined,
+    statements: read.map(({ statement, startMs = 0 }) => ({
+      ...statement,
+      from: api,
+      protocol: 'postgresql',
+      connection: 1,
+      startMs,
+    })),
   };
 }
 
