@@ -14,10 +14,10 @@ export const ONE_REQUEST: Readonly<Record<string, (place: Place) => string[]>> =
   autocannon: ({ url }) => [createRequire(import.meta.url).resolve('autocannon'), '-a', '1', '-c', '1', url],
 };
 
-/** Runs Node with `args`, for about `seconds` at most. */
-export async function measureProcess(args: readonly string[], folder: string, seconds = 1): Promise<Measurement> {
+/** Runs Node with `args`, for about `seconds` at most. @param codes the exit codes that are no error */
+export async function measureProcess(args: readonly string[], folder: string, seconds = 1, codes = [0]): Promise<Measurement> {
   const file = join(folder, 'time.txt');
-  await printed('time', ['--format', '%e %U %S %M', '--output', file, process.execPath, ...args], seconds);
+  await printed('time', ['--quiet', '--format', '%e %U %S %M', '--output', file, process.execPath, ...args], seconds, '', codes);
   return readTimeOutput(readFileSync(file, 'utf8'));
 }
 

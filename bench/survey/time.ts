@@ -3,6 +3,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatDuration } from '../../src/runtime/duration.ts';
+import { EXIT } from '../../src/runtime/exit-code.ts';
 import { formatBytes, formatCount } from '../../src/runtime/numbers.ts';
 import { sum } from '../../src/runtime/sum.ts';
 import { type Load, readOnlyRun } from '../peers/peers.ts';
@@ -10,7 +11,7 @@ import { measureProcess } from '../peers/start.ts';
 
 interface Size {
   readonly routes: number;
-  /** Requests a second of the short load. */
+  /** Requests a second of the short load, for all routes together. */
   readonly rate: number;
   /** The goal on two cores. */
   readonly goalMs: number;
@@ -18,9 +19,9 @@ interface Size {
 
 /** The second size has ten times the load of the first, and the third has twenty times its single requests. */
 const SIZES: readonly Size[] = [
-  { routes: 10, rate: 50, goalMs: 10_000 },
-  { routes: 10, rate: 500, goalMs: 10_000 },
-  { routes: 200, rate: 50, goalMs: 90_000 },
+  { routes: 10, rate: 30, goalMs: 10_000 },
+  { routes: 10, rate: 300, goalMs: 10_000 },
+  { routes: 200, rate: 30, goalMs: 90_000 },
 ];
 const MAX_SECONDS = 600;
 
@@ -39,13 +40,14 @@ export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'p
       'run',
       join(folder, 'compose.yaml'),
       ...urls,
-      `--rate=${rate}`,
+      `--rate=${(60 * rate) / routes}/min`,
       '--passes=survey',
       '--results',
       results,
     ];
-    const { memoryBytes = NaN } = await measureProcess(args, folder, MAX_SECONDS);
-    const survey = readOnlyRun(results)?.survey;
+    const { memoryBytes = NaN } = await measureProcess(args, folder, MAX_SECONDS, [EXIT.passed, EXIT.invalid]);
+    const { survey, invalid = [] } = readOnlyRun(results) ?? {};
+    for (const problem of invalid) process.stderr.write(`INVALID: ${problem}\n`);
     if (survey === undefined) throw new Error('the run has no survey');
     // Each quick route makes one query and one call to Redis.
     const exact = survey.routes.filter(
