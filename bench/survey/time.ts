@@ -46,19 +46,18 @@ export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'p
       results,
     ];
     const { memoryBytes = NaN } = await measureProcess(args, folder, MAX_SECONDS, [EXIT.passed, EXIT.invalid]);
-    const { survey, invalid = [] } = readOnlyRun(results) ?? {};
+    const result = readOnlyRun(results);
+    if (result?.survey === undefined) throw new Error('the run has no survey');
+    const { survey, invalid, durationMs: loadMs, totals } = result;
     for (const problem of invalid) process.stderr.write(`INVALID: ${problem}\n`);
-    if (survey === undefined) throw new Error('the run has no survey');
     // Each quick route makes one query and one call to Redis.
     const exact = survey.routes.filter(
       ({ figures, open }) => open === undefined && figures?.statements.min === 2 && figures.statements.max === 2,
     );
     if (exact.length !== routes) process.exitCode = 1;
     rows.push([
-      ...[routes, exact.length, sum(survey.routes, ({ sent }) => sent), survey.ownSystem?.requests ?? 0].map((count) =>
-        formatCount(count),
-      ),
-      formatDuration(survey.durationMs + (survey.ownSystem?.loadMs ?? 0)),
+      ...[routes, exact.length, sum(survey.routes, ({ sent }) => sent), totals.started].map((count) => formatCount(count)),
+      formatDuration(survey.durationMs + loadMs),
       formatDuration(goalMs),
       formatBytes(memoryBytes),
     ]);
