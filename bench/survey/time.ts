@@ -11,7 +11,7 @@ import { measureProcess } from '../peers/start.ts';
 
 interface Size {
   readonly routes: number;
-  /** Requests a second of the short load, for all routes together. */
+  /** Requests a second for each route in the short load. */
   readonly rate: number;
   /** The goal on two cores. */
   readonly goalMs: number;
@@ -19,9 +19,9 @@ interface Size {
 
 /** The second size has ten times the load of the first, and the third has twenty times its single requests. */
 const SIZES: readonly Size[] = [
+  { routes: 10, rate: 3, goalMs: 10_000 },
   { routes: 10, rate: 30, goalMs: 10_000 },
-  { routes: 10, rate: 300, goalMs: 10_000 },
-  { routes: 200, rate: 30, goalMs: 90_000 },
+  { routes: 200, rate: 1, goalMs: 90_000 },
 ];
 const MAX_SECONDS = 600;
 
@@ -32,7 +32,7 @@ const pathAt = (index: number): string => `/${String(index).replaceAll(/\d/g, (d
 export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'program'>): Promise<string[][]> {
   const rows = [['routes', 'with exact counts', 'single requests', 'requests of the short load', 'time', 'goal', 'peak memory']];
   for (const { routes, rate, goalMs } of SIZES) {
-    process.stderr.write(`surveying ${routes} routes, with a load of ${rate}/s\n`);
+    process.stderr.write(`surveying ${routes} routes, with a load of ${rate}/s each\n`);
     const results = mkdtempSync(join(folder, 'windtunnel-'));
     const urls = Array.from({ length: routes }, (_, index) => `--url=${pathAt(index)}`);
     const args = [
@@ -40,7 +40,7 @@ export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'p
       'run',
       join(folder, 'compose.yaml'),
       ...urls,
-      `--rate=${(60 * rate) / routes}/min`,
+      `--rate=${rate}`,
       '--passes=survey',
       '--results',
       results,
