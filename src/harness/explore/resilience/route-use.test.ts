@@ -10,11 +10,12 @@ const MEMBERS = ['api', 'db'].map((id) => ({ id, service: id })) as Member[];
 interface Healthy {
   /** Changes the surveyed route of the load `price`, which uses no link. */
   readonly price?: object;
+  readonly linkCalls?: object[];
   /** A statement of the load that no surveyed route makes. The one request of `price` lasts from 100 to 110 ms. */
   readonly other?: { readonly startMs: number; readonly tables: string[]; readonly protocol?: string; readonly role?: string };
 }
 
-function healthyRun({ price, other }: Healthy): Played {
+function healthyRun({ price, other, linkCalls }: Healthy): Played {
   const route = (load: string, links: object[]) => ({ load, name: load, sent: 3, failed: 0, figures: { links } });
   const ofOrders = { ...LINK, protocol: 'postgresql', name: 'of orders', tables: ['orders'], startMs: 0 };
   const statements = [ofOrders, ...(other === undefined ? [] : [{ ...ofOrders, name: 'other', ...other }])];
@@ -23,7 +24,7 @@ function healthyRun({ price, other }: Healthy): Played {
       survey: { routes: [route('orders', [LINK]), { ...route('price', []), ...price }] },
       calls: { dependencies: [LINK], byName: statements, routes: [{ byName: [ofOrders] }] },
     },
-    details: { calls: [{ load: 'price', startMs: 100, endMs: 110 }], statements, traffic: [] },
+    details: { calls: [{ load: 'price', startMs: 100, endMs: 110 }], statements, linkCalls, traffic: [] },
   } as unknown as Played;
 }
 
@@ -36,6 +37,7 @@ test.for<[string, Healthy, boolean | undefined]>([
   ['a load without routes', { price: { load: 'another' } }, undefined],
   ['a statement that only its first request made', { other: { startMs: 105, tables: ['prices'] } }, true],
   ["a timer's statement", { other: { startMs: 500, tables: ['prices'] } }, undefined],
+  ['an open stream', { linkCalls: [{ ...LINK, startMs: 0 }] }, undefined],
   ['a command of Redis, which has no tables', { other: { startMs: 105, tables: [], protocol: 'redis' } }, true],
   ["a driver's first statement", { other: { startMs: 105, tables: ['pg_type'] } }, false],
   ['a statement that controls a session', { other: { startMs: 105, tables: ['prices'], role: 'control' } }, false],
@@ -75,3 +77,17 @@ test('only the first healthy run surveys the routes', async () => {
   const { variants } = await testModel(['restart']);
   expect(variants.map(({ countCalls }) => countCalls)).toEqual([true, undefined]);
 });
+
+test.for([undefined, { ...LINK, calls: 0 }, { ...LINK, calls: 1, unread: ['tls'] }])(
+  'unread traffic of no route says nothing, with the totals %o',
+  (totals) => {
+    const { result, details } = healthyRun({});
+    const traffic = [0, 100].map((bytes) => ({ directions: [{ ...LINK, bytes }] }));
+    const routes = result.survey?.routes.map((route) => ({ ...route, figures: { links: [] } }));
+    const run = {
+      result: { survey: { routes }, calls: totals && { dependencies: [totals], byName: [], routes: [] } },
+      details: { ...details, traffic },
+    };
+    expect(observeUse(run as unknown as Played, 'price', LINK, MEMBERS)).toBeUndefined();
+  },
+);

@@ -39,6 +39,8 @@ export function observeUse(
   if (othersMs.some((atMs) => own.some(({ startMs, endMs }) => startMs <= atMs && atMs <= endMs))) return { isUsed: true };
   // A timer or a worker may make calls on which the load depends.
   if (othersMs.length > 0) return undefined;
+  // The survey does not count what a request sends through an open stream.
+  if (callsOn(dependency, details.linkCalls ?? [], members).some(({ endMs }) => endMs === undefined)) return undefined;
   const sent = sum(all, (route) => (route.load === load ? route.sent - route.failed : 0));
   return {
     isUsed: false,
@@ -46,7 +48,7 @@ export function observeUse(
   };
 }
 
-/** Whether two services have exchanged bytes whose calls no link has read, as behind TLS or on a network without links. */
+/** Whether two services have exchanged bytes whose calls no link has read, as behind TLS, in an open stream or without links. */
 export function hasUnreadTraffic(
   { result, details: { traffic } }: Played,
   dependency: Dependency,
@@ -58,7 +60,7 @@ export function hasUnreadTraffic(
     membersOf(dependency.from, members),
     membersOf(dependency.to, members),
   );
-  return bytes > 0 && (totals === undefined || totals.unread !== undefined);
+  return bytes > 0 && (totals === undefined || totals.calls === 0 || totals.unread !== undefined);
 }
 
 /** Returns the evidence that an operation runs no statement on a table of `database`, or undefined. */
