@@ -16,6 +16,8 @@ export type ShopLoad = Omit<Load, 'url'>;
 type Turn = (path: string, load: ShopLoad) => Promise<Measurement>;
 
 const TOLERANCE = 0.05;
+/** Time that a run may take for its two systems and its survey, before it is killed. */
+const OTHER_SECONDS = 300;
 const START_TIMEOUT_MS = 60_000;
 
 async function measurePlain(path: string, load: ShopLoad): Promise<Measurement> {
@@ -37,7 +39,10 @@ async function measurePlain(path: string, load: ShopLoad): Promise<Measurement> 
 
 function withWindtunnel(...flags: string[]): Turn {
   return (path, load) =>
-    runWindtunnel(['run', join(load.folder, 'compose.yaml'), '--url', path, ...flagsOf(load), ...flags], load);
+    runWindtunnel(['run', join(load.folder, 'compose.yaml'), '--url', path, ...flagsOf(load), ...flags], {
+      ...load,
+      seconds: load.seconds + OTHER_SECONDS,
+    });
 }
 
 /** Returns a heading, and two rows for each path. @param hasCombined adds turns with `--passes combined` */
