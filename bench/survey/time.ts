@@ -24,6 +24,8 @@ const SIZES: readonly Size[] = [
   { routes: 200, rate: 1, goalMs: 90_000 },
 ];
 const MAX_SECONDS = 600;
+/** A slow machine may not carry the short load. The survey's record is complete nevertheless. */
+const CODES_WITH_RESULT = [EXIT.passed, EXIT.invalid, EXIT.thresholds];
 
 /** Returns a path without digits, because paths that differ only in a number are one route. */
 const pathAt = (index: number): string => `/${String(index).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`;
@@ -45,11 +47,13 @@ export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'p
       '--results',
       results,
     ];
-    const { memoryBytes = NaN } = await measureProcess(args, folder, MAX_SECONDS, [EXIT.passed, EXIT.invalid]);
+    const { memoryBytes = NaN } = await measureProcess(args, folder, MAX_SECONDS, CODES_WITH_RESULT);
     const result = readOnlyRun(results);
     if (result?.survey === undefined) throw new Error('the run has no survey');
     const { survey, invalid, durationMs: loadMs, totals } = result;
     for (const problem of invalid) process.stderr.write(`INVALID: ${problem}\n`);
+    if (totals.ok < totals.started)
+      process.stderr.write(`only ${totals.ok} of ${totals.started} requests of the short load succeeded\n`);
     // Each quick route makes one query and one call to Redis.
     const exact = survey.routes.filter(
       ({ figures, open }) => open === undefined && figures?.statements.min === 2 && figures.statements.max === 2,
