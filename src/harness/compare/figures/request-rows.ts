@@ -92,12 +92,14 @@ export function meanResponseBytes({ load, name }: RowName, { network = [] }: Sce
  */
 function findCalls(
   { load, name, count }: RowFigures,
-  { calls, requests }: ScenarioResult,
+  { calls, requests, survey }: ScenarioResult,
   isFixed: boolean,
 ): RouteCalls | undefined {
   const own = calls?.routes.find((each) => each.load === load && (isFixed || each.name === name));
   // An open count is only a lower bound.
   if (own?.open === true) return undefined;
+  // The totals of a survey's own system belong to other requests than these.
+  if (survey?.ownSystem !== undefined) return own;
   if (own !== undefined || calls === undefined || count === 0 || count !== requests?.[0]?.count) return own;
   const perRequest = (total: number): PerRequest => {
     const mean = Number((total / count).toFixed(1));

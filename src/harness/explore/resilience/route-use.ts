@@ -81,7 +81,9 @@ export function whyTableUnused(
     const same = details.statements?.filter((each) => each.name === shortName) ?? [];
     return same.length === 0 || same.some(({ tables }) => tables.includes(table));
   };
-  const sent = route.byName.filter(({ to, forwardedTo = [], role }) => [to, ...forwardedTo].includes(database) && role === undefined);
+  const sent = route.byName.filter(
+    ({ to, forwardedTo = [], role }) => [to, ...forwardedTo].includes(database) && role === undefined,
+  );
   if (sent.some(mayUse)) return undefined;
   return `${plural(route.requests, 'single request')} ran no statement on the table \`${table}\``;
 }

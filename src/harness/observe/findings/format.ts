@@ -4,6 +4,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
+import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { shortenStatement } from '../../../telemetry/statement-names.ts';
@@ -85,11 +86,6 @@ export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResu
   return words.length === 0 ? '' : ` (${words.join(', ')})`;
 }
 
-/** Whether the run has sent each route alone, so that `--count-calls` would add nothing. */
-export function hasSingleRequests({ survey, configuration }: ScenarioResult): boolean {
-  return survey !== undefined || configuration['countCalls'] === true;
-}
-
 /**
  * Names the requests that make the call of a finding, or says how to find them.
  * @param mentioned the route that the finding has named already
@@ -111,5 +107,5 @@ export function routeWords(
   const shown = [...names].slice(0, MAX_LISTED).map(named).join(', ');
   const more = names.size > MAX_LISTED ? ` and ${names.size - MAX_LISTED} more` : '';
   if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
-  return mentioned === undefined && !hasSingleRequests(result) ? ['--count-calls shows which requests cause it.'] : [];
+  return mentioned === undefined && !hasSurvey(result) ? ['--count-calls shows which requests cause it.'] : [];
 }

@@ -1,5 +1,6 @@
 // Describes what the detectors left unexplained, and how the user can find it out.
 
+import { hasSurvey } from '../../result/parts/survey.ts';
 import { lengthOf, totalMs } from '../../../runtime/intervals.ts';
 import type { Finding, OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
@@ -10,7 +11,7 @@ import { isReached } from './reach.ts';
 import type { Step } from './samples.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
 import { isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
-import { canProfile, failureWords, hasSingleRequests, named, percent, time, whereWords } from './format.ts';
+import { canProfile, failureWords, named, percent, time, whereWords } from './format.ts';
 
 type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 
@@ -152,7 +153,7 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
 /** Says what the links have ruled out, or what they could still show. */
 function callWords({ result }: Evidence): string {
   if (result.calls === undefined || result.calls.byName.length === 0) return '';
-  return hasSingleRequests(result)
+  return hasSurvey(result)
     ? 'No call between the services accounts for it. '
     : '--count-calls would show the calls of each request. ';
 }

@@ -47,7 +47,9 @@ test('too many sets of tags share one series, and keep the total', () => {
 
 test('percentiles are within 0.3 % of those of the sorted values, also around 0', () => {
   const random = new Random(1);
-  const values = Array.from({ length: 1_001 }, (_, at) => (at % 10 === 0 ? 0 : (random.float() - 0.2) * 50)).sort((a, b) => a - b);
+  const values = Array.from({ length: 1_001 }, (_, at) => (at % 10 === 0 ? 0 : (random.float() - 0.2) * 50)).sort(
+    (a, b) => a - b,
+  );
   const trend = new TrendBuckets();
   for (const value of values) trend.add(value);
   for (const rank of [0, 50, 230, 500, 990, 1_000])

@@ -59,3 +59,11 @@ export const surveyResult = z.strictObject({
     .describe('Present if the survey had a system of its own. `calls` is then from that system, and all times are from another'),
 });
 export type SurveyResult = z.infer<typeof surveyResult>;
+
+/** Whether each request was also sent alone. Results of older versions have only the option that asked for it. */
+export function hasSurvey(result: {
+  readonly survey?: SurveyResult | undefined;
+  readonly configuration: Readonly<Record<string, unknown>>;
+}): boolean {
+  return result.survey !== undefined || result.configuration['countCalls'] === true;
+}

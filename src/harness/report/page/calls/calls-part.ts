@@ -3,8 +3,8 @@
 import { formatBytes, formatCount, formatLatency, formatValue, plural } from '../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { CallFigures, RouteCalls } from '../../../result/parts/calls.ts';
+import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { hasSurvey } from '../../text/causes/call-lines.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
 import { routeWaterfall } from './route-waterfall.ts';

@@ -3,6 +3,7 @@
 import { formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { PerRequest, RouteCalls } from '../../../result/parts/calls.ts';
+import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { shownText } from '../exchange-lines.ts';
 import { namesInShort } from '../verdict/reasons.ts';
@@ -16,11 +17,6 @@ export function formatPerRequest({ min, max }: PerRequest): string {
 
 export function describeCallCount({ calls }: RouteCalls): string {
   return `${formatPerRequest(calls)} ${calls.max === 1 ? 'call' : 'calls'}`;
-}
-
-/** Whether each request was also sent alone. Results of older versions have only the option that asked for it. */
-export function hasSurvey({ survey, configuration }: Pick<ScenarioResult, 'survey' | 'configuration'>): boolean {
-  return survey !== undefined || configuration['countCalls'] === true;
 }
 
 /** Returns one sentence on the requests with the most calls, and one for each dependency. */
