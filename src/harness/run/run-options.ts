@@ -5,13 +5,13 @@ import type { AgentsOptions } from '../load/generators/agents/agents.ts';
 import type { GenerateOptions } from '../load/generators/generators.ts';
 import type { RequestLog } from '../load/statistics/files/request-log.ts';
 import type { RecorderSnapshot } from '../load/statistics/recorder.ts';
+import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
 import type { MetricsSource, ListenAddress } from '../observe/metrics/metrics-server.ts';
 import type { ScraperOptions } from '../observe/metrics/scraper.ts';
 import type { Phase } from '../result/fields.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
-import type { SurveyPass } from './observers/survey-pass.ts';
 import type { HandedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
@@ -96,4 +96,10 @@ export interface RunScenarioOptions {
   readonly print?: (text: string, stream: 'stdout' | 'stderr') => void;
   /** Limit for checking one history, milliseconds. Default 60,000. */
   readonly checkTimeLimitMs?: number;
+}
+
+/** What the survey has read on a system of its own. */
+export interface SurveyPass {
+  readonly result: ScenarioResult;
+  readonly calls: CallAnalysis | undefined;
 }

@@ -5,7 +5,7 @@ import { MAX_SERIES } from './pushed-output.ts';
 import { ScriptSeries } from './script-series.ts';
 import { TrendBuckets } from './trend-buckets.ts';
 
-function listed(points, naming = {}, onOverflow = (_: string) => {}) {
+function listed(points, naming = {}, onOverflow: (metric: string) => void = () => {}) {
   const all = { labels: {}, trendStats: ['p(99)'], usesNativeHistograms: false, ...naming };
   const series = new ScriptSeries(Object.fromEntries(BUILT_IN_METRICS), all, onOverflow);
   series.add(points.map(([metric, value, tags = {}]) => [metric, 0, value, tags]));

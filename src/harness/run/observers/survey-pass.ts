@@ -1,18 +1,13 @@
 // Gives the timed pass the calls that the survey has read on a system of its own.
 
 import { join } from 'node:path';
-import type { CallAnalysis } from '../../observe/calls/call-analysis.ts';
 import type { ReceivedSpan } from '../../observe/traces/received-span.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import type { SurveyPass } from '../run-options.ts';
 import type { Observer } from './observer.ts';
 
 /** The folder beside run.json that has the files of the survey's system. */
 export const SURVEY_FOLDER = 'survey';
-
-export interface SurveyPass {
-  readonly result: ScenarioResult;
-  readonly calls: CallAnalysis | undefined;
-}
 
 export function observeSurveyPass(pass: SurveyPass): Observer {
   const { result, calls } = pass;

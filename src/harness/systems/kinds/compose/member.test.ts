@@ -109,7 +109,7 @@ test.for([
   ['a worker with the image of a server', 8_080, 1],
 ] as const)('the early health checks of %s whose port is closed', async ([, port, checks]) => {
   const folder = makeTemporaryFolder('test');
-  const exec = vi.fn(async () => ({ exitCode: 0 }));
+  const exec = vi.fn<() => Promise<{ exitCode: number }>>(async () => ({ exitCode: 0 }));
   const facts = {
     Config: { Healthcheck: { Test: ['CMD', 'true'] } },
     State: { Running: true, StartedAt: '2020-01-01T00:00:00Z' },
