@@ -160,4 +160,8 @@ test('more calls and new findings are said, and stay text in markdown', () => {
   expect(markdown).not.toContain('@all');
   expect(renderComparisonPage([compareRuns(BASE, head)])).toContain('new in HEAD: <code>shop</code> runs');
   expect(compareRuns(head, head).newFindings).toBeUndefined();
+
+  const cheap = runOf(SLOW, { diagnosis: { findings: [{ ...findings[0], minor: true }], notKnown: [], summary: '' } });
+  expect(compareRuns(cheap, head).newFindings).toHaveLength(1);
+  expect(compareRuns(BASE, cheap).newFindings).toBeUndefined();
 });

@@ -166,10 +166,13 @@ function compareCorrectness([base, head]: readonly [ScenarioResult, ScenarioResu
   return [{ scenario: head.name, base: before, head: after, ...(reason !== undefined && { reason }) }];
 }
 
-/** Returns the findings that only HEAD has. Empty if BASE was recorded by a version without findings. */
+/**
+ * Returns the causes that only HEAD has. Empty if BASE was recorded by a version without findings. A minor loop is no cause, and
+ * shows in the counts.
+ */
 function newFindingsOf([base, head]: readonly [ScenarioResult, ScenarioResult]): NonNullable<Comparison['newFindings']> {
-  const known = base.diagnosis?.findings;
-  return (head.diagnosis?.findings ?? [])
+  const [known, found = []] = [base, head].map(({ diagnosis }) => diagnosis?.findings.filter(({ minor }) => minor === undefined));
+  return found
     .filter(({ kind, service }) => known?.every((each) => each.kind !== kind || each.service !== service) === true)
     .map(({ kind, sentence }) => ({ scenario: head.name, kind, sentence }));
 }

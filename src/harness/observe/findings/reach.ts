@@ -8,7 +8,8 @@ import type { Sample } from './samples.ts';
 import { isStore } from './service-names.ts';
 
 interface StoredConfiguration {
-  readonly system?: { readonly services?: readonly { readonly name: string }[] };
+  /** A system that the run starts has a list of services, and any other has them by name. */
+  readonly system?: { readonly services?: { readonly name: string }[] | Readonly<Record<string, unknown>> };
   readonly loads?: Readonly<Record<string, { readonly workload?: StoredWorkload } | undefined>>;
 }
 
@@ -62,8 +63,8 @@ export class Reach {
    * @param load empty for all loads
    */
   ofLoad(load: string): Reached {
-    const { system, loads = {} } = this.#configuration;
-    const last = system?.services?.at(-1)?.name;
+    const { system: { services = [] } = {}, loads = {} } = this.#configuration;
+    const last = Array.isArray(services) ? services.at(-1)?.name : Object.keys(services).at(-1);
     if (last === undefined) return 'all';
     return new Set((load === '' ? Object.keys(loads) : [load]).flatMap((name) => this.#follow(name, last)));
   }

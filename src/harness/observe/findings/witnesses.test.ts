@@ -227,6 +227,8 @@ describe('with a survey', () => {
     [{ links: [{ from: 'worker', to: 'db' }] }, []],
     [{ cpuMs: { api: 1, worker: 300 } }, ['worker']],
     [{ more: { configuration: { ...CONFIGURATION, loads: { calls: { workload: { service: 'worker' } } } } } }, ['worker']],
+    [{ more: { configuration: { ...CONFIGURATION, system: { services: { worker: [], api: [] } } } } }, []],
+    [{ more: { configuration: { ...CONFIGURATION, system: { services: {} } } } }, ['worker']],
   ])('a busy service is blamed only if the route reached it (%j)', (route, services) => {
     const quick = (r) => r.call(ITEM, 2);
     const traffic = every(50, quick, SURVEY_MS).alone('GET /cart', quick);

@@ -6,6 +6,7 @@ import type { AgentsOptions } from '../../load/generators/agents/agents.ts';
 import type { RequestLog } from '../../load/statistics/files/request-log.ts';
 import type { MetricsServer } from '../../observe/metrics/metrics-server.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { toSurveyScenario } from '../../scenario/passes.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { LiveUi } from '../display/live-ui.ts';
 import { canaryEnvironment } from '../process/canaries.ts';
@@ -37,6 +38,7 @@ export async function measureScenario(
   { progress, print, ui, metrics, tools, requests, signal }: Surroundings,
 ): Promise<ScenarioResult> {
   const startedWallMs = systemClock.wallTime();
+  const shown = scenario.passes === 'survey' ? toSurveyScenario(scenario) : scenario;
   let loading = false;
   using compiler = new CompilerPause();
   try {
@@ -69,7 +71,7 @@ export async function measureScenario(
         }
         loading = stage === 'loading';
         if (loading && plan.agents === undefined) compiler.begin(scenario);
-        if (loading) progress.beginLoad(scenario);
+        if (loading) progress.beginLoad(shown);
         else progress.step(`${scenario.name}: ${step}`);
         ui?.step(`${scenario.name}: ${step}`);
       },
@@ -80,7 +82,7 @@ export async function measureScenario(
         requests?.flush();
         record.underWay = known.soFar;
         if (elapsedMs >= FIRST_SAVE_MS) record.saveIfDue();
-        ui?.progress(scenario, known);
+        ui?.progress(shown, known);
         progress.updateLoad(known);
       },
     });
