@@ -46,6 +46,11 @@ export class SingleRequests {
     return this.#originMs !== undefined;
   }
 
+  /** The time of all pauses that have ended. */
+  get pacedMs(): number {
+    return this.#pacedMs;
+  }
+
   begin(originMs: number): void {
     this.#originMs = originMs;
   }

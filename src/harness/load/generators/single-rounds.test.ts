@@ -7,7 +7,7 @@ import type { Drivers } from './connect.ts';
 import { SingleRounds } from './single-rounds.ts';
 
 /** Each iteration sends a slow and a quick request at once, and records a check and a point. */
-function start() {
+function start(furtherRequests = 0) {
   const clock = new VirtualClock();
   const [rounds, leaked, iterations] = [new SingleRounds(clock), [] as unknown[], [] as unknown[]];
   const outer: Required<Measures> = {
@@ -27,6 +27,7 @@ function start() {
     async invoke(operation: { iteration: number }) {
       iterations.push(operation.iteration);
       await Promise.all([send('slow', 3_000), send('quick', 1)]);
+      for (let at = 0; at < furtherRequests; at++) await send('further', 1);
       measures?.sample('web', 'check', 'is fine', 1);
       measures?.points?.push(['checks', 0, 1, {}]);
       await sleep(clock, limitThinkTime?.(30_000) ?? 0);
@@ -49,6 +50,13 @@ test('a round sends one request in each step, without think time, and no measure
   for (let at = 0; at < 8; at++) steps.push(await step());
   expect(steps).toEqual(['', '', 'slow', 'quick over', '', '', 'slow', 'quick over']);
   expect([iterations, players.started.get('web'), leaks()]).toEqual([[10, 12], 7, []]);
+});
+
+test('the pauses between its requests do not cut a long flow off', async () => {
+  const { step } = start(30);
+  const steps: string[] = [];
+  for (let at = 0; at < 34; at++) steps.push(await step());
+  expect(steps.slice(4)).toEqual([...Array.from({ length: 29 }, () => 'further'), 'further over']);
 });
 
 test('a cancelled round no longer holds requests back', async () => {

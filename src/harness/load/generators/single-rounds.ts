@@ -10,7 +10,7 @@ import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import type { ConnectOptions, Drivers } from './connect.ts';
 import { type EndedRequest, planRound, SingleRequests } from './single-requests.ts';
 
-/** A longer iteration is cut off. The requests that it has made still count. */
+/** A longer iteration is cut off. The survey's pauses count only for a load that has been cut off before, as an endless one is. */
 const MAX_ITERATION_MS = 60_000;
 /** The think time of a flow is cut to this. */
 const SHORT_PAUSE_MS = 10;
@@ -51,6 +51,7 @@ export class SingleRounds {
   /** Lets the waiting request go. */
   #release: (() => void) | undefined;
   #hasCutThinkTime = false;
+  readonly #cutLoads = new Set<string>();
   /** Ends the current round. */
   #cancel = new AbortController();
 
@@ -137,8 +138,14 @@ export class SingleRounds {
     const running = abortable(drivers.invoke(operation, cutOff.signal), cancel).catch((error: unknown) => {
       if (!cancel.aborted) throw error;
     });
-    const answer = await withTimeout(this.#clock, MAX_ITERATION_MS, running, () => undefined);
-    if (answer !== undefined) return answer;
+    const [startMs, pacedBeforeMs] = [this.#clock.now(), this.#single.pacedMs];
+    for (let leftMs = MAX_ITERATION_MS; leftMs >= 1 && !cancel.aborted;) {
+      const answer = await withTimeout(this.#clock, leftMs, running, () => undefined);
+      if (answer !== undefined) return answer;
+      const pacedMs = this.#cutLoads.has(operation.load) ? 0 : this.#single.pacedMs - pacedBeforeMs;
+      leftMs = startMs + MAX_ITERATION_MS + pacedMs - this.#clock.now();
+    }
+    this.#cutLoads.add(operation.load);
     drivers.byLoad?.get(operation.load)?.cutOff?.(operation);
     cutOff.abort(new Error('the iteration was cut off'));
     return CUT_OFF;
