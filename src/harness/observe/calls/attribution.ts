@@ -7,6 +7,7 @@ import type { UnreadTraffic } from '../../links/call-report.ts';
 import { callKey, linkName } from '../../result/parts/calls.ts';
 import { findIdleTimes, TRAILING_MS, workEndMs } from './background.ts';
 import { type Call, CLOCK_SLACK_MS, isCounted, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
+import { withoutForwarded } from './forwarded-calls.ts';
 import { IdleProfile, type IdleTimes, indexIdleTimes, MAX_CHANCE } from './idle-profile.ts';
 import { MIN_REQUESTS, type OwnShare, type Repeat, type Separated, separateOwnShare, type Signal } from './own-share.ts';
 import { selectReached } from './reach.ts';
@@ -48,7 +49,8 @@ interface AloneRequest extends Omit<Repeat<never>, 'events'> {
 }
 
 /** Returns the requests that were alone, grouped by route. Requests to which a timer has evidently added calls are left out. */
-export function attributeCalls(traffic: Traffic, minRequests = MIN_REQUESTS): SingleRequest[][] {
+export function attributeCalls(all: Traffic, minRequests = MIN_REQUESTS): SingleRequest[][] {
+  const traffic = { ...all, calls: withoutForwarded(all.calls) };
   const steps = (traffic.unread ?? []).map((step) => ({ ...step, fromMs: step.atMs }));
   const idle = indexIdleTimes(findIdleTimes(traffic));
   const routes = [...Map.groupBy(findAloneRequests(traffic, steps, idle), ({ request }) => routeKey(request)).values()].filter(

@@ -4,17 +4,23 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
+import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { Detection, Evidence } from './detector.ts';
 import type { Sample } from './samples.ts';
 
 const MAX_NAME = 140;
+/** Limit for the items that one finding lists. */
+export const MAX_LISTED = 3;
 
 /** Makes text from the system under test safe to show, and puts it in backticks. */
 export function named(text: string): string {
-  return `\`${safeLine(text, MAX_NAME).replaceAll('`', '"')}\``;
+  return `\`${safeLine(STATEMENT.test(text) ? shortenStatement(text, MAX_NAME) : text, MAX_NAME).replaceAll('`', '"')}\``;
 }
+
+const STATEMENT = /^\(?(?:select|with|insert|update|delete|merge|replace|declare|prepare|copy|begin|batch)\b/i;
 
 export const time: (ms: number) => string = formatDuration;
 
@@ -80,8 +86,6 @@ export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResu
   return words.length === 0 ? '' : ` (${words.join(', ')})`;
 }
 
-const MAX_ROUTES = 3;
-
 /**
  * Names the requests that make the call of a finding, or says how to find them.
  * @param mentioned the route that the finding has named already
@@ -100,10 +104,8 @@ export function routeWords(
       .filter((route) => route.name !== mentioned && route.byName.some((each) => isSubject(each) && each.calls.max >= minCalls))
       .map(({ name }) => name),
   );
-  const shown = [...names].slice(0, MAX_ROUTES).map(named).join(', ');
-  const more = names.size > MAX_ROUTES ? ` and ${names.size - MAX_ROUTES} more` : '';
+  const shown = [...names].slice(0, MAX_LISTED).map(named).join(', ');
+  const more = names.size > MAX_LISTED ? ` and ${names.size - MAX_LISTED} more` : '';
   if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
-  return mentioned === undefined && result.configuration['countCalls'] !== true
-    ? ['--count-calls shows which requests cause it.']
-    : [];
+  return mentioned === undefined && !hasSurvey(result) ? ['--count-calls shows which requests cause it.'] : [];
 }

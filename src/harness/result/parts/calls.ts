@@ -9,11 +9,17 @@ const callName = {
   ...edge,
   protocol: z.string().describe("'http', 'grpc', 'postgresql', 'mysql' or 'redis'"),
   kind: z.enum(['statement', 'call']).describe('A statement or command of a database, or a request to a service'),
-  name: z.string().describe("The statement or route without its values, or '(other)' beyond the limit of names"),
+  name: z
+    .string()
+    .describe(
+      "The statement or route without its values, or '(other)' beyond the limit of names. A statement that exceeds a limit of size is shortened, and ends with a digest",
+    ),
   role: z
     .enum(['control', 'wait'])
     .optional()
-    .describe('`control` manages a session or transaction, as BEGIN does. `wait` waits for an event, as BLPOP does'),
+    .describe(
+      '`control` manages a session or transaction, as BEGIN does, or has the time of a batch. `wait` waits for an event, as BLPOP does',
+    ),
 };
 
 const dependency = z.strictObject({
@@ -43,6 +49,7 @@ const callFigures = z.strictObject({
   minMs: ms,
   maxMs: ms,
   rows: count.optional().describe('Rows or elements of all responses'),
+  affectedRows: count.optional().describe('Rows or elements that these writes have added, changed or removed'),
   requestBytes: count,
   responseBytes: count,
 });
@@ -59,7 +66,19 @@ const routeCalls = z.strictObject({
   responseBytes: perRequest.optional(),
   calls: perRequest.describe('Calls to all dependencies, without those whose role is `control`'),
   open: z.literal(true).optional().describe('Present if a timer may have made some calls. Only each `max` includes those'),
-  byName: z.array(z.strictObject({ ...callName, calls: perRequest, rows: perRequest.optional(), responseBytes: perRequest })),
+  byName: z.array(
+    z.strictObject({
+      ...callName,
+      calls: perRequest,
+      rows: perRequest.optional(),
+      affectedRows: perRequest.optional(),
+      forwardedTo: z
+        .array(z.string())
+        .optional()
+        .describe('The services to which a proxy has passed the statement on. It is not listed again for them'),
+      responseBytes: perRequest,
+    }),
+  ),
   example: z
     .strictObject({
       durationMs: ms,

@@ -9,9 +9,9 @@ import { type Detection, type Detector, type Evidence, MIN_SHARE, sizeOf, stepsO
 import { named, percent, time } from '../format.ts';
 import { meanOf, membersOf } from '../usage.ts';
 
-/** Commands whose time grows with their data. Any other command is slow only while it waits behind one of these. */
+/** Commands whose time grows with their data, also in a batch. Any other command is slow only while it waits behind one of these. */
 const UNBOUNDED =
-  /^(KEYS|EVAL|FCALL|EXEC|SORT|FLUSH|SAVE|DEBUG|DEL|M[GS]ET|[HSZ]?SCAN|SMEMBERS|[SZ](UNION|INTER|DIFF)|H(GETALL|KEYS|VALS)|L(RANGE|REM|INDEX|INSERT|POS|TRIM)|[XZ](REV|REM)?RANGE|GEO|BIT|PFMERGE|FT\.|JSON\.)/i;
+  /(?:^|^\(batch\) |; )(KEYS|EVAL|FCALL|EXEC|SORT|FLUSH|SAVE|DEBUG|DEL|M[GS]ET|[HSZ]?SCAN|SMEMBERS|[SZ](UNION|INTER|DIFF)|H(GETALL|KEYS|VALS)|L(RANGE|REM|INDEX|INSERT|POS|TRIM)|[XZ](REV|REM)?RANGE|GEO|BIT|PFMERGE|FT\.|JSON\.)/i;
 /** The default limit of the slow log of Redis. */
 const MIN_BLOCKING_MS = 10;
 const MIN_CALLS = 2;
@@ -19,6 +19,7 @@ const MIN_CALLS = 2;
 export const blockingCommand: Detector = {
   kind: 'blocking-command',
   sources: ['links'],
+  holdsWithoutLinks: true,
   detect(evidence) {
     // Take the calls of timers and workers too, because requests wait behind those as well.
     const candidates = evidence.activity.calls.filter(
@@ -57,6 +58,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection[] {
       service,
       subject: name,
       peer: to,
+      metIn: to,
       covers: [...new Set(waiting.map((call) => call.name))],
       sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       evidence: [
