@@ -120,7 +120,10 @@ export const METRICS = {
    * have their growth, in total and per second.
    */
   metric: { aggregations: ['max', 'min', 'avg', 'med', 'count', 'rate'], tags: ['name', 'member', 'phase'] },
-  /** Statements and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. */
+  /**
+   * Statements and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. An
+   * open count has a value only if its whole range is on one side of the limit. See docs/reference/survey.md.
+   */
   calls: { aggregations: ['max', 'min', 'avg', 'med'], tags: ['operation', 'load', 'member'] },
   /** Cores that a member uses in each second. */
   cpu: OF_RESOURCES,

@@ -53,7 +53,7 @@ test.each([
   const names = [new RouteNames(), new RouteNames()];
   const readings = [ofBase, ofHead].map((routes, at) => {
     const rename = names[at].settle(routes.map((route) => ['auth', route]));
-    return { single: [{ calls: routes.map((route) => ({ ...EDGE, name: rename('auth', route) })) }] };
+    return { single: [{ calls: routes.map((route) => ({ ...EDGE, name: rename('auth', route) })), doubtful: [] }] };
   });
   const { base, head } = shareRouteNames(...readings, names);
   expect([base, head].map(({ single }) => single[0].calls[0].name)).toEqual([NAME, expected]);

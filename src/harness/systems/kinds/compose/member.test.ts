@@ -32,7 +32,7 @@ function fakeMember({ isReady = true, isBystander = false, restart = 'no', ready
   const member = new ComposeServiceMember({
     member: { name: 'db', endpoint: '' },
     service: { readyWithin, stop: { signal: 'SIGTERM', grace: 1_000 } },
-    outline: { isBystander, portsFrom: isReady ? undefined : 'ports', settings: { ready: () => isReady } },
+    outline: { isBystander, ports: [], portsFrom: isReady ? undefined : 'ports', settings: { ready: () => isReady } },
     isFront: false,
     container: {
       created: { Config: {}, HostConfig: { RestartPolicy: { Name: restart } } },

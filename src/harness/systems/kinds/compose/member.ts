@@ -76,7 +76,10 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     super({ ...options, service: { ...options.service, ready }, environment: {}, onEvent });
     this.#options = options;
     this.#container = options.container;
-    const { portsFrom, ports: [port = 0] } = options.outline;
+    const {
+      portsFrom,
+      ports: [port = 0],
+    } = options.outline;
     // A database's image may start its server under any command. If it starts none, the engine's own checks decide.
     const hasPort = options.member.endpoint !== '' && (portsFrom !== 'image of another program' || isStorePort(port));
     this.#health = new HealthWatch({
