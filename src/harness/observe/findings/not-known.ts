@@ -153,6 +153,8 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
 /** Says what the links have ruled out, or what they could still show. */
 function callWords({ result }: Evidence): string {
   if (result.calls === undefined || result.calls.byName.length === 0) return '';
+  if (result.survey?.ownSystem !== undefined)
+    return 'No call between the services accounted for it in the survey. --passes combined reads the calls of the whole load. ';
   return hasSurvey(result)
     ? 'No call between the services accounts for it. '
     : '--count-calls would show the calls of each request. ';
