@@ -7,6 +7,7 @@ import { nameScenario, writeInputSource } from '../../harness/inputs/source/inpu
 import { type DescribedInputs, findSizeOverrides } from '../../harness/inputs/inputs.ts';
 import { printNote } from '../../harness/inputs/load-inputs.ts';
 import { resolveInputs } from '../../harness/inputs/resolve-inputs.ts';
+import { givenNames } from '../../harness/k6/given-variables.ts';
 import { asArgument, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 
 /** @param files the arguments that name the new module. Resolves with the exit code. @throws ExpectedError */
@@ -31,6 +32,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
   const { source, values, variables } = writeInputSource(resolved, file, module);
   await createFile(file, source);
   const needed = [...variables, ...Object.keys(values)];
+  const given = givenNames(process.env).filter((name) => !needed.includes(name));
   const flow = resolved.traffic.kind === 'openapi' ? resolved.traffic.flow : undefined;
   const coverage =
     flow && `, with ${flow.operations.length} of ${plural(flow.operations.length + flow.leftOut.length, 'operation')}`;
@@ -38,6 +40,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
     [
       `wrote ${file}${coverage ?? ''}`,
       ...(needed.length === 0 ? [] : [`secrets are left out: set ${needed.join(', ')} in the environment`]),
+      ...(given.length === 0 ? [] : [`the file keeps no variables: give ${given.join(', ')} again when you run it`]),
       `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
     ].join('\n'),
   );

@@ -196,6 +196,10 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
     if (name === 'knee' && saturation === undefined)
       return [`${option} needs the option saturation: { p99: '250ms' }, which defines the knee`];
     if (isFaultMetric(name) && kinds.length === 0) return [`${option} measures faults, but the scenario has none`];
+    const [method = '', url] = tags.operation?.split(' ') ?? [];
+    const [sender] = ofLoads.find(([, { workload }]) => url !== undefined && 'url' in workload && workload.url === url) ?? [];
+    if (sender !== undefined && operations.includes(method) && !operations.includes(tags.operation ?? ''))
+      return [`${option} names a request that is a load of its own: select it with {load:${sender}}`];
     return [
       ...unknownName(option, 'load', tags.load, Object.keys(loads)),
       // A function's step names are only known at run time.

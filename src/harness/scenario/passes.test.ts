@@ -66,3 +66,9 @@ test('a wrong name, and a survey of nothing but checked loads, are refused', () 
   const checked = { loads: { keys: { ...users, workload: { kind: 'registers' } } }, system: { kind: 'reference' } };
   expect(() => scenarioOf({}, checked)).toThrow('the survey leaves out checked loads');
 });
+
+test("a threshold that names a load's only request is told the load's name", () => {
+  expect(() => scenarioOf({ home: users }, { thresholds: { 'calls{operation:GET /}': ['max<5'] } })).toThrow(
+    'select it with {load:home}',
+  );
+});

@@ -12,6 +12,9 @@ import type { SurveyLinks } from './survey-links.ts';
 
 /** The idle time after the last request. Timers that are rarer than the pauses between requests show in it. */
 export const FINAL_IDLE_MS = 300;
+/** That time grows by this multiple of the slowest request, up to a limit. */
+const FINAL_SHADOWS = 6;
+const MAX_FINAL_SHADOW_MS = 3_000;
 const MIN_IDLE_MS = 2;
 /** Each pause is longer by a random time up to this, so that the requests do not keep step with a timer. */
 const MAX_JITTER_MS = 12;
@@ -52,11 +55,6 @@ export class Pacer {
     [this.#links, this.#clock, this.#signal] = [links, clock, signal];
   }
 
-  /** The longest time for which a request has been shadowed. */
-  get longestShadowMs(): number {
-    return largestOf([...this.#followers.keys()].map((route) => this.#shadowMs(route)));
-  }
-
   /** Learns the order and the durations of the routes. An empty list marks the start of a round. */
   learn(requests: readonly SentRequest[]): void {
     for (const request of requests) {
@@ -73,6 +71,15 @@ export class Pacer {
     // One round in three sends a request only when it would be over in the others, so that no job can meet it in all rounds.
     const shiftMs = round % 3 === 2 ? MAX_JITTER_MS + shadowMs + TRAILING_MS : 0;
     return MIN_IDLE_MS + MAX_JITTER_MS * this.#random.float() + shadowMs + shiftMs;
+  }
+
+  /**
+   * Returns the idle time after the first rounds. A timer with the period of a round may have met a slow request every time, so
+   * this time is long enough for it to fire alone.
+   */
+  planFinalIdleMs(): number {
+    const longestMs = largestOf([...this.#followers.keys()].map((route) => this.#shadowMs(route)));
+    return FINAL_IDLE_MS + Math.min(MAX_FINAL_SHADOW_MS, FINAL_SHADOWS * longestMs);
   }
 
   /** Keeps the links' report for the next pause to return. Never rejects. */

@@ -4,6 +4,7 @@ import { largestOf, lengthOf, quantileOf } from '../../runtime/intervals.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
+import { shortenStatement } from '../../telemetry/statement-names.ts';
 import type { Edge } from '../links/call-report.ts';
 import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
 import { type Call, isCounted, routeKey, type SentRequest } from '../observe/calls/call.ts';
@@ -75,7 +76,8 @@ function explainDoubt(requests: readonly SingleRequest[], { links }: SurveyReadi
   const request = requests.find(isInDoubt);
   if (request === undefined) return undefined;
   const call = request.doubtful.find(isCounted);
-  if (call !== undefined) return `a timer or a job of ${call.from} may have made some of its calls to ${call.to}`;
+  if (call !== undefined)
+    return `a timer or a job of ${call.from} may have made some of its calls to ${call.to}, such as \`${hideSecrets(shortenStatement(call.name))}\``;
   const link = links.find((each) => request.unread.get(linkName(each))?.doubtful !== undefined);
   return `some traffic from ${link?.from} to ${link?.to} cannot be read, and may be that of a heartbeat or a timer`;
 }

@@ -12,6 +12,8 @@ import type { Survey } from './survey.ts';
 
 /** Rounds are added while a route is open, up to the longest of these times: in all, for each route, and for slow routes. */
 const TIME_LIMIT = { ms: 4_500, perRouteMs: 375, timesResponses: 12 };
+/** A count that is only a range gets further time, because a timer shows its beat only after several periods. */
+const TIME_FOR_RANGES_MS = 12_000;
 
 export interface SurveyRoutesOptions {
   readonly clock: Clock;
@@ -55,11 +57,12 @@ export async function surveyRoutes(
     await evaluate();
     const responsesMs = sum(states, ({ route }) => route.figures?.timeMs.median ?? 0);
     const limitMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
-    // The pauses of the rounds repeat after three.
-    while (elapsedMs() + (roundsMs.at(-3) ?? 0) < limitMs) {
-      const unsettled = states.filter(({ needsMore }) => needsMore).length;
-      if (unsettled === 0 || problem !== undefined) break;
-      await play(`${unsettled} of ${plural(states.length, 'route')} still open`);
+    while (problem === undefined) {
+      const unsettled = states.filter(({ needsMore }) => needsMore);
+      const moreMs = unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
+      // The pauses of the rounds repeat after three.
+      if (unsettled.length === 0 || elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs) break;
+      await play(`${unsettled.length} of ${plural(states.length, 'route')} still open`);
       await evaluate();
     }
   } catch (error) {

@@ -31,8 +31,8 @@ describe('the rounds', () => {
   });
 
   test.for([
-    [10, 5_000],
-    [200, 80_000],
+    [10, 17_000],
+    [200, 90_000],
   ] as const)('of %i routes end within %i ms of virtual time, even if a count stays open', async ([length, limitMs]) => {
     const { record } = await surveySimulation({
       routes: times(length, () => ({ statements: 5, durationMs: 12 })),
@@ -155,6 +155,14 @@ describe.for([false, true])('counts (encrypted: %s)', (isEncrypted) => {
     });
     expect(counted).toMatch(isEncrypted ? /open/ : /^21$/);
   });
+});
+
+test('further rounds tell a timer of one second from nine routes', async () => {
+  const routes = [...times(8, quick), { statements: 1, durationMs: 300 }];
+  for (let seed = 1; seed <= 10; seed++)
+    expect(await count({ routes, timers: [{ statements: 1, periodMs: 1_000, name: 'SELECT count' }], seed })).toEqual(
+      routes.map(({ statements }) => String(statements)),
+    );
 });
 
 test('a count is exact, or an open range that contains the truth', async () => {

@@ -11,7 +11,7 @@ import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
 import { liesWithin, routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
 import { linkName } from '../result/parts/calls.ts';
-import { FINAL_IDLE_MS, Pacer } from './pacer.ts';
+import { Pacer } from './pacer.ts';
 import type { SurveyLinks } from './survey-links.ts';
 import { SurveyLog } from './survey-log.ts';
 
@@ -111,7 +111,7 @@ export class Survey {
 
   /** Waits for the calls of the last request, and evaluates all rounds so far. Never rejects. */
   async read(): Promise<SurveyReading> {
-    const idleMs = this.#hasIdled ? 0 : FINAL_IDLE_MS + this.#pacer.longestShadowMs;
+    const idleMs = this.#hasIdled ? 0 : this.#pacer.planFinalIdleMs();
     this.#hasIdled = true;
     await this.#pause(idleMs).catch(() => {});
     const { hasLinks, unreadLinks, gaps } = this.#options.links;

@@ -25,7 +25,7 @@ import type { SpanLog } from './span-log.ts';
 import { verdictOf } from './verdict.ts';
 
 const MAX_QUESTIONS = 3;
-const FROM_SURVEY = 'These figures are from the survey, which ran on a system of its own, with links.';
+const FROM_SURVEY = 'These calls and their times are from the survey, which ran on a system of its own, with links.';
 
 /**
  * Adds the diagnosis and the verdict `explained`. If the diagnosis throws, the result gets a note instead.

@@ -23,6 +23,7 @@ import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts'
 import { saturationTable } from '../figures/saturation-table.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { fold, type Style } from '../layout/text.ts';
+import { namesInShort } from '../verdict/reasons.ts';
 import { askedThresholds, observedText, thresholdMarks, thresholdNote, thresholdRows } from '../verdict/threshold-table.ts';
 import { askedVerdicts } from '../verdict/verdict-lines.ts';
 import { type Block, drawing, type List, type Marker, numberColumn, OPTIONAL_GAP, type Shortening, textColumn } from './block.ts';
@@ -33,6 +34,13 @@ import { surveyTable } from './survey.ts';
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
 const MAX_QUOTED_LINES = 12;
+
+/** Names the pass from which a scenario's times are, by its option `passes`. */
+const PASS_WORDS = new Map<unknown, string>([
+  ['both', 'timed pass'],
+  ['timed', 'timed pass'],
+  ['survey', "the survey's short load"],
+]);
 
 /** Returns the short report of one scenario. `folder` is the folder of run.json, as shown to the user. */
 export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[] {
@@ -50,6 +58,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { ...sentences('!', describeLinkCost(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     OPTIONAL_GAP,
     ...thresholds(scenario),
+    sentences('·', describeLeftOut(scenario), { rank: RANK.cause, keep: 1 }),
     verdicts(scenario),
     { ...sentences('!', describeWarnings(scenario), { rank: RANK.cause, keep: 1, more: moreWarnings }), tone: 'doubtful' },
     { ...sentences('!', [...redirected, ...faultDoubts(scenario)], { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
@@ -71,16 +80,23 @@ function hasSurveyedFirst({ configuration: { passes } }: ScenarioResult): boolea
   return passes === 'both' || passes === 'survey';
 }
 
+function describeLeftOut({ name: own, leftOut = [], configuration }: ScenarioResult): string[] {
+  const names = new Set(leftOut.map(({ name, figure }) => figure ?? name.replace(`${own}: `, '')));
+  return names.size === 0 ? [] : [`--passes ${String(configuration['passes'])} leaves out ${namesInShort([...names])}`];
+}
+
 function sentences(marker: Marker, texts: readonly string[], shortening: Shortening): List {
   return { kind: 'list', marker, items: texts.map((text) => ({ text: quote(text) })), maxLines: MAX_SENTENCE_LINES, shortening };
 }
 
 /** Returns the duration, seed, members and traffic, the most important first. */
-function scenarioFacts({ durationMs, seed, nodes, network = [], simulatedDisks }: ScenarioResult): string[] {
+function scenarioFacts({ durationMs, seed, nodes, network = [], simulatedDisks, configuration }: ScenarioResult): string[] {
+  const pass = PASS_WORDS.get(configuration['passes']);
   const connections = sum(network, (each) => each.connections);
   const bytesReceived = sum(network, (each) => each.bytesReceived);
   return [
     formatDuration(durationMs),
+    ...(pass === undefined ? [] : [pass]),
     `seed ${seed}`,
     ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
     ...(simulatedDisks === undefined ? [] : ['simulated disks']),

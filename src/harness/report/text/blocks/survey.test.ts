@@ -3,7 +3,9 @@ import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { surveyPart } from '../../page/calls/survey-part.ts';
 import { markup } from '../../page/html/markup.ts';
 import { renderForTerminal } from '../layout/terminal-renderer.ts';
+import { outcomeOf } from '../verdict/outcome.ts';
 import { answerPasses } from '../verdict/survey-answers.ts';
+import { scenarioBlocks } from './scenario.ts';
 import { surveyTable } from './survey.ts';
 
 const exactly = (value: number) => ({ min: value, median: value, max: value });
@@ -71,4 +73,21 @@ test.for([
   ['lost a service', { survey: { ...surveyOf(quick), ownSystem: { ...ownSystem, problem: 'api ended' } } }, 'not answered'],
 ] as const)('the question of a survey that %s', ([, parts, answer]) => {
   expect(answerPasses({ ...sample, ...parts })).toMatchObject([{ topic: 'survey', answer }]);
+});
+
+test('a single pass is named, with what it leaves out', () => {
+  const [sample] = sampleRun().scenarios;
+  const leftOut = [{ topic: 'threshold', name: `${sample.name}: calls max<5` }];
+  const scenario = { ...sample, leftOut, configuration: { ...sample.configuration, passes: 'timed' } };
+  const text = renderForTerminal(scenarioBlocks(scenario, '.'), { width: 100, colour: false });
+  expect(text).toContain('· timed pass ·');
+  expect(text).toContain('--passes timed leaves out calls max<5');
+});
+
+test('the last lines name a failed threshold beside an open count', () => {
+  const failed = { topic: 'threshold', name: 'a', answer: 'failed', exitCode: 99, summary: 'missed', reason: '21 calls' };
+  const open = { topic: 'threshold', name: 'b', answer: 'not answered', reason: 'between 1 and 2' };
+  const reasonsOf = (...questions) => outcomeOf({ ...sampleRun(), questions }, 'threshold').reasons;
+  expect(reasonsOf(failed)).toEqual([]);
+  expect(reasonsOf(failed, open)).toEqual(['21 calls', 'between 1 and 2']);
 });

@@ -19,11 +19,15 @@ export interface Outcome {
  * @param shownElsewhere a kind of reason to leave out
  */
 export function outcomeOf(run: Run, shownElsewhere?: 'threshold' | 'invalid'): Outcome {
+  const { exit, questions = answerRun(run, [], true) } = run;
+  // The reason of an open threshold would otherwise seem to explain the failure of another.
+  const hasOpenThreshold = run.questions?.some(
+    (each) => each.topic === 'threshold' && each.answer === 'not answered' && each.reason !== '',
+  );
   const isOmitted = ({ topic, figure, answer }: Question): boolean =>
     shownElsewhere === 'threshold'
-      ? topic === 'threshold' && answer === 'failed'
+      ? topic === 'threshold' && answer === 'failed' && hasOpenThreshold !== true
       : shownElsewhere === 'invalid' && figure === 'validity';
-  const { exit, questions = answerRun(run, [], true) } = run;
   const { code, headline } = judgeAnswers(run, questions);
   const reasons =
     run.questions === undefined
