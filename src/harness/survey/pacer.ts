@@ -7,6 +7,7 @@ import type { CallReport } from '../links/call-report.ts';
 import { ABANDONED_MS, TRAILING_MS } from '../observe/calls/background.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { type LinkEvent, selectReached } from '../observe/calls/reach.ts';
+import { MIN_REQUESTS } from '../observe/calls/own-share.ts';
 import { callKey, linkName } from '../result/parts/calls.ts';
 import type { SurveyLinks } from './survey-links.ts';
 
@@ -18,6 +19,8 @@ const MAX_FINAL_SHADOW_MS = 3_000;
 const MIN_IDLE_MS = 2;
 /** Each pause is longer by a random time up to this, so that the requests do not keep step with a timer. */
 const MAX_JITTER_MS = 12;
+/** Later rounds are played because a timer may have met the requests, so their pauses vary by a whole period of a frequent one. */
+const LATER_JITTER_MS = 100;
 /** A pause also lasts as long as the next request will, up to this. A job that would fall into the request falls into the pause. */
 const MAX_SHADOW_MS = 1_000;
 /** The longest wait for the end of the calls that follow a response. Calls that go on beyond it are a timer's. */
@@ -70,7 +73,8 @@ export class Pacer {
     const shadowMs = this.#shadowMs(this.#lastRoute);
     // One round in three sends a request only when it would be over in the others, so that no job can meet it in all rounds.
     const shiftMs = round % 3 === 2 ? MAX_JITTER_MS + shadowMs + TRAILING_MS : 0;
-    return MIN_IDLE_MS + MAX_JITTER_MS * this.#random.float() + shadowMs + shiftMs;
+    const jitterMs = round > MIN_REQUESTS ? LATER_JITTER_MS : MAX_JITTER_MS;
+    return MIN_IDLE_MS + jitterMs * this.#random.float() + shadowMs + shiftMs;
   }
 
   /**
