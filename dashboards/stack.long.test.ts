@@ -51,8 +51,10 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     const { code, said } = await windtunnel([...args, '--results', results], env);
     expect(code, said).toBe(0);
     const [id = ''] = readdirSync(results);
-    const result = (await readRun(join(results, id))).scenarios[0] as ScenarioResult;
-    const startSeconds = Math.floor(Date.parse(result.startedAt) / 1_000);
+    const { scenarios, startedAt } = await readRun(join(results, id));
+    const result = scenarios[0] as ScenarioResult;
+    // The link to the dashboard begins with the run, so that it includes the survey.
+    const startSeconds = Math.floor(Date.parse(startedAt) / 1_000);
     // A run pushes until the command ends, which may be long after its load on a busy machine.
     return { id, said, result, range: { startSeconds, endSeconds: Math.ceil(systemClock.wallTime() / 1_000) + 20 } };
   }
