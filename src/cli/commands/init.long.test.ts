@@ -68,6 +68,11 @@ test(
   },
 );
 
+test('its hint repeats the variables that the file does not keep', async () => {
+  const { out } = await windtunnelIn(folder, ['init', 'http://127.0.0.1:1', '--url', '/a', '-e', 'MODE=slow', 'hint.ts']);
+  expect(out).toContain("windtunnel run ./hint.ts -e 'MODE=***'\n");
+});
+
 test('overwrites nothing', async () => {
   writeFileSync(join(folder, 'mine.ts'), 'precious');
   expect(await windtunnelIn(folder, ['init', 'mine.ts'])).toEqual({

@@ -40,8 +40,8 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
     [
       `wrote ${file}${coverage ?? ''}`,
       ...(needed.length === 0 ? [] : [`secrets are left out: set ${needed.join(', ')} in the environment`]),
-      ...(given.length === 0 ? [] : [`the file keeps no variables: give ${given.join(', ')} again when you run it`]),
-      `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
+      ...(given.length === 0 ? [] : ['the file keeps no variables: put your values in place of ***']),
+      `run it: npx --no-install windtunnel run ${asArgument(file)}${given.map((name) => ` -e '${name}=***'`).join('')}\n`,
     ].join('\n'),
   );
   return EXIT.passed;

@@ -153,9 +153,7 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
 /** Says what the links have ruled out, or what they could still show. */
 function callWords({ result }: Evidence): string {
   if (result.calls === undefined || result.calls.byName.length === 0) return '';
-  if (result.survey?.ownSystem !== undefined)
-    return 'No call between the services accounted for it in the survey. --passes combined reads the calls of the whole load. ';
-  return hasSurvey(result)
-    ? 'No call between the services accounts for it. '
-    : '--count-calls would show the calls of each request. ';
+  if (!hasSurvey(result)) return '--count-calls would show the calls of each request. ';
+  const remedy = result.survey?.ownSystem === undefined ? '' : '--passes combined reads the calls of the whole load. ';
+  return `The calls of a single request take too little time to account for it. ${remedy}`;
 }
