@@ -149,7 +149,7 @@ export const undici: Peer = {
   },
 };
 
-const autocannon: Peer = {
+export const autocannon: Peer = {
   name: 'autocannon',
   version: () => versionOfPackage('autocannon'),
   measure({ url, loop, n, warmUpSeconds, seconds }) {

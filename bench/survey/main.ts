@@ -13,7 +13,7 @@ const HELP = `Measures the two passes of \`windtunnel run compose.yaml\`.
 
 Usage: npm run bench:survey -- [overhead] [time] [options]
 
-  overhead           throughput and median, beside those of wrk after a plain \`docker compose up\`; needs wrk
+  overhead           throughput and median, beside wrk and autocannon after a plain \`docker compose up\`; needs wrk
   time               the time and the memory of a survey with 10 and with 200 routes; needs GNU time
   (default: both, one after the other)
 
@@ -22,7 +22,7 @@ Options:
   --rounds N         overhead: number of rounds; intervals need 6 or more (default: 6)
   --seconds N        overhead: duration of each measurement, after a warm-up (default: 4)
   --warm-up N        overhead: seconds of load before a measurement (default: 3)
-  --vus N            overhead: virtual users, or connections of wrk (default: 16)
+  --vus N            overhead: virtual users, or connections of a peer (default: 64)
   --no-combined      overhead: leave out the turns with --passes combined
   --program FILE     the bin/windtunnel.js to measure (default: that of the checkout, built and packed)
 
@@ -42,7 +42,7 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string', default: '6' },
     seconds: { type: 'string', default: '4' },
     'warm-up': { type: 'string', default: '3' },
-    vus: { type: 'string', default: '16' },
+    vus: { type: 'string', default: '64' },
     combined: { type: 'boolean', default: true },
     program: { type: 'string' },
     help: { type: 'boolean', short: 'h' },

@@ -1,12 +1,12 @@
-// Compares the figures of `windtunnel run compose.yaml` with those of wrk after a plain `docker compose up`. Every turn gets a
-// fresh system, and each round begins with a different turn.
+// Compares the figures of `windtunnel run compose.yaml` with those of wrk and autocannon after a plain `docker compose up`.
+// Every turn gets a fresh system, and each round begins with a different turn.
 
 import { basename, dirname, join } from 'node:path';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { medianOf } from '../../src/runtime/median.ts';
 import { runProgram } from '../../src/runtime/program.ts';
 import { poll } from '../../src/runtime/wait.ts';
-import { flagsOf, type Load, runWindtunnel, wrk } from '../peers/peers.ts';
+import { autocannon, flagsOf, type Load, type Peer, runWindtunnel, wrk } from '../peers/peers.ts';
 import { estimateRatio, formatRatio } from '../peers/ratios.ts';
 import type { Measurement } from '../peers/result.ts';
 
@@ -15,12 +15,13 @@ export type ShopLoad = Omit<Load, 'url'>;
 
 type Turn = (path: string, load: ShopLoad) => Promise<Measurement>;
 
+const PEERS = [wrk, autocannon];
 const TOLERANCE = 0.05;
 /** Time that a run may take for its two systems and its survey, before it is killed. */
 const OTHER_SECONDS = 300;
 const START_TIMEOUT_MS = 60_000;
 
-async function measurePlain(path: string, load: ShopLoad): Promise<Measurement> {
+async function measurePlain(peer: Peer, path: string, load: ShopLoad): Promise<Measurement> {
   const project = basename(dirname(load.folder)).toLowerCase();
   const compose = (...args: string[]) => runProgram(['docker', 'compose', '-p', project, ...args], { cwd: load.folder });
   await using cleanup = new AsyncDisposableStack();
@@ -34,7 +35,7 @@ async function measurePlain(path: string, load: ShopLoad): Promise<Measurement> 
     );
   if (!(await poll(systemClock, { timeoutMs: START_TIMEOUT_MS, intervalMs: 100 }, responds)))
     throw new Error(`${url} did not respond`);
-  return (await wrk.measure({ ...load, url })) ?? { perSecond: 0, problem: 'wrk has only closed loops' };
+  return (await peer.measure({ ...load, url })) ?? { perSecond: 0, problem: `${peer.name} has only closed loops` };
 }
 
 function withWindtunnel(...flags: string[]): Turn {
@@ -52,11 +53,11 @@ export async function measureOverhead(
   { rounds, hasCombined }: { readonly rounds: number; readonly hasCombined: boolean },
 ): Promise<string[][]> {
   const turns: [name: string, turn: Turn][] = [
-    ['wrk', measurePlain],
+    ...PEERS.map((peer): [string, Turn] => [peer.name, measurePlain.bind(undefined, peer)]),
     ['run', withWindtunnel()],
   ];
   if (hasCombined) turns.push(['run --passes combined', withWindtunnel('--passes', 'combined')]);
-  const rows = [['route', 'figure', ...turns.map(([name]) => name), `run within ${100 * TOLERANCE} %`]];
+  const rows = [['route', 'figure', ...turns.map(([name]) => name), ...PEERS.map(({ name }) => `run / ${name}`)]];
   for (const path of paths) {
     const columns = turns.map(([name, turn]) => ({ name, turn, measured: [] as Measurement[] }));
     for (let round = 0; round < rounds; round++) {
@@ -70,7 +71,7 @@ export async function measureOverhead(
       }
     }
     const cells = (field: 'perSecond' | 'p50Ms', digits: number) =>
-      compareWithFirst(
+      compareWithPeers(
         columns.map(({ measured }) => measured.map((one) => one[field] ?? NaN)),
         digits,
       );
@@ -79,14 +80,13 @@ export async function measureOverhead(
   return rows;
 }
 
-/** Returns a cell for each column, and the verdict on the second. The goal is decided only by a whole interval. */
-function compareWithFirst([plain = [], ...ours]: readonly (readonly number[])[], digits: number): string[] {
-  const ratios = ours.map((values) => estimateRatio(values, plain));
-  const [low = 0, high = Infinity] = ratios[0]?.interval ?? [];
+/** Returns a cell for each column, and the ratio of `run` to each peer. The goal is decided only by a whole interval. */
+function compareWithPeers(columns: readonly (readonly number[])[], digits: number): string[] {
   const [min, max] = [1 - TOLERANCE, 1 + TOLERANCE];
-  return [
-    medianOf(plain).toFixed(digits),
-    ...ours.map((values, at) => `${medianOf(values).toFixed(digits)}, ${formatRatio(ratios[at])}`),
-    low >= min && high <= max ? 'reached' : high < min || low > max ? 'missed' : 'undecided',
-  ];
+  const ratios = columns.slice(0, PEERS.length).map((ofPeer) => {
+    const ratio = estimateRatio(columns[PEERS.length] ?? [], ofPeer);
+    const [low = 0, high = Infinity] = ratio?.interval ?? [];
+    return `${formatRatio(ratio)}, ${low >= min && high <= max ? 'reached' : high < min || low > max ? 'missed' : 'undecided'}`;
+  });
+  return [...columns.map((values) => medianOf(values).toFixed(digits)), ...ratios];
 }
