@@ -57,11 +57,12 @@ export async function surveyRoutes(
     await evaluate();
     const responsesMs = sum(states, ({ route }) => route.figures?.timeMs.median ?? 0);
     const limitMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
-    while (problem === undefined) {
+    for (;;) {
       const unsettled = states.filter(({ needsMore }) => needsMore);
       const moreMs = unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
+      if (unsettled.length === 0 || problem !== undefined) break;
       // The pauses of the rounds repeat after three.
-      if (unsettled.length === 0 || elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs) break;
+      if (elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs) break;
       await play(`${unsettled.length} of ${plural(states.length, 'route')} still open`);
       await evaluate();
     }
