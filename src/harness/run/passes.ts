@@ -67,7 +67,7 @@ async function runBothPasses(
   });
 }
 
-/** Of all that the survey's load measures, only its calls leave the pass. */
+/** Returns the options of the survey, from which only the calls reach the outside tools. */
 function toSurveyOptions(options: RunScenarioOptions): RunScenarioOptions {
   const { seed, clock, signal, folder, environment, onNote, onStep, onScrape, onMetrics } = options;
   return {

@@ -98,7 +98,7 @@ export interface RunScenarioOptions {
   readonly checkTimeLimitMs?: number;
 }
 
-/** What the survey has read on a system of its own. */
+/** The result and the calls of a survey that had a system of its own. */
 export interface SurveyPass {
   readonly result: ScenarioResult;
   readonly calls: CallAnalysis | undefined;
