@@ -47,6 +47,13 @@ describe('a cause is named', () => {
       /^blocking-command: .*EVAL/,
       () => every(100, (r) => r.own(400).call('EVAL ?', 99, { ...REDIS, isPipelined: true, queuedMs: 400 })),
     ],
+    [
+      /^blocking-command: .*with `EVAL \?`/,
+      () =>
+        every(400, (r) => r.call('EVAL ?', 90, REDIS))
+          .requests('GET /cart', 400, (r) => r.call('(batch) EVAL ?; GET ?', 95, REDIS), 100)
+          .requests('GET /cart', 400, (r) => r.call('(batch) GET ?; EVAL ?', 99, REDIS), 200),
+    ],
     [/^large-result: .*40,000 rows/, () => every(100, (r) => r.call(SEARCH, 150, { rows: 40_000 }))],
     [/^lock: .*UPDATE stock.* behind another connection's open transaction/, () => lockedUpdate(1)],
     [/^idle-transaction: .*idle for 100ms after `UPDATE stock/, () => lockedUpdate(9)],

@@ -3,6 +3,7 @@
 import { lengthOf, overlapMs, overlapWith, quantileOf, totalMs, unionOf } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { BATCH } from '../../../links/call-report.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import { type Call, waitOf } from '../../calls/call.ts';
 import { type Detection, type Detector, type Evidence, MIN_SHARE, sizeOf, stepsOfCalls } from '../detector.ts';
@@ -28,7 +29,16 @@ export const blockingCommand: Detector = {
     const slow = [...Map.groupBy(candidates, callKey).values()]
       .filter((own) => own.length >= MIN_CALLS && usualMs(own) >= MIN_BLOCKING_MS)
       .sort((a, b) => usualMs(b) - usualMs(a));
-    return [...Map.groupBy(slow, (own) => own[0]?.to).values()].flatMap(([slowest = []]) => detectionOf(slowest, evidence));
+    return [...Map.groupBy(slow, (own) => own[0]?.to).values()].flatMap((ofServer) => {
+      // A busy server gets the same command in batches of many names, which would each seem to block only a few requests.
+      const [first] = ofServer[0] ?? [];
+      const own = ofServer.find(([call]) => isInBatch(call, first)) ?? ofServer[0] ?? [];
+      return detectionOf(
+        own,
+        candidates.filter((call) => isInBatch(own[0], call)),
+        evidence,
+      );
+    });
   },
 };
 
@@ -38,10 +48,20 @@ function usualMs(own: readonly Call[]): number {
   return Math.min(totalMs(own) / own.length, single.length === 0 ? Infinity : quantileOf(single, 0.1));
 }
 
-function detectionOf(own: readonly Call[], evidence: Evidence): Detection[] {
+function isInBatch(command: Call | undefined, batch: Call | undefined): boolean {
+  if (command === undefined || batch?.to !== command.to || !batch.name.startsWith(BATCH)) return false;
+  return batch.name
+    .slice(BATCH.length + 1)
+    .split('; ')
+    .includes(command.name);
+}
+
+function detectionOf(own: readonly Call[], batches: readonly Call[], evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
   const { from: service, to, name } = own[0] as Call;
-  const blockedMs = overlapWith(own);
+  // The commands of a pipeline share its time, and all end together. Redis has worked on them since they were sent.
+  const running = [...own, ...batches].map((call) => (call.isPipelined === true ? waitOf(call) : call));
+  const blockedMs = overlapWith(running);
   const blocked = (sample.links?.calls ?? []).filter(
     (call) => call.to === to && blockedMs(waitOf(call)) > lengthOf(waitOf(call)) / 2,
   );
@@ -62,7 +82,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection[] {
       covers: [...new Set(waiting.map((call) => call.name))],
       sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       evidence: [
-        `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(own)) / lengthOf(sample.during)))} of all time.`,
+        `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(running)) / lengthOf(sample.during)))} of all time.`,
         ...(longest === undefined ? [] : [`${named(longest.name)} waited up to ${time(lengthOf(waitOf(longest)))} behind it.`]),
         /^KEYS/i.test(name)
           ? 'Keep the wanted keys in a set, or use SCAN outside the requests.'
