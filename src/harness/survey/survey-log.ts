@@ -7,7 +7,7 @@ import { sum } from '../../runtime/sum.ts';
 
 /** The calls of all routes together. */
 const MAX_ENTRIES = 100_000;
-/** So many requests of a route are kept, however many calls they have. */
+/** The log keeps this many requests of a route, however many calls they have. */
 const MIN_KEPT_REQUESTS = 5;
 
 export class SurveyLog {
