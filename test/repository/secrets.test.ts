@@ -22,7 +22,7 @@ const CALLERS: Listing = {
     gate/trees/packages/provide-packages inputs/openapi/trial/openapi-trial scenario/hooks systems/packaging/build-image
     systems/kinds/compose/setup-commands workloads/clients/event-stream telemetry/statement-names`,
   'the text is an id, which is matched or grouped as it is shown': `gate/lists/listed-ids benchmarks/formats/figures
-    run/observers/links/link-results
+    run/observers/links/link-results observe/findings/headline
     observe/calls/call-totals observe/calls/route-calls survey/survey-record observe/logs/log-patterns observe/otlp/member-signals`,
   'a generated scenario gets a variable in place of a secret': 'inputs/har/values inputs/source/request-variables',
 };
@@ -63,7 +63,7 @@ const KEPT_FIELDS: Listing = {
   "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
     protocols recoveryUnknown remedy startedAt strongest summary symptoms topic what words wouldTell`,
   "the user's reason in accepted.json": 'accepted',
-  'hidden before the text was cut or quoted': 'at command evidence example pattern place sentence text title',
+  'hidden before the text was cut or quoted': 'at command evidence example headline pattern place sentence text title',
 };
 
 const namesIn = (listing: Listing): string[] => Object.values(listing).join(' ').split(/\s+/).sort();

@@ -14,6 +14,8 @@ import { busyShareOf, isStrained, membersOf, readingsOf } from './usage.ts';
 export interface Detector {
   /** The name of the cause in run.json. */
   readonly kind: string;
+  /** The words with which a finding's headline begins, such as 'Slow query'. */
+  readonly title: string;
   /**
    * Whether the detector also runs for the phases `fault` and `recovery`. Most do not, because the fault explains slowness there.
    */
@@ -58,6 +60,10 @@ export interface Detection {
   readonly isMinor?: boolean;
   /** Whether the evidence is of a kind that spans do not have, such as transactions. */
   readonly needsLinks?: boolean;
+  /** Replaces the detector's title. */
+  readonly title?: string;
+  /** The size of the problem for the headline, such as '24 times'. */
+  readonly figure?: string;
   /** The conclusion, without a full stop. The share of `steps` is appended to it. */
   readonly sentence: string;
   readonly evidence: readonly string[];

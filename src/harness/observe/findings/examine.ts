@@ -8,6 +8,7 @@ import { findWaitingRoute, waitingWords } from './alone.ts';
 import { type Detection, type Detector, type Evidence, sizeOf } from './detector.ts';
 import { DETECTORS } from './detectors/registry.ts';
 import { percent, routeWords, whereWords } from './format.ts';
+import { findRoutes, writeHeadline } from './headline.ts';
 import type { Found } from './merge-findings.ts';
 import { isReached } from './reach.ts';
 import type { Sample } from './samples.ts';
@@ -47,8 +48,10 @@ function foundOf(detector: Detector, detection: Detection, sample: Sample, resul
   const share = detection.totalMs !== undefined || steps.length > 0 ? Math.min(1, costMs / (sample.meanMs || 1)) : undefined;
   const cost = share === undefined ? '' : `: ${percent(share)} of ${sample.words}`;
   const waiting = detector.isQueue === true && !isDisturbed(sample) ? findWaitingRoute(result, load, subject) : undefined;
+  const routes = findRoutes(detection, sample, result);
   const finding: Finding = {
     kind: detector.kind,
+    headline: writeHeadline(detector, detection, sample, share),
     sentence: `${sentence}${cost}${whereWords(sample, result)}${including === undefined ? '' : `, including ${including}`}.`,
     evidence: [
       ...evidence,
@@ -60,6 +63,7 @@ function foundOf(detector: Detector, detection: Detection, sample: Sample, resul
     link,
     ...(service !== '' && { service }),
     ...(load !== '' && { load }),
+    ...(routes.length > 0 && { routes }),
     phase,
     ...(share !== undefined && group === 'tail' && !isMinor && { share }),
     ...(isMinor && { minor: true }),

@@ -1,7 +1,8 @@
 // Leaves one finding for each cause, although several samples, detectors and sources may have seen it.
 
-import type { Finding } from '../../result/parts/findings.ts';
+import type { Finding, RouteId } from '../../result/parts/findings.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
+import { routeKey } from '../calls/call.ts';
 import { type Detection, type Detector, MIN_MS, MIN_SHARE } from './detector.ts';
 import { largeResult } from './detectors/large-result.ts';
 import { lock } from './detectors/lock.ts';
@@ -12,7 +13,7 @@ import { slowDownstream } from './detectors/slow-downstream.ts';
 import { tooFewWorkers } from './detectors/too-few-workers.ts';
 import type { Sample } from './samples.ts';
 
-const MAX_FINDINGS = 10;
+const MAX_FINDINGS = 100;
 
 export interface Found {
   readonly finding: Finding;
@@ -31,7 +32,8 @@ export function causeKey({ detector, detection: { service, subject = '' } }: Fou
 
 /** Returns one finding for each cause, the most important first. A symptom becomes evidence of its cause. */
 export function mergeFindings(found: readonly Found[]): Finding[] {
-  const best = [...Map.groupBy(found, causeKey).values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
+  const byCause = Map.groupBy(found, causeKey);
+  const best = [...byCause.values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
   const distinct = best.filter((each) => !found.some((other) => replaces(other, each))).sort(compareImportance);
   const causeOf = (symptom: Found): Found => {
     const cause = distinct.find((each) => isSymptomOf(symptom, each));
@@ -39,8 +41,16 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
   };
   return [...Map.groupBy(distinct, causeOf)].slice(0, MAX_FINDINGS).map(([cause, all]) => {
     const symptoms = all.filter((each) => each !== cause).map(({ finding }) => `As a result, ${finding.sentence}`);
-    return { ...cause.finding, evidence: [...cause.finding.evidence, ...symptoms] };
+    const routes = joinRoutes([cause, ...(byCause.get(causeKey(cause)) ?? [])]);
+    return { ...cause.finding, ...(routes.length > 0 && { routes }), evidence: [...cause.finding.evidence, ...symptoms] };
   });
+}
+
+/** A route may run the same statement without the problem. So routes whose own requests show it replace those that only run it. */
+function joinRoutes(same: readonly Found[]): RouteId[] {
+  const measured = same.filter(({ sample }) => sample.links?.route !== undefined);
+  const routes = (measured.length > 0 ? measured : same).flatMap(({ finding }) => finding.routes ?? []);
+  return [...new Map(routes.map((route) => [routeKey(route), route])).values()];
 }
 
 /** Whether the finding is a loop that is listed for its count, and would be too quick for any other finding. */

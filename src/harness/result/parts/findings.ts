@@ -15,13 +15,21 @@ const link = z.discriminatedUnion('to', [
 /** The place that shows a finding's evidence. */
 export type FindingLink = z.infer<typeof link>;
 
+const routeId = z.strictObject({ load: z.string(), name: z.string().describe('The name of the request') });
+export type RouteId = z.infer<typeof routeId>;
+
 export const finding = z.strictObject({
   kind: z.string().describe('The cause, such as n-plus-one. docs/reference/findings.md lists them'),
+  headline: z.string().optional().describe('The cause, its place and its cost in one line. Absent in results of older versions'),
   sentence: z.string().describe('The conclusion. Names of services, statements and functions are in backticks'),
   evidence: z.array(z.string()).describe('The observations that it rests on, a sentence each'),
   link,
   service: z.string().optional().describe('The service or member that has the problem'),
   load: z.string().optional().describe('Absent when it is not about one load'),
+  routes: z
+    .array(routeId)
+    .optional()
+    .describe('The routes that have the problem, as in `survey.routes`. Absent if none is known'),
   phase: z.string().optional(),
   share: z
     .number()

@@ -13,6 +13,7 @@ const MAX_USUAL = 0.15;
 
 export const blockedThread: Detector = {
   kind: 'blocked-thread',
+  title: 'Blocked thread',
   detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => stallsOf(member, evidence)),
 };
 
@@ -42,6 +43,7 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
   return [
     {
       service,
+      figure: `up to ${time(longestMs)}`,
       sentence: `${named(service)} computes for up to ${time(longestMs)} at a stretch${hot.clause}, and serves no request meanwhile`,
       evidence: [
         'It began and ended no span in that time, while one of its threads was busy.',

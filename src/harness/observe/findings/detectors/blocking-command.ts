@@ -19,6 +19,7 @@ const MIN_CALLS = 2;
 
 export const blockingCommand: Detector = {
   kind: 'blocking-command',
+  title: 'Blocking Redis command',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -80,6 +81,7 @@ function detectionOf(own: readonly Call[], batches: readonly Call[], evidence: E
       peer: to,
       metIn: to,
       covers: [...new Set(waiting.map((call) => call.name))],
+      figure: time(totalMs(own) / own.length),
       sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       evidence: [
         `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(running)) / lengthOf(sample.during)))} of all time.`,

@@ -12,6 +12,7 @@ const MIN_TURNOVER = 3;
 
 export const connectionPerRequest: Detector = {
   kind: 'connection-per-request',
+  title: 'Connections not reused',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {

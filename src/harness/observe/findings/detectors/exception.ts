@@ -17,6 +17,7 @@ const FOLDERS = /(?<=^|\()(file:\/\/)?\/[^()]*\//;
 
 export const exception: Detector = {
   kind: 'exception',
+  title: 'Error',
   duringFaults: true,
   detect(evidence) {
     if (evidence.sample.group !== 'failed' || evidence.areFailuresExplained) return [];

@@ -33,6 +33,7 @@ const GAVE_UP =
 
 export const exhaustedPool: Detector = {
   kind: 'exhausted-pool',
+  title: 'Exhausted pool',
   sources: ['spans', 'links'],
   duringFaults: true,
   isQueue: true,

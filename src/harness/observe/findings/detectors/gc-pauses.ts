@@ -32,6 +32,7 @@ const COLLECTOR = /^(\(garbage collector\)|runtime\.(gc|scanobject|greyobject|fi
 
 export const gcPauses: Detector = {
   kind: 'gc-pauses',
+  title: 'Garbage collection',
   detect: (evidence) =>
     (evidence.result.memberResources ?? []).flatMap((member) => {
       const pauses = pausesOf(member, evidence);

@@ -25,6 +25,7 @@ const LAZY_COLLECTORS = ['java', 'dotnet'];
 
 export const growingMemory: Detector = {
   kind: 'growing-memory',
+  title: 'Growing memory',
   detect(evidence) {
     const { result, activity, sample } = evidence;
     // Leave out databases, which are meant to grow with their data. A service has spans, or at
@@ -69,6 +70,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
   return [
     {
       service,
+      figure: `${formatBytes(perSecond)} a second`,
       sentence: `The memory of ${named(member.member)} keeps growing, by ${formatBytes(perSecond)} a second: from ${formatBytes(first.value)} to ${formatBytes(last.value)} in ${time(last.toMs - first.toMs)}`,
       evidence: [
         `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sum(rates))} for each request.`,

@@ -10,6 +10,7 @@ import { type IdleTime, idleTimesOf, transactionsOf } from '../transactions.ts';
 
 export const idleTransaction: Detector = {
   kind: 'idle-transaction',
+  title: 'Idle transaction',
   sources: ['links'],
   detect(evidence) {
     const { links } = evidence.sample;

@@ -13,6 +13,7 @@ const MIN_BYTES = 2 ** 20;
 
 export const largeResult: Detector = {
   kind: 'large-result',
+  title: 'Large result',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -35,6 +36,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
     service,
     subject: name,
     peer: to,
+    figure: rows > 1 ? plural(rows, 'row') : bytes,
     sentence: `${named(service)} fetches ${rows > 1 ? `${plural(rows, 'row')} (${bytes})` : bytes} with ${named(name)}`,
     evidence: [
       `That is the median of ${plural(own.length, 'result')}. One takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,

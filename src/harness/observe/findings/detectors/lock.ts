@@ -29,6 +29,7 @@ const WRITES = /\b(UPDATE|DELETE|INSERT|MERGE|REPLACE|findAndModify)\b/i;
 
 export const lock: Detector = {
   kind: 'lock',
+  title: 'Lock contention',
   sources: ['spans', 'links'],
   isQueue: true,
   detect: (evidence) => [

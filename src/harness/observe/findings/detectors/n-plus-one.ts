@@ -40,6 +40,7 @@ interface Loop extends Repetition {
 
 export const nPlusOne: Detector = {
   kind: 'n-plus-one',
+  title: 'N+1 query',
   sources: ['spans', 'links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -166,6 +167,8 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
       isMinor,
       covers: first.others,
       peer: steps.find((step) => step.name === name)?.call?.to,
+      ...(kind === 'call' && { title: 'N+1 call' }),
+      figure: plural(calls, 'time'),
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
       evidence: [
         `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}. ${advise(kind)}`,
@@ -204,6 +207,8 @@ function withoutRoute({ calls, sent, areRoutesKnown }: NonNullable<Sample['links
         minCalls: MIN_CALLS,
         isMinor,
         peer: to,
+        ...(kind === 'call' && { title: 'N+1 call' }),
+        figure: `${plural(average, 'time')} for each request`,
         sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${average} times for each request, on average`,
         evidence: [
           `${named(to)} got it ${plural(own.length, 'time')} during ${plural(sent.length, 'request')}. One takes ${time(totalMs(own) / own.length)} there, and the service needs time between them too. ${advise(kind)}`,

@@ -6,6 +6,7 @@ import { named, time } from '../format.ts';
 
 export const refusedConnections: Detector = {
   kind: 'refused-connections',
+  title: 'Refused connections',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {

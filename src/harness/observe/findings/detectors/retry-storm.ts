@@ -17,6 +17,7 @@ const MIN_RETRIES = 10;
 
 export const retryStorm: Detector = {
   kind: 'retry-storm',
+  title: 'Retry storm',
   duringFaults: true,
   detect(evidence) {
     const failed = evidence.sample.requests.flatMap(({ trace }) => failedCallsOf(trace.spans));
@@ -63,6 +64,7 @@ function stormOf({ service, name, kind, part, caller }: Call, evidence: Evidence
     {
       service: caller,
       subject: name,
+      figure: `up to ${mostAttempts} attempts`,
       sentence: `${named(caller)} retries ${named(name)}${caller === service ? '' : ` of ${named(service)}`} with up to ${mostAttempts} attempts, which multiplies those calls by ${(calls.length / firstCalls).toFixed(1)}`,
       evidence: [
         `${percent(failedShare)} of ${plural(calls.length, 'call')} failed.`,

@@ -18,6 +18,7 @@ const GLOBAL_LOCKS = ['python', 'ruby'];
 
 export const saturatedCpu: Detector = {
   kind: 'saturated-cpu',
+  title: 'High CPU use',
   detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => detectionOf(member, evidence)),
 };
 

@@ -25,6 +25,7 @@ interface SlowCall extends Group {
 
 export const serialCalls: Detector = {
   kind: 'serial-calls',
+  title: 'Sequential calls',
   sources: ['spans', 'links'],
   detect(evidence) {
     const slow = groupsOf(evidence.steps, ['call', 'statement']).flatMap((group) => asSlowCall(group, evidence));
@@ -61,6 +62,7 @@ function detectionOf(service: string, slow: readonly SlowCall[], { sample }: Evi
       service,
       subject: slow.map(({ name }) => name).sort()[0] ?? '',
       covers: slow.map(({ name }) => name),
+      figure: `${lengths.length} in a row`,
       sentence: `${named(service)} waits for ${lengths.length} slow calls in a row, which take ${time(allMs)} together`,
       evidence: [
         `${list.join('; ')}.`,

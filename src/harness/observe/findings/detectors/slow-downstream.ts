@@ -6,6 +6,7 @@ import { named } from '../format.ts';
 
 export const slowDownstream: Detector = {
   kind: 'slow-downstream',
+  title: 'Slow call',
   sources: ['spans', 'links'],
   detect(evidence) {
     const called = evidence.steps.filter(({ kind, caller }) => kind === 'own' && caller !== undefined);

@@ -6,6 +6,7 @@ import { named } from '../format.ts';
 
 export const slowStatement: Detector = {
   kind: 'slow-statement',
+  title: 'Slow query',
   sources: ['spans', 'links'],
   detect: (evidence) =>
     groupsOf(evidence.steps, ['statement']).flatMap((group) => {

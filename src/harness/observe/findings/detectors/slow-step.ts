@@ -6,6 +6,7 @@ import { named } from '../format.ts';
 
 export const slowStep: Detector = {
   kind: 'slow-step',
+  title: 'Slow step',
   detect: (evidence) =>
     groupsOf(evidence.steps, ['internal', 'connect', 'timing']).flatMap((group) => {
       const { service, name, steps, worst } = group;

@@ -22,6 +22,7 @@ const WORKER_OR_LOOP =
 
 export const tooFewWorkers: Detector = {
   kind: 'too-few-workers',
+  title: 'Too few workers',
   isQueue: true,
   detect: (evidence) => groupsOf(evidence.steps, ['queue'], 'service').flatMap((group) => detectionOf(group, evidence)),
 };

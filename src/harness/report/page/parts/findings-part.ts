@@ -42,12 +42,17 @@ function questionList({ diagnosis }: ScenarioResult): Markup | false {
   return items.length > 0 && markup`<h3>Not known</h3><ul class="findings">${items}</ul>`;
 }
 
-function findingItem({ sentence, evidence, link }: Finding, isOpen: boolean, target: string | undefined): Markup {
+export function findingItem(
+  { headline, sentence, evidence, link }: Finding,
+  isOpen: boolean,
+  target: string | undefined,
+): Markup {
   const list =
     evidence.length > 0 && markup`<ul class="evidence">${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
   const words = link.to === 'trace' ? 'a trace that shows it' : linkWords(link);
-  return markup`<li class="finding"><p class="sentence">${withNames(sentence)}</p>
-${isOpen || list === false ? list : markup`<details class="note"><summary>Evidence</summary>${list}</details>`}
+  const below = markup`${headline !== undefined && markup`<p>${withNames(sentence)}</p>`}${list}`;
+  return markup`<li class="finding"><p class="sentence">${headline ?? withNames(sentence)}</p>
+${isOpen || below.text === '' ? below : markup`<details class="note"><summary>Evidence</summary>${below}</details>`}
 ${target !== undefined && markup`<p><a class="onward" href="${`#${target}`}">See ${words}</a></p>`}</li>`;
 }
 

@@ -95,7 +95,7 @@ function inShort(scenario: ScenarioResult, at: number): Markup {
   const [finding] = scenario.diagnosis?.findings ?? [];
   return markup`<div><h3><a href="${`#${scenarioId(at)}`}">${scenario.name}</a></h3>
 <ul class="brief">${KEY_FIGURES.map(({ name, text }) => markup`<li><span class="note">${name}</span> <strong>${text(whole)}</strong></li>`)}</ul>
-${finding !== undefined && markup`<p>${withNames(finding.sentence)}</p>`}</div>`;
+${finding !== undefined && markup`<p>${finding.headline ?? withNames(finding.sentence)}</p>`}</div>`;
 }
 
 /** Whether the verdict belongs at the top of the page. Verdicts that are 'unchecked' or 'partial' do not. */

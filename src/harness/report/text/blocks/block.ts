@@ -97,7 +97,9 @@ export interface Item {
   readonly tone?: Tone | undefined;
   /** Colours the marker alone. */
   readonly markerTone?: Tone;
-  /** Text below the item. */
+  /** Text below the item, without its emphasis. */
+  readonly body?: Phrase | undefined;
+  /** Faint text below the item and its body. */
   readonly detail?: Phrase | undefined;
 }
 

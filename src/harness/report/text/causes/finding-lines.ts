@@ -19,8 +19,9 @@ export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, s
 /** Lists the findings. Only the first `maxInFull` of them get their evidence. */
 export function findingList(findings: readonly Finding[], maxInFull = Infinity): List {
   const items = findings.map((finding, at): Item => ({
-    text: quote(finding.sentence),
+    text: quote(finding.headline ?? finding.sentence),
     tone: 'strong',
+    body: finding.headline === undefined ? undefined : quote(finding.sentence),
     detail: at < maxInFull ? quote(evidenceText(finding)) : undefined,
   }));
   return { kind: 'list', marker: '▸', items };
