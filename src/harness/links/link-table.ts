@@ -3,6 +3,7 @@ import { known } from '../../runtime/assert.ts';
 import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import type { Listen } from '../../runtime/listen.ts';
 import type { Random } from '../../runtime/random.ts';
 import { sum } from '../../runtime/sum.ts';
 import { CallObserver, type ObservationPlan } from './recorder/tap/call-observer.ts';
@@ -72,6 +73,7 @@ interface Destination {
 export class LinkTable {
   readonly #clock: Clock;
   readonly #random: Random;
+  readonly #listenElsewhere: Listen | undefined;
   readonly #links: Link[] = [];
   readonly #directions = new Map<string, DirectionState>();
   /** By the port's host:port. */
@@ -80,7 +82,9 @@ export class LinkTable {
   #reading: CallReading | undefined;
   #observer: CallObserver | undefined;
 
-  constructor(clock: Clock, random: Random) {
+  /** @param listenElsewhere see `LinkOptions` */
+  constructor(clock: Clock, random: Random, listenElsewhere?: Listen) {
+    this.#listenElsewhere = listenElsewhere;
     this.#clock = clock;
     this.#random = random;
   }
@@ -168,7 +172,7 @@ export class LinkTable {
 
   async #openOne(plan: LinkPlan | SocksPlan): Promise<string> {
     const listen = addressOf(plan.listen);
-    const options = { listen, clock: this.#clock, forProbe: false };
+    const options = { listen, clock: this.#clock, forProbe: false, listenElsewhere: this.#listenElsewhere };
     const link = 'routes' in plan ? new Link({ ...options, accept: this.#socks(plan) }) : this.#plainLink(plan, options);
     try {
       const port = await link.listen();

@@ -1,5 +1,5 @@
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net';
-import { listen } from '../../runtime/listen.ts';
+import { type Listen, listen } from '../../runtime/listen.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { type Address, Connection, resetSocket, type Route } from './connection.ts';
 
@@ -12,6 +12,8 @@ export interface LinkOptions {
   readonly accept: (dialler: Socket, carry: (route: Route) => void) => void;
   readonly clock: Clock;
   readonly forProbe: boolean;
+  /** Listens in another network namespace than the one in which the link connects. */
+  readonly listenElsewhere?: Listen | undefined;
 }
 
 /** A link: a user-space TCP proxy that listens on an address, and forwards each connection along its route. */
@@ -36,7 +38,7 @@ export class Link {
   /** Resolves with the port. Rejects with the operating system's error. */
   async listen(): Promise<number> {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, (socket) => this.#accept(socket));
-    this.#port = await listen(server, this.#port, this.#options.listen.host);
+    this.#port = await (this.#options.listenElsewhere ?? listen)(server, this.#port, this.#options.listen.host);
     this.#server = server;
     return this.#port;
   }
@@ -70,7 +72,7 @@ export class Link {
     this.#server?.close();
     this.#server = undefined;
     const [{ host }, port] = [this.#options.listen, this.#port];
-    if (isIP(host) === 0) return;
+    if (isIP(host) === 0 || this.#options.listenElsewhere !== undefined) return;
     const socket = (this.#placeholder = connect({ host, port, localAddress: host, localPort: port }).unref());
     await new Promise((resolve) => socket.on('error', resolve).once('connect', resolve));
   }

@@ -25,7 +25,7 @@ export function createCallSource(clock: Clock, processes: readonly (() => Promis
   return { take: async () => mergeReports(await Promise.all(takers.map((take) => take()))) };
 }
 
-function mergeReports(reports: readonly CallReport[]): CallReport {
+export function mergeReports(reports: readonly CallReport[]): CallReport {
   const truncations = reports.flatMap(({ truncatedFromMs }) => truncatedFromMs ?? []);
   return {
     totals: reports.flatMap(({ totals }) => totals),
