@@ -119,7 +119,9 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const risks = systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? [];
   for (const risk of risks) say(risk);
   // Containers get copies of the folders that they mount.
-  const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : undefined;
+  const programs = systemKind(system).describePrograms?.(system, folderOf(basedOn ?? module));
+  const appFolder = programs?.runsIn === 'host' ? programs.folders[0] : undefined;
+  const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : appFolder;
   await using ownBuilds = inputs.builds === undefined ? await systemKind(system).shareBuilds?.() : undefined;
   const builds = inputs.builds ?? ownBuilds;
   const matrix = await testResilience({
