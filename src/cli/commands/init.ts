@@ -48,7 +48,7 @@ Examples:
     const { scenario: files = [], running = [], script = [], openapi = [], har = [] } = args;
     const projects = [...list(invocation, 'compose'), ...(args.compose ?? [])];
     const positionals = [...projects, ...running, ...script, ...openapi, ...har];
-    if (positionals.length > projects.length || (projects.length > 0 && hasLoadFlag)) {
+    if (positionals.length > projects.length || (projects.length > 0 && (hasLoadFlag || text(invocation, 'app') !== undefined))) {
       const other = firstGiven(invocation, ['http', 'grpc', 'reference', 'proto']);
       if (other !== undefined) throw new UsageError(`init takes a system with its load, or --${other}, not both`);
       const inputs = await readInputs({ ...invocation, positionals });

@@ -7,6 +7,7 @@ import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { list } from '../command.ts';
 import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 import { composeSource } from '../../harness/inputs/compose/compose-source.ts';
+import { describeMissingApp } from '../../harness/inputs/compose/missing-app.ts';
 import { reachesOutside } from '../../harness/inputs/compose/outside-state.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
 
@@ -46,6 +47,7 @@ export async function initFromCompose(invocation: InitInvocation): Promise<numbe
       `wrote ${file}, for ${running.flatMap(({ members }) => members).join(', ')}`,
       ...(override === undefined ? [] : [`${override} is left out, as with \`docker compose -f\`: a second --compose adds it`]),
       `its load is only a starting point: ${load}`,
+      ...[describeMissingApp(model) ?? []].flat(),
       `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,
     ].join('\n'),
   );

@@ -14,10 +14,16 @@ export const TRAFFIC_OPTIONS = grouped('Load', {
 });
 
 export const COMPOSE_OPTIONS = grouped('Compose', {
+  app: { placeholder: 'COMMAND', description: "start the application on this machine, as the service app: 'npm start'" },
+  'app-network': {
+    placeholder: 'NAME',
+    description: "with --app: 'private' reaches only the published ports, and 'shared' is this machine's network",
+    defaultText: 'private where possible',
+  },
   service: { placeholder: 'NAME', description: 'the service that gets the requests', defaultText: 'the front' },
   port: {
     placeholder: 'N',
-    description: 'with --service: the port inside its container',
+    description: 'with --service: the port inside its container; with --app: the port of the application',
     defaultText: 'the first that it publishes',
   },
   setup: {
@@ -78,7 +84,7 @@ export type SizeInvocation = {
 };
 
 /** The flags that a short help text shows. */
-export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTIONS), 'setup', 'without', 'header'];
+export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTIONS), 'app', 'setup', 'without', 'header'];
 
 export const INPUT_NOTE =
   'SYSTEM is compose files, their folder or (for run and init) a URL, with --url, --script, --openapi or --har as its load. It may also be a scenario, which has both. --openapi logs in with API_USER and API_PASSWORD.';

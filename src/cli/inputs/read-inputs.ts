@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ScenarioError } from '../../harness/options/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
+import { APP } from '../../harness/systems/kinds/compose/app/options.ts';
 import type { SetupCommand } from '../../harness/systems/kinds/compose/options.ts';
 import { MAX_VIRTUAL_USERS } from '../../harness/workloads/executors/arrival-rate.ts';
 import { perSecondOf } from '../../runtime/amount.ts';
@@ -119,8 +120,9 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
     );
   if (files.length > 1 && files.some(isFolder))
     throw new UsageError(`name compose files or one folder, not ${files.join(' and ')}`);
-  const [service, port] = [text(invocation, 'service'), wholeNumber(invocation, 'port', 1, 65_535)];
-  if (port !== undefined && service === undefined) throw new UsageError('--port requires --service');
+  const [app, port] = [readApp(invocation), wholeNumber(invocation, 'port', 1, 65_535)];
+  const service = text(invocation, 'service') ?? (app && APP);
+  if (port !== undefined && service === undefined) throw new UsageError('--port requires --service or --app');
   const namesIn = (flag: 'compose-profile' | 'without'): string[] =>
     list(invocation, flag).flatMap((names) => names.match(/[^\s,]+/g) ?? []);
   const system: ComposeInput = {
@@ -128,6 +130,7 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
     files,
     service,
     port,
+    ...(app && { app }),
     profiles: namesIn('compose-profile'),
     without: namesIn('without'),
     setup: list(invocation, 'setup').map(parseSetupCommand),
@@ -136,6 +139,16 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
   const misnamed = files.flatMap((file) => describeMisnamedFile(file) ?? []);
   if (misnamed.length > 0) throw new ScenarioError(misnamed);
   return { system, traffic };
+}
+
+function readApp(invocation: InputInvocation): ComposeInput['app'] {
+  const [command, network] = [text(invocation, 'app'), text(invocation, 'app-network')];
+  if (command === undefined && network !== undefined) throw new UsageError('--app-network requires --app');
+  if (command?.trim() === '')
+    throw new UsageError("--app takes the command that starts the application, such as --app 'npm start'");
+  if (network !== undefined && network !== 'private' && network !== 'shared')
+    throw new UsageError(`--app-network takes private or shared, not '${network}'`);
+  return command === undefined ? undefined : { command, ...(network && { network }) };
 }
 
 /** The error omits the value, which may have a password. */

@@ -1,6 +1,7 @@
 // The parsed arguments that say what a command tests.
 
 import type { HttpWorkload } from '../scenario/scenario.ts';
+import type { HostApp } from '../systems/kinds/compose/app/options.ts';
 import type { SetupCommand } from '../systems/kinds/compose/options.ts';
 
 export interface ComposeInput {
@@ -10,6 +11,8 @@ export interface ComposeInput {
   readonly service: string | undefined;
   /** The port inside the container of `service`. */
   readonly port: number | undefined;
+  /** The application that runs on this machine, in the current folder. */
+  readonly app?: Omit<HostApp, 'cwd'> | undefined;
   readonly profiles: readonly string[];
   readonly without: readonly string[];
   readonly setup: readonly SetupCommand[];

@@ -1,6 +1,7 @@
 // Reads the document or the recording of a load.
 
 import { formatDuration } from '../../runtime/duration.ts';
+import { refuseMissingApp } from './compose/missing-app.ts';
 import { reachesOutside } from './compose/outside-state.ts';
 import { readHarFile } from './har/har-file.ts';
 import { chooseFlowRate } from './openapi/trial/flow-rate.ts';
@@ -16,6 +17,7 @@ export async function resolveInputs(
   options: ResolveOptions,
 ): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem'>>> {
   const { system, traffic } = given;
+  if (system.kind === 'compose') refuseMissingApp(system);
   const inputs = { ...given, isSurveyed: system.kind === 'compose' && !reachesOutside(system) };
   if (traffic.kind === 'har') {
     const { recording, warnings } = await readHarFile(traffic.path);

@@ -10,6 +10,7 @@ import { provideValues } from './request-variables.ts';
 
 /** The flags for the options of `compose()` that messages name. */
 const FLAGS: Readonly<Record<string, string>> = {
+  app: '--app',
   requestsTo: '--service',
   profiles: '--profile',
   setup: '--setup',

@@ -11,6 +11,7 @@ import { type Field, listOf, objectOf } from './literals.ts';
 import type { OpenApiFlow } from '../openapi/openapi-flow.ts';
 import { asScenarioName, PACKAGE } from './scenario-file.ts';
 import { property, quote } from './scenario-source.ts';
+import { APP } from '../../systems/kinds/compose/app/options.ts';
 import { isFolder } from '../compose/compose-files.ts';
 import { chooseFlowRate } from '../openapi/trial/flow-rate.ts';
 import type { ComposeInput, DescribedInputs, RequestHeaders, SizeInput, SystemInput, TrafficInput } from '../inputs.ts';
@@ -91,15 +92,23 @@ export function writeInputSource(inputs: ResolvedInputs, file: string, module = 
   return { source: `${paragraphs.filter(Boolean).join('\n\n')}\n`, values: secrets.values, variables };
 }
 
-function writeCompose({ files, service, port, profiles, without, setup }: ComposeInput, context: SourceContext): string {
+function writeCompose({ files, service, port, profiles, without, setup, app }: ComposeInput, context: SourceContext): string {
   const paths = files.map(context.writePath);
   // With a port alone, the other services would not count as under test.
-  const services = service === undefined || port === undefined ? '{}' : `{ ${property(service)}: { port: ${port}, job: false } }`;
+  const owner = app === undefined ? service : APP;
+  const services = owner === undefined || port === undefined ? '{}' : `{ ${property(owner)}: { port: ${port}, job: false } }`;
   const commands = setup.map(
     (each) => `{ service: ${quote(each.service)}, command: ${context.secrets.writeCommand(each.command)} }`,
   );
   const lists = Object.entries({ profiles: profiles.map(quote), without: without.map(quote), setup: commands });
   const more = objectOf([
+    ...optional('app', app, ({ command, network }) =>
+      objectOf([
+        ['command', context.secrets.writeCommand(command, 'APP_COMMAND')],
+        ['cwd', context.writePath('.')],
+        ...optional('network', network, quote),
+      ]),
+    ),
     ...optional('requestsTo', service, quote),
     ...lists.filter(([, items]) => items.length > 0).map(([name, items]): Field => [name, listOf('[', items, ']')]),
     ['ports', "'free'"],

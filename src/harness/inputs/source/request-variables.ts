@@ -56,10 +56,10 @@ export class RequestVariables {
     return Object.entries(headers).map(([name, value]) => [name, this.#writeHeader(name, value)]);
   }
 
-  /** Returns a set-up command as an expression. Its secrets must have been remembered. */
-  writeCommand(command: string): string {
+  /** Returns a command as an expression. Its secrets must have been remembered. */
+  writeCommand(command: string, variable = 'SETUP_COMMAND'): string {
     const shown = hideSecrets(command);
-    return shown === command ? quote(command) : this.#declare('SETUP_COMMAND', command, `the command ${shown} with your values`);
+    return shown === command ? quote(command) : this.#declare(variable, command, `the command ${shown} with your values`);
   }
 
   /** Returns the statements that the expressions need. They throw an error that names all missing variables. */

@@ -8,11 +8,13 @@ import { LaunchError } from '../../running-system.ts';
 import { launchedServices } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
 import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
+import { describeAppRisks } from './app/app-seal.ts';
+import { hasPrivateNetwork } from './app/namespace.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launch.ts';
 import type { ComposeModel } from './model.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
-import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort } from './outline.ts';
+import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort, withApp } from './outline.ts';
 import { type ReadProject, readProject } from './read-model.ts';
 import { relocateProject } from './relocation.ts';
 import { describeOutsideSettings } from './seal/outside-settings.ts';
@@ -35,7 +37,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
       if (Object.keys(system.services).length > 0 && error instanceof MissingError) return system;
       throw new ScenarioError([`${origin}: system: ${error.message}`], { cause: error });
     }
-    const outline = outlineOf(project.model, system[definition]);
+    const outline = withApp(outlineOf(project.model, system[definition]), system);
     const problems = outlineProblems(outline, system);
     if (problems.length > 0) throw new ScenarioError(problems.map((problem) => `${origin}: system.${problem}`));
     const found = { members: knownMembers(outline), services: longRunning(outline).map(({ name }) => name) };
@@ -44,7 +46,11 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
   },
   canRunTwice: (system, folder) => sharedBetweenRuns(system, folder) ?? true,
   sharedBetweenRuns,
-  describeRisks: (system, folder) => inspectSettings(system, folder, describeOutsideSettings) ?? [],
+  describeRisks: (system, folder) =>
+    inspectSettings(system, folder, (model, settings) => [
+      ...describeOutsideSettings(model, settings),
+      ...describeAppRisks(system, folder, model),
+    ]) ?? [],
   facts(system) {
     const named = Object.keys(system.services);
     const { members, services } = system.found ?? {
@@ -60,7 +66,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
         processes: true,
         pausing: true,
         data: true,
-        disconnecting: true,
+        disconnecting: system.app === undefined || 'needs a system whose members are all containers. With `app`, use a partition',
         network: true,
         ...offersOfLinks(system.network === 'packets' && "acts on links, so it needs a system without network: 'packets'"),
         roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
@@ -74,6 +80,10 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     if (project === undefined) return undefined;
     const services = Object.values(project.model.services ?? {});
     const commands = services.map(({ image, entrypoint, command }) => [image?.replace(/[:@][^/]*$/, ''), entrypoint, command]);
+    if (system.app !== undefined) {
+      const folders = [resolve(folder, system.app.cwd)];
+      return { commands: `${system.app.command}\n${JSON.stringify(commands)}`, folders, runsIn: 'host' };
+    }
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
   },
@@ -87,6 +97,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
 };
 
 function sharedBetweenRuns(system: ValidComposeFile, folder?: string): string | undefined {
+  if (system.app !== undefined && !hasPrivateNetwork(system.app)) return "app uses fixed ports of this machine's network";
   if (system.found?.shared !== undefined || folder === undefined) return system.found?.shared;
   const keepsPorts = system.ports !== 'free';
   return inspectSettings(
@@ -99,7 +110,7 @@ function sharedBetweenRuns(system: ValidComposeFile, folder?: string): string | 
 /** Cache of parsed compose files, because `windtunnel hunt` validates its scenario many times. A launch does not use it. */
 const projects = new Map<string, ReadProject>();
 
-function readOnce(system: ValidComposeFile, folder: string): ReadProject {
+export function readOnce(system: ValidComposeFile, folder: string): ReadProject {
   const key = JSON.stringify([resolve(folder), system.file, system.profiles, system.without, system.env, system.envFile]);
   const project = projects.get(key) ?? readProject(system, folder);
   projects.set(key, project);

@@ -20,6 +20,10 @@ import { isPortTaken, launchOnFreePorts, startedOrStopped } from '../../members/
 import { LaunchError } from '../../running-system.ts';
 import { definition } from '../../services/options.ts';
 import { GUESSED_FRONT, type LaunchContext } from '../../system-kind.ts';
+import { checkAppSeal, describeAppRisks } from './app/app-seal.ts';
+import { hasPrivateNetwork } from './app/namespace.ts';
+import { APP } from './app/options.ts';
+import { planApp } from './app/plan.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
 import { ServiceContainer } from './container.ts';
@@ -30,10 +34,11 @@ import { leadToLinks, mayConnectByAddress } from './linking.ts';
 import { type ComposeModel, mountsEngineSocket } from './model.ts';
 import { chooseObservedServices } from './observed-services.ts';
 import type { ValidComposeFile } from './options.ts';
-import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
+import { longRunning, outlineOf, outlineProblems, type ServiceOutline, withApp } from './outline.ts';
 import { dropFixedPorts, explainTakenPort, listFixedPorts, publish } from './publishing.ts';
 import { ComposeProject } from './project.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
+import { listNeighbours } from './seal/neighbours.ts';
 import { describeBypasses, planSeal, type SealPlan } from './seal/plan.ts';
 import { Seal } from './seal/seal.ts';
 import { ComposeSystem, type Created } from './system.ts';
@@ -45,6 +50,7 @@ export interface ComposeFileOptions extends Pick<
   | 'logFolder'
   | 'clock'
   | 'tracing'
+  | 'profiling'
   | 'onStep'
   | 'onNote'
   | 'packetFaults'
@@ -83,7 +89,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   for (const profile of read.unknownProfiles)
     onNote(`no service has the profile '${profile}', so only these start: ${Object.keys(read.model.services ?? {}).join(', ')}`);
   const outline = outlineOf(read.model, system[definition]);
-  const problems = outlineProblems(outline, system);
+  const problems = outlineProblems(withApp(outline, system), system);
   if (problems.length > 0) throw new LaunchError(problems.join('\n'));
   const override = unusedOverride(system, folder);
   if (override !== undefined)
@@ -94,23 +100,29 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   if (hooked.length > 0 && options.faults?.some(({ needs }) => needs.includes('processes')) === true)
     onNote(`faults stop ${hooked.join(', ')} without running the commands of pre_stop`);
   const engine = await dockerEngine();
-  const sealPlan = await planSeal(engine, read, outline, system.ports === 'free');
-  for (const note of sealPlan.notes) onNote(note);
+  const asked = system.app === undefined ? system.network : 'links';
+  const choice = chooseNetwork(asked, { ...options, ...(mayConnectByAddress(read.model) && { prefersLinks: false }) });
+  // In this machine's network, the application's links take the published ports. Without links, the containers keep them.
+  const isShared = system.app !== undefined && !hasPrivateNetwork(system.app);
+  const movesPorts = isShared ? needsAppLinks(choice, options) : system.ports === 'free';
+  await checkAppSeal(system, folder, read.model, () => listNeighbours(engine, read.directory));
+  const sealPlan = await planSeal(engine, read, outline, movesPorts);
+  for (const note of [...sealPlan.notes, ...describeAppRisks(system, folder, read.model)]) onNote(note);
   const moved = new Set(sealPlan.moved.filter(({ protocol }) => protocol === 'tcp').map(({ published }) => Number(published)));
   // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   const random = new Random(freshSeed());
   const most = sum(outline, ({ members, settings }) => members.length * (1 + Object.keys(settings.ports ?? {}).length));
+  const ofApp = system.app === undefined ? 0 : 1 + sealPlan.kept.length;
   let launched: Omit<LaunchedCompose, 'running'> | undefined;
   const launchWith = (network: NetworkChoice, whyNoLinks?: string, haveLinksFailed = false): Promise<ComposeSystem> =>
     // Each moved port may need a free one, and may be among the chosen ones, where it would have two meanings.
-    launchOnFreePorts(most + 2 * moved.size, random, async (ports) => {
+    launchOnFreePorts(most + ofApp + 2 * moved.size, random, async (ports) => {
       const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks, haveLinksFailed };
       const usable = ports.filter((port) => !moved.has(port));
-      const attempt = await launchOn(usable, { ...common, read: structuredClone(read) });
+      const attempt = await launchOn(usable, { ...common, movesPorts, read: structuredClone(read) });
       launched = attempt;
       return attempt.running;
     });
-  const choice = chooseNetwork(system.network, { ...options, ...(mayConnectByAddress(read.model) && { prefersLinks: false }) });
   const obstacle = choice === 'direct' ? await findObstacleToLinks(engine, options) : undefined;
   const running = await launchWith(choice, obstacle).catch((error: unknown) => {
     if (error instanceof StartWithLinksError) {
@@ -124,6 +136,10 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     return launchWith('links');
   });
   return { ...known(launched, 'it was launched'), running };
+}
+
+function needsAppLinks(network: NetworkChoice, { observesCalls }: ComposeFileOptions): boolean {
+  return network !== 'direct' || observesCalls === true;
 }
 
 /** The system did not start, and links that only read calls may be the cause. */
@@ -157,6 +173,7 @@ interface Attempt extends ComposeFileOptions {
   readonly haveLinksFailed: boolean;
   readonly read: ReadProject;
   readonly sealPlan: SealPlan;
+  readonly movesPorts: boolean;
   readonly outline: readonly ServiceOutline[];
 }
 
@@ -188,7 +205,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     signal?.throwIfAborted();
     await guard.watchMark(name);
     await guard.watchEngine(thisHarness());
-    if (system.ports === 'free') dropFixedPorts(model, attempt.sealPlan.kept);
+    if (attempt.movesPorts) dropFixedPorts(model, attempt.sealPlan.kept);
     const fixedPorts = listFixedPorts(model);
     const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
     await timeBuild(clock, () => images.build(model, buildOrder(model, builders, read.directory, copies.folder), onStep));
@@ -205,6 +222,15 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     if (attempt.network !== 'direct')
       describeBypasses(attempt.sealPlan, attempt.network === 'links').forEach((note) => onNote(note));
     const findMovedPorts = await publishMovedPorts(model, outline, freePorts, attempt);
+    const app =
+      system.app &&
+      planApp(system.app, model, freePorts, {
+        ...attempt,
+        outline: withApp(outline, system),
+        place: await enginePlace(engine),
+        needsLinks: needsAppLinks(attempt.network, attempt),
+        receiver: attempt.tracing?.receiver,
+      });
     const seal = new Seal(attempt.sealPlan, engine, name, clock);
     await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])], observed?.targets);
     await project.create(model);
@@ -217,6 +243,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         ...attempt,
         project,
         front,
+        app,
         remove,
         observed,
         linkNetworks,
@@ -233,13 +260,30 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         if (isSuspected) throw new StartWithLinksError(error.message, { cause: error });
         return explainTakenPort(error, fixedPorts);
       });
-    return { running: await startedOrStopped(running, start), outline, front, movedPorts: findMovedPorts(running) };
+    await startedOrStopped(running, start);
+    return addApp({ running, outline, front, movedPorts: findMovedPorts(running) }, app?.outline);
   } catch (error) {
     await remove();
     throw signal?.aborted === true ? interruption : error;
   } finally {
     signal?.removeEventListener('abort', interrupt);
   }
+}
+
+/** Treats the application's port as a published one, so that a load that names it cannot reach the user's own copy. */
+function addApp(launched: LaunchedCompose, app: ServiceOutline | undefined): LaunchedCompose {
+  if (app === undefined) return launched;
+  const { running, outline, movedPorts } = launched;
+  const port = known(running.appPort, 'the application listens');
+  const { endpoint, directEndpoint } = known(
+    running.members.find(({ id }) => id === APP),
+    'the application is a member',
+  );
+  return {
+    ...launched,
+    outline: [...outline, { ...app, ports: [port], published: { [port]: port } }],
+    movedPorts: { ...movedPorts, ...(!directEndpoint.endsWith(`:${port}`) && { [port]: endpoint }) },
+  };
 }
 
 /** Publishes the moved ports under free numbers. The returned function gives the load's address for each, once the system runs. */
@@ -274,7 +318,8 @@ function chosenFront(
   system: ValidComposeFile,
   onNote: Attempt['onNote'],
 ): string | undefined {
-  const { service, isGuessed } = frontOf(outline, system.requestsTo, system[definition]) ?? {};
+  const isApp = system.app !== undefined && (system.requestsTo ?? APP) === APP;
+  const { service, isGuessed } = (isApp ? undefined : frontOf(outline, system.requestsTo, system[definition])) ?? {};
   const portless = outline.find(({ name, ports, settings: { metrics, ready } }) => {
     const isAsked = ready === 'tcp' || (typeof ready === 'object' && 'http' in ready);
     return ports.length === 0 && (name === service?.name || metrics !== undefined || isAsked);
@@ -283,5 +328,5 @@ function chosenFront(
     throw new LaunchError(`neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\``);
   if (service !== undefined && isGuessed === true)
     onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service (requestsTo) chooses another service`);
-  return service?.name;
+  return isApp ? APP : service?.name;
 }

@@ -21,7 +21,7 @@ const COLLECTOR_PORTS = new Set([4317, 4318, 9411, 14_268]);
 const ADVERTISING_IMAGE = /(?:^|[/-])(?:kafka|redpanda|cassandra|scylla|\w*ftpd?)(?:$|[:@])/;
 /** The same for DNS, Oracle, Neo4j, Cassandra, Kafka and Redis Sentinel. */
 const ADVERTISING_PORTS = new Set([53, 1521, 7687, 9042, 9092, 29_092, 26_379]);
-const STORE_IMAGE =
+export const STORE_IMAGE =
   /(?:^|\/)(?:redis|valkey|postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|rabbitmq|nats|memcached|zookeeper)(?:$|[:@])/;
 const CLUSTER_IMAGE = /sentinel|(?:redis|valkey)-cluster|(?:^|\/)(?:consul|hazelcast|spark|flink|hadoop)(?:$|[:@])/;
 const CLUSTER_SETTING =

@@ -15,6 +15,7 @@ import {
   serviceName,
 } from '../../services/options.ts';
 import type { CallableService } from '../../services/callable-service.ts';
+import { type HostApp, hostAppSchema } from './app/options.ts';
 
 /** The member that the functions of a compose file's service receive. */
 export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
@@ -45,7 +46,7 @@ export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role
 
 /** A command that prepares a fresh system, such as a migration. */
 export interface SetupCommand {
-  /** The service in whose first container the command runs. */
+  /** The service in whose first container the command runs. For `app`, it runs on this machine before the application starts. */
   readonly service: string;
   /** A command line for `sh`. Plain words need no shell in the image. */
   readonly command: string;
@@ -65,6 +66,11 @@ export interface ComposeFiles {
    * service that looks like the system's entry point.
    */
   readonly requestsTo?: string;
+  /**
+   * The command that starts an application on this machine, such as 'npm start'. It becomes the service `app`, which gets the
+   * requests, and whose calls to the published ports reach the run's own containers.
+   */
+  readonly app?: string | HostApp;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
   /** Services that are not started. Other services do not wait for them. */
@@ -150,6 +156,7 @@ const written = options({
   file: z.union([text(FILE), z.array(text(FILE)).min(1, `must be ${FILE}`)], `must be ${FILE}`).default('.'),
   services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
   requestsTo: text('the name of a service').optional(),
+  app: hostAppSchema.optional(),
   profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
   without: z.array(text('the name of a service'), "must be a list such as ['mail']").optional(),
   setup: z

@@ -4,6 +4,7 @@ import { didYouMean } from '../../../../runtime/did-you-mean.ts';
 import { strangersIn } from '../../found/metrics-paths.ts';
 import type { Member } from '../../running-system.ts';
 import { definition, RESERVED } from '../../services/options.ts';
+import { APP } from './app/options.ts';
 import type { ComposeModel, ModelService } from './model.ts';
 import type { ServiceSettings, ValidComposeFile } from './options.ts';
 import { exposedTcp, isFixed, mainFirst, publishedTcp } from './ports.ts';
@@ -68,6 +69,14 @@ export function outlineOf(
   });
 }
 
+/** Adds the application on the host, if the system has one, to the services of its file. */
+export function withApp(outline: readonly ServiceOutline[], system: ValidComposeFile): ServiceOutline[] {
+  if (system.app === undefined) return [...outline];
+  const { [APP]: settings = {} } = system[definition];
+  const needs = outline.map(({ name }) => name);
+  return [...outline, ...outlineOf({ services: { [APP]: {} } }, { [APP]: settings }).map((app) => ({ ...app, needs }))];
+}
+
 /** Services whose members run until the end. */
 export function longRunning(outline: readonly ServiceOutline[]): ServiceOutline[] {
   return outline.filter(({ isJob, members }) => !isJob && members.length > 0);
@@ -95,6 +104,8 @@ export function knownMembers(outline: readonly ServiceOutline[]): Member[] {
 /** Returns the mismatches between the scenario and the compose file. Each begins with the path of its option. */
 export function outlineProblems(outline: readonly ServiceOutline[], system: ValidComposeFile): string[] {
   const all = outline.map(({ name }) => name);
+  const appProblems = system.app === undefined ? [] : findAppProblems(all, system);
+  if (appProblems.length > 0) return appProblems;
   const running = longRunning(outline).map(({ name }) => name);
   const stranger = (path: string, name: string, among: readonly string[]): string[] => {
     if (among.includes(name)) return [];
@@ -117,6 +128,17 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
       .filter((service) => service.members.length > MAX_MEMBERS)
       .map(({ name }) => `services.${name}: it has more than ${MAX_MEMBERS} replicas: give it a \`count\``),
   ];
+}
+
+function findAppProblems(services: readonly string[], system: ValidComposeFile): string[] {
+  const { count = 1, job = false, ports } = system[definition][APP] ?? {};
+  return [
+    services.indexOf(APP) !== services.lastIndexOf(APP) &&
+      `app: the compose file has a service '${APP}' too. To replace it with the command, leave it out with \`without\``,
+    services.length === 1 && 'app: the compose file starts no service beside the application. Its services may need `profiles`',
+    system.network === 'packets' && "network: 'packets' acts only between containers, so it cannot be used with `app`",
+    (count > 1 || job || ports !== undefined) && `services.${APP}: an application on the host cannot have count, job or ports`,
+  ].filter((problem) => problem !== false);
 }
 
 function memberNames(service: string, count: number): string[] {

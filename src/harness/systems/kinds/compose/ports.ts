@@ -48,6 +48,10 @@ export function exposedTcp(entries: readonly (string | number)[] = []): number[]
 /** Ports of SSH, DNS, TLS and debuggers. Such a port is chosen as a service's main port only if the service has no other port. */
 const ON_THE_SIDE = new Set([22, 53, 443, 2345, 4369, 5005, 5671, 5678, 5858, 8443, 9229, 9230, 35_729, 40_000]);
 
+export function isSidePort(port: number): boolean {
+  return ON_THE_SIDE.has(port);
+}
+
 /** Removes duplicates, and puts the likely main port first. */
 export function mainFirst(ports: readonly number[]): number[] {
   return [...new Set(ports)].toSorted((a, b) => Number(ON_THE_SIDE.has(a)) - Number(ON_THE_SIDE.has(b)));

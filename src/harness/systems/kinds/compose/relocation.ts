@@ -13,5 +13,6 @@ export function relocateProject(system: ValidComposeFile, folder: string, findCo
     .map(([first = folder]) => join(statSync(first).isDirectory() ? first : dirname(first), '.env'))
     .find(existsSync);
   const envFile = system.envFile === undefined ? dotEnv : resolve(folder, system.envFile);
-  return { ...system, file: copies, ...(envFile !== undefined && { envFile }) };
+  const app = system.app && { ...system.app, cwd: findCopy(resolve(folder, system.app.cwd)) };
+  return { ...system, file: copies, ...(app && { app }), ...(envFile !== undefined && { envFile }) };
 }

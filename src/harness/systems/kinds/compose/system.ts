@@ -1,7 +1,7 @@
 // The running services of a compose file. Compose creates their containers, and the harness starts and watches them.
 
 import { join } from 'node:path';
-import { known } from '../../../../runtime/assert.ts';
+import { assert, known } from '../../../../runtime/assert.ts';
 import { sleep } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
@@ -12,12 +12,19 @@ import { ContainerLinks } from '../../docker/links/container-links.ts';
 import type { LinkNetwork } from '../../docker/links/link-container.ts';
 import { SWITCH_READS_NO_CALLS } from '../../docker/network-choice.ts';
 import type { MemberChange } from '../../../links/member-port.ts';
+import { mergeReports } from '../../../links/recorder/tap/call-source.ts';
+import { tracingEnvironment } from '../../members/tracing-environment.ts';
 import type { LocalSystemOptions } from '../../members/launched-system.ts';
 import type { DisconnectControl } from '../../parts.ts';
 import { LaunchError, memberAt } from '../../running-system.ts';
 import type { CommonDefinition, Member } from '../../services/options.ts';
 import { MAIN_PORT, type Place, ServiceSystem } from '../../services/service-system.ts';
-import type { PacketFaults } from '../../system-kind.ts';
+import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
+import { AppMember } from './app/app-member.ts';
+import { AppNetwork } from './app/app-network.ts';
+import { joinLinks } from './app/joined-links.ts';
+import { APP } from './app/options.ts';
+import type { AppPlan } from './app/plan.ts';
 import type { ServiceContainer } from './container.ts';
 import { disconnectingOf } from './disconnecting.ts';
 import { hasHealthCheck, healthBudgetMs, healthOf } from './health.ts';
@@ -38,7 +45,9 @@ export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' |
   readonly start: { readonly needs: Needs; readonly isByCompose: boolean };
 }
 
-export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> {
+export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling'> {
+  /** Present if an application runs on this machine. */
+  readonly app?: AppPlan | undefined;
   readonly project: ComposeProject;
   /** The service that receives requests that name only a path. */
   readonly front: string | undefined;
@@ -64,17 +73,22 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'> 
   readonly remove: () => Promise<void>;
 }
 
-type ComposePlace = Place<Member, CommonDefinition> & Created;
+type ContainerPlace = Place<Member, CommonDefinition> & Created;
+type AppPlace = Place<Member, CommonDefinition> & { readonly outline: ServiceOutline; readonly plan: AppPlan };
+type ComposePlace = ContainerPlace | AppPlace;
 
 /** Default time for a member to become ready, beyond the time that its health check may take. */
 const READY_WITHIN_MS = 60_000;
+/** The command of an application on the host may compile it first. */
+const APP_READY_WITHIN_MS = 120_000;
 /** Time to start the containers, besides the waits for dependencies. */
 const COMPOSE_WITHIN_MS = 30_000;
 const HEALTH_POLL_MS = 100;
 /** Time to wait after a dependency has failed, so that the member's own, more specific error is reported first. */
 const REASON_WITHIN_MS = 3_000;
+const FORWARDING_NOTE = `the times include a proxy that forwards the connections of ${APP} into and out of its private network. --app-network shared avoids it`;
 
-export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember> {
+export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember | AppMember> {
   readonly disconnecting: DisconnectControl;
   readonly #options: ComposeSystemOptions;
   readonly #created: readonly Created[];
@@ -90,11 +104,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   readonly #upWithinMs: number;
   #switch: ContainerSwitch | undefined;
   #links: ContainerLinks | undefined;
+  #appNetwork: AppNetwork | undefined;
   #networkStart: Promise<void> | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
     const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
-    super({ ...options, links: undefined }, places);
+    super({ ...options, links: undefined }, options.app === undefined ? places : [...places, placeApp(options.app)]);
+    // The application starts after the containers, their jobs and its set-up commands.
+    if (options.app !== undefined) this.absent.add(APP);
     const { clock, project } = options;
     this.#options = options;
     this.#created = created;
@@ -108,11 +125,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#networkOwners = new Map(
       places.map(({ name, container }) => [name, modes.get(container.created.HostConfig.NetworkMode ?? '')]),
     );
-    this.disconnecting = disconnectingOf(project.engine, (member) => this.server(member).container);
-    const prepared = async (member: string): Promise<ComposeServiceMember> => {
+    this.disconnecting = disconnectingOf(
+      project.engine,
+      (member) => known(this.#inContainer(member), `${member} is a container`).container,
+    );
+    const prepared = async (member: string): Promise<ComposeServiceMember | AppMember> => {
       const server = this.server(member);
-      server.assertWasSound();
-      await server.rememberPorts();
+      this.#inContainer(member)?.assertWasSound();
+      await this.#inContainer(member)?.rememberPorts();
       if (server.isRunning) await this.tellLinks(member, 'stopping');
       return server;
     };
@@ -125,7 +145,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
         await this.tellLinks(member, 'started');
         this.#noteSidecarsOf(member);
       },
-      seenOfReturn: (member) => seenOfReturn(this.server(member).container),
+      seenOfReturn: (member) => seenOfReturn(this.#inContainer(member)?.container),
     };
     const waitsMs = [
       ...places.map(({ definition }) => definition.readyWithin),
@@ -141,6 +161,11 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       });
   }
 
+  /** The port on which the application on the host listens in its own network. */
+  get appPort(): number | undefined {
+    return this.#appNetwork?.listener?.port;
+  }
+
   /** Name of a member's container. */
   containerName(member: string): string {
     return known(this.#containers.get(member), `no such member: ${member}`);
@@ -148,12 +173,16 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** Resolves when all members are ready, and all jobs and set-up commands have succeeded. @throws LaunchError */
   override async start(): Promise<void> {
+    const { app, setup = [] } = this.#options;
+    this.#appNetwork = app && new AppNetwork({ ...this.#options, plan: app, observation: this.observation, report: this.report });
     await (this.#networkStart = this.#startSwitch().then(() => this.#startLinks()));
     this.#stopping.signal.throwIfAborted();
     const started = Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
-    await Promise.all([started, this.#setUp(started)]);
+    if (app === undefined) await Promise.all([started, this.#setUp(setup, started)]);
+    else await started.then(() => this.#startApp(setup));
     await this.#connectSwitch();
     await this.#connectLinks();
+    await this.#connectApp();
   }
 
   /** After a failed start: whether links that only read calls may be the cause. Call this before `stop`. */
@@ -172,28 +201,32 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.#networkStart?.catch(() => {});
     await this.#switch?.stop();
     await Promise.all([...[...this.servers.values(), ...this.#jobs].map((server) => server.kill()), this.#links?.stop()]);
+    await this.#appNetwork?.stop();
     await this.#options.remove();
     await super.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
   }
 
   protected override async tellLinks(member: string, change: MemberChange): Promise<void> {
-    await this.#links?.follow(member, change);
+    await Promise.all([this.#links?.follow(member, change), this.#appNetwork?.follow(member, change)]);
   }
 
   protected memberOf(_place: ComposePlace, common: Member): Member {
     return common;
   }
 
-  protected portOf({ outline }: ComposePlace, port: string): number {
-    return known(insidePorts(outline)[port], `there is a port '${port}'`);
+  protected portOf(place: ComposePlace, port: string): number {
+    if ('plan' in place) return place.outline.ports[0] ?? 0;
+    return known(insidePorts(place.outline)[port], `there is a port '${port}'`);
   }
 
   protected peerAddress(to: ComposePlace, port: string): string {
     return `${to.name}:${this.portOf(to, port)}`;
   }
 
-  protected makeServer({ name, definition, outline, container }: ComposePlace, member: Member): ComposeServiceMember {
+  protected makeServer(place: ComposePlace, member: Member): ComposeServiceMember | AppMember {
+    if ('plan' in place) return this.#makeApp(place, member);
+    const { name, definition, outline, container } = place;
     const { project, front, onNote, isEngineWatched } = this.#options;
     return new ComposeServiceMember({
       member,
@@ -212,6 +245,64 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
         onNote(note);
       },
     });
+  }
+
+  #makeApp({ plan, definition }: AppPlace, member: Member): AppMember {
+    const { project, tracing, profiling, onNote } = this.#options;
+    return new AppMember({
+      member,
+      service: definition,
+      plan,
+      network: known(this.#appNetwork, 'the network starts first'),
+      mark: `${project.name}/${APP}`,
+      guard: this.guard,
+      environment: tracing === undefined ? {} : tracingEnvironment(APP, tracing.receiver),
+      nodeOptions: profiling?.(APP),
+      logFile: this.#logOf(APP),
+      clock: this.clock,
+      onEvent: this.report,
+      onNote,
+    });
+  }
+
+  #inContainer(member: string): ComposeServiceMember | undefined {
+    const server = this.servers.get(member);
+    return server instanceof ComposeServiceMember ? server : undefined;
+  }
+
+  /** Starts the application after its last set-up command. Later commands may need the tables that it creates at its start. */
+  async #startApp(setup: readonly SetupCommand[]): Promise<void> {
+    const { onStep } = this.#options;
+    const before = setup.findLastIndex(({ service }) => service === APP) + 1;
+    await this.#appNetwork?.open();
+    if (before > 0) onStep?.(`running the set-up commands of ${APP}`);
+    await this.#setUp(setup.slice(0, before));
+    this.#stopping.signal.throwIfAborted();
+    onStep?.(`waiting for ${APP} to be ready`);
+    this.absent.delete(APP);
+    await this.processes.restart(APP);
+    await this.#setUp(setup.slice(before));
+  }
+
+  /** Adds the application's links to the parts that `#connectLinks` has set. */
+  async #connectApp(): Promise<void> {
+    const [app, links] = [this.#appNetwork, this.#links];
+    if (app === undefined) return;
+    const sources = [app.observed, links?.observed].filter((source) => source !== undefined);
+    if (sources.length > 0)
+      this.calls = { take: async () => mergeReports(await Promise.all(sources.map((each) => each.take()))) };
+    const carriers = [...app.carriers, ...(links === undefined ? [] : [links])];
+    this.readLinkTimes = async () => (await Promise.all(carriers.map((each) => each.readTimes()))).flat();
+    if (this.proxies === undefined) {
+      if (this.#options.app?.isPrivate === true) this.notes.push(FORWARDING_NOTE);
+      return;
+    }
+    assert(links !== undefined, 'faults act on links');
+    const joined = joinLinks(links, app, this.clock);
+    this.network = joined;
+    this.requests &&= joined;
+    const entrance = await app.openLinkOfLoad();
+    this.#leadLoadThrough({ endpointOf: (member) => (member === APP ? entrance : undefined) });
   }
 
   /**
@@ -241,10 +332,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     }
   }
 
-  #setUp(started: Promise<unknown>): Promise<void> {
+  #setUp(commands: readonly SetupCommand[], started: Promise<unknown> = Promise.resolve()): Promise<void> {
     const memberOf = (service: string) =>
-      this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? '');
-    return runSetupCommands(this.#options.setup ?? [], { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
+      this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? service);
+    return runSetupCommands(commands, { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
   }
 
   /** See `Startable.reach`. */
@@ -257,7 +348,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     if (condition === 'service_healthy') {
       if (!hasHealthCheck(container.created)) return 'has no health check, which the condition service_healthy requires';
       const health = await poll(this.clock, { intervalMs: HEALTH_POLL_MS, signal }, async () => {
-        const now = await (this.servers.get(container.member)?.health.read() ?? container.inspect().then(healthOf));
+        const now = await (this.#inContainer(container.member)?.health.read() ?? container.inspect().then(healthOf));
         return (now.status !== 'starting' || now.hasEnded) && now;
       });
       if (health?.status !== 'healthy') return health?.hasEnded === true ? 'has ended' : `is unhealthy: ${health?.last}`;
@@ -333,7 +424,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#leadLoadThrough(carrier);
   }
 
-  #leadLoadThrough(carrier: ContainerSwitch | ContainerLinks): void {
+  #leadLoadThrough(carrier: Pick<ContainerLinks, 'endpointOf'>): void {
     this.members = this.members.map((member) => {
       const entrance = carrier.endpointOf(member.id, this.#ports.get(member.id)?.[MAIN_PORT] ?? 0);
       return entrance === undefined ? member : { ...member, ...memberAt(member.id, entrance, member.directEndpoint) };
@@ -356,7 +447,9 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 }
 
 /** Describes a restart for a proof. Data in a tmpfs is lost when the container exits. */
-function seenOfReturn({ created: { HostConfig: config, Mounts: mounts } }: ServiceContainer): string {
+function seenOfReturn(container: ServiceContainer | undefined): string {
+  if (container === undefined) return 'came back';
+  const { HostConfig: config, Mounts: mounts } = container.created;
   const mounted = mounts.filter(({ Type: type }) => type === 'tmpfs').map(({ Destination: place }) => place);
   const lost = [...new Set([...Object.keys(config.Tmpfs ?? {}), ...mounted])];
   return lost.length === 0 ? 'came back on its data' : `came back without what it had in ${lost.join(', ')} (tmpfs)`;
@@ -367,7 +460,7 @@ export function insidePorts({ ports: [main], settings, isJob }: ServiceOutline):
   return isJob ? {} : { ...(main !== undefined && { [MAIN_PORT]: main }), ...settings.ports };
 }
 
-function placeOf(created: Created): ComposePlace {
+function placeOf(created: Created): ContainerPlace {
   const { name: service, members, settings } = created.outline;
   const facts = created.container.created;
   const { StopSignal: signal, StopTimeout: graceS = 10 } = facts.Config as { StopSignal?: string; StopTimeout?: number };
@@ -380,4 +473,19 @@ function placeOf(created: Created): ComposePlace {
     role: settings.role,
   };
   return { ...created, service, definition };
+}
+
+function placeApp(plan: AppPlan): AppPlace {
+  const { outline, entrance } = plan;
+  const { env, role, ready = 'tcp', readyWithin = APP_READY_WITHIN_MS } = outline.settings;
+  const definition: CommonDefinition = {
+    count: 1,
+    after: [],
+    env,
+    role,
+    ready,
+    readyWithin,
+    stop: { signal: 'SIGTERM', grace: 10_000 },
+  };
+  return { name: APP, service: APP, index: 0, ports: { [MAIN_PORT]: entrance }, definition, outline, plan };
 }

@@ -15,10 +15,11 @@ import type { Departure } from '../../parts.ts';
 import { LaunchError } from '../../running-system.ts';
 import { findProgram, widened } from '../../members/find-program.ts';
 import type { Guard } from '../../members/guard.ts';
+import { spawnGuarded } from '../../members/guarded-program.ts';
 import { checked, valueFor } from '../../services/member-values.ts';
 import { LastLines, readLines } from '../../members/output-lines.ts';
 import { MARK } from '../../members/process-family.ts';
-import { type ProcessEnd, ChildHandle, endingOf, type ProcessHandle } from '../../members/process-handle.ts';
+import { type ProcessEnd, type ChildHandle, endingOf, type ProcessHandle } from '../../members/process-handle.ts';
 import { indented, type ServiceMemberOptions } from '../../services/service-member.ts';
 import { SupervisedMember } from '../../services/supervised-member.ts';
 import { INSIDE, isInside, withoutCapabilities } from '../../namespaces/namespaces.ts';
@@ -39,12 +40,6 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
   /** On a private network: the arguments that run a program in the member's namespaces. */
   readonly enter?: readonly string[] | undefined;
 }
-
-/**
- * Shell script that waits for a line before it execs the program. The harness sends the line after it has registered the PID with
- * the guard process, which kills the program if the harness dies.
- */
-const WHEN_GUARDED = 'read -r _ && exec "$0" "$@" </dev/null';
 
 export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefinition> {
   readonly #options: MemberProcessOptions;
@@ -171,12 +166,13 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     this.log(`$ ${this.noted(args).join(' ')}`);
     // Entering the namespaces needs capabilities, so the user is switched only afterwards.
     const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
-    const command = { program: '/bin/sh', args: ['-c', WHEN_GUARDED, ...before, program, ...args.slice(1)] };
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
-    const handle = new ChildHandle({ ...command, environment: variables, folder, user, mark }, this.clock);
-    if (handle.pid !== undefined) await guard.watch({ root: handle.pid, mark }, handle.ended);
-    handle.stdin.end('\n');
-    return handle;
+    return spawnGuarded(
+      [...before, program, ...args.slice(1)],
+      { environment: variables, folder, user, mark },
+      guard,
+      this.clock,
+    );
   }
 
   #environment(mark: string, folder: string): Readonly<Record<string, string | undefined>> {

@@ -1,0 +1,143 @@
+// The member of a compose project that is a process on this machine.
+
+import { poll } from '../../../../../runtime/wait.ts';
+import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
+import { FIRST_EPHEMERAL_PORT } from '../../../docker/links/listeners.ts';
+import type { Guard } from '../../../members/guard.ts';
+import { spawnGuarded } from '../../../members/guarded-program.ts';
+import { LastLines, readLines } from '../../../members/output-lines.ts';
+import { MARK } from '../../../members/process-family.ts';
+import type { ChildHandle, ProcessEnd, ProcessHandle } from '../../../members/process-handle.ts';
+import { inheritedEnvironment } from '../../../members/tracing-environment.ts';
+import { LaunchError } from '../../../running-system.ts';
+import type { CommonDefinition, Member } from '../../../services/options.ts';
+import { ServiceMember, type ServiceMemberOptions } from '../../../services/service-member.ts';
+import { isSidePort, mainFirst } from '../ports.ts';
+import type { CommandEnd, SetupMember } from '../setup-commands.ts';
+import type { AppNetwork } from './app-network.ts';
+import { PORT_OPTION, refuseContainerCallers, SHARED_NETWORK } from './app-seal.ts';
+import { APP } from './options.ts';
+import type { AppPlan } from './plan.ts';
+
+export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDefinition> {
+  readonly plan: AppPlan;
+  readonly network: AppNetwork;
+  /** Value of `MARK`, which no other run has. */
+  readonly mark: string;
+  readonly guard: Guard;
+  /** Options to add to NODE_OPTIONS of the application, but not of set-up commands. */
+  readonly nodeOptions: string | undefined;
+  readonly onNote: (note: string) => void;
+}
+
+const POLL_MS = 100;
+const NETWORK_ERROR = /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|connect/i;
+
+export class AppMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
+  readonly #options: AppMemberOptions;
+  #setup: ChildHandle | undefined;
+  /** The application's other ports, while it does not listen on the wanted one. */
+  #otherPorts: readonly number[] | undefined;
+
+  constructor(options: AppMemberOptions) {
+    super(options);
+    this.#options = options;
+  }
+
+  /** Set-up commands run before the application starts. */
+  listensUnready(): Promise<boolean> {
+    return Promise.resolve(false);
+  }
+
+  async execute(args: readonly string[]): Promise<CommandEnd> {
+    const handle = (this.#setup = await this.#run(args));
+    const tail = new LastLines();
+    const keep = (line: string): void => {
+      tail.add(line);
+      this.log(line);
+    };
+    const [{ code }] = await Promise.all([handle.ended, readLines(handle.stdout, keep), readLines(handle.stderr, keep)]);
+    return { exitCode: code ?? 1, output: `${tail.text}\n${this.#adviseOnNetwork(tail.text).trim()}` };
+  }
+
+  override kill(): Promise<string> {
+    this.#setup?.kill('SIGKILL');
+    return super.kill();
+  }
+
+  override async wipe(): Promise<string> {
+    return this.deleteData();
+  }
+
+  protected deleteData(): never {
+    throw new LaunchError(`${APP} cannot be wiped: it runs in your own folder, and the run deletes nothing there`);
+  }
+
+  protected spawn(): Promise<ProcessHandle> {
+    const { plan, nodeOptions } = this.#options;
+    // A shell would not pass the stop signal on, so a single command replaces it.
+    const isSingle = !/[;&|()\n]|^\s*(exec|exit|\.) /.test(plan.command);
+    return this.#run(['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command], nodeOptions);
+  }
+
+  protected override async serves(signal: AbortSignal): Promise<void> {
+    if (this.#options.plan.isPrivate) await poll(this.clock, { intervalMs: POLL_MS, signal }, () => this.#findListener());
+    await super.serves(signal);
+  }
+
+  protected override get missing(): string {
+    if (this.#otherPorts === undefined) return super.missing;
+    if (this.#otherPorts.length === 0) return 'it listens on no port';
+    return `it listens only on the port ${this.#otherPorts.join(' and ')}. Name the right one with ${PORT_OPTION}, which also sets PORT`;
+  }
+
+  protected advice(outputTail: string, end: ProcessEnd | undefined): string {
+    return end?.code === 0 ? ' Its command must start a server, and stay in the foreground.' : this.#adviseOnNetwork(outputTail);
+  }
+
+  #adviseOnNetwork(output: string): string {
+    const { isPrivate, routes } = this.#options.plan;
+    if (!isPrivate || !NETWORK_ERROR.test(output)) return '';
+    const ports = routes.filter(({ to }) => to !== APP).map(({ host, port, to }) => `${host}:${port} (${to})`);
+    return ` In its private network, ${APP} reaches only the ports that the compose file publishes: ${ports.join(', ') || 'none'}. If it needs other servers, use ${SHARED_NETWORK}.`;
+  }
+
+  /** Resolves with whether the application listens. Its first start decides the port. */
+  async #findListener(): Promise<boolean> {
+    const { network, plan, onNote } = this.#options;
+    const listeners = await network.readListeners();
+    const ports = mainFirst(listeners.map(({ port }) => port).toSorted((a, b) => a - b));
+    // Debuggers and build tools listen before the application does.
+    const likely = ports.filter((port) => port < FIRST_EPHEMERAL_PORT && !isSidePort(port));
+    const wanted = network.listener?.port ?? plan.outline.ports[0];
+    const listener = listeners.find(({ port }) => port === (wanted ?? likely[0]));
+    this.#otherPorts = listener === undefined ? ports : undefined;
+    if (listener === undefined) return false;
+    if (network.listener === undefined) {
+      refuseContainerCallers(plan.settings, listener.port);
+      await network.openEntrance(listener);
+    }
+    if (wanted === undefined)
+      onNote(`${APP} listens on the port ${listener.port} of its private network. --port chooses another one`);
+    return true;
+  }
+
+  #run(args: readonly string[], nodeOptions?: string): Promise<ChildHandle> {
+    const { plan, network, mark, guard } = this.#options;
+    const checkout = process.env[GATED_CHECKOUT];
+    const environment: NodeJS.ProcessEnv = {
+      ...inheritedEnvironment(process.env, this.#options.environment),
+      ...environmentForTree(plan.folder, checkout, plan.folder),
+      ...(plan.outline.ports[0] !== undefined && { PORT: String(plan.outline.ports[0]) }),
+      ...this.variables(),
+      [MARK]: mark,
+    };
+    if (nodeOptions !== undefined) environment['NODE_OPTIONS'] = `${nodeOptions} ${environment['NODE_OPTIONS'] ?? ''}`;
+    // With an absolute path into the user's checkout, both sides of a gate would run the same code.
+    const own = this.noted(args).map((arg) =>
+      arg.replaceAll(/(?<=^|[\s=])\/[^\s'";&|)]+|(?<=['"])\/[^'"]+/g, (path) => pathForTree(plan.folder, checkout, path) ?? path),
+    );
+    this.log(`$ ${own.join(' ')}`);
+    return spawnGuarded([...network.enter(plan.folder), ...own], { environment, folder: plan.folder, mark }, guard, this.clock);
+  }
+}

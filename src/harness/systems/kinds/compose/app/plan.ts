@@ -1,0 +1,83 @@
+// Decides where each port of an application on the host leads.
+
+import { resolve } from 'node:path';
+import { known } from '../../../../../runtime/assert.ts';
+import type { EnginePlace } from '../../../docker/engine-place.ts';
+import { LaunchError } from '../../../running-system.ts';
+import type { ComposeModel } from '../model.ts';
+import { longRunning, type ServiceOutline } from '../outline.ts';
+import { publish } from '../publishing.ts';
+import type { SealPlan } from '../seal/plan.ts';
+import { hasPrivateNetwork } from './namespace.ts';
+import { APP, type ValidHostApp } from './options.ts';
+
+/** An address that the application connects to, and the host:port of the member behind it. */
+export interface AppRoute {
+  readonly host: string;
+  readonly port: number;
+  readonly to: string;
+  readonly upstream: string;
+}
+
+export interface AppPlan {
+  readonly command: string;
+  readonly folder: string;
+  readonly outline: ServiceOutline;
+  readonly isPrivate: boolean;
+  /** The port of this machine's loopback at which the harness reaches the application. */
+  readonly entrance: number;
+  readonly routes: readonly AppRoute[];
+  /** The settings of the containers. */
+  readonly settings: SealPlan['settings'];
+}
+
+export interface AppSurroundings {
+  readonly folder: string;
+  /** All services, with the application. */
+  readonly outline: readonly ServiceOutline[];
+  readonly sealPlan: SealPlan;
+  readonly place: EnginePlace;
+  /** Whether calls must be read, or faults act on them. */
+  readonly needsLinks: boolean;
+  /** URL of the run's receiver of spans. */
+  readonly receiver: string | undefined;
+}
+
+/** Publishes the ports that the application needs in `model`, and takes them from `freePorts`. @throws LaunchError */
+export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: number[], around: AppSurroundings): AppPlan {
+  const { sealPlan, place, needsLinks, receiver } = around;
+  const isPrivate = hasPrivateNetwork(app);
+  const services = new Map(longRunning(around.outline).map((service) => [service.name, service]));
+  const outline = known(services.get(APP), 'the outline has the application');
+  const routes = new Map<string, AppRoute>();
+  for (const published of [...sealPlan.kept, ...sealPlan.moved]) {
+    const to = services.get(published.service)?.members[0];
+    if (to === undefined || published.protocol !== 'tcp') continue;
+    const [host, port] = [published.hostIp.startsWith('127.') ? published.hostIp : '127.0.0.1', Number(published.published)];
+    if (port === outline.ports[0])
+      throw new LaunchError(
+        `${APP} cannot listen on the port ${port}, which ${to} publishes. Leave it out with --without ${published.service}`,
+      );
+    const isDirect = !isPrivate && sealPlan.kept.includes(published) && place.host === '127.0.0.1';
+    if (isDirect && needsLinks)
+      throw new LaunchError(
+        `no link can stand between ${APP} and ${to}, because a container may use the port ${port} by an address of this machine. Let the containers connect to ${published.service}:${published.target}`,
+      );
+    const upstream = `${place.host}:${publish(model, to, published.target, place, freePorts)}`;
+    if (!isDirect) routes.set(`${host}:${port}`, { host, port, to, upstream });
+  }
+  if (isPrivate && receiver !== undefined) {
+    const { host: upstream, hostname: host, port } = new URL(receiver);
+    // Links neither read nor disturb a member's connections to itself.
+    routes.set(upstream, { host, port: Number(port), to: APP, upstream });
+  }
+  return {
+    command: app.command,
+    folder: resolve(around.folder, app.cwd),
+    outline,
+    isPrivate,
+    entrance: known(isPrivate ? freePorts.pop() : outline.ports[0], 'the application has a port'),
+    routes: [...routes.values()],
+    settings: sealPlan.settings,
+  };
+}
