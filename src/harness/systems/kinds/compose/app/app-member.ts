@@ -91,15 +91,24 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     return `it listens only on the port ${this.#otherPorts.join(' and ')}. Name the right one with ${PORT_OPTION}, which also sets PORT`;
   }
 
+  /** Leaves out the output about a port in use, which would make the launch try again in vain. */
+  protected override problem(outputTail: string, end?: ProcessEnd): string {
+    if (!/EADDRINUSE|address already in use/i.test(outputTail)) return super.problem(outputTail, end);
+    return `${APP} needs a port that is in use. The compose file publishes ${this.#listRoutes()}. If it has the application too, leave that service out with --without. The output is in ${this.logFile}`;
+  }
+
   protected advice(outputTail: string, end: ProcessEnd | undefined): string {
     return end?.code === 0 ? ' Its command must start a server, and stay in the foreground.' : this.#adviseOnNetwork(outputTail);
   }
 
   #adviseOnNetwork(output: string): string {
-    const { isPrivate, routes } = this.#options.plan;
-    if (!isPrivate || !NETWORK_ERROR.test(output)) return '';
-    const ports = routes.filter(({ to }) => to !== APP).map(({ host, port, to }) => `${host}:${port} (${to})`);
-    return ` In its private network, ${APP} reaches only the ports that the compose file publishes: ${ports.join(', ') || 'none'}. If it needs other servers, use ${SHARED_NETWORK}.`;
+    if (!this.#options.plan.isPrivate || !NETWORK_ERROR.test(output)) return '';
+    return ` In its private network, ${APP} reaches only the ports that the compose file publishes: ${this.#listRoutes()}. If it needs other servers, use ${SHARED_NETWORK}.`;
+  }
+
+  #listRoutes(): string {
+    const routes = this.#options.plan.routes.filter(({ to }) => to !== APP);
+    return routes.map(({ host, port, to }) => `${host}:${port} (${to})`).join(', ') || 'none';
   }
 
   /** Resolves with whether the application listens. Its first start decides the port. */

@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { known } from '../../../../../runtime/assert.ts';
+import { GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
 import type { EnginePlace } from '../../../docker/engine-place.ts';
 import { LaunchError } from '../../../running-system.ts';
 import type { ComposeModel } from '../model.ts';
@@ -56,7 +57,7 @@ export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: numbe
     const [host, port] = [published.hostIp.startsWith('127.') ? published.hostIp : '127.0.0.1', Number(published.published)];
     if (port === outline.ports[0])
       throw new LaunchError(
-        `${APP} cannot listen on the port ${port}, which ${to} publishes. Leave it out with --without ${published.service}`,
+        `${APP} needs the port ${port}, which ${to} publishes. Leave it out with --without ${published.service}`,
       );
     const isDirect = !isPrivate && sealPlan.kept.includes(published) && place.host === '127.0.0.1';
     if (isDirect && needsLinks)
@@ -71,9 +72,10 @@ export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: numbe
     // Links neither read nor disturb a member's connections to itself.
     routes.set(upstream, { host, port: Number(port), to: APP, upstream });
   }
+  const folder = resolve(around.folder, app.cwd);
   return {
     command: app.command,
-    folder: resolve(around.folder, app.cwd),
+    folder: pathForTree(around.folder, process.env[GATED_CHECKOUT], folder) ?? folder,
     outline,
     isPrivate,
     entrance: known(isPrivate ? freePorts.pop() : outline.ports[0], 'the application has a port'),
