@@ -20,7 +20,7 @@ test('one file serves several uses, and its summary shows the requests beyond th
       clients: { http: { baseUrl: SHOP_URL } },
       loads: {
         readers: load(async ({ http }) => {
-          for (let at = 0; at < 110; at++) await http.get('/items/mug' + at, { headers: { 'x-shop': SHOP + ' ' + SHOP_SIZE } });
+          for (let at = 0; at < 2_010; at++) await http.get('/items/mug' + at, { headers: { 'x-shop': SHOP + ' ' + SHOP_SIZE } });
         }),
         buyers: load(({ http }) => http.post('/orders')),
       } };`,
@@ -31,7 +31,7 @@ test('one file serves several uses, and its summary shows the requests beyond th
     env: { SHOP_SIZE: 'set' },
   });
   expect((await run.ended).code, run.out() + run.err()).toBe(0);
-  expect(seen, run.err()).toEqual(Array.from({ length: 220 }, () => 'second set'));
+  expect(seen, run.err()).toEqual(Array.from({ length: 4_020 }, () => 'second set'));
   expect(run.out()).toMatch(/\(other\) +20 /);
   expect(run.out()).toContain('(other) counts 20 requests beyond the limit of names');
 });

@@ -17,7 +17,7 @@ export interface Judged {
 export const NOTHING_JUDGED: Judged = { operation: () => false, code: () => false };
 
 /** Maximum number of operation names of one load. The same limit applies to its step names. */
-export const MAX_OPERATIONS = 100;
+export const MAX_OPERATIONS = 2_000;
 
 export class NameLimit {
   readonly #most: number;

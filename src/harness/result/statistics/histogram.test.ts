@@ -1,3 +1,4 @@
+import { inflateSync } from 'node:zlib';
 import * as hdr from 'hdr-histogram-js';
 import { describe, expect, test } from 'vitest';
 import { AssertionError } from '../../../runtime/assert.ts';
@@ -12,6 +13,23 @@ function histogramOf(...latenciesUs: readonly number[]): LatencyHistogram {
 }
 
 const upTo = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
+
+/** Returns the uncompressed encoding, without the highest trackable value, which each writer may choose. */
+const contentOf = (text: string) => inflateSync(Buffer.from(text, 'base64').subarray(8)).fill(0, 24, 32).toString('hex');
+
+test.each([1, 2, 100, 128, 129, 300])(
+  '%d samples give the figures of the library, whether they are listed or counted',
+  (count) => {
+    const random = new Random(count);
+    const samples = Array.from({ length: count }, () => 500 * random.integer(1, 200));
+    const theirs = hdr.build({ highestTrackableValue: 2_000_000 });
+    for (const us of samples) theirs.recordValue(us);
+    const ours = histogramOf(...samples.slice(0, 60));
+    ours.merge(histogramOf(...samples.slice(60)));
+    for (const p of [1, 50, 75, 100]) expect(ours.nearestRank(p)).toBe(Math.min(ours.max, theirs.getValueAtPercentile(p)));
+    expect([ours.mean, contentOf(ours.encode())]).toEqual([theirs.mean, contentOf(hdr.encodeIntoCompressedBase64(theirs))]);
+  },
+);
 
 describe('latency histogram', () => {
   test('agrees with the sorted samples within its three digits', () => {
@@ -39,7 +57,8 @@ describe('latency histogram', () => {
     for (const p of [...upTo(99), 99.9]) expect(ours.percentile(p)).toBe(theirs.getValueAtPercentile(p));
     expect([ours.min, ours.median]).toEqual([theirs.getValueAtPercentile(0), theirs.getValueAtPercentile(50)]);
     expect([ours.count, ours.mean, ours.max]).toEqual([theirs.totalCount, theirs.mean, theirs.maxValue]);
-    expect(ours.encode()).toBe(hdr.encodeIntoCompressedBase64(theirs));
+    expect(contentOf(ours.encode())).toBe(contentOf(hdr.encodeIntoCompressedBase64(theirs)));
+    expect(hdr.decodeFromCompressedBase64(ours.encode()).mean).toBe(theirs.mean);
     expect(LatencyHistogram.decode(ours.encode()).encode()).toBe(ours.encode());
   });
 

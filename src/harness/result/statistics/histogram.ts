@@ -1,10 +1,14 @@
 // Latencies in fixed memory, which can be merged: HdrHistogram (Gil Tene). Results store them as base64 of its V2 encoding, which
-// every HDR tool reads. The HdrHistogram library is used only to encode and decode, because it is slow otherwise: it computes a
+// every HDR tool reads. The HdrHistogram library is used only to decode, because it is slow otherwise: it computes a
 // logarithm and two powers for each sample, and visits every bucket to merge.
 
-import * as hdr from 'hdr-histogram-js';
+import type * as Hdr from 'hdr-histogram-js';
 import { AssertionError } from '../../../runtime/assert.ts';
+import { onDemand } from '../../../runtime/on-demand.ts';
+import { encodeHistogram } from './histogram-encoding.ts';
 import { quantileRanks95, rankOf } from './quantile-ranks.ts';
+
+const hdr = onDemand<typeof Hdr>('hdr-histogram-js');
 
 /** Longest latency that can be recorded, an hour. Longer latencies are recorded as an hour, and counted in `clipped`. */
 const HIGHEST_US = 3_600_000_000;
@@ -14,6 +18,10 @@ const SAMPLES_ABOVE = 10;
 
 /** Each doubling of the latency has 2^10 buckets. Below 2^11 us, each microsecond has its own bucket. */
 const BITS = 10;
+
+/** Up to this many samples are kept in a list. The array of buckets takes about 70 kB, and a run may have thousands of histograms. */
+const MAX_LISTED = 128;
+const NO_COUNTS = new Float64Array(0);
 
 /**
  * Returns the bucket of a latency.
@@ -36,7 +44,9 @@ export class LatencyHistogram {
    * Count per bucket. The array grows with the largest latency. It holds doubles, because 32-bit counts would overflow within
    * hours.
    */
-  #counts = new Float64Array(0);
+  #counts = NO_COUNTS;
+  /** The bucket of each sample in ascending order, while `#counts` is empty. */
+  #listed: number[] = [];
   /** The first bucket with a sample, if there is any. */
   #first = bucketOf(HIGHEST_US);
   #count = 0;
@@ -53,16 +63,27 @@ export class LatencyHistogram {
 
   #add(us: number, count: number): void {
     const bucket = bucketOf(us);
-    if (bucket >= this.#counts.length) this.#grow(bucket);
-    (this.#counts[bucket] as number) += count;
+    if (bucket < this.#counts.length) (this.#counts[bucket] as number) += count;
+    else this.#addToBucket(bucket, count);
     this.#count += count;
     if (bucket < this.#first) this.#first = bucket;
     if (us > this.#max) this.#max = us;
   }
 
+  #addToBucket(bucket: number, count: number): void {
+    if (this.#counts.length === 0 && count === 1 && this.#listed.length < MAX_LISTED) {
+      this.#listed.splice(this.#listed.findLastIndex((each) => each <= bucket) + 1, 0, bucket);
+      return;
+    }
+    if (bucket >= this.#counts.length) this.#grow(bucket);
+    (this.#counts[bucket] as number) += count;
+  }
+
   #grow(bucket: number): void {
-    const grown = new Float64Array(bucket + (2 << BITS));
+    const grown = new Float64Array(Math.max(bucket, this.#listed.at(-1) ?? 0) + (2 << BITS));
     grown.set(this.#counts);
+    for (const listed of this.#listed) (grown[listed] as number)++;
+    this.#listed = [];
     this.#counts = grown;
   }
 
@@ -88,7 +109,7 @@ export class LatencyHistogram {
   /** The mean latency in microseconds, or 0 when empty. */
   get mean(): number {
     let sum = 0;
-    this.#eachBucket((middleUs, count) => (sum += middleUs * count));
+    this.#eachBucket((bucket, count) => (sum += Math.floor((startOf(bucket) + startOf(bucket + 1)) / 2) * count));
     return this.count === 0 ? 0 : sum / this.count;
   }
 
@@ -127,6 +148,8 @@ export class LatencyHistogram {
 
   /** Returns the upper bound of the bucket that holds the sample of this rank. Ranks start at 1, and a fraction is rounded up. */
   #ofRank(rank: number): number {
+    const listed = this.#listed[Math.max(1, Math.min(this.#count, Math.ceil(rank))) - 1];
+    if (listed !== undefined) return startOf(listed + 1) - 1;
     const [counts, last] = [this.#counts, bucketOf(this.#max)];
     let bucket = this.#first;
     for (let seen = 0; bucket < last; bucket++) {
@@ -136,18 +159,22 @@ export class LatencyHistogram {
     return startOf(bucket + 1) - 1;
   }
 
-  #eachBucket(visit: (middleUs: number, count: number) => void): void {
+  #eachBucket(visit: (bucket: number, count: number) => void): void {
+    for (const bucket of this.#listed) visit(bucket, 1);
     for (let bucket = this.#first; bucket < this.#counts.length; bucket++) {
       const count = this.#counts[bucket] as number;
-      if (count > 0) visit(Math.floor((startOf(bucket) + startOf(bucket + 1)) / 2), count);
+      if (count > 0) visit(bucket, count);
     }
   }
 
   merge(other: LatencyHistogram): void {
-    const last = bucketOf(other.#max);
-    if (last >= this.#counts.length) this.#grow(last);
-    const [ours, theirs] = [this.#counts, other.#counts];
-    for (let bucket = other.#first; bucket <= last; bucket++) (ours[bucket] as number) += theirs[bucket] as number;
+    if (other.#counts.length === 0) other.#listed.slice().forEach((bucket) => this.#addToBucket(bucket, 1));
+    else {
+      const last = bucketOf(other.#max);
+      if (last >= this.#counts.length) this.#grow(last);
+      const [ours, theirs] = [this.#counts, other.#counts];
+      for (let bucket = other.#first; bucket <= last; bucket++) (ours[bucket] as number) += theirs[bucket] as number;
+    }
     this.#first = Math.min(this.#first, other.#first);
     this.#max = Math.max(this.#max, other.#max);
     this.#count += other.#count;
@@ -156,15 +183,15 @@ export class LatencyHistogram {
 
   /** Base64 of HdrHistogram's compressed V2 encoding. */
   encode(): string {
-    const histogram = hdr.build({ bitBucketSize: 64, highestTrackableValue: 2_000_000, numberOfSignificantValueDigits: 3 });
-    this.#eachBucket((middleUs, count) => histogram.recordValueWithCount(middleUs, count));
-    return hdr.encodeIntoCompressedBase64(histogram);
+    const counts = new Map<number, number>();
+    this.#eachBucket((bucket, count) => counts.set(bucket, (counts.get(bucket) ?? 0) + count));
+    return encodeHistogram(counts, Math.max(2_000_000, startOf(bucketOf(this.#max) + 1)));
   }
 
   /** Reverses `encode`; the maximum is exact to three digits only. @throws Error for other text */
   static decode(text: string): LatencyHistogram {
     try {
-      const decoded = hdr.decodeFromCompressedBase64(text, 64) as hdr.JsHistogram;
+      const decoded = hdr().decodeFromCompressedBase64(text, 64) as Hdr.JsHistogram;
       const histogram = new LatencyHistogram();
       for (let bucket = 0; bucket < decoded.countsArrayLength; bucket++) {
         const count = decoded.getCountAtIndex(bucket);

@@ -29,10 +29,17 @@ export function requestFiguresOf(
   const isIn = (cells: readonly Measured[], load: string): boolean => cells.some((cell) => cell.load === load);
   // A flow that makes no request gets no row among the requests.
   const withRequests = loads.filter((load) => isIn(requests, load) || !isIn(measurements.measured(), load));
-  const rowsOf = (cells: readonly Measured[], withTotals: boolean): RequestFigures[] =>
-    rowNames(cells, withTotals ? withRequests : loads, withTotals).map((name) =>
-      rowOf({ measured: () => cells }, name, runningTime, columns),
+  const rowsOf = (cells: readonly Measured[], withTotals: boolean): RequestFigures[] => {
+    const byName = Map.groupBy(cells, ({ operation }) => operation);
+    return rowNames(cells, withTotals ? withRequests : loads, withTotals).map((name) =>
+      rowOf(
+        { measured: () => (name.operation === undefined ? cells : (byName.get(name.operation) ?? [])) },
+        name,
+        runningTime,
+        columns,
+      ),
     );
+  };
   const flowRows = (kind: FlowFigures['kind'], cells: readonly Measured[]): FlowFigures[] =>
     rowsOf(
       cells.filter((cell) => !isRequest.has(cell)),

@@ -7,7 +7,7 @@ import type { Series, ValidScript } from '../../../k6/valid-script.ts';
 import { OWN_KINDS, type SampleKind, STREAM_KINDS } from '../../../workloads/measures.ts';
 import { chosenFigures } from '../distributions/aggregate.ts';
 import type { RunningTime } from '../load-times.ts';
-import { type Judged, MAX_OPERATIONS, NameLimit, OTHER } from '../name-limit.ts';
+import { type Judged, NameLimit, OTHER } from '../name-limit.ts';
 import { type CreateTally, rateIn, type Tally } from '../rates.ts';
 import { ValueHistogram } from '../distributions/value-histogram.ts';
 
@@ -36,6 +36,9 @@ export interface SampleCell extends Pick<Sample, 'load' | 'kind' | 'name'> {
   readonly values: ValueHistogram;
 }
 
+/** Limit on the names of one load and kind. */
+const MAX_NAMES = 100;
+
 /** Limit on the checks or messages of a script, whose names may contain ids. Its series do not count. */
 const MAX_SCRIPT_NAMES = 1_000;
 
@@ -50,7 +53,7 @@ export class SampleRecorder {
 
   constructor(judged: Judged, createTally: CreateTally, series: readonly Series[] = []) {
     this.#createTally = createTally;
-    this.#names = new NameLimit(MAX_OPERATIONS, judged.operation);
+    this.#names = new NameLimit(MAX_NAMES, judged.operation);
     this.#series = new Map(series.map((each) => [each.name, each]));
   }
 
