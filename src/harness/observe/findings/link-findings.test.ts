@@ -3,6 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { callsPart } from '../../report/page/calls/calls-part.ts';
 import { markup } from '../../report/page/html/markup.ts';
+import { requestPart } from '../../report/page/parts/request-part.ts';
 import { scenarioCalls } from '../../result/parts/calls.ts';
 import { observeCalls } from '../calls/call-threshold.ts';
 import { MadeTraffic } from './testing/made-traffic.ts';
@@ -221,7 +222,7 @@ describe('the calls of a route', () => {
   test('fit the schema, and stay text on the page', () => {
     const result = every(500, (r) => r.call('SELECT "<img src=x>"', 1, { to: '<b>' })).diagnose();
     expect(scenarioCalls.parse(result.calls)).toEqual(result.calls);
-    const { text } = markup`${callsPart(result)}`;
+    const { text } = markup`${callsPart(result)}${requestPart(result)}`;
     expect([text.match(/<img|<b>/), text.match(/&lt;img/g).length]).toEqual([null, 3]);
   });
 });

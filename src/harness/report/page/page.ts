@@ -24,6 +24,8 @@ const LIVE_POINTS = 2_400;
 
 /** Trace waterfalls are added only until the page has this many characters, which keeps it below 2 MB. */
 const MAX_CHARACTERS = 1_900_000;
+/** The room for waterfalls on a page that is larger anyway, as with hundreds of routes. */
+const MIN_TRACE_CHARACTERS = 300_000;
 
 export interface PageOptions {
   /** Whether the page will be next to run.json, so that it can link to files there. */
@@ -40,7 +42,7 @@ export function renderPage(run: Run, options: PageOptions): string {
   const page = pageOf(renderContent(run, without), options);
   const traced = spans.filter((each) => each !== undefined).length;
   if (traced === 0) return page;
-  const traceBytes = Math.max(0, MAX_CHARACTERS - page.length) / traced;
+  const traceBytes = (page.length > MAX_CHARACTERS ? MIN_TRACE_CHARACTERS : MAX_CHARACTERS - page.length) / traced;
   return pageOf(renderContent(run, options, traceBytes), options);
 }
 

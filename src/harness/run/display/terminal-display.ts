@@ -17,7 +17,8 @@ import { makeReport } from './make-report.ts';
 /** Labels of the phases that the progress line shows. During a fault, the line shows the fault's name. */
 const PHASE_WORDS: Partial<Record<Phase, string>> = { warmup: 'warm-up', recovery: 'recovery' };
 
-const MAX_SURVEY_LINES = 24;
+/** The survey's table is only a preview. The summary has its figures again, beside the times under load. */
+const MAX_SURVEY_LINES = 14;
 
 export interface TerminalOptions {
   /** Prints every step and the whole summary. Default: one screen. */

@@ -3,8 +3,10 @@
 import type Plot from 'uplot';
 import type { ChartData, HeatMap, PageData } from './chart-data.ts';
 import { chartFigure, type Figure, heatMapFigure } from './figure.ts';
+import { filterAgain, filterOnInput } from './filter.ts';
 import { followRun } from './live.ts';
 import { sortAgain, sortOnClick } from './sort.ts';
+import { serveStatements } from './statements.ts';
 import { followLinks } from './targets.ts';
 import { onThemeChange } from './theme.ts';
 
@@ -15,10 +17,13 @@ drawAll(page);
 followLinks();
 showCulprits();
 sortOnClick();
+filterOnInput();
+serveStatements();
 if (page.isLive === true)
   followRun((data) => {
     drawAll(data);
     sortAgain();
+    filterAgain();
   });
 onThemeChange(() => figures.forEach(({ plot }) => plot.redraw()));
 

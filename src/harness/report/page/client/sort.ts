@@ -38,5 +38,8 @@ function sort(table: HTMLTableElement): void {
     if (a === '' || b === '') return Number(a === '') - Number(b === '');
     return (isAscending ? 1 : -1) * (isNumber ? Number(a) - Number(b) : a.localeCompare(b, 'en', { numeric: true }));
   };
-  for (const body of table.tBodies) body.append(...[...body.rows].sort((a, b) => compare(valueOf(a), valueOf(b))));
+  for (const body of table.tBodies) {
+    const rows = [...body.rows].filter((row) => !row.matches('.detail')).sort((a, b) => compare(valueOf(a), valueOf(b)));
+    body.append(...rows.flatMap((row) => (row.nextElementSibling?.matches('.detail') ? [row, row.nextElementSibling] : row)));
+  }
 }

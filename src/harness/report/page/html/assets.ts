@@ -31,6 +31,7 @@ function readAssets(hasFlames: boolean): Assets {
     readFileSync(sourcePath('harness/report/page/html/page.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/first-screen.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/requests.css'), 'utf8'),
+    readFileSync(sourcePath('harness/report/page/html/routes.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/traces.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/members.css'), 'utf8'),
     readFileSync(sourcePath('harness/report/page/html/calls.css'), 'utf8'),

@@ -10,11 +10,15 @@ export interface SortableColumn<Row> {
   readonly value?: (row: Row) => number | string | undefined;
 }
 
-/** Renders the table. Rows are sorted within their group, whose name becomes a class. Only screen readers see `caption`. */
+/**
+ * Renders the table. Rows are sorted within their group, whose name becomes a class. Only screen readers see `caption`.
+ * @param details returns the content that a row opens below itself, if it has any
+ */
 export function sortableTable<Row>(
   caption: string,
   columns: readonly SortableColumn<Row>[],
   groups: readonly { readonly name: string; readonly rows: readonly Row[] }[],
+  details?: (row: Row) => Part,
 ): Markup {
   const heads = columns.map(
     ({ head, isNumber, value }) =>
@@ -25,12 +29,14 @@ export function sortableTable<Row>(
       const attributes = markup`class="${isNumber === true ? 'n' : 't'}" data-value="${value?.(row)}"`;
       return at === 0 ? markup`<th scope="row" ${attributes}>${cell(row)}</th>` : markup`<td ${attributes}>${cell(row)}</td>`;
     });
+  const below = (content: Part): Part =>
+    content !== undefined && markup`<tr class="detail"><td colspan="${columns.length}">${content}</td></tr>`;
   const bodies = groups
     .filter(({ rows }) => rows.length > 0)
     .map(
       ({ name, rows }) =>
         markup`<tbody class="${`of-${name}`}">${rows.map(
-          (row) => markup`<tr>${cells(row)}</tr>
+          (row) => markup`<tr>${cells(row)}</tr>${below(details?.(row))}
 `,
         )}</tbody>`,
     );

@@ -9,6 +9,8 @@ import { type Markup, markup, type Part } from '../html/markup.ts';
 
 /** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
+/** Further findings are folded together. */
+const MAX_LISTED = 6;
 
 /**
  * Shows a scenario's findings and open questions.
@@ -18,7 +20,10 @@ export function findingsPart(scenario: ScenarioResult, number: number, has: (id:
   const { findings = [] } = scenario.diagnosis ?? {};
   const found = findings.map((finding, at) => findingItem(finding, at < MAX_OPEN, targetsOf(finding.link, number).find(has)));
   return [
-    found.length > 0 && markup`<h3>${found.length === 1 ? 'Finding' : 'Findings'}</h3><ol class="findings">${found}</ol>`,
+    found.length > 0 &&
+      markup`<h3>${found.length === 1 ? 'Finding' : 'Findings'}</h3><ol class="findings">${found.slice(0, MAX_LISTED)}</ol>`,
+    found.length > MAX_LISTED &&
+      markup`<details><summary class="note">${found.length - MAX_LISTED} more</summary><ol class="findings">${found.slice(MAX_LISTED)}</ol></details>`,
     hasTrouble(scenario) && questionList(scenario),
   ];
 }

@@ -5,7 +5,11 @@ import { sum } from '../../../../runtime/sum.ts';
 import { meanResponseBytes } from '../../../compare/figures/request-rows.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from '../../text/figures/figure-row.ts';
-import { figureRows } from '../../text/figures/figure-rows.ts';
+import { listRankedRows, listRouteRows, type RouteRow } from '../../text/figures/route-rows.ts';
+import { explainSurveyColumns, nameSurveyColumn } from '../../text/blocks/routes.ts';
+import { listSurveyColumns } from '../../text/blocks/survey.ts';
+import { routeDetails, routeHeading } from '../calls/route-details.ts';
+import type { StatementTexts } from '../calls/statement-texts.ts';
 import { warmUpLegend } from '../../text/figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK, percentileText } from '../../text/figures/headline.ts';
 import { countStatuses, statusText } from '../../text/figures/statuses.ts';
@@ -21,26 +25,42 @@ const KINDS: readonly FigureRow['kind'][] = ['total', 'load', 'request', 'iterat
 
 const PERCENTILES = ['p50', 'p95', 'p99'] as const;
 
-export function requestPart(scenario: ScenarioResult): Part {
-  const rows = figureRows(scenario);
+/** A table with more routes than this gets a filter. */
+const MAX_UNFILTERED = 5;
+
+/** Whether the rows of the table open the details of their routes. */
+function hasRouteDetails({ survey, calls }: ScenarioResult): boolean {
+  return survey !== undefined || (calls !== undefined && calls.routes.length > 0 && calls.byName.length > 0);
+}
+
+export function nameRequestPart(scenario: ScenarioResult): string {
+  return hasRouteDetails(scenario) ? 'Routes' : TITLES[subjectNoun(scenario)];
+}
+
+export function requestPart(scenario: ScenarioResult, statements?: StatementTexts): Part {
+  const { survey } = scenario;
+  const rows = hasRouteDetails(scenario) ? listRouteRows(scenario) : listRankedRows(scenario);
   if (rows.length === 0) return undefined;
-  const title = TITLES[subjectNoun(scenario)];
+  const title = nameRequestPart(scenario);
+  const routes = rows.filter(({ kind }) => kind === 'request').length;
   const groups = KINDS.map((name) => ({ name, rows: rows.filter(({ kind }) => kind === name) }));
   const texts = rows.flatMap((row) => PERCENTILES.map((name) => percentileText(row, name))).join('');
   const notes = [
+    survey === undefined ? '' : explainSurveyColumns(survey),
     warmUpLegend(scenario),
     rows.some(({ kind }) => kind === 'iteration') ? 'the time of an iteration leaves out its pauses' : '',
     texts.includes(FEW_MARK) ? FEW_LEGEND : '',
     texts.includes('≥') ? '≥ is a lower bound, because dropped arrivals have no time' : '',
     texts.includes('≤') ? '≤ is the slowest response, because there were too few for the percentile' : '',
   ].filter((note) => note !== '');
-  return markup`<section class="part"><h3>${title} <span class="note">times are those of successes; a heading sorts the table</span></h3>
-${sortableTable(title, columnsOf(scenario, rows), groups)}
+  return markup`<section class="${hasRouteDetails(scenario) ? 'part routes' : 'part'}"><h3>${title} <span class="note">times are those of successes; a heading sorts the table</span></h3>
+${routes > MAX_UNFILTERED && markup`<p class="filter"><input type="search" aria-label="Filter the routes" placeholder="Filter by method, path or finding"><output class="note">${routes} routes</output></p>`}
+${sortableTable(title, columnsOf(scenario, rows), groups, (row) => routeDetails(row, statements))}
 ${notes.length > 0 && markup`<ul class="facts footnotes">${notes.map((note) => markup`<li>${note}</li>`)}</ul>`}</section>`;
 }
 
-function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): SortableColumn<FigureRow>[] {
-  const number = (head: string, value: (row: FigureRow) => number | undefined, cell: (row: FigureRow) => Part) =>
+function columnsOf(scenario: ScenarioResult, rows: readonly RouteRow[]): SortableColumn<RouteRow>[] {
+  const number = (head: string, value: (row: RouteRow) => number | undefined, cell: (row: RouteRow) => Part) =>
     ({ head, isNumber: true, value, cell }) as const;
   const time = (name: 'mean' | 'max') =>
     number(
@@ -49,9 +69,10 @@ function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): Sortab
       (row) => formatLatency(row[name]),
     );
   const size = (row: FigureRow) => (row.kind === 'request' ? meanResponseBytes(row, scenario) : undefined);
+  const surveyed = scenario.survey === undefined ? [] : listSurveyColumns(scenario.survey);
   const hasStatuses = scenario.network?.some(({ statuses }) => statuses !== undefined) === true;
   return [
-    { head: 'name', value: ({ label }) => label, cell: ({ label }) => label },
+    { head: 'name', value: ({ label }) => label, cell: routeHeading },
     number(
       'count',
       ({ ended }) => ended,
@@ -72,7 +93,7 @@ function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): Sortab
       ({ perSecond }) => perSecond,
       ({ perSecond }) => formatRate(perSecond),
     ),
-    ...(rows.some(({ mean }) => mean !== undefined) ? [time('mean')] : []),
+    ...(surveyed.length === 0 && rows.some(({ mean }) => mean !== undefined) ? [time('mean')] : []),
     ...PERCENTILES.map((name) =>
       number(
         name,
@@ -81,7 +102,16 @@ function columnsOf(scenario: ScenarioResult, rows: readonly FigureRow[]): Sortab
       ),
     ),
     time('max'),
-    ...(rows.some(size) ? [number('size', size, (row) => size(row) && formatBytes(size(row) ?? 0))] : []),
+    ...surveyed.map(({ head, value, format }) =>
+      number(
+        nameSurveyColumn(head),
+        ({ surveyed: route }) => route?.figures && value(route.figures),
+        ({ surveyed: route }) => route?.figures && format(route.figures),
+      ),
+    ),
+    ...(surveyed.length === 0 && rows.some(size)
+      ? [number('size', size, (row) => size(row) && formatBytes(size(row) ?? 0))]
+      : []),
     ...(hasStatuses ? [{ head: 'statuses', cell: (row: FigureRow) => statusCell(row, scenario) }] : []),
   ];
 }

@@ -13,7 +13,7 @@ import { operationNoun, subjectNoun } from '../../text/figures/figure-row.ts';
 import { asRequests } from '../../text/figures/request-view.ts';
 import { unsteadyLoads, warmUpWords } from '../../text/figures/steadiness.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { surveyPart } from '../calls/survey-part.ts';
+import { StatementTexts } from '../calls/statement-texts.ts';
 import { callsPart } from '../calls/calls-part.ts';
 import { anchorOf, scenarioId, type Stop } from '../html/anchors.ts';
 import type { ChartData } from '../client/chart-data.ts';
@@ -33,7 +33,7 @@ import { operationsPart } from '../charts/operation-charts.ts';
 import { stopList, unaskedPart } from './overview.ts';
 import { profilePart } from './profile-part.ts';
 import { resourcePart } from './resource-part.ts';
-import { failedRequestPart, requestPart, TITLES } from './request-part.ts';
+import { failedRequestPart, nameRequestPart, requestPart, TITLES } from './request-part.ts';
 import { networkPart } from './network-part.ts';
 import { iterationPart, timePart } from './time-part.ts';
 import {
@@ -64,7 +64,6 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   const { link, isUnderWay } = context;
   const requests = asRequests(scenario);
   return [
-    ['survey', 'Survey', surveyPart(scenario)],
     ['calls', 'Calls', callsPart(scenario)],
     ['paths', 'Where the time went', pathPart(scenario)],
     ['errors', 'Errors', [failedRequestPart(scenario), errorPart(scenario)]],
@@ -109,8 +108,11 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
     isEmpty(content) ? undefined : markup`<div class="card" id="${anchorOf(number, name)}">${content}</div>`;
   const sections = sectionsOf(scenario, context, traces).filter(([, , content]) => !isEmpty(content));
   const cards = markup`${sections.map(([name, , content]) => card(name, content))}`;
-  const table = card('requests', requestPart(scenario));
-  const tableSections: Section[] = table === undefined ? [] : [['requests', TITLES[subjectNoun(scenario)], table]];
+  const table = card(
+    'requests',
+    requestPart(scenario, isUnderWay ? undefined : new StatementTexts(anchorOf(number, 'statement'))),
+  );
+  const tableSections: Section[] = table === undefined ? [] : [['requests', nameRequestPart(scenario), table]];
   const stops = [...tableSections, ...sections].map(([name, title]): Stop => [anchorOf(number, name), title]);
   // Look for the id in the HTML. Text from the run cannot match, because its quotation marks are escaped.
   const findings = findingsPart(scenario, number, (target) => cards.text.includes(` id="${target}"`));
@@ -119,13 +121,15 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
   const isStoryFirst = scenario.faults.length > 0 || !isEmpty(findings);
   const aside = [card('violation', violationPart(scenario, link)), card('findings', [findings, isStoryFirst && story])];
   const lead = markup`<div class="lead">${!isEmpty(aside) && markup`<div class="aside">${aside}</div>`}${card('time', overTime)}</div>`;
+  // The rows of surveyed routes show their findings, so only a fault or a violation comes before them.
+  const isTableFirst = isEmpty(aside) || (scenario.survey !== undefined && scenario.faults.length === 0 && isEmpty(aside[0]));
   const html = markup`<section id="${id}" class="scenario" aria-labelledby="${`${id}-title`}"><div class="title"><h2 id="${`${id}-title`}">${scenario.name}</h2>
 <p class="description">${scenario.description}</p></div>
 ${!isAlone && stopList(stops)}
 ${memberFailurePart(scenario)}
 ${!isUnderWay && alarms(scenario)}
 ${keyFigures(scenario)}
-${isEmpty(aside) ? [table, lead] : [lead, table]}
+${isTableFirst ? [table, lead] : [lead, table]}
 ${!isStoryFirst && card('story', story)}
 ${cards}</section>`;
   return { html, stops };

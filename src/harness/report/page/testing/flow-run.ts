@@ -4,7 +4,7 @@ import type { RequestFigures } from '../../../result/parts/requests.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 
-function rowOf(name: string | undefined, count: number, failed: number, ms: number): RequestFigures {
+export function rowOf(name: string | undefined, count: number, failed: number, ms: number): RequestFigures {
   const times = { mean: ms + 1, p50: ms, p95: 2 * ms, p99: 3 * ms, max: 4 * ms };
   const [perSecond, inWarmUp] = [count / 10, count / 50];
   const counts = { count, failed, perSecond, okPerSecond: (count - failed) / 10, timed: count - failed - inWarmUp, inWarmUp };

@@ -1,26 +1,24 @@
 // The tables of a scenario's main figures as blocks, with their legends.
 
-import { formatCount } from '../../../../runtime/numbers.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { showFixedRequests } from '../../../result/shown-names.ts';
 import { type Figures, timesLegend, warmUpLegend } from '../figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK } from '../figures/headline.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { type Block, type MarkedCell, numberColumn, paragraph, type Shortening, type Table, textColumn } from './block.ts';
 import { type Phrase, quote } from './phrase.ts';
+import { addSurveyColumns, describeHiddenRows } from './routes.ts';
 
+/** Findings and warnings cannot push this many routes off the screen. */
+const MIN_SHOWN_ROUTES = 8;
 const BOUND_LEGEND = '≤ too few responses for this percentile, so this is the slowest one';
 
 export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[]): Block[] {
   const values = tables.flatMap(({ rows }) => rows.flatMap((row) => row.values));
   const has = (mark: string): boolean => values.some((text) => text.includes(mark));
   const legend = (text: Phrase, shortening: Shortening): Block => paragraph(text, { indent: 4, tone: 'faint', shortening });
-  // If the screen is full, the rows of a flow's requests are among the last to be dropped. Without flows, the rows only split the
-  // total by load or operation, and are dropped early.
-  const shortening: Shortening = scenario.steps
-    ? { rank: RANK.figure, more: (count) => `and ${formatCount(count)} more` }
-    : { rank: RANK.aside };
   return [
-    ...tables.map((figures) => toTable(figures, shortening)),
+    ...tables.map((figures) => toTable(figures, scenario)),
     legend(has('≤') ? BOUND_LEGEND : '', { rank: RANK.figure, explains: '≤' }),
     legend(has(FEW_MARK) ? FEW_LEGEND : '', { rank: RANK.figure, explains: tables.length === 1 ? FEW_MARK : undefined }),
     legend(quote(timesLegend(scenario)), { rank: RANK.figure }),
@@ -28,8 +26,13 @@ export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[
   ];
 }
 
-function toTable({ heads: [nameHead, ...valueHeads], rows, totals }: Figures, shortening: Shortening): Table {
-  return {
+function toTable({ heads: [nameHead, ...valueHeads], rows, totals, routes }: Figures, scenario: ScenarioResult): Table {
+  const { steps, survey } = scenario;
+  const more = (count: number): string => describeHiddenRows(routes ?? [], count);
+  // If the screen is full, routes are among the last to be dropped. Other rows only split the total by load or operation.
+  const hasRoutes = steps !== undefined || survey !== undefined || showFixedRequests(scenario).size > 1;
+  const shortening: Shortening = hasRoutes ? { rank: RANK.figure, keep: MIN_SHOWN_ROUTES, more } : { rank: RANK.aside };
+  const table: Table = {
     kind: 'table',
     indent: 4,
     columns: [textColumn(nameHead), ...valueHeads.map(numberColumn)],
@@ -41,4 +44,5 @@ function toTable({ heads: [nameHead, ...valueHeads], rows, totals }: Figures, sh
     })),
     shortening: { ...shortening, fixedRows: totals },
   };
+  return routes && survey ? addSurveyColumns(table, routes, survey) : table;
 }

@@ -29,11 +29,12 @@ import { askedVerdicts } from '../verdict/verdict-lines.ts';
 import { type Block, drawing, type List, type Marker, numberColumn, OPTIONAL_GAP, type Shortening, textColumn } from './block.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from './phrase.ts';
-import { surveyTable } from './survey.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
 const MAX_QUOTED_LINES = 12;
+/** With more findings than this, all but the first are only headlines. */
+const MAX_WHOLE_FINDINGS = 2;
 
 /** Names the pass from which a scenario's times are, by its option `passes`. */
 const PASS_WORDS = new Map<unknown, string>([
@@ -68,16 +69,10 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     sentences('·', [...otherNamesHint(scenario), ...repeatedRequests(scenario)], { rank: RANK.cause, keep: 1 }),
     ...findings(scenario),
     sentences('·', callSentences(scenario), { rank: hasSurvey(scenario) ? RANK.figure : RANK.aside }),
-    // The terminal has shown the table before the load.
-    { ...surveyTable(scenario.survey), only: hasSurveyedFirst(scenario) ? 'markdown' : undefined },
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
     sentences('!', [...unsteady, ...(scenario.notes ?? []), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),
   ];
-}
-
-function hasSurveyedFirst({ configuration: { passes } }: ScenarioResult): boolean {
-  return passes === 'both' || passes === 'survey';
 }
 
 function describeLeftOut({ name: own, leftOut = [], configuration }: ScenarioResult): string[] {
@@ -217,7 +212,10 @@ function findings({ diagnosis, thresholds: all }: ScenarioResult): List[] {
   const more = (count: number): string =>
     `${plural(count, count < diagnosis.findings.length ? 'more finding' : 'finding')} on the page`;
   return [
-    { ...findingList(diagnosis.findings), shortening: { rank: RANK.cause, keep: 1, more } },
+    {
+      ...findingList(diagnosis.findings, diagnosis.findings.length > MAX_WHOLE_FINDINGS ? 1 : Infinity),
+      shortening: { rank: RANK.cause, keep: 1, more },
+    },
     { ...openQuestionList(isFastEnough ? [] : diagnosis.notKnown), shortening: { rank: RANK.aside } },
   ];
 }

@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
-import { surveyPart } from '../../page/calls/survey-part.ts';
-import { markup } from '../../page/html/markup.ts';
 import { renderForTerminal } from '../layout/terminal-renderer.ts';
 import { outcomeOf } from '../verdict/outcome.ts';
 import { answerPasses } from '../verdict/survey-answers.ts';
@@ -56,12 +54,6 @@ test('a full screen keeps the slowest routes', () => {
 });
 
 const [sample] = sampleRun().scenarios;
-
-test("the page has each service's CPU time, and keeps a route's name as text", () => {
-  const html = markup`${surveyPart({ ...sample, survey: surveyOf({ ...loop, name: 'GET /<b>' }) })}`.text;
-  expect(html).toContain('db 4.00ms, api 3.00ms');
-  expect(html).toContain('GET /&lt;b&gt;');
-});
 
 const underLoad = (failed: number) => [{ load: 'users', name: 'GET /c', count: 10, failed }];
 const ownSystem = { loadMs: 4_000, requests: 40, folder: 'survey/a' };

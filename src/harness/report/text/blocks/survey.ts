@@ -58,13 +58,13 @@ export function listSurveyColumns({ routes }: SurveyResult): SurveyColumn[] {
 }
 
 /** Returns the routes that failed first, and then the slowest. */
-export function rankRoutes({ routes }: SurveyResult): SurveyedRoute[] {
+function rankRoutes({ routes }: SurveyResult): SurveyedRoute[] {
   const timeOf = ({ figures }: SurveyedRoute): number => figures?.timeMs.median ?? 0;
   return routes.toSorted((a, b) => Number(b.failed > 0) - Number(a.failed > 0) || timeOf(b) - timeOf(a));
 }
 
 /** Returns a function that names a route. It adds the load if several loads have that route. */
-export function createRouteLabels({ routes }: SurveyResult): (route: SurveyedRoute) => string {
+function createRouteLabels({ routes }: SurveyResult): (route: SurveyedRoute) => string {
   const byName = Map.groupBy(routes, ({ name }) => name);
   return ({ load, name }) => ((byName.get(name)?.length ?? 0) > 1 ? `${load}: ${name}` : name);
 }

@@ -31,12 +31,13 @@ export function callSentences(scenario: ScenarioResult): string[] {
   const uncounted = [...new Set(steps.map(({ operation }) => operation))].filter(
     (name) => requests.has(name) && !routes.some((route) => route.name === name),
   );
-  if (hasSurvey(scenario) && routes.length > 0) counts.push(`counted in ${survey ? 'the survey' : 'extra requests'}`);
+  if (hasSurvey(scenario) && routes.length > 0) counts.push('counted in extra requests');
   if (hasSurvey(scenario) && uncounted.length > 0) counts.push(`too few successes to count: ${namesInShort(uncounted)}`);
   else if (uncounted.length > 0) counts.push(`--count-calls would count the calls of ${namesInShort(uncounted)}`);
   const where = survey?.ownSystem === undefined ? '' : " in the survey's load";
   return [
-    ...(counts.length > 0 ? [counts.join('; ')] : []),
+    // The table of routes has the survey's counts.
+    ...(counts.length > 0 && survey === undefined ? [counts.join('; ')] : []),
     ...dependencies.map(({ from, to, calls: count, errors, meanMs }) => {
       const [worst] = calls.byName
         .filter((each) => each.from === from && each.to === to && each.errors > 0)

@@ -13,15 +13,15 @@ const MAX_IN_FULL = 3;
 /** Returns the findings with their evidence, then the open questions. Empty if there are neither. */
 export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, style: Style, width: number): string[] {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
-  return terminalLines([findingList(findings, MAX_IN_FULL), openQuestionList(notKnown)], style, width);
+  return terminalLines([findingList(findings, MAX_IN_FULL, Infinity), openQuestionList(notKnown)], style, width);
 }
 
-/** Lists the findings. Only the first `maxInFull` of them get their evidence. */
-export function findingList(findings: readonly Finding[], maxInFull = Infinity): List {
+/** Lists the findings. Only the first `maxInFull` of them get their evidence, and the first `maxSentences` their sentence. */
+export function findingList(findings: readonly Finding[], maxInFull = Infinity, maxSentences = maxInFull): List {
   const items = findings.map((finding, at): Item => ({
     text: quote(finding.headline ?? finding.sentence),
     tone: 'strong',
-    body: finding.headline === undefined ? undefined : quote(finding.sentence),
+    body: finding.headline === undefined || at >= maxSentences ? undefined : quote(finding.sentence),
     detail: at < maxInFull ? quote(evidenceText(finding)) : undefined,
   }));
   return { kind: 'list', marker: '▸', items };

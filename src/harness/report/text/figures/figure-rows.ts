@@ -40,7 +40,7 @@ export function figureRows(scenario: ScenarioResult): FigureRow[] {
   ];
 }
 
-function toRow(figures: RequestFigures, kind: FigureRow['kind'], label: string, dropped = 0): FigureRow {
+export function toRow(figures: RequestFigures, kind: FigureRow['kind'], label: string, dropped = 0): FigureRow {
   const { load, name, count, failed, perSecond, timed, responseTime, chosen } = figures;
   return { kind, label, load, name, ended: count, failed, dropped, perSecond, timed, ...responseTime, ...(chosen && { chosen }) };
 }

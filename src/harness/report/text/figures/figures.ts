@@ -9,6 +9,7 @@ import { headlineRows, headlineTitle, percentileText, shownPhases } from './head
 import { countOf } from './latency-table.ts';
 import { fromHeadline } from './older-rows.ts';
 import { asRequests } from './request-view.ts';
+import { listRankedRows, type RouteRow } from './route-rows.ts';
 
 export interface Figures {
   /** Column headings. The first heading belongs to the column with the row names. */
@@ -16,24 +17,32 @@ export interface Figures {
   readonly rows: readonly { readonly name: string; readonly values: readonly string[]; readonly hasFailures: boolean }[];
   /** Number of leading rows that cover all loads together. The other rows break them down. */
   readonly totals: number;
+  /** The source of each row, in a table of routes. */
+  readonly routes?: readonly RouteRow[];
 }
 
 /** Returns the table of the whole scenario: its total, and a row for each load, request and step. */
 export function requestFigures(scenario: ScenarioResult): Figures {
   const rows = figureRows(scenario);
-  const totals = rows.filter(({ kind }) => kind === 'total' || kind === 'iteration').length;
-  // A mix may have many kinds of iterations, which must not push everything else off the screen.
-  return { ...tableOf('', rateHead(scenario), rows), totals: Math.min(2, totals) };
+  return { ...tableOf('', rateHead(scenario), rows), totals: rows.length };
+}
+
+function routeFigures(scenario: ScenarioResult): Figures {
+  const routes = listRankedRows(scenario);
+  const totals = routes.slice(0, 2).filter(({ kind }) => kind === 'total' || kind === 'iteration').length;
+  return { ...tableOf('', rateHead(scenario), routes), totals, routes };
 }
 
 /** Returns the tables of the short report. With faults, a table of phases takes the place of a table that has no flows. */
 export function shortFigures(scenario: ScenarioResult): Figures[] {
   const phases = shownPhases(scenario);
-  if (scenario.faults.length === 0 || phases.length === 0) return [requestFigures(scenario)];
+  if (scenario.faults.length === 0 || phases.length === 0) return [routeFigures(scenario)];
   const names = headlineRows(scenario).map(({ name }) => name);
   const rows = phases.map((each, at) => fromHeadline(each, 'total', names[at] ?? ''));
   const ofPhases = { ...tableOf(headlineTitle(scenario), 'ok/s', rows), totals: rows.length };
-  return scenario.steps === undefined ? [ofPhases] : [{ ...requestFigures(scenario), totals: 1 }, ofPhases];
+  return scenario.steps === undefined && scenario.survey === undefined
+    ? [ofPhases]
+    : [{ ...routeFigures(scenario), totals: 1 }, ofPhases];
 }
 
 function tableOf(title: string, rate: string, rows: readonly FigureRow[]): Omit<Figures, 'totals'> {

@@ -1,0 +1,72 @@
+// The one table of routes in the short report: each route's times under load, beside its cost alone.
+
+import { formatCount, plural } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { SurveyResult } from '../../../result/parts/survey.ts';
+import { isFailing, type RouteRow } from '../figures/route-rows.ts';
+import { namesInShort } from '../verdict/reasons.ts';
+import { asMarkedCell, type Column, numberColumn, type Table } from './block.ts';
+import { plainText } from './phrase.ts';
+import { listSurveyColumns, remarkOnRoute } from './survey.ts';
+
+/** The columns that a narrow terminal leaves out, in this order. */
+const OPTIONAL_HEADS = ['response', 'rows', 'p99', 'CPU', 'max', 'req/s', 'p95'];
+/** Columns give way until names of this length fit. */
+const MAX_NAME_WIDTH = 44;
+const COLUMN_GAP = 2;
+/** Each remark takes a line or more, which a full screen cannot drop. The page has them all. */
+const MAX_REMARKS = 3;
+
+/** Adds the survey's figures to a table that has one line for each of `rows`. */
+export function addSurveyColumns(table: Table, rows: readonly RouteRow[], survey: SurveyResult): Table {
+  const added = listSurveyColumns(survey);
+  const remarks = rows.map(({ surveyed }) => surveyed && remarkOnRoute(surveyed));
+  const shown = [...new Set(remarks)].filter((text) => text !== undefined).slice(0, MAX_REMARKS);
+  const whole: Table = {
+    ...table,
+    columns: [...table.columns, ...added.map(({ head }) => numberColumn(nameSurveyColumn(head)))],
+    rows: rows.map(({ kind, label, surveyed }, at) => ({
+      cells: [
+        ...(table.rows[at]?.cells ?? []),
+        ...added.map(({ format }) => (surveyed?.figures ? format(surveyed.figures) : kind === 'request' ? '–' : '')),
+      ],
+      note: { name: label, text: shown.includes(remarks[at] ?? '') ? `in the survey, ${remarks[at]}` : undefined },
+    })),
+    nameRows: namesInShort,
+    caption: explainSurveyColumns(survey),
+  };
+  return { ...whole, columns: fitColumns(whole) };
+}
+
+/** Beside the times under load, the survey's time needs a heading that tells them apart. */
+export function nameSurveyColumn(head: string): string {
+  return head === 'time' ? 'alone' : head;
+}
+
+export function explainSurveyColumns(survey: SurveyResult): string {
+  const heads = listSurveyColumns(survey).map(({ head }) => head);
+  if (heads.length === 0) return '';
+  const repeats = heads.includes('repeats') ? " 'repeats' is how often it makes its most frequent query or call." : '';
+  return `The columns from 'alone' on describe one request that the survey sent without other load.${repeats}`;
+}
+
+/** Describes the last `count` rows, for which the screen has no room. */
+export function describeHiddenRows(rows: readonly RouteRow[], count: number): string {
+  const routes = rows.slice(-count).filter(({ kind }) => kind === 'request');
+  const failing = routes.filter(isFailing).length;
+  if (routes.length === 0) return `and ${plural(count, 'more row')} on the page`;
+  return `and ${plural(routes.length, 'more route')} on the page${failing > 0 ? `, ${formatCount(failing)} of them with failures` : ''}`;
+}
+
+function fitColumns({ columns, rows, indent = 0 }: Table): Column[] {
+  const [nameWidth = 0, ...widths] = columns.map(({ head }, at) =>
+    rows.reduce((width, { cells }) => Math.max(width, plainText(asMarkedCell(cells[at] ?? '').text).length), head.length),
+  );
+  const ranks = columns.slice(1).map(({ head }) => (OPTIONAL_HEADS.includes(head) ? OPTIONAL_HEADS.indexOf(head) : Infinity));
+  return columns.map((column) => {
+    const rank = OPTIONAL_HEADS.indexOf(column.head);
+    const kept = widths.filter((_, at) => (ranks[at] ?? 0) >= rank);
+    const minScreenWidth = indent + Math.min(nameWidth, MAX_NAME_WIDTH) + sum(kept) + COLUMN_GAP * kept.length;
+    return rank < 0 ? column : { ...column, minScreenWidth };
+  });
+}
