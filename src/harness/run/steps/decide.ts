@@ -39,7 +39,7 @@ export async function decideRun(run: ComputedRun): Promise<ScenarioResult> {
 
 async function judge(run: ComputedRun): Promise<ScenarioResult> {
   const { scenario, options, system, watch, agents, generators, measured } = run;
-  options.onStep('checking the history', 'checking');
+  options.onStep(run.histories.files.length > 0 ? 'checking the history' : 'computing the result', 'checking');
   const historyFiles = run.histories.files.map((path) => relative(options.folder, path));
   const failures = [...(await withCauses(generators.failures, agents)), ...watch.diskFailures];
   measured.invalid.push(...failures, ...agentProblems(agents));

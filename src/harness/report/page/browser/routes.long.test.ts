@@ -12,6 +12,7 @@ describe.skipIf(!isThereChromium)('the table of routes', () => {
     const page = await open(surveyedRun(120), { permissions: ['clipboard-read', 'clipboard-write'] });
     expect(await page.locator('.scenario .card').first().getAttribute('id')).toBe('scenario-1-requests');
     await page.locator('.routes').getByRole('button', { name: 'name' }).click();
+    expect(await page.locator('.opener summary:visible').last().textContent()).toBe('GET /route/100');
     await page.getByLabel('Filter the routes').fill('get n+1');
     expect(await page.locator('.filter output').textContent()).toBe('1 of 120 routes');
 

@@ -16,7 +16,7 @@ const figures = new Map<HTMLElement, Figure>();
 drawAll(page);
 followLinks();
 showCulprits();
-sortOnClick();
+sortOnClick(filterAgain);
 filterOnInput();
 serveStatements();
 if (page.isLive === true)

@@ -8,7 +8,7 @@ interface Order {
 const orders = new WeakMap<HTMLTableElement, Order>();
 
 /** The first click puts the largest number or the first name on top, and the next click reverses the order. */
-export function sortOnClick(): void {
+export function sortOnClick(onSorted: () => void): void {
   document.addEventListener('click', ({ target }) => {
     const head = (target as Element).closest('table.sortable thead button')?.closest('th');
     const table = head?.closest('table');
@@ -17,6 +17,7 @@ export function sortOnClick(): void {
     const isAscending = before?.column === head.cellIndex ? !before.isAscending : !head.classList.contains('n');
     orders.set(table, { column: head.cellIndex, isAscending });
     sort(table);
+    onSorted();
   });
 }
 

@@ -12,12 +12,13 @@ export interface SortableColumn<Row> {
 
 /**
  * Renders the table. Rows are sorted within their group, whose name becomes a class. Only screen readers see `caption`.
+ * @param groups rows beyond `maxShown` are hidden until `client/filter.ts` shows them
  * @param details returns the content that a row opens below itself, if it has any
  */
 export function sortableTable<Row>(
   caption: string,
   columns: readonly SortableColumn<Row>[],
-  groups: readonly { readonly name: string; readonly rows: readonly Row[] }[],
+  groups: readonly { readonly name: string; readonly rows: readonly Row[]; readonly maxShown?: number }[],
   details?: (row: Row) => Part,
 ): Markup {
   const heads = columns.map(
@@ -34,9 +35,9 @@ export function sortableTable<Row>(
   const bodies = groups
     .filter(({ rows }) => rows.length > 0)
     .map(
-      ({ name, rows }) =>
+      ({ name, rows, maxShown = Infinity }) =>
         markup`<tbody class="${`of-${name}`}">${rows.map(
-          (row) => markup`<tr>${cells(row)}</tr>${below(details?.(row))}
+          (row, at) => markup`<tr${at >= maxShown && markup` hidden`}>${cells(row)}</tr>${below(details?.(row))}
 `,
         )}</tbody>`,
     );

@@ -21,12 +21,15 @@ export interface Row {
   readonly mood?: string;
 }
 
+/** A longer table scrolls within its own box, so that the page stays short. */
+const MAX_UNSCROLLED_ROWS = 60;
+
 /** Renders a table. The first cell of each row is its heading. Only screen readers see `caption`. */
 export function dataTable(caption: string, columns: readonly Column[], rows: readonly Row[]): Markup {
   const align = (at: number) => (columns[at]?.isNumber === true ? 'n' : 't');
   const cell = (part: Part, at: number) =>
     at === 0 ? markup`<th scope="row" class="${align(at)}">${part}</th>` : markup`<td class="${align(at)}">${part}</td>`;
-  return markup`<div class="scroll" tabindex="0" role="region" aria-label="${caption}"><table>
+  return markup`<div class="${rows.length > MAX_UNSCROLLED_ROWS ? 'scroll long' : 'scroll'}" tabindex="0" role="region" aria-label="${caption}"><table>
 <caption class="unseen">${caption}</caption>
 <thead>${headsAbove(columns)}<tr>${columns.map(({ head }, at) => markup`<th scope="col" class="${align(at)}">${head}</th>`)}</tr></thead>
 <tbody>${rows.map(

@@ -15,8 +15,12 @@ import { markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
 import { showLoad, showOperation } from '../../../result/shown-names.ts';
 
+/** With more rows than this, the table of latencies leaves single routes to the table of routes. */
+const MAX_LATENCY_ROWS = 60;
+
 export function latencyPart(scenario: ScenarioResult): Part {
-  const groups = groupsOf(scenario);
+  const all = groupsOf(scenario);
+  const groups = all.length > MAX_LATENCY_ROWS ? all.filter(({ group }) => group === 'phase' || group === 'load') : all;
   if (groups.length === 0) return undefined;
   const heads = [...listPercentiles(groups).map(([name]) => name), 'max'];
   const columns = [

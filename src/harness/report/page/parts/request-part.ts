@@ -27,6 +27,8 @@ const PERCENTILES = ['p50', 'p95', 'p99'] as const;
 
 /** A table with more routes than this gets a filter. */
 const MAX_UNFILTERED = 5;
+/** A browser needs seconds to lay out a thousand rows, so the others wait until the reader asks for them. */
+const MAX_SHOWN_ROUTES = 100;
 
 /** Whether the rows of the table open the details of their routes. */
 function hasRouteDetails({ survey, calls }: ScenarioResult): boolean {
@@ -43,7 +45,11 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
   if (rows.length === 0) return undefined;
   const title = nameRequestPart(scenario);
   const routes = rows.filter(({ kind }) => kind === 'request').length;
-  const groups = KINDS.map((name) => ({ name, rows: rows.filter(({ kind }) => kind === name) }));
+  const groups = KINDS.map((name) => ({
+    name,
+    rows: rows.filter(({ kind }) => kind === name),
+    ...(name === 'request' && { maxShown: MAX_SHOWN_ROUTES }),
+  }));
   const texts = rows.flatMap((row) => PERCENTILES.map((name) => percentileText(row, name))).join('');
   const notes = [
     survey === undefined ? '' : explainSurveyColumns(survey),
@@ -54,7 +60,7 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
     texts.includes('≤') ? '≤ is the slowest response, because there were too few for the percentile' : '',
   ].filter((note) => note !== '');
   return markup`<section class="${hasRouteDetails(scenario) ? 'part routes' : 'part'}"><h3>${title} <span class="note">times are those of successes; a heading sorts the table</span></h3>
-${routes > MAX_UNFILTERED && markup`<p class="filter"><input type="search" aria-label="Filter the routes" placeholder="Filter by method, path or finding"><output class="note">${routes} routes</output></p>`}
+${routes > MAX_UNFILTERED && markup`<p class="filter"><input type="search" aria-label="Filter the routes" placeholder="Filter by method, path or finding"><output class="note">${routes} routes</output>${routes > MAX_SHOWN_ROUTES && markup`<label class="note"><input type="checkbox" value="${MAX_SHOWN_ROUTES}" checked> show only the first ${MAX_SHOWN_ROUTES}</label>`}</p>`}
 ${sortableTable(title, columnsOf(scenario, rows), groups, (row) => routeDetails(row, statements))}
 ${notes.length > 0 && markup`<ul class="facts footnotes">${notes.map((note) => markup`<li>${note}</li>`)}</ul>`}</section>`;
 }
