@@ -3,7 +3,7 @@ import { cpSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 
 for (const file of globSync([
-  'src/**/*.{proto,css,cjs}',
+  'src/**/*.{proto,css,cjs,py,jar}',
   'dashboards/grafana/**/*.{json,yaml}',
   'dashboards/prometheus/prometheus.yml',
 ])) {

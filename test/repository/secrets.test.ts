@@ -14,7 +14,7 @@ const CALLERS: Listing = {
   'exit: the terminal': 'runtime/terminal-guard runtime/clean-up report/text/exchange-lines',
   'exit: documents, from which reports and the live page are made': 'result/storage/secrets cli/recorded-command',
   'exit: logs and other files': `systems/members/log-file load/statistics/files/request-log load/statistics/files/point-output
-    check/output/violation-files observe/profiles/node-profile scenario/script/to-scenario load/users/final-reads`,
+    check/output/violation-files observe/profiles/profiler scenario/script/to-scenario load/users/final-reads`,
   'exit: spans and metrics': 'telemetry/span-secrets observe/metrics/hidden-labels observe/metrics/request-metrics',
   'exit: a child and its parent know different secrets': 'run/serve-order run/child-run',
   'only the request knows its own secrets': 'workloads/http/answer',
@@ -31,7 +31,7 @@ const WRITERS: Listing = {
   'hides secrets as it writes': `check/output/violation-files explore/hunt/carry-out
     explore/resilience/command/write-reports run/plan/run-record
     run/serve-order load/statistics/files/detail-log load/statistics/files/point-files load/statistics/files/request-log
-    observe/metrics/record observe/profiles/node-profile systems/members/log-file`,
+    observe/metrics/record observe/profiles/profiler systems/members/log-file`,
   'gets documents or spans without secrets': `cli/gate/gate-reports gate/gate-files observe/traces/trace-file report/page/write-page
     result/storage/files result/storage/whole-file run/display/job-summary run/display/make-report run/display/terminal-display`,
   'checkers need the real values of a history': 'history/writer load/generators/agents/agent cli/commands/check',
@@ -47,7 +47,8 @@ const WRITERS: Listing = {
   "writes a member's own data": `faults/disks/damaged-files systems/disk/disk-program systems/disk/file-tree systems/disk/fuse-wire
     systems/disk/unsynced-data`,
   'writes no text from outside': `benchmarks/micro/yardstick cli/commands/cluster cli/commands/doctor cli/gate/gate-validation
-    cli/gate/instructions-validation cli/init/init-example gate/validation/instructions-corpus systems/disk/probe
+    cli/gate/instructions-validation cli/init/init-example observe/profiles/member-agents
+    observe/profiles/runtimes/python/python gate/validation/instructions-corpus systems/disk/probe
     systems/docker/shared-images systems/namespaces/relay-program systems/network/private-network telemetry/trace-destination`,
   'guards the terminal': 'runtime/terminal-guard',
 };
@@ -63,7 +64,7 @@ const KEPT_FIELDS: Listing = {
   "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
     protocols recoveryUnknown remedy startedAt strongest summary symptoms topic what words wouldTell`,
   "the user's reason in accepted.json": 'accepted',
-  'hidden before the text was cut or quoted': 'at command evidence example headline pattern place sentence text title',
+  'hidden before the text was cut or quoted': 'at command evidence example headline library pattern place sentence text title',
 };
 
 const namesIn = (listing: Listing): string[] => Object.values(listing).join(' ').split(/\s+/).sort();

@@ -84,7 +84,9 @@ export interface RunScenarioOptions {
   readonly surveyed?: SurveyPass | undefined;
   /** A system of this scenario that runs already, and that the run stops. Default: the run starts one. */
   readonly startedSystem?: HandedSystem | undefined;
-  /** Whether to take CPU profiles of the members. Default false. */
+  /** Whether the system gets the profilers of a survey. Default: if `onSurvey` is given. */
+  readonly isSurveyed?: boolean;
+  /** Whether to take CPU profiles of the members during the load. Default false. */
   readonly profiles?: boolean | undefined;
   /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */
   readonly program?: string | undefined;

@@ -2,11 +2,14 @@
 
 import type { Launched } from '../systems/system-kind.ts';
 import type { MetricsEndpoint } from '../observe/metrics/run-metrics.ts';
+import type { SystemProfiler } from '../observe/profiles/system-profiler.ts';
 import type { SystemWatch } from '../systems/watch.ts';
 
 export interface StartedSystem extends Pick<Launched, 'system' | 'addresses'> {
   readonly metrics: readonly MetricsEndpoint[];
   readonly watch: SystemWatch;
+  /** Present if the members can be profiled. */
+  readonly profiler?: SystemProfiler;
 }
 
 /** A system that a command has started before its run, to try the operations of an OpenAPI document. The survey goes on with it. */

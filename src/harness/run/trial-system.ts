@@ -28,7 +28,7 @@ type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'on
 export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions, readsCalls = false): Promise<TrialSystem> {
   rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
-  const runOptions = { ...options, seed: freshSeed(), onProgress: () => {} };
+  const runOptions = { ...options, seed: freshSeed(), onProgress: () => {}, isSurveyed: readsCalls };
   const started = await startSystem({ ...scenario, readCalls: readsCalls }, options.folder, runOptions, cleanup);
   const { addresses } = started;
   const kept = cleanup.move();

@@ -10,7 +10,7 @@ import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { Survey } from '../survey/survey.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
-import { createRunCalls, createSurvey } from './observers/links/create-survey.ts';
+import { createRunCalls, createSurvey, meterServices } from './observers/links/create-survey.ts';
 import { RunMembers } from './observers/run-members.ts';
 import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
@@ -23,6 +23,11 @@ export interface PlayedTurn {
   readonly selectSamples: (threshold: AnyThreshold) => SampleSet | undefined;
 }
 
+export interface PassSettings {
+  /** Whether the services are profiled. Default false. */
+  readonly isProfiled?: boolean;
+}
+
 export interface Turns extends AsyncDisposable {
   readonly system: Pick<RunningSystem, 'network'>;
   /**
@@ -31,8 +36,8 @@ export interface Turns extends AsyncDisposable {
    * @throws LaunchError if a member has ended; GeneratorError if a generator has failed
    */
   play(slices?: Slices): Promise<PlayedTurn>;
-  /** Begins a survey between two turns, and plays its warm-up. */
-  readonly beginPass: () => Promise<Pick<Survey, 'playRound' | 'read' | 'routeNames'>>;
+  /** Begins a survey between two turns, and plays its warm-up. The caller of a profiled survey must call `endProfiles`. */
+  readonly beginPass: (options?: PassSettings) => Promise<Pick<Survey, 'playRound' | 'endProfiles' | 'read' | 'routeNames'>>;
 }
 
 /**
@@ -45,9 +50,11 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using starting = new AsyncDisposableStack();
-  const { settings } = starting.use(new RunMembers(scenario, options));
-  const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true }, starting, settings);
+  const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true, isSurveyed: true }, starting);
   const { system, watch } = launched;
+  const stopped = starting.adopt(new AbortController(), (each) => each.abort());
+  const serviceOf = (member: string): string => system.members.find(({ id }) => id === member)?.service || member;
+  const startCpuMeter = meterServices(launched, serviceOf, stopped.signal);
   const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched);
   starting.defer(() => generators.terminate());
   starting.defer(async () => {
@@ -87,10 +94,11 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     };
   }
 
-  async function beginPass(): Promise<Survey> {
+  async function beginPass({ isProfiled = false }: PassSettings = {}): Promise<Survey> {
     const run = { ...launched, scenario, options, generators };
+    const profiler = isProfiled ? launched.profiler : undefined;
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
-    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true });
+    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true, startCpuMeter, profiler });
     await survey.warmUp();
     return survey;
   }

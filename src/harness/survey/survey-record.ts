@@ -11,6 +11,8 @@ import { type Call, isCounted, routeKey, type SentRequest } from '../observe/cal
 import { rangeOf, rangeWithDoubt } from '../observe/calls/route-calls.ts';
 import { callKey, linkName } from '../result/parts/calls.ts';
 import type { RouteFigures, SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
+import { findCallSites } from './call-sites.ts';
+import { listMeasured, summariseComputing } from './route-code.ts';
 import type { SurveyReading } from './survey.ts';
 
 export interface RouteState {
@@ -94,7 +96,10 @@ function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]
     largestOf([...Map.groupBy(calls.filter(isCounted), callKey).values()].map(({ length }) => length)),
   );
   const links = all.flatMap((link) => summariseLink(link, requests));
-  const cpuMs = summariseCpu(requests, links);
+  const reached = listReached(requests, links);
+  const cpuMs = summariseCpu(requests, reached);
+  const computing = listComputing(requests, reached).flatMap((service) => summariseComputing(requests, service));
+  const callSites = findCallSites(requests).map((site) => ({ ...site, name: hideSecrets(site.name) }));
   return {
     timeMs: rangeOf(requests.map(lengthOf)),
     ...(cpuMs && { cpuMs }),
@@ -104,6 +109,8 @@ function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]
     calls: total(({ kind }) => Number(kind === 'call')),
     repeats: quantileOf(repeats, 0.5),
     links,
+    ...(computing.length > 0 && { computing }),
+    ...(callSites.length > 0 && { callSites }),
   };
 }
 
@@ -133,12 +140,22 @@ function summariseLink({ from, to }: Edge, all: readonly SingleRequest[]): Route
   ];
 }
 
-/** Returns the median of each service that the route reached, and that could be read. */
-function summariseCpu(requests: readonly SingleRequest[], links: readonly Edge[]): RouteFigures['cpuMs'] {
+/** Returns the services that the requests have reached. @param links those that they have used */
+function listReached(requests: readonly SingleRequest[], links: readonly Edge[]): string[] {
   const reached = new Set([...requests.flatMap(({ service }) => service ?? []), ...links.flatMap(({ from, to }) => [from, to])]);
   for (const { forwardedTo = [] } of requests.flatMap(({ calls }) => calls))
     for (const service of forwardedTo) reached.add(service);
-  const medians = [...reached].flatMap((service): [string, number][] => {
+  return [...reached];
+}
+
+/** If nobody knows which service gets the requests, as with a scenario's own client, any service may compute for them. */
+function listComputing(requests: readonly SingleRequest[], reached: readonly string[]): readonly string[] {
+  return reached.length > 0 ? reached : listMeasured(requests);
+}
+
+/** Returns the median of each service that could be read. */
+function summariseCpu(requests: readonly SingleRequest[], reached: readonly string[]): RouteFigures['cpuMs'] {
+  const medians = reached.flatMap((service): [string, number][] => {
     const times = requests.flatMap(({ cpuMs }) => cpuMs?.get(service) ?? []);
     return times.length === 0 ? [] : [[service, quantileOf(times, 0.5)]];
   });

@@ -68,13 +68,14 @@ export async function surveyRoutes(
     }
   } catch (error) {
     problem = errorMessage(error);
-    await evaluate();
   }
+  const onProfiles = await survey.endProfiles();
+  await evaluate();
   const open = problem === undefined ? undefined : `the survey did not finish: ${problem}`;
   const routes = states.map(({ route }) => (open === undefined ? route : { ...route, open }));
   return {
     record: { durationMs: elapsedMs(), rounds: roundsMs.length, routes, ...(problem !== undefined && { problem }) },
-    notes: open === undefined ? describeFailures(routes) : [open],
+    notes: open === undefined ? [...describeFailures(routes), ...onProfiles] : [open],
   };
 }
 

@@ -10,8 +10,11 @@ import { attributeCalls, type SingleRequest } from '../observe/calls/attribution
 import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
 import { liesWithin, routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
+import type { MemberRecording } from '../observe/profiles/member-agents.ts';
+import { describeMissing, type SystemProfiler } from '../observe/profiles/system-profiler.ts';
 import { linkName } from '../result/parts/calls.ts';
 import { Pacer } from './pacer.ts';
+import { indexSamples } from './request-profiles.ts';
 import type { SurveyLinks } from './survey-links.ts';
 import { SurveyLog } from './survey-log.ts';
 
@@ -33,6 +36,8 @@ export interface SurveyOptions {
   readonly keepsThinkTime?: boolean;
   /** Returns a function that gives the CPU time of each service since then. Default: it is not measured. */
   readonly startCpuMeter?: () => () => ReadonlyMap<string, number>;
+  /** Samples the services from the warm-up until `endProfiles`. Default: nothing is profiled. */
+  readonly profiler?: Pick<SystemProfiler, 'start' | 'stop'> | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -69,6 +74,8 @@ export class Survey {
   /** The requests that have ended since the last pause. */
   #ended: SentRequest[] = [];
   #log: SurveyLog | undefined;
+  #recordings: readonly MemberRecording[] = [];
+  #readIdleCores: (() => ReadonlyMap<string, number>) | undefined;
   #rounds = 0;
   #keepsThinkTime: boolean;
   #hasIdled = false;
@@ -92,7 +99,9 @@ export class Survey {
 
   /** Plays a round that does not count, because first requests open connections and fill caches. Rejects like `playRound`. */
   async warmUp(): Promise<void> {
-    const { links, clock } = this.#options;
+    const { links, clock, profiler, signal } = this.#options;
+    // Starting a profiler can discard compiled code, so it comes before the warm-up.
+    await profiler?.start('requests', signal);
     const hurried = await this.#play();
     if (hurried.failures > 0 && hurried.hasCutThinkTime) {
       // The flow may need its think time, as when it waits for a job or keeps to a rate limit.
@@ -109,6 +118,12 @@ export class Survey {
     await this.#play();
   }
 
+  /** Stops the profilers, after which `read` gives each request its samples. Resolves with notes on missing ones. Never rejects. */
+  async endProfiles(): Promise<string[]> {
+    this.#recordings = (await this.#options.profiler?.stop(this.#options.signal)) ?? [];
+    return describeMissing(this.#recordings);
+  }
+
   /** Waits for the calls of the last request, and evaluates all rounds so far. Never rejects. */
   async read(): Promise<SurveyReading> {
     const idleMs = this.#hasIdled ? 0 : this.#pacer.planFinalIdleMs();
@@ -117,11 +132,14 @@ export class Survey {
     const { hasLinks, unreadLinks, gaps } = this.#options.links;
     const traffic = this.traffic();
     const { requests, calls, unread = [], complete } = traffic;
+    const samplesOf = indexSamples(this.#recordings);
     return {
       rounds: this.#rounds,
       warmUp: this.#warmUp,
       sent: requests,
-      single: attributeCalls(traffic, 1).flat(),
+      single: attributeCalls(traffic, 1)
+        .flat()
+        .map((request) => ({ ...request, profiles: samplesOf(request) })),
       isTruncated: complete.length > 1 || requests.some((each) => !complete.some((time) => liesWithin(each, time))),
       hasLinks,
       links: [...new Map([...calls, ...unread].map(({ from, to }) => [linkName({ from, to }), { from, to }])).values()],
@@ -165,14 +183,22 @@ export class Survey {
 
   async #step(): Promise<SingleStep> {
     const { sender, links, startCpuMeter } = this.#options;
+    const idleCores = this.#readIdleCores?.();
     const readCpu = this.#log && startCpuMeter?.();
     const step = await sender.step({ originMs: this.#originMs, keepsThinkTime: this.#keepsThinkTime });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
-    const requests = step.requests.map((each): SentRequest => ({ ...links.describeRequest(each), cpuMs }));
+    const requests = step.requests.map((each): SentRequest => ({ ...links.describeRequest(each), cpuMs, idleCores }));
+    if (requests.length > 0) this.#readIdleCores = this.#startIdleMeter();
     if (requests.length > 0) this.#pacer.learn(requests);
     if (this.#log === undefined) this.#warmUp.push(...requests);
     this.#ended.push(...requests);
     return step;
+  }
+
+  #startIdleMeter(): () => ReadonlyMap<string, number> {
+    const { startCpuMeter, clock } = this.#options;
+    const [fromMs, readCpu] = [clock.now(), startCpuMeter?.()];
+    return () => new Map([...(readCpu?.() ?? [])].map(([service, ms]) => [service, ms / (clock.now() - fromMs || 1)]));
   }
 
   /** The warm-up has no pauses. */

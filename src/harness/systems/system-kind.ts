@@ -8,6 +8,7 @@ import type { CallReading } from '../links/recorder/records.ts';
 import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
+import type { MemberProfiling } from './members/member-profiling.ts';
 
 /** A validated system as plain data. Only its kind knows the other options. */
 export interface SystemData {
@@ -152,8 +153,8 @@ export interface LaunchContext {
   readonly program?: string | undefined;
   /** Tracing settings of the members. Default: nothing is traced. */
   readonly tracing?: (MemberTracing & TraceReceiverAddresses) | undefined;
-  /** Present if members are profiled. Returns what their processes add to NODE_OPTIONS. */
-  readonly profiling?: ((member: string) => string) | undefined;
+  /** Present if members are profiled. */
+  readonly profiling?: MemberProfiling | undefined;
   /** The faults that the scenario may inject. Default: none. */
   readonly faults?: readonly IntendedFault[];
   /** Aborted by Ctrl-C. */

@@ -2,6 +2,7 @@
 
 import type { Interval } from '../../../runtime/intervals.ts';
 import type { ObservedCall, UnreadTraffic } from '../../links/call-report.ts';
+import type { StackSamples } from '../profiles/samples.ts';
 import type { ForwardedCall } from './forwarded-calls.ts';
 
 /** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
@@ -34,6 +35,10 @@ export interface SentRequest extends Interval {
   readonly quietFromMs?: number | undefined;
   /** The CPU time of each service during the request. Only the survey measures it. */
   readonly cpuMs?: ReadonlyMap<string, number> | undefined;
+  /** The cores that each service used in the pause before the request. */
+  readonly idleCores?: ReadonlyMap<string, number> | undefined;
+  /** The samples of each profiled service during the request. Only the reading of a survey has them. */
+  readonly profiles?: ReadonlyMap<string, StackSamples> | undefined;
 }
 
 /** The requests and the calls of one stretch of time. Both lists are sorted by start. */

@@ -72,7 +72,10 @@ export function isSlowWhenTimed(timed: ScenarioResult, { links, meanMs }: Sample
 }
 
 /** The figures of a load that sends one URL are named by the method alone. */
-function timedFigures({ requests = [] }: ScenarioResult, route: Pick<SentRequest, 'load' | 'name'>): RequestFigures | undefined {
+export function timedFigures(
+  { requests = [] }: ScenarioResult,
+  route: Pick<SentRequest, 'load' | 'name'>,
+): RequestFigures | undefined {
   const own = requests.filter(({ load }) => load === route.load);
   return own.find(({ name }) => name === route.name) ?? own.find(({ name }) => name === route.name.split(' ')[0]);
 }

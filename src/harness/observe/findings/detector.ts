@@ -21,7 +21,7 @@ export interface Detector {
    */
   readonly duringFaults?: true;
   /** Where the calls of its samples may come from. Default: only from the system's spans. */
-  readonly sources?: readonly ('spans' | 'links')[];
+  readonly sources?: readonly ('spans' | 'links' | 'survey')[];
   /** Whether the cause is a wait that other requests bring about, so that a request which is alone does not have it. */
   readonly isQueue?: true;
   /** Whether the cause shows in counts or in a server's own work, so that the cost of links cannot bring it about. */
@@ -58,6 +58,8 @@ export interface Detection {
   readonly metIn?: string;
   /** Whether this is a fact that costs too little to be a cause. It is listed last, and accounts for no time. */
   readonly isMinor?: boolean;
+  /** Whether the application's own code takes the time, so that its calls do not explain it. */
+  readonly isInOwnCode?: boolean;
   /** Whether the evidence is of a kind that spans do not have, such as transactions. */
   readonly needsLinks?: boolean;
   /** Replaces the detector's title. */

@@ -255,7 +255,7 @@ describe('the process', () => {
       more: { profiles: [{ ...profile, hottest, functions: [], stacks: [] }] },
     });
     expect(kinds(result)).toEqual(['saturated-cpu']);
-    expect(said(result)).toMatch(/`api` has no CPU left, mostly in `hash`.*\n.*`users\.js:12` has 90%.*See the profile of api/);
+    expect(said(result)).toMatch(/`api` has no CPU left, mostly in `hash`.*\n.*90%.*users\.js:12.*See the profile of api/);
   });
 
   test('a member whose code names its service otherwise keeps its figures', () => {

@@ -22,6 +22,7 @@ import { Reach } from './reach.ts';
 import { samplesOf } from './samples.ts';
 import { namesInSpans, withNames } from './service-names.ts';
 import type { SpanLog } from './span-log.ts';
+import { listSurveySamples } from './survey-samples.ts';
 import { verdictOf } from './verdict.ts';
 
 const MAX_QUESTIONS = 3;
@@ -79,6 +80,7 @@ export function diagnose(
   const onLinks = (calls === undefined ? [] : examineLinks(result, surveyed, calls, awaited, reach)).filter(
     (each) => !isInSpans(each, rename(each.detection.service), result, activity, inSpans),
   );
+  onLinks.push(...examineSurvey(result, activity));
   const all = [...inSpans, ...onLinks];
   const findings = mergeFindings(all);
   const causes = findings.filter(({ minor }) => minor === undefined);
@@ -94,6 +96,17 @@ export function diagnose(
   const notKnown = left.flatMap((each) => questionsOf(each, causes)).slice(0, MAX_QUESTIONS);
   const { explained, summary } = verdictOf(result, left, { findings: causes, notKnown }, isUndecided);
   return { ...result, diagnosis: { findings, notKnown, summary }, verdicts: { ...result.verdicts, explained } };
+}
+
+function examineSurvey(result: ScenarioResult, activity: Activity): Found[] {
+  const common = { result, activity, steps: [], maxOpen: new Map<string, number>() };
+  const found = listSurveySamples(result).flatMap((sample) => {
+    const reached = new Set(sample.computing?.map(({ service }) => service));
+    return examine({ ...common, sample, reached }, result).found;
+  });
+  return result.survey?.ownSystem === undefined
+    ? found
+    : found.map((each) => ({ ...each, finding: { ...each.finding, pass: 'survey' } }));
 }
 
 function examineLinks(

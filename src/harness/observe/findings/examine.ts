@@ -12,6 +12,7 @@ import { findRoutes, writeHeadline } from './headline.ts';
 import type { Found } from './merge-findings.ts';
 import { isReached } from './reach.ts';
 import type { Sample } from './samples.ts';
+import { describeCallSites } from './survey-samples.ts';
 
 /**
  * Runs the detectors on one sample. `left` has the steps that no detector accounted for.
@@ -23,9 +24,9 @@ export function examine(
 ): { found: Found[]; left: Evidence } {
   let left: Evidence = { ...given, areFailuresExplained: false };
   const found: Found[] = [];
+  const source = given.sample.links === undefined ? 'spans' : given.sample.computing === undefined ? 'links' : 'survey';
   const applies = ({ duringFaults, sources = ['spans'] }: Detector): boolean =>
-    sources.includes(given.sample.links === undefined ? 'spans' : 'links') &&
-    (duringFaults === true || !isDisturbed(given.sample));
+    sources.includes(source) && (duringFaults === true || !isDisturbed(given.sample));
   for (const detector of DETECTORS.filter(applies)) {
     const detections = detector.detect(left).filter(({ service, metIn = service }) => isReached(metIn, given.reached));
     found.push(...detections.flatMap((detection) => foundOf(detector, detection, given.sample, timed)));
@@ -54,6 +55,7 @@ function foundOf(detector: Detector, detection: Detection, sample: Sample, resul
     headline: writeHeadline(detector, detection, sample, share),
     sentence: `${sentence}${cost}${whereWords(sample, result)}${including === undefined ? '' : `, including ${including}`}.`,
     evidence: [
+      ...describeCallSites(detection, sample, result),
       ...evidence,
       ...(waiting === undefined ? [] : [`${waitingWords(waiting)}.`]),
       ...(links === undefined

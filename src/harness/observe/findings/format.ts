@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
+import { describeCode, listHottest } from '../../result/code-places.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
 import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -48,13 +49,13 @@ export function profileOf({ profiles = [] }: ScenarioResult, service: string): M
   return profiles.filter((each) => each.service === service).toSorted((a, b) => b.busyMs - a.busyMs)[0];
 }
 
-/** Whether --cpu-profile may work for a service in this language. An unknown language may be Node or Go. */
+/** Whether --cpu-profile may work for a service in this language. An unknown language may be any of them. */
 export function canProfile(language: string | undefined): boolean {
-  return language === undefined || language === 'nodejs' || language === 'go';
+  return language === undefined || ['nodejs', 'python', 'java', 'go'].includes(language);
 }
 
 /** If the hottest function has less than this share of the profile, no function is named. */
-const HOT_SHARE = 0.2;
+export const HOT_SHARE = 0.2;
 
 /** Names the function with the most CPU time. `clause` continues a finding's sentence, such as ', mostly in `hash`'. */
 export function hotFunction(
@@ -64,16 +65,15 @@ export function hotFunction(
   if (profile === undefined)
     return {
       clause: '',
-      evidence: `A CPU profile would name the function: ${canProfile(language) ? '--cpu-profile records one for Node and Go' : "record one with its runtime's own profiler"}.`,
+      evidence: `A CPU profile would name the function: ${canProfile(language) ? '--cpu-profile records one for Node, Python, the JVM and Go' : "record one with its runtime's own profiler"}.`,
     };
-  const hottest = profile.hottest.find(({ name }) => name !== '(program)');
-  if (hottest === undefined || hottest.selfShare < HOT_SHARE)
+  const [hottest] = listHottest(profile);
+  if (hottest === undefined || hottest.share < HOT_SHARE)
     return { clause: '', evidence: `No function has ${percent(HOT_SHARE)} of its CPU profile.` };
-  const { name, file, line, selfShare } = hottest;
-  const place = file === undefined ? '' : ` in ${named(`${file.split('/').at(-1)}${line === undefined ? '' : `:${line}`}`)}`;
+  const { name, share } = hottest;
   return {
-    clause: `, ${selfShare > 0.5 ? 'mostly' : 'above all'} in ${named(name)}`,
-    evidence: `${named(name)}${place} has ${percent(selfShare)} of its CPU profile.`,
+    clause: `, ${share > 0.5 ? 'mostly' : 'above all'} in ${named(name)}`,
+    evidence: `${percent(share)} of its CPU profile is in ${describeCode(hottest, named)}.`,
   };
 }
 

@@ -4,6 +4,9 @@ import type { Finding, RouteId } from '../../result/parts/findings.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
 import { routeKey } from '../calls/call.ts';
 import { type Detection, type Detector, MIN_MS, MIN_SHARE } from './detector.ts';
+import { blockedThread } from './detectors/blocked-thread.ts';
+import { computingRoute } from './detectors/computing-route.ts';
+import { gcPauses } from './detectors/gc-pauses.ts';
 import { largeResult } from './detectors/large-result.ts';
 import { lock } from './detectors/lock.ts';
 import { nPlusOne } from './detectors/n-plus-one.ts';
@@ -112,6 +115,9 @@ export function replaces(cause: Found, other: Found): boolean {
 function isSymptomOf(symptom: Found, cause: Found): boolean {
   const [queue, filler] = [symptom.detection, cause.detection];
   if (filler.isMinor === true) return false;
+  if (cause.detector === computingRoute)
+    return queue.service === filler.service && [saturatedCpu, blockedThread].includes(symptom.detector);
+  if (symptom.detector === computingRoute) return queue.service === filler.service && isWorkFor(symptom, cause);
   if (symptom.detector === saturatedCpu && cause.sample.links !== undefined) {
     const isWorkOfCaller = cause.detector === nPlusOne || cause.detector === largeResult;
     const isMuch = isWorkOfCaller || (cause.finding.share ?? 0) >= MIN_SHARE;
@@ -122,4 +128,11 @@ function isSymptomOf(symptom: Found, cause: Found): boolean {
   if (cause.detector === nPlusOne) return fills;
   // Requests that wait for a lock occupy workers, whether or not a span shows the wait.
   return cause.detector === lock && (fills || symptom.detector === tooFewWorkers);
+}
+
+/** Whether a route computes because it collects garbage, sends many statements or reads many rows. */
+function isWorkFor({ detection, finding }: Found, cause: Found): boolean {
+  if (detection.isInOwnCode === true) return false;
+  const isSameRoute = cause.finding.routes?.some(({ name }) => name === finding.routes?.[0]?.name) ?? true;
+  return cause.detector === gcPauses || (isSameRoute && (cause.detector === nPlusOne || cause.detector === largeResult));
 }

@@ -97,7 +97,7 @@ test('the workers that wait for a lock are a symptom of the lock', () => {
   expect(said(result)).toContain('As a result, `api` has too few workers');
 });
 
-test.each(['nodejs', 'python'])('one stall of a process in %s is no slow connection', (language) => {
+test.each(['nodejs', 'ruby'])('one stall of a process in %s is no slow connection', (language) => {
   const result = diagnosed(
     (request) => (request.number < 16 ? request.own(1) : request.waitInFront(9_600 - request.nowMs).span('tcp.connect', 5_000)),
     { language, rate: 2 },

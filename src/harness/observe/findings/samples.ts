@@ -8,6 +8,7 @@ import { assemble, type AssembledTrace } from '../traces/assembly.ts';
 import { type PathStep, responseSteps } from '../traces/critical-path.ts';
 import type { ReceivedSpan } from '../traces/received-span.ts';
 import { processOf } from './span-log.ts';
+import type { RouteComputing } from '../../result/parts/survey.ts';
 
 /** A stretch of a request's critical path. */
 export interface Step extends Interval, Omit<PathStep, 'fromUs' | 'toUs'> {
@@ -42,6 +43,8 @@ export interface Sample {
   readonly meanMs: number;
   /** Slow requests that were left out, because they were sent before the system was warm. */
   readonly cold: readonly Request[];
+  /** Present if the sample is a route's record in the survey. It then has no steps, and `links` has one typical request. */
+  readonly computing?: readonly RouteComputing[];
   /** Present if the steps come from the calls that links have read, and not from the system's spans. */
   readonly links?: {
     /** Present if the requests were alone. Otherwise `requests` is empty, because nobody knows which request made which call. */

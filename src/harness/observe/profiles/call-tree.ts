@@ -1,7 +1,9 @@
 // Adds up sampled stacks, and makes the hottest functions and the tree of a flame graph from them.
 
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberProfile, ProfiledFunction } from '../../result/parts/members.ts';
+import type { WeightedStack } from './samples.ts';
 
 interface Call {
   readonly function: Counted;
@@ -26,6 +28,16 @@ export class CallTree {
   readonly #functions = new Map<string, Counted>();
   readonly #roots = new Map<Counted, Call>();
   #busyMs = 0;
+
+  static of(samples: readonly WeightedStack[]): CallTree {
+    const tree = new CallTree();
+    for (const [stack, own] of Map.groupBy(samples, (sample) => sample.stack))
+      tree.add(
+        stack,
+        sum(own, ({ ms }) => ms),
+      );
+    return tree;
+  }
 
   get isEmpty(): boolean {
     return this.#busyMs === 0;
@@ -54,7 +66,7 @@ export class CallTree {
       .filter(({ selfMs }) => selfMs > 0)
       .sort((a, b) => b.selfMs - a.selfMs)
       .slice(0, MAX_HOTTEST)
-      .map(({ named, selfMs, totalMs }) => ({ ...shown(named), selfShare: share(selfMs), totalShare: share(totalMs) }));
+      .map(({ named, selfMs, totalMs }) => ({ ...showFunction(named), selfShare: share(selfMs), totalShare: share(totalMs) }));
     let smallestMs = this.#busyMs * SMALLEST_SHARE;
     let tree = this.#tree(smallestMs);
     while (tree.stacks.length > MAX_CALLS) tree = this.#tree((smallestMs *= 1.5));
@@ -71,7 +83,7 @@ export class CallTree {
       }
     };
     add(this.#roots, -1);
-    return { functions: [...places.keys()].map(({ named }) => shown(named)), stacks };
+    return { functions: [...places.keys()].map(({ named }) => showFunction(named)), stacks };
   }
 
   #countedOf(named: ProfiledFunction): Counted {
@@ -86,10 +98,11 @@ export class CallTree {
  * Hides secrets in a function's name and file, and truncates them. V8 names a regular expression by its source, which may be long
  * and contain anything.
  */
-function shown({ name, file, line }: ProfiledFunction): ProfiledFunction {
+export function showFunction({ name, file, line, library }: ProfiledFunction): ProfiledFunction {
   return {
     name: hideSecrets(name).slice(0, LONGEST_NAME),
     ...(file !== undefined && { file: hideSecrets(file).slice(-LONGEST_NAME) }),
     ...(line !== undefined && { line }),
+    ...(library !== undefined && { library: hideSecrets(library).slice(0, LONGEST_NAME) }),
   };
 }

@@ -2,13 +2,13 @@
 // profile is lost if the member crashes. So the profile is taken in several short pieces.
 
 import { writeFile } from 'node:fs/promises';
+import { posix } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type * as Pprof from 'pprof-format';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { onDemand } from '../../../runtime/on-demand.ts';
-import type { ProfiledFunction } from '../../result/parts/members.ts';
-import { CallTree } from './call-tree.ts';
+import type { StackFrame, WeightedStack } from './samples.ts';
 import type { Taken } from './taken.ts';
 
 export interface GoProfileOptions {
@@ -17,6 +17,8 @@ export interface GoProfileOptions {
   /** Path of the profile files, without their extension. */
   readonly stem: string;
   readonly clock: Clock;
+  /** Returns the path of a source file in the user's repository. */
+  readonly findFile: (path: string) => string | undefined;
   /** Returns the planned remaining time of the load, in milliseconds. */
   readonly leftMs: () => number;
   /** Once this signal is aborted, no further piece of the profile is requested. */
@@ -32,8 +34,8 @@ const ASK_AGAIN_MS = 1_000;
 const LARGEST_BYTES = 64 << 20;
 
 /** Profiles a Go member until the load ends. Never rejects. */
-export async function profileGo({ origins, stem, clock, leftMs, ended, signal }: GoProfileOptions): Promise<Taken> {
-  const [tree, files] = [new CallTree(), [] as string[]];
+export async function profileGo({ origins, stem, clock, leftMs, findFile, ended, signal }: GoProfileOptions): Promise<Taken> {
+  const [pieces, files] = [[] as WeightedStack[][], [] as string[]];
   const problems = new Map<string, string>();
   let [durationMs, candidates] = [0, origins];
   while (!ended.aborted && (files.length === 0 || leftMs() > 500)) {
@@ -43,7 +45,7 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
     if (origin === undefined) break;
     try {
       const bytes = await fetchPiece(origin, seconds, clock, signal);
-      addPprof(bytes, tree);
+      pieces.push(readPprof(bytes, findFile));
       [durationMs, candidates] = [durationMs + seconds * 1_000, [origin]];
       const path = `${stem}.${files.length + 1}.pprof`;
       await writeFile(path, bytes);
@@ -64,7 +66,7 @@ export async function profileGo({ origins, stem, clock, leftMs, ended, signal }:
       ? `the member does not serve /debug/pprof/profile (${why})`
       : `a request for a part of the profile failed (${why})`;
   const isWhole = durationMs > 0 && !problems.has(candidates[0] ?? '');
-  return { runtime: 'go', tree, files, durationMs, ...(!isWhole && { problem }) };
+  return { runtime: 'go', samples: pieces.flat(), files, durationMs, ...(!isWhole && { problem }) };
 }
 
 async function fetchPiece(origin: string, seconds: number, clock: Clock, signal: AbortSignal): Promise<Buffer> {
@@ -98,19 +100,20 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
  * @param bytes a CPU profile in pprof's format, compressed
  * @throws Error if the bytes are not such a profile
  */
-export function addPprof(bytes: Buffer, tree: CallTree): void {
+export function readPprof(bytes: Buffer, findFile: GoProfileOptions['findFile']): WeightedStack[] {
   if (bytes[0] !== 0x1f) throw new Error('the response is not a pprof profile');
   const profile = onDemand<typeof Pprof>('pprof-format')().Profile.decode(gunzipSync(bytes, { maxOutputLength: LARGEST_BYTES }));
   const text = (place: number | bigint) => profile.stringTable.strings[Number(place)] ?? '';
   const column = profile.sampleType.findIndex(({ unit }) => text(unit) === 'nanoseconds');
   if (column === -1) throw new Error('the profile has no CPU times');
   const functions = new Map(
-    profile.function.map(({ id, name, filename, startLine }): [number, ProfiledFunction] => [
+    profile.function.map(({ id, name, filename, startLine }): [number, StackFrame] => [
       Number(id),
       {
         name: text(name),
         ...(text(filename) !== '' && { file: text(filename) }),
         ...(startLine > 0 && { line: Number(startLine) }),
+        ...locate(text(name), text(filename), findFile),
       },
     ]),
   );
@@ -118,9 +121,26 @@ export function addPprof(bytes: Buffer, tree: CallTree): void {
   const locations = new Map(
     profile.location.map(({ id, line }) => [
       Number(id),
-      line.flatMap(({ functionId }) => functions.get(Number(functionId)) ?? []),
+      line.flatMap((each) => {
+        const frame = functions.get(Number(each.functionId));
+        return frame === undefined ? [] : { ...frame, runningLine: Number(each.line) || undefined };
+      }),
     ]),
   );
-  for (const { locationId, value } of profile.sample)
-    tree.add(locationId.flatMap((id) => locations.get(Number(id)) ?? []).reverse(), Number(value[column] ?? 0) / 1e6);
+  return profile.sample.map(({ locationId, value }) => ({
+    stack: locationId.flatMap((id) => locations.get(Number(id)) ?? []).reverse(),
+    ms: Number(value[column] ?? 0) / 1e6,
+  }));
+}
+
+/** The standard library lies in GOROOT/src, and the paths of its packages have no dot. Other modules have a version. */
+function locate(name: string, path: string, findFile: GoProfileOptions['findFile']): Partial<StackFrame> {
+  const library = /^(?:[^([]*\/)?[^.]*/.exec(name)?.[0] ?? name;
+  const isStandard = !library.includes('.') && (/\/go[^/]*\/src\//.test(path) || path.startsWith(`${library}/`));
+  const isOther = library !== 'main' && (isStandard || /@v\d|\/vendor\//.test(path));
+  const file = isOther
+    ? undefined
+    : findFile(library === 'main' ? posix.resolve('/', path) : path.split('/').slice(-2).join('/'));
+  if (file !== undefined) return { file, isInRepository: true };
+  return library === 'main' ? {} : { library };
 }

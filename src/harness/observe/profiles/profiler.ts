@@ -1,17 +1,24 @@
-// Takes the CPU profiles of a run's members.
+// Takes the CPU profiles of a run's members during its load.
 
-import { chmodSync, mkdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
-import { discardFolder } from '../../../runtime/clean-up.ts';
+import { type Interval, lengthOf } from '../../../runtime/intervals.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberProfile } from '../../result/parts/members.ts';
+import { CallTree } from './call-tree.ts';
 import { profileGo } from './go-profile.ts';
-import { NodeProfile } from './node-profile.ts';
-import type { Period, Taken } from './taken.ts';
+import type { MemberRecording } from './member-agents.ts';
+import { listOwnFunctions } from './own-functions.ts';
+import { describeMissing, type SystemProfiler } from './system-profiler.ts';
+import type { Taken } from './taken.ts';
 
 export interface ProfilerOptions {
+  /** Its agents must be sampling already. */
+  readonly agents: SystemProfiler;
   /** Folder of run.json. */
   readonly resultFolder: string;
   /** Folder to which the raw profile files are written. */
@@ -22,70 +29,80 @@ export interface ProfilerOptions {
   readonly onNote: (note: string) => void;
 }
 
+const NOTHING =
+  'nothing was profiled: --cpu-profile requires Node, Python or JVM services that the run starts, or Go programs that serve pprof';
+
 export class Profiler {
   readonly #options: ProfilerOptions;
-  readonly #temporary = makeTemporaryFolder('profiles');
-  readonly #nodes = new Map<string, NodeProfile>();
   readonly #gos = new Map<string, Promise<Taken>>();
   readonly #ended = new AbortController();
   readonly #closed = new AbortController();
 
   constructor(options: ProfilerOptions) {
     this.#options = options;
-    // A member that runs as another user must be able to reach its subfolder.
-    chmodSync(this.#temporary, 0o711);
     mkdirSync(options.folder, { recursive: true });
-  }
-
-  /** Returns the text to add to a member's NODE_OPTIONS. Programs other than Node ignore it. */
-  nodeOptions(member: string): string {
-    const profile = this.#nodes.get(member) ?? new NodeProfile(join(this.#temporary, String(this.#nodes.size)));
-    this.#nodes.set(member, profile);
-    return profile.nodeOptions;
   }
 
   /** Profiles a Go member from now on. Does nothing if the member is already being profiled. */
   beginGo(member: string, origins: readonly string[], leftMs: () => number): void {
     if (this.#gos.has(member)) return;
-    const { clock, signal } = this.#options;
+    const { clock, signal, agents, serviceOf } = this.#options;
     const signals = { ended: this.#ended.signal, signal: AbortSignal.any([signal, this.#closed.signal]) };
-    this.#gos.set(member, profileGo({ origins, stem: this.#stemOf(member), clock, leftMs, ...signals }));
+    const findFile = (path: string): string | undefined => agents.repository.find({ path, service: serviceOf(member) });
+    this.#gos.set(member, profileGo({ origins, stem: this.#stemOf(member), clock, leftMs, findFile, ...signals }));
   }
 
-  /** Ends all profiles. The members must still run. Never rejects. */
-  async finish(period: Period): Promise<MemberProfile[]> {
-    const { clock, resultFolder, serviceOf, onNote } = this.#options;
+  /** Ends all profiles. The members must still run. Never rejects. @param period in wall times */
+  async finish(period: Interval): Promise<MemberProfile[]> {
+    const { agents, resultFolder, serviceOf, onNote } = this.#options;
     this.#ended.abort();
-    const ofNodes = [...this.#nodes].map(
-      ([member, node]) => [member, node.stop(clock).then(() => node.taken(period, this.#stemOf(member)))] as const,
+    const recordings = (await agents.stop(this.#closed.signal)).filter(
+      ({ member, processes }) => processes.length > 0 || !this.#gos.has(member),
     );
+    for (const note of describeMissing(recordings)) onNote(note);
+    const ofAgents = recordings.map((recording) => [recording.member, this.#keep(recording, period)] as const);
     const all = await Promise.all(
-      [...ofNodes, ...this.#gos].map(async ([member, taking]) => ({
+      [...ofAgents, ...this.#gos].map(async ([member, taking]) => ({
         member,
         taken: await taking.catch((error: unknown) =>
           onNote(`the profile of ${member} could not be kept: ${errorMessage(error)}`),
         ),
       })),
     );
-    if (all.every(({ taken }) => taken === undefined))
-      onNote('nothing was profiled: --cpu-profile requires Node processes that the run starts, or Go programs that serve pprof');
+    if (all.every(({ taken }) => taken === undefined) && recordings.every(({ problem }) => problem === undefined))
+      onNote(NOTHING);
     return all.flatMap(({ member, taken }) => {
       if (taken === undefined) return [];
-      const { runtime, tree, files, durationMs, problem } = taken;
+      const { runtime, samples, files, durationMs, problem } = taken;
+      const tree = CallTree.of(samples);
       if (problem !== undefined)
         onNote(`${tree.isEmpty ? `there is no profile of ${member}` : `the profile of ${member} is incomplete`}: ${problem}`);
       if (tree.isEmpty) return [];
       const paths = files.map((file) => relative(resultFolder, file));
-      return [
-        { member, service: serviceOf(member), runtime, files: paths, durationMs: Math.round(durationMs), ...tree.summary() },
-      ];
+      const figures = { durationMs: Math.round(durationMs), ...tree.summary(), ownFunctions: listOwnFunctions(samples) };
+      return [{ member, service: serviceOf(member), runtime, files: paths, ...figures }];
     });
   }
 
-  async close(): Promise<void> {
+  close(): void {
     this.#ended.abort();
     this.#closed.abort();
-    await discardFolder(this.#temporary);
+  }
+
+  /** Saves the files of the processes that were busy in the period. Returns undefined if no agent has written a profile. */
+  async #keep({ member, processes }: MemberRecording, period: Interval): Promise<Taken | undefined> {
+    const inPeriod = processes
+      .map((each) => ({ ...each, samples: each.samples.filter(({ atMs }) => atMs >= period.fromMs && atMs <= period.toMs) }))
+      .sort((a, b) => sum(b.samples, ({ ms }) => ms) - sum(a.samples, ({ ms }) => ms));
+    const files: string[] = [];
+    for (const { original, samples } of inPeriod) {
+      if (original === undefined || samples.length === 0) continue;
+      const path = `${this.#stemOf(member)}${files.length === 0 ? '' : `.${files.length + 1}`}.${original.extension}`;
+      await writeFile(path, hideSecrets(JSON.stringify(original.content)));
+      files.push(path);
+    }
+    const samples = inPeriod.flatMap((each) => each.samples);
+    return inPeriod[0] && { runtime: inPeriod[0].runtime, samples, files, durationMs: lengthOf(period) };
   }
 
   #stemOf(member: string): string {

@@ -1,9 +1,14 @@
+import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { Project } from '../../benchmarks/micro/testing/project.ts';
 import { CallTree } from './call-tree.ts';
-import { addPprof } from './go-profile.ts';
+import { readPprof } from './go-profile.ts';
 import { isGoProgram } from './go-program.ts';
-import { addSamples } from './node-profile.ts';
+import { nameCallbacks } from './callbacks.ts';
+import { listOwnFunctions } from './own-functions.ts';
+import { Repository } from './repository.ts';
+import { node as nodeRuntime } from './runtimes/node/node.ts';
 
 test("Node's samples count within the period, without idle ones, and a recursive function once", () => {
   const node = (id: number, functionName: string, url: string, children: number[] = []) => ({
@@ -26,19 +31,29 @@ test("Node's samples count within the period, without idle ones, and a recursive
     timeDeltas: samples.map(() => 10_000),
     startTime: 0,
     endTime: 90_000,
-    endedWallMs: 1_090,
-    folder: '/shop',
   };
-  const tree = new CallTree();
-  addSamples(profile, { fromWallMs: 1_025, toWallMs: 1_085 }, tree);
-  const [fib, collector] = [{ name: 'fib', file: 'src/a b.js', line: 5 }, { name: '(garbage collector)' }];
+  using project = new Project();
+  const written = {
+    profile,
+    offsetMs: 1_000,
+    folder: '/shop',
+    agent: '/preload.cjs',
+    scripts: [],
+    calls: { frames: [], stacks: [], waits: [] },
+  };
+  const read = nodeRuntime.read(written, { repository: new Repository(project.folder), service: 'api', readFile: String });
+  const tree = CallTree.of(read.samples.filter(({ atMs }) => atMs > 1_020 && atMs < 1_080));
+  const [fib, collector] = [
+    { name: 'fib', file: 'src/a b.js', line: 5 },
+    { name: '(garbage collector)', library: 'node' },
+  ];
   expect(tree.summary()).toEqual({
     busyMs: 40,
     hottest: [
       { ...fib, selfShare: 0.75, totalShare: 0.75 },
       { ...collector, selfShare: 0.25, totalShare: 0.25 },
     ],
-    functions: [{ name: '(anonymous)', file: 'node_modules/express/router.js', line: 5 }, fib, collector],
+    functions: [{ name: '(anonymous)', file: 'node_modules/express/router.js', line: 5, library: 'express' }, fib, collector],
     stacks: [
       [-1, 0, 30],
       [0, 1, 30],
@@ -62,6 +77,62 @@ test('a wide and deep tree is cut, and keeps its largest branch', () => {
 
 test('what is not from Go is recognised', () => {
   expect([process.execPath, import.meta.filename, '/no/such/file'].map(isGoProgram)).toEqual([false, false, false]);
-  expect(() => addPprof(Buffer.from('<html>'), new CallTree())).toThrow('the response is not a pprof profile');
-  expect(() => addPprof(gzipSync(''), new CallTree())).toThrow('no CPU times');
+  expect(() => readPprof(Buffer.from('<html>'), String)).toThrow('the response is not a pprof profile');
+  expect(() => readPprof(gzipSync(''), String)).toThrow('no CPU times');
+});
+
+test('a sample counts for the innermost function of the application, but not for the one that started the server', () => {
+  const [main, view] = [
+    { name: '<module>', file: 'app.py' },
+    { name: 'view', file: 'app.py', line: 3 },
+  ];
+  const [flask, json, re] = [
+    { name: 'run', library: 'flask' },
+    { name: 'dumps', library: 'json' },
+    { name: 'sub', library: 're' },
+  ];
+  const samples = [
+    { ms: 50, stack: [main, flask, { ...view, runningLine: 7 }, json, re] },
+    { ms: 20, stack: [main, flask, { ...view, runningLine: 4 }] },
+    { ms: 10, stack: [main, flask] },
+  ];
+  expect(listOwnFunctions(samples, 100)).toEqual([
+    { name: 'view', file: 'app.py', line: 7, library: 'json', share: 0.7 },
+    { name: 'flask', share: 0.1 },
+  ]);
+});
+
+test("a container's file is found by its size and the end of its path, and never guessed", () => {
+  using project = new Project({
+    'api/src/app.js': '1',
+    'worker/src/app.js': '22',
+    'mail/src/app.js': '22',
+    'node_modules/a/app.js': '333',
+  });
+  const find = (path: string, bytes: number, service = 'web') => new Repository(project.folder).find({ path, bytes, service });
+  expect([find('/srv/src/app.js', 1), find('/srv/src/app.js', 2, 'mail'), find('/worker/src/app.js', 2, 'mail')]).toEqual([
+    'api/src/app.js',
+    'mail/src/app.js',
+    'worker/src/app.js',
+  ]);
+  expect([find('/srv/src/app.js', 2), find('/srv/app.js', 3), find('flask/app.js', 1)]).toEqual([
+    undefined,
+    undefined,
+    undefined,
+  ]);
+});
+
+test('a callback belongs to its caller only if it is written inside it', () => {
+  using project = new Project({ 'a.js': 'function merge(handler) {\n  rows.map(() => 1);\n}\nroute(\n  () => 2);' });
+  const frame = (name: string, line: number) => ({ name, line, file: 'a.js', isInRepository: true });
+  const samples = [2, 5].map((line) => ({ ms: 1, stack: [frame('merge', 1), frame('(anonymous)', line)] }));
+  expect(listOwnFunctions(nameCallbacks(samples, new Repository(project.folder)))).toMatchObject([
+    { name: 'merge', line: 2 },
+    { name: '(anonymous)', line: 5 },
+  ]);
+});
+
+test("the JVM's agent was built from its source; tools/build-jvm-agent builds it", () => {
+  const read = (name: string) => readFileSync(new URL(`runtimes/jvm/${name}`, import.meta.url));
+  expect(read('agent.jar').includes(read('WindtunnelAgent.java'))).toBe(true);
 });

@@ -1,15 +1,10 @@
-// Types that the profilers of all runtimes share.
+// The profile of one member during a load, from its agents or from pprof.
 
 import type { MemberProfile } from '../../result/parts/members.ts';
-import type { CallTree } from './call-tree.ts';
-
-export interface Period {
-  readonly fromWallMs: number;
-  readonly toWallMs: number;
-}
+import type { WeightedStack } from './samples.ts';
 
 export interface Taken extends Pick<MemberProfile, 'runtime' | 'durationMs'> {
-  readonly tree: CallTree;
+  readonly samples: readonly WeightedStack[];
   /** Paths of the whole profiles. */
   readonly files: readonly string[];
   /** Why the profile is incomplete. */

@@ -4,11 +4,14 @@
 import { sum } from '../../../runtime/sum.ts';
 import type { ContainerProcess, SeenMember } from '../../systems/members/seen-member.ts';
 import type { Family } from '../../systems/members/process-family.ts';
-import { isInContainer, numbersIn, statOf, threadTimesOf } from './proc-files.ts';
+import { isInContainer, numbersIn, readThreadName, statOf, threadTimesOf } from './proc-files.ts';
 import { ProcessOwners } from './process-owners.ts';
 
 /** Seconds so far, by thread. The negative id of a process stands for its children that have ended. */
 type ThreadSeconds = ReadonlyMap<number, number>;
+
+/** The threads of profilers, and those of the JVM's compilers, which are busy with a young process whatever it serves. */
+const NOT_FOR_REQUESTS = /^(windtunnel$|v8:ProfEvntProc|JFR |C[12] CompilerThre)/;
 
 export class CpuMeter {
   readonly #members: readonly SeenMember[];
@@ -62,7 +65,9 @@ function readThreads(pids: readonly number[]): ThreadSeconds {
   const threads = new Map<number, number>();
   for (const pid of pids) {
     threads.set(-pid, statOf(pid)?.childSeconds ?? 0);
-    for (const thread of numbersIn(`/proc/${pid}/task`) ?? []) threads.set(thread, threadTimesOf(pid, thread)?.seconds ?? 0);
+    for (const thread of numbersIn(`/proc/${pid}/task`) ?? [])
+      if (thread === pid || !NOT_FOR_REQUESTS.test(readThreadName(pid, thread)))
+        threads.set(thread, threadTimesOf(pid, thread)?.seconds ?? 0);
   }
   return threads;
 }

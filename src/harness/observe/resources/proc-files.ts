@@ -107,6 +107,11 @@ export function threadTimesOf(pid: number, thread: number): ThreadTimes | undefi
   return waited === undefined ? undefined : { seconds: Number(ran) / 1e9, waitSeconds: Number(waited) / 1e9 };
 }
 
+/** Linux keeps the first 15 characters of a thread's name. */
+export function readThreadName(pid: number, thread: number): string {
+  return read(`/proc/${pid}/task/${thread}/comm`)?.trim() ?? '';
+}
+
 /** Returns the busy CPU time of the whole machine, including steal time (time that the hypervisor gave to other guests). */
 export function machineTimes(): { readonly cores: number; readonly busySeconds: number } | undefined {
   const lines = read('/proc/stat')?.match(/^cpu.*/gm);

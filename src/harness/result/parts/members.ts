@@ -80,17 +80,32 @@ export const logPattern = z.strictObject({
 });
 export type LogPattern = z.infer<typeof logPattern>;
 
-const profiledFunction = z.strictObject({
+export const profiledFunction = z.strictObject({
   name: z.string().describe("'(garbage collector)' and '(program)' stand for V8 itself"),
   file: z.string().optional(),
   line: z.int().min(1).optional(),
+  library: z.string().optional().describe("The package or runtime of a function that is not the application's"),
 });
 export type ProfiledFunction = z.infer<typeof profiledFunction>;
+
+export const codePlace = z.strictObject({
+  name: z.string().describe('The function of the application. Without `file`, a library that no such function has called'),
+  file: z.string().optional(),
+  line: z.int().min(1).optional().describe("The line with the most time. Node's samples have only a function's first line"),
+  inRepository: z.literal(true).optional().describe("Present if `file` is a path from the root of the user's repository"),
+  library: z.string().optional().describe('The library in which the function spends most of that time'),
+});
+export type CodePlace = z.infer<typeof codePlace>;
+
+export const ownFunction = codePlace.extend({
+  share: share.describe('Share of the CPU time in the function and the libraries that it calls'),
+});
+export type OwnFunction = z.infer<typeof ownFunction>;
 
 export const memberProfile = z.strictObject({
   member: z.string(),
   service: z.string(),
-  runtime: z.enum(['node', 'go']),
+  runtime: z.enum(['node', 'go', 'python', 'jvm']),
   files: z.array(z.string()).describe('The whole profiles, for other tools, relative to the folder of run.json'),
   durationMs: z.number().min(0).describe('Time that was profiled: the load, without its warm-up'),
   busyMs: z.number().min(0).describe('Time of the samples that were not idle. Shares are of this'),
@@ -102,6 +117,10 @@ export const memberProfile = z.strictObject({
       }),
     )
     .describe('By `selfShare`, largest first'),
+  ownFunctions: z
+    .array(ownFunction)
+    .optional()
+    .describe('The hottest functions if each sample counts for the innermost function of the application'),
   functions: z.array(profiledFunction),
   stacks: z
     .array(z.tuple([z.int().min(-1), count, z.number().min(0)]))

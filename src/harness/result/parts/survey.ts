@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { count, ms } from '../fields.ts';
 import { perRequest } from './calls.ts';
+import { codePlace, ownFunction } from './members.ts';
 
 const routeLink = z.strictObject({
   from: z.string(),
@@ -11,6 +12,23 @@ const routeLink = z.strictObject({
   bytes: perRequest.describe('Bytes of both directions'),
   unread: z.literal(true).optional().describe('Present if the link could not be read, as behind TLS'),
 });
+
+const routeComputing = z.strictObject({
+  service: z.string(),
+  cpuMs: ms.describe('Median CPU time for a request, without what the service also uses between requests'),
+  minCpuMs: ms.describe('The same for the cheapest request'),
+  functions: z.array(ownFunction).optional().describe('The hottest first. Absent if the service was not profiled'),
+});
+export type RouteComputing = z.infer<typeof routeComputing>;
+
+const callSite = z.strictObject({
+  from: z.string(),
+  to: z.string(),
+  name: z.string().describe('The statement or call, as in `calls.routes`'),
+  place: codePlace.describe('The line of the application that issues it'),
+  caller: codePlace.optional().describe('The line that calls that function'),
+});
+export type CallSite = z.infer<typeof callSite>;
 
 const routeFigures = z.strictObject({
   timeMs: z.strictObject({ min: ms, median: ms, max: ms }).describe('Service time, which includes the time of the links'),
@@ -24,6 +42,8 @@ const routeFigures = z.strictObject({
   calls: perRequest.describe('Requests to other services'),
   repeats: count.describe('Highest number of times that one statement or call is made in the median request'),
   links: z.array(routeLink).describe('The links that the request used. `calls.routes` has each statement'),
+  computing: z.array(routeComputing).optional().describe('The services that compute for some milliseconds or more'),
+  callSites: z.array(callSite).optional().describe('The lines that issue the calls with the most time, where profiles show them'),
 });
 export type RouteFigures = z.infer<typeof routeFigures>;
 

@@ -32,7 +32,7 @@ export interface Observer {
 }
 
 /** The settings with which members and generators start. */
-export interface ObserverSettings extends Pick<LaunchContext, 'tracing' | 'profiling'> {
+export interface ObserverSettings extends Pick<LaunchContext, 'tracing'> {
   readonly generatorTracing?: Omit<GeneratorTracing, 'seed'>;
 }
 

@@ -19,7 +19,7 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { MemberSignals } from '../../observe/otlp/member-signals.ts';
 import { factsOf } from '../../systems/registry.ts';
 import type { LaunchedRun, MeasuredRun } from '../run-state.ts';
-import type { LoadWatch, Observation, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
+import type { LoadWatch, Observation, Observer, WatchedLoad } from './observer.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 
 /** Time to wait for the members' last metrics. Longer than the export interval that the members are configured with. */
@@ -27,7 +27,6 @@ const LAST_METRICS_MS = 2_500;
 const POLL_INTERVAL_MS = 50;
 
 export class RunMembers implements Observer {
-  readonly settings: ObserverSettings;
   readonly onSignal: MemberSignals['receive'] = (signal, body, format) => this.#signals.receive(signal, body, format);
   readonly #notes = new Set<string>();
   readonly #scenario: ValidScenario;
@@ -35,10 +34,10 @@ export class RunMembers implements Observer {
   readonly #services: Map<string, string>;
   readonly #serviceOf = (member: string): string => this.#services.get(member) ?? member;
   readonly #signals: MemberSignals;
-  readonly #profiler: Profiler | undefined;
   /** The latest metrics of the members that send them. */
   readonly #pushed = new Map<string, Scrape>();
   readonly #stops: (() => void)[] = [];
+  #profiler: Profiler | undefined;
   #load: WatchedLoad | undefined;
   #resources: ResourceWatch | undefined;
   #pprofOrigins: ReadonlyMap<string, readonly string[]> = new Map();
@@ -46,7 +45,7 @@ export class RunMembers implements Observer {
   #profiles: Promise<MemberProfile[]> = Promise.resolve([]);
 
   constructor(scenario: ValidScenario, options: RunScenarioOptions) {
-    const { clock, signal } = options;
+    const { clock } = options;
     const { members } = factsOf(scenario.system);
     const [folder, onNote] = [join(options.folder, scenario.name), (note: string) => void this.#notes.add(note)];
     this.#scenario = scenario;
@@ -57,23 +56,18 @@ export class RunMembers implements Observer {
       this.#load?.metrics.pushed(this.#targetOf(member), scrape);
     };
     this.#signals = new MemberSignals({ members, folder, clock, onMetrics, onNote });
-    const profiler = options.profiles
-      ? new Profiler({
-          resultFolder: options.folder,
-          folder: join(folder, 'profiles'),
-          serviceOf: this.#serviceOf,
-          clock,
-          signal,
-          onNote,
-        })
-      : undefined;
-    this.#profiler = profiler;
-    this.settings = { profiling: profiler && ((member) => profiler.nodeOptions(member)) };
   }
 
-  watch({ system, metrics: endpoints }: LaunchedRun): LoadWatch {
+  async watch({ system, metrics: endpoints, profiler: agents, folder }: LaunchedRun): Promise<LoadWatch> {
+    const { clock, signal, profiles, folder: resultFolder } = this.#options;
     for (const { instance, job } of endpoints) if (job !== undefined && job !== 'external') this.#services.set(instance, job);
-    if (this.#profiler !== undefined) this.#pprofOrigins = pprofOrigins(system, endpoints);
+    if (profiles === true && agents !== undefined) {
+      const onNote = (note: string): void => void this.#notes.add(note);
+      const folders = { resultFolder, folder: join(folder, 'profiles') };
+      this.#profiler = new Profiler({ agents, ...folders, serviceOf: this.#serviceOf, clock, signal, onNote });
+      this.#pprofOrigins = pprofOrigins(system, endpoints);
+      await agents.start('load', signal);
+    }
     const resources = new ResourceWatch({ members: system.seen ?? [], serviceOf: this.#serviceOf, clock: this.#options.clock });
     this.#resources = resources;
     resources.start();
@@ -110,7 +104,7 @@ export class RunMembers implements Observer {
     const toWallMs = clock.wallTime();
     this.#stop();
     const fromWallMs = this.#warmWallMs ?? this.#load?.startedWallMs ?? toWallMs;
-    if (this.#profiler !== undefined) this.#profiles = this.#profiler.finish({ fromWallMs, toWallMs });
+    if (this.#profiler !== undefined) this.#profiles = this.#profiler.finish({ fromMs: fromWallMs, toMs: toWallMs });
     if (!askedFor(this.#scenario).metrics) return;
     // Wait for each process to send metrics that it recorded after the last request. A threshold on a counter needs the final
     // value.
@@ -161,7 +155,8 @@ export class RunMembers implements Observer {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop();
-    await Promise.all([this.#signals.close(), this.#profiler?.close()]);
+    this.#profiler?.close();
+    await this.#signals.close();
   }
 
   #stop(): void {

@@ -17,6 +17,7 @@ import { launch } from '../../systems/launch.ts';
 import type { Part } from '../../systems/parts.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { LaunchError } from '../../systems/running-system.ts';
+import type { LaunchContext } from '../../systems/system-kind.ts';
 import { SystemWatch } from '../../systems/watch.ts';
 import { findLinkNeed } from '../link-need.ts';
 import type { Observer, ObserverSettings } from '../observers/observer.ts';
@@ -25,6 +26,7 @@ import type { LaunchedRun } from '../run-state.ts';
 import type { HandedSystem, StartedSystem } from '../started-system.ts';
 import { checkClientSources } from './client-check.ts';
 import { withLeader } from './with-leader.ts';
+import { startWithProfiler } from './with-profiler.ts';
 
 /** @param cleanup gets the steps that stop everything */
 export async function launchRun(
@@ -79,12 +81,24 @@ async function warmUpSystem({ scenario, options, generators }: LaunchedRun): Pro
   return generators.warmUp(options.signal);
 }
 
-export async function startSystem(
+export function startSystem(
   scenario: ValidScenario,
   folder: string,
   options: RunScenarioOptions,
   cleanup: AsyncDisposableStack,
-  { tracing = options.memberTracing, profiling }: ObserverSettings = {},
+  { tracing = options.memberTracing }: ObserverSettings = {},
+): Promise<StartedSystem> {
+  return startWithProfiler(scenario, options, cleanup, (profiling) =>
+    launchSystem(scenario, folder, options, cleanup, { tracing, profiling }),
+  );
+}
+
+async function launchSystem(
+  scenario: ValidScenario,
+  folder: string,
+  options: RunScenarioOptions,
+  cleanup: AsyncDisposableStack,
+  { tracing, profiling }: Pick<LaunchContext, 'tracing' | 'profiling'>,
 ): Promise<StartedSystem> {
   const { clock, seed, environment, program } = options;
   const dataFolder = makeTemporaryFolder('data');

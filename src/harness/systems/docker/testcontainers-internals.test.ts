@@ -59,3 +59,10 @@ test('containerCreated receives the id, and is awaited before the container star
   await start(Object.assign(new GenericContainer('shop:1'), { containerCreated }), events);
   expect(events).toMatchObject([{ Image: 'shop:1' }, 'c1']);
 });
+
+test('imageName has the image, and createOpts.Env the variables', () => {
+  expect(new GenericContainer('shop:1').withEnvironment({ A: 'b' })).toMatchObject({
+    imageName: { string: 'shop:1' },
+    createOpts: { Env: ['A=b'] },
+  });
+});

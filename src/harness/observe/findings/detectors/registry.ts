@@ -3,6 +3,7 @@
 import type { Detector } from '../detector.ts';
 import { blockedThread } from './blocked-thread.ts';
 import { blockingCommand } from './blocking-command.ts';
+import { computingRoute } from './computing-route.ts';
 import { connectionPerRequest } from './connection-per-request.ts';
 import { exception } from './exception.ts';
 import { exhaustedPool } from './exhausted-pool.ts';
@@ -32,6 +33,7 @@ export const DETECTORS: readonly Detector[] = [
   nPlusOne,
   largeResult,
   gcPauses,
+  computingRoute,
   saturatedCpu,
   blockedThread,
   lock,

@@ -30,8 +30,9 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
   const limit = limitWords(member, evidence);
   if (limit !== undefined && isCalledMuch(service, evidence)) return [ofCalled(member, limit, evidence)];
   const isHeldUp = limit !== undefined || isHeavyAndStarved(member, requestMs, evidence);
-  const steps = isHeldUp ? stepsHeldUpBy(service, evidence) : computingSteps(member, requestMs, evidence);
-  if (sample.requests.length === 0 ? limit === undefined : !matters(steps, sample)) return [];
+  const isUntraced = isComputingWithoutSpans(service, requestMs, evidence);
+  const steps = isHeldUp || isUntraced ? stepsHeldUpBy(service, evidence) : computingSteps(member, requestMs, evidence);
+  if (sample.requests.length === 0 ? limit === undefined && !isUntraced : !matters(steps, sample)) return [];
   const profile = profileOf(result, service);
   const hot = hotFunction(profile, languageOf(service, sample));
   const mayBeCollecting =
@@ -39,6 +40,7 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
   const others = othersShareOf(result, sample.during);
   return [
     {
+      ...(limit === undefined && { title: 'Slow code', figure: `${time(requestMs)} of CPU` }),
       service,
       sentence: `${named(service)} ${limit === undefined ? `computes for ${time(requestMs)} in each request` : 'has no CPU left'}${hot.clause}`,
       evidence: [
@@ -116,6 +118,27 @@ function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample,
   const threadMs = (requestMs * meanOf(member, 'busiestThread', windows)) / (meanOf(member, 'cpu', windows) || 1);
   const isUntouched = steps.length === sum(sample.requests.map((request) => request.steps.length));
   return isUntouched && isStrained(member, windows) && threadMs >= HEAVY_REQUEST_MS;
+}
+
+/**
+ * Whether a service without spans uses about as much CPU time for each request as a request takes. A survey measures that for
+ * each route instead, and the work of a database is named by its statement.
+ */
+function isComputingWithoutSpans(service: string, requestMs: number, { result, sample, activity }: Evidence): boolean {
+  const isDatabase =
+    isStore(service) || result.calls?.byName.some(({ to, kind }) => to === service && kind === 'statement') === true;
+  const isSurveyed = result.survey?.routes.some(({ figures }) => figures?.cpuMs !== undefined) === true;
+  if (requestMs < HEAVY_REQUEST_MS || activity.services.includes(service) || isDatabase || isSurveyed) return false;
+  const [members, windows] = [membersOf(result, service), [sample.during]];
+  const cores = sum(members, (member) => meanOf(member, 'cpu', windows));
+  const waits = sum(members, (member) => meanOf(member, 'cpuWait', windows));
+  // With less than one request a second, the quietest second has none, and shows what the service uses by itself.
+  const readCores = (member: MemberResources): number[] => readingsOf(member, 'cpu', windows).map(({ value }) => value);
+  if (requestMs / cores > 1_200 && sum(members, (member) => quantileOf(readCores(member), 0)) > 0.3 * cores) return false;
+  const timed = result.statistics.filter(({ phase }) => phase === sample.phase);
+  const meanMs = sum(timed, ({ count, serviceTime }) => count * serviceTime.mean) / sum(timed, ({ count }) => count);
+  // More CPU time than the requests last must be background work.
+  return requestMs <= 1.5 * meanMs && (requestMs * (cores + waits)) / cores >= 0.7 * meanMs;
 }
 
 export function cpuPerRequestMs(service: string, { result, sample, activity }: Evidence): number {

@@ -1,9 +1,9 @@
 // The CPU profiles of members: their hottest functions, and a place for a flame graph.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { placeOf } from '../../text/causes/member-format.ts';
+import { placeOf } from '../../../result/code-places.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
-import type { MemberProfile } from '../../../result/parts/members.ts';
+import type { MemberProfile, OwnFunction } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { FlameData } from '../client/chart-data.ts';
@@ -21,7 +21,7 @@ export function profilePart({ profiles = [] }: ScenarioResult, link: FileLink, n
 }
 
 function oneProfile(
-  { member, hottest, functions, stacks, busyMs, durationMs, files }: MemberProfile,
+  { member, hottest, ownFunctions = [], functions, stacks, busyMs, durationMs, files }: MemberProfile,
   link: FileLink,
   id: string,
 ): Markup {
@@ -37,8 +37,26 @@ function oneProfile(
   const flames: FlameData = { name: member, busyMs, functions: functions.map((each) => [each.name, placeOf(each)]), stacks };
   const links = files.slice(0, MAX_FILES).map((file) => [' ', link(file)]);
   return markup`<section class="part" id="${id}"><h3>Profile of ${member} <span class="note">busy for ${formatDuration(busyMs)} in ${formatDuration(durationMs)}</span></h3>
-${dataTable(`Hottest functions of ${member}`, columns, rows)}
+${ownFunctionTable(member, ownFunctions)}${dataTable(`Hottest functions of ${member}`, columns, rows)}
 <figure class="flames"><figcaption><h4>Flame graph</h4><span class="note">callers above, width is time, runtime and libraries in grey; a click zooms</span></figcaption>
 <div data-flames="${JSON.stringify(flames)}" role="img" aria-label="${`Flame graph of ${member}. The table above has its hottest functions.`}"></div><p class="note pointed"></p></figure>
 ${files.length > 0 && markup`<p class="note">Whole:${links}${files.length > MAX_FILES && ` and ${files.length - MAX_FILES} more`}</p>`}</section>`;
+}
+
+export function ownFunctionTable(service: string, functions: readonly OwnFunction[]): Part {
+  const columns = [
+    { head: `code of ${service}` },
+    ...numberColumns(['CPU time']),
+    { head: 'where' },
+    { head: 'mostly in library' },
+  ];
+  const rows = functions.map((each) => ({
+    cells: [
+      markup`<code>${each.name}</code>`,
+      formatShare(each.share),
+      markup`<span class="note">${placeOf(each)}</span>`,
+      each.library ?? '',
+    ],
+  }));
+  return rows.length > 0 && dataTable(`The code of ${service} with the most CPU time`, columns, rows);
 }

@@ -1,7 +1,7 @@
 // Formats the members' resource use and log patterns, for the text and the page.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import type { LogPattern, MemberFigure, MemberResources, ProfiledFunction } from '../../../result/parts/members.ts';
+import type { LogPattern, MemberFigure, MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
@@ -49,9 +49,4 @@ export function logTimesWords({ count, firstMs, lastMs, around }: LogPattern): s
   const when = first === last ? `at ${first}` : `from ${first} to ${last}`;
   const often = `${count === 1 ? 'once' : `${formatCount(count)} times`} ${when}`;
   return around === undefined ? often : `${often}, ${around.why} around ${around.what}`;
-}
-
-/** Returns a function's location, such as 'src/prices.js:12', or ''. */
-export function placeOf({ file = '', line }: ProfiledFunction): string {
-  return line === undefined ? file : `${file}:${line}`;
 }

@@ -5,10 +5,12 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { plainTable, type Table } from '../blocks/block.ts';
 import { quote } from '../blocks/phrase.ts';
 import { RANK, type ScreenPart } from '../layout/fit-screen.ts';
-import { logTimesWords, placeOf, resourceRows } from './member-format.ts';
+import { logTimesWords, resourceRows } from './member-format.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
 import { hang, type Style } from '../layout/text.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
+import { listHottest, placeOf } from '../../../result/code-places.ts';
+import type { OwnFunction } from '../../../result/parts/members.ts';
 
 const MAX_FUNCTIONS = 3;
 const MAX_PATTERNS = 5;
@@ -46,11 +48,16 @@ export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, wi
   const names = Math.max(...profiles.map(({ member }) => member.length));
   return [
     `  ${style.strong('hottest functions')}`,
-    ...profiles.flatMap(({ member, hottest }) =>
-      hottest.slice(0, MAX_FUNCTIONS).map((each, at) => {
-        const share = formatShare(each.selfShare).padStart(6);
-        return fit(`    ${(at === 0 ? member : '').padEnd(names)} ${share}  ${each.name}  ${placeOf(each)}`.trimEnd(), width);
-      }),
+    ...profiles.flatMap((profile) =>
+      listHottest(profile)
+        .slice(0, MAX_FUNCTIONS)
+        .map((each, at) => {
+          const share = formatShare(each.share).padStart(6);
+          return fit(
+            `    ${(at === 0 ? profile.member : '').padEnd(names)} ${share}  ${each.name}  ${describePlace(each)}`.trimEnd(),
+            width,
+          );
+        }),
     ),
   ];
 }
@@ -64,13 +71,14 @@ export function memberScreenParts(
 ): ScreenPart[] {
   const hottest = profiles
     .toSorted((a, b) => b.busyMs - a.busyMs)
-    .flatMap(({ member, hottest: [first] }) =>
+    .map((profile) => ({ member: profile.member, first: listHottest(profile)[0] }))
+    .flatMap(({ member, first }) =>
       first === undefined
         ? []
         : [
             [
               fit(
-                `    · ${member} is hottest in ${first.name}, ${formatShare(first.selfShare)}  ${placeOf(first)}`.trimEnd(),
+                `    · ${member} is hottest in ${first.name}, ${formatShare(first.share)}  ${describePlace(first)}`.trimEnd(),
                 width,
               ),
             ],
@@ -90,4 +98,8 @@ export function memberScreenParts(
     { rank: RANK.figure, items: hottest, keep: 1 },
     { rank: RANK.detail, items: logged },
   ];
+}
+
+function describePlace(own: OwnFunction): string {
+  return `${placeOf(own)}${own.library === undefined ? '' : `, which calls ${own.library}`}`;
 }

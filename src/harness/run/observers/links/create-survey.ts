@@ -18,7 +18,7 @@ interface SurveyedRun extends Pick<LaunchedRun, 'scenario' | 'system' | 'address
 
 export function createSurvey(
   run: SurveyedRun,
-  given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter'> & { readonly links: RunCalls },
+  given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter' | 'profiler'> & { readonly links: RunCalls },
 ): Survey {
   const { generators, options } = run;
   const sender: SurveySender = { step: (order) => generators.stepSingle(order), cancel: () => generators.cancelSingle() };

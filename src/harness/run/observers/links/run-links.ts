@@ -97,7 +97,8 @@ export class RunLinks implements Observer {
     const { clock, onStep } = run.options;
     const links = this.#calls ?? createRunCalls(run);
     const ended = new AbortController();
-    const survey = createSurvey(run, { links, startCpuMeter: meterServices(run, links.serviceOf, ended.signal) });
+    const startCpuMeter = meterServices(run, links.serviceOf, ended.signal);
+    const survey = createSurvey(run, { links, startCpuMeter, profiler: run.profiler });
     const onProgress = (text: string): void => onStep(text, 'surveying');
     const { record, notes } = await surveyRoutes(survey, { clock, onProgress, expected: listRoutes(run, links) });
     ended.abort();

@@ -32,6 +32,7 @@ import { chooseObservedServices } from './observed-services.ts';
 import type { ValidComposeFile } from './options.ts';
 import { longRunning, outlineOf, outlineProblems, type ServiceOutline } from './outline.ts';
 import { dropFixedPorts, explainTakenPort, listFixedPorts, publish } from './publishing.ts';
+import { addProfilers } from './profiling.ts';
 import { ComposeProject } from './project.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
 import { describeBypasses, planSeal, type SealPlan } from './seal/plan.ts';
@@ -45,6 +46,7 @@ export interface ComposeFileOptions extends Pick<
   | 'logFolder'
   | 'clock'
   | 'tracing'
+  | 'profiling'
   | 'onStep'
   | 'onNote'
   | 'packetFaults'
@@ -196,6 +198,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     const outline = await withImagePorts(attempt.outline, model, project, onStep);
     const front = chosenFront(outline, system, onNote);
     const places = await arrange(model, outline, freePorts, project, attempt);
+    if (attempt.profiling !== undefined) await addProfilers(model, outline, project, attempt.profiling);
     const members = longRunning(outline).flatMap((service) => service.members);
     const onlyObserves = attempt.network === 'direct' && attempt.observesCalls === true && attempt.whyNoLinks === undefined;
     const observed = onlyObserves ? chooseObservedServices(model, outline, attempt.sealPlan.settings, front) : undefined;

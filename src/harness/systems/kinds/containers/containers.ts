@@ -15,8 +15,8 @@ export const containersKind: SystemKind<ValidContainers> = {
   async launch(system, context) {
     const load = () => import('./system.ts');
     const { launchContainerSystem } = await withPackage('testcontainers', 'containers need', load);
-    const { tracing, packetFaults, needsLinks = false, prefersLinks = false } = context;
-    const own = { system, tracing, packetFaults, needsLinks, prefersLinks };
+    const { tracing, profiling, packetFaults, needsLinks = false, prefersLinks = false } = context;
+    const own = { system, tracing, profiling, packetFaults, needsLinks, prefersLinks };
     const running = await launchContainerSystem({ ...commonOptions(system, context), ...own });
     return launchedServices(running, system);
   },

@@ -1,6 +1,6 @@
 // One member of a `containers` system. After a crash, the same container is started again, with its data.
 
-import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import { type ContainerRuntimeClient, GenericContainer, type ImageName } from 'testcontainers';
 import { known } from '../../../../runtime/assert.ts';
 import { checkContainerPort } from '../../docker/container-port.ts';
 import type { ContainerServiceDefinition } from './options.ts';
@@ -13,11 +13,14 @@ import type { MountCopies } from '../../docker/mount-copies.ts';
 import type { ProcessHandle } from '../../members/process-handle.ts';
 import type { ServiceMemberOptions } from '../../services/service-member.ts';
 import { SupervisedMember } from '../../services/supervised-member.ts';
+import type { MemberProfiling } from '../../members/member-profiling.ts';
+import { attachToContainer, parseVariables } from '../../docker/container-profiling.ts';
 
 export interface ContainerMemberOptions extends ServiceMemberOptions<Member, ContainerServiceDefinition> {
   readonly engine: ContainerRuntimeClient;
   /** Copies of the mounted files and folders. All members of the system share them. */
   readonly copies: MountCopies;
+  readonly profiling: MemberProfiling | undefined;
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly network: string;
@@ -32,9 +35,10 @@ export interface ContainerMemberOptions extends ServiceMemberOptions<Member, Con
 
 /** Protected properties of a GenericContainer. */
 interface Inside {
-  readonly createOpts: object;
+  readonly createOpts: { Env?: string[] };
+  readonly imageName: ImageName;
   /** Each entry of `Binds` has the form 'source:target:mode'. */
-  readonly hostConfig: { Binds?: string[] };
+  readonly hostConfig: { Binds?: string[]; Memory?: number };
 }
 
 export class ContainerMember extends SupervisedMember<Member, ContainerServiceDefinition> {
@@ -64,6 +68,7 @@ export class ContainerMember extends SupervisedMember<Member, ContainerServiceDe
     if (this.#container !== undefined) return ContainerHandle.join(engine, this.#container);
     const container = this.#make();
     await this.#isolateMounts((container as unknown as Inside).hostConfig);
+    await this.#addProfilers(container);
     const handle = await ContainerHandle.start(engine, container, { name, afterwards: 'stays' });
     this.#container = handle.id;
     return handle;
@@ -87,6 +92,24 @@ export class ContainerMember extends SupervisedMember<Member, ContainerServiceDe
       } else own.push(`${kind === 'path' ? copies.placeOf(source) : source}${rest}`);
     }
     hostConfig.Binds = own;
+  }
+
+  async #addProfilers(container: GenericContainer): Promise<void> {
+    const { engine, profiling } = this.#options;
+    if (profiling === undefined) return;
+    const { imageName, createOpts, hostConfig } = container as unknown as Inside;
+    const attached = await attachToContainer(profiling, engine, {
+      member: this.id,
+      image: imageName.string,
+      variables: parseVariables(createOpts.Env),
+      memoryBytes: hostConfig.Memory || undefined,
+      pull: () => engine.image.pull(imageName),
+    });
+    if (attached === undefined) return;
+    // `withEnvironment` would list a variable twice.
+    const all = { ...parseVariables(createOpts.Env), ...attached.variables };
+    createOpts.Env = Object.entries(all).map(([name, value]) => `${name}=${value}`);
+    hostConfig.Binds?.push(attached.bind);
   }
 
   #make(): GenericContainer {

@@ -28,7 +28,7 @@ import { linkKey, MAIN_PORT, type Place, ServiceSystem } from '../../services/se
 import { tracingEnvironment, type TraceReceiverAddresses } from '../../members/tracing-environment.ts';
 
 export interface ContainerSystemOptions
-  extends LocalSystemOptions, Pick<LaunchContext, 'packetFaults' | 'needsLinks' | 'prefersLinks'> {
+  extends LocalSystemOptions, Pick<LaunchContext, 'packetFaults' | 'needsLinks' | 'prefersLinks' | 'profiling'> {
   readonly system: ValidContainers;
   /** Where members send their spans. Undefined if they need not send any. */
   readonly tracing: TraceReceiverAddresses | undefined;
@@ -217,6 +217,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
       bindAddress,
       copies: this.#copies,
       member,
+      profiling: this.#options.profiling,
       service: place.definition,
       name: this.#containerOf(place),
       labels: labelsOf(name),

@@ -25,6 +25,7 @@ import { INSIDE, isInside, withoutCapabilities } from '../../namespaces/namespac
 import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from '../../members/system-user.ts';
 import { inheritedEnvironment } from '../../members/tracing-environment.ts';
+import type { MemberProfiling } from '../../members/member-profiling.ts';
 
 export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember, ServiceDefinition> {
   /** Base folder for relative paths. */
@@ -34,8 +35,8 @@ export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember
   readonly guard: Guard;
   /** The simulated disk. Undefined if the data folder lies on the real disk. */
   readonly disk?: MemberDisk | undefined;
-  /** Options to add to NODE_OPTIONS of the member's program, but not of `prepare`, `setup`, `join` or `leave`. */
-  readonly nodeOptions?: string | undefined;
+  /** Profiles the member's program, but not `prepare`, `setup`, `join` or `leave`. */
+  readonly profiling?: MemberProfiling | undefined;
   /** On a private network: the arguments that run a program in the member's namespaces. */
   readonly enter?: readonly string[] | undefined;
 }
@@ -62,7 +63,7 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
   protected async spawnOnce(): Promise<ProcessHandle> {
     const { member, service } = this.#options;
     await this.#prepare();
-    return this.#run(valueFor('command', command, service.command, member), this.#mark, this.#options.nodeOptions);
+    return this.#run(valueFor('command', command, service.command, member), this.#mark, this.#options.profiling);
   }
 
   async #prepare(): Promise<void> {
@@ -160,12 +161,12 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     return adviceFor({ end, outputTail, port: member.port, host: member.host, service });
   }
 
-  async #run(args: readonly string[], mark: string, nodeOptions?: string): Promise<ChildHandle> {
+  async #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
     const { member, service, guard, folder: from } = this.#options;
     const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
     if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
     const variables = { ...this.#environment(mark, folder) };
-    if (nodeOptions !== undefined) variables['NODE_OPTIONS'] = `${nodeOptions} ${variables['NODE_OPTIONS'] ?? ''}`;
+    Object.assign(variables, profiling?.attach(this.id, { variables }).variables);
     const program = findProgram(args[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(args[0] as string, folder));
     this.log(`$ ${this.noted(args).join(' ')}`);

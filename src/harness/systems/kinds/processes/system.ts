@@ -11,14 +11,14 @@ import { membershipOf } from './membership.ts';
 import type { PrivateNetwork } from '../../network/private-network.ts';
 import type { DataFiles, DisconnectControl, Membership } from '../../parts.ts';
 import { directEndpointsOf, ownAddress, type Place, ServiceSystem } from '../../services/service-system.ts';
+import type { MemberProfiling } from '../../members/member-profiling.ts';
 
 export interface ProcessSystemOptions extends LocalSystemOptions {
   /** Base folder for the scenario's relative paths. */
   readonly folder: string;
   /** Returns the environment variables that the harness sets for a service. */
   readonly environment: (service: string) => Readonly<Record<string, string>>;
-  /** Returns the NODE_OPTIONS that make a member take CPU profiles. See `LaunchContext`. */
-  readonly profiling?: ((member: string) => string) | undefined;
+  readonly profiling?: MemberProfiling | undefined;
   /** The private network, with a namespace for each member. The system closes it when it stops. */
   readonly privateNetwork?: PrivateNetwork | undefined;
   /** Applies the faults of the private network, and is closed with it. */
@@ -112,7 +112,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
       guard: this.guard,
       disk: this.simulatedDisks.of(name),
       environment: environment(service),
-      nodeOptions: this.#options.profiling?.(name),
+      profiling: this.#options.profiling,
       logFile: join(logFolder, `${name}.log`),
       clock: this.clock,
       onEvent: this.report,

@@ -8,6 +8,7 @@ import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../../members
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
 import { spawnWindtunnel } from '../../members/process-handle.ts';
+import type { MemberProfiling } from '../../members/member-profiling.ts';
 
 export interface ProcessClusterOptions extends NodeClusterOptions {
   /** Contains a folder for each node. */
@@ -16,8 +17,7 @@ export interface ProcessClusterOptions extends NodeClusterOptions {
   readonly firstPort?: number;
   /** Path of the bin/windtunnel.js that starts the nodes. Default: that of this installation. */
   readonly program?: string | undefined;
-  /** Returns the NODE_OPTIONS that make a node take CPU profiles. See `LaunchContext`. */
-  readonly profiling?: ((member: string) => string) | undefined;
+  readonly profiling?: MemberProfiling | undefined;
 }
 
 /**
@@ -80,7 +80,7 @@ class ProcessCluster extends NodeCluster {
   protected home(id: string): NodeHome {
     const { dataFolder, environment, program, profiling } = this.#options;
     const data = join(dataFolder, id);
-    const profiled = profiling && { NODE_OPTIONS: `${profiling(id)} ${process.env['NODE_OPTIONS'] ?? ''}` };
+    const profiled = profiling?.attach(id, { variables: process.env }).variables;
     return {
       spawn: (args) =>
         Promise.resolve(spawnWindtunnel([...args, '--data', data], this.clock, { ...environment?.(id), ...profiled }, program)),

@@ -1,0 +1,50 @@
+// Detects a route for which a service computes for long. The survey has measured that with each request alone.
+
+import { describeCode } from '../../../result/code-places.ts';
+import type { RouteComputing } from '../../../result/parts/survey.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { type Detection, type Detector, MIN_MS, MIN_SHARE } from '../detector.ts';
+import { HOT_SHARE, named, percent, time } from '../format.ts';
+
+/** This much CPU time is reported even if the request spends most of its time waiting. */
+const VERY_HEAVY_MS = 100;
+const NO_PROFILE =
+  'A CPU profile would name the function. The survey takes one of Node, Python and the JVM, on a system of its own or with --cpu-profile.';
+
+export const computingRoute: Detector = {
+  kind: 'saturated-cpu',
+  title: 'Slow code',
+  sources: ['survey'],
+  detect: ({ result, sample: { computing = [], meanMs, words } }) =>
+    computing
+      .filter(({ cpuMs, minCpuMs }) => minCpuMs >= MIN_MS && cpuMs >= Math.min(VERY_HEAVY_MS, MIN_SHARE * meanMs))
+      // The work of a database is named by its statement.
+      .filter(({ service }) => result.calls?.byName.some(({ to, kind }) => to === service && kind === 'statement') !== true)
+      .map((each) => ({ subject: words, ...describe(each, result) })),
+};
+
+function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { memberResources }: ScenarioResult): Detection {
+  const hot = functions?.find(({ share }) => share >= HOT_SHARE);
+  const clause = hot && `, ${hot.share > 0.5 ? 'mostly' : 'above all'} in ${describeCode({ ...hot, library: undefined }, named)}`;
+  const shares = functions?.map((each) => `${percent(each.share)} of that CPU time is in ${describeCode(each, named)}.`);
+  return {
+    service,
+    // Routes with the same hot function have one cause. Each other route is a subject of its own.
+    ...(hot !== undefined && { subject: `${hot.name} ${hot.file} ${hot.name === '(anonymous)' ? hot.line : ''}` }),
+    figure: `${time(cpuMs)} of CPU${hot === undefined ? '' : ` in ${named(hot.name).slice(1, -1)}`}`,
+    sentence: `${named(service)} computes for ${time(cpuMs)} in each request${clause ?? ''}`,
+    evidence: [
+      `That is the median CPU time of a request that was alone in the system. The cheapest took ${time(minCpuMs)}.`,
+      ...(shares ?? [NO_PROFILE]),
+      ...(functions !== undefined && hot === undefined
+        ? [
+            'No function stands out. The time may be spread widely, or lie in threads or programs that the profiler does not sample.',
+          ]
+        : []),
+    ],
+    steps: [],
+    totalMs: cpuMs,
+    isInOwnCode: hot?.file !== undefined && hot.share > 0.5 && hot.library === undefined,
+    link: { to: 'chart', chart: 'cpu', member: memberResources?.find((each) => each.service === service)?.member ?? service },
+  };
+}

@@ -1,0 +1,41 @@
+// Makes a sample of each surveyed route for which a service computes, and names the lines that issue a finding's call.
+
+import { describeCode } from '../../result/code-places.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { timedFigures } from './alone.ts';
+import type { Detection } from './detector.ts';
+import { MAX_LISTED, named } from './format.ts';
+import type { Sample } from './samples.ts';
+
+/** A young process is slow until its code is compiled. So the load's requests must take this share of the survey's CPU time. */
+const MIN_TIMED_SHARE = 0.5;
+
+export function listSurveySamples(result: ScenarioResult): Sample[] {
+  return (result.survey?.routes ?? []).flatMap(({ load, name, figures }): Sample[] => {
+    if (figures?.computing === undefined) return [];
+    const [meanMs, timed] = [figures.timeMs.median, timedFigures(result, { load, name })];
+    const computing = figures.computing.filter(
+      ({ cpuMs }) => (timed?.p50 ?? Infinity) >= MIN_TIMED_SHARE * Math.min(cpuMs, meanMs),
+    );
+    const during = { fromMs: 0, toMs: meanMs };
+    const request = { ...during, load, name, operation: timed?.name ?? name, outcome: 'ok' } as const;
+    const links = { route: name, minMs: 0, sent: [request], calls: [], aloneMs: () => meanMs, areRoutesKnown: true };
+    const described = { group: 'tail', words: `the time of ${named(name)}`, noun: 'request', phase: 'baseline' } as const;
+    return [{ ...described, load, during, meanMs, requests: [], cold: [], links, computing }];
+  });
+}
+
+/** Returns a sentence for each line that issues the detection's call. Another route may issue the same call elsewhere. */
+export function describeCallSites({ service, subject }: Detection, { links }: Sample, { survey }: ScenarioResult): string[] {
+  const routes = (survey?.routes ?? []).filter(({ name }) => links?.route === undefined || name === links.route);
+  return routes
+    .flatMap(({ name: route, figures }) =>
+      (figures?.callSites ?? [])
+        .filter(({ from, name }) => from === service && name === subject)
+        .map(({ place, caller }) => {
+          const from = caller === undefined ? '' : `, called from ${describeCode(caller, named)}`;
+          return `${named(route)} issues it in ${describeCode(place, named)}${from}.`;
+        }),
+    )
+    .slice(0, MAX_LISTED);
+}

@@ -1,0 +1,36 @@
+// Counts a nameless callback, such as that of `filter`, as a line of the function in which it is written. A loop would otherwise be
+// split between the two, by whatever the compiler has inlined.
+
+import type { Repository } from './repository.ts';
+import type { StackFrame } from './samples.ts';
+
+type Stack = readonly StackFrame[];
+
+const NAMELESS = /^(\(anonymous\)|<(lambda|genexpr|listcomp|dictcomp|setcomp)>)$/;
+
+/** Returns samples in whose stacks such callbacks have the name and the first line of the function around them. */
+export function nameCallbacks<Sample extends { readonly stack: Stack }>(
+  samples: readonly Sample[],
+  repository: Repository,
+): Sample[] {
+  const stacks = new Map([...new Set(samples.map(({ stack }) => stack))].map((stack) => [stack, nameIn(stack, repository)]));
+  return samples.map((sample) => ({ ...sample, stack: stacks.get(sample.stack) ?? [] }));
+}
+
+function nameIn(stack: Stack, repository: Repository): Stack {
+  let caller: StackFrame | undefined;
+  return stack.map((frame) => {
+    if (frame.library !== undefined) return frame;
+    const isPart = caller !== undefined && NAMELESS.test(frame.name) && isWrittenIn(frame, caller, repository);
+    return (caller = isPart ? { ...frame, ...caller, runningLine: frame.runningLine ?? frame.line } : frame);
+  });
+}
+
+/** Runtimes do not tell where a function ends, but its body is indented. */
+function isWrittenIn({ file, line = 0 }: StackFrame, outer: StackFrame, repository: Repository): boolean {
+  if (file !== outer.file || outer.line === undefined || line < outer.line) return false;
+  if (line === outer.runningLine) return true;
+  const [first, ...body] = repository.readLines(outer).slice(outer.line - 1, line);
+  // The parenthesis that closes a long list of parameters is not indented.
+  return first !== undefined && body.every((text) => /^\s*(\).*[{:]\s*)?$/.test(text) || text.search(/\S/) > first.search(/\S/));
+}

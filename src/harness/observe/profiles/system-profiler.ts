@@ -1,0 +1,92 @@
+// Gives the members of one system their profiling agents, and switches those on and off. An agent that is off only polls a file.
+
+import { chmodSync, mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { discardFolder } from '../../../runtime/clean-up.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import type { AttachedProfiler, MemberProfiling, ProfiledProgram } from '../../systems/members/member-profiling.ts';
+import { MemberAgents, type MemberRecording, type ProfiledWork } from './member-agents.ts';
+import { Repository } from './repository.ts';
+
+export interface SystemProfilerOptions {
+  /** A folder in the repository that has the services' sources. */
+  readonly folder: string;
+  readonly serviceOf: (member: string) => string;
+  readonly clock: Clock;
+}
+
+/** Dispose of it only after the system has stopped, because each new process loads its agent from the profiler's folder. */
+export class SystemProfiler implements MemberProfiling, AsyncDisposable {
+  readonly folder: string = makeTemporaryFolder('profiles');
+  readonly repository: Repository;
+  readonly #options: SystemProfilerOptions;
+  readonly #agents = new Map<string, MemberAgents>();
+  readonly #problems = new Map<string, string>();
+
+  constructor(options: SystemProfilerOptions) {
+    this.#options = options;
+    this.repository = new Repository(options.folder);
+    // A member that runs as another user must reach its subfolder, whose name nobody else can guess.
+    chmodSync(this.folder, 0o711);
+  }
+
+  get attachedMembers(): string[] {
+    return [...this.#agents.keys()];
+  }
+
+  attach(member: string, program: ProfiledProgram): AttachedProfiler {
+    const agents = this.#agents.get(member) ?? new MemberAgents(mkdtempSync(join(this.folder, 'member-')), this.#options.clock);
+    this.#agents.set(member, agents);
+    return agents.attach(program);
+  }
+
+  skip(member: string, reason: string): void {
+    this.#agents.delete(member);
+    this.#problems.set(member, reason);
+  }
+
+  /** Resolves when the members take samples, or when `signal` is aborted. Never rejects. */
+  async start(work: ProfiledWork, signal: AbortSignal): Promise<void> {
+    await this.#askAll((agents) => agents.start(work, signal));
+  }
+
+  /** Returns the samples since `start`. The members must still run. Never rejects. */
+  async stop(signal: AbortSignal): Promise<MemberRecording[]> {
+    const { serviceOf } = this.#options;
+    const recorded = await this.#askAll(async (agents, member) => {
+      const service = serviceOf(member);
+      return { member, service, ...(await agents.stop({ repository: this.repository, service }, signal)) };
+    });
+    const skipped = [...this.#problems].map(([member, problem]) => ({
+      member,
+      service: serviceOf(member),
+      processes: [],
+      problem,
+    }));
+    return [...recorded.filter((each) => each !== undefined), ...skipped];
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await discardFolder(this.folder);
+  }
+
+  #askAll<T>(ask: (agents: MemberAgents, member: string) => Promise<T>): Promise<(T | void)[]> {
+    return Promise.all(
+      [...this.#agents].map(([member, agents]) =>
+        ask(agents, member).catch((error: unknown) => this.skip(member, errorMessage(error))),
+      ),
+    );
+  }
+}
+
+/** Returns a note for each reason why samples are missing. */
+export function describeMissing(recordings: readonly MemberRecording[]): string[] {
+  const troubled = recordings.filter(({ problem }) => problem !== undefined);
+  return [...Map.groupBy(troubled, ({ problem }) => problem)].map(([problem, own]) => {
+    const members = own.map(({ member }) => member).join(', ');
+    const hasSome = own.some(({ processes }) => processes.length > 0);
+    return `${hasSome ? `the profile of ${members} is incomplete` : `there is no profile of ${members}`}: ${problem}`;
+  });
+}
