@@ -6,6 +6,7 @@ import { lookup } from 'node:dns';
 import { isIP, Socket, type TcpSocketConnectOpts } from 'node:net';
 import { isThisMachine } from '../../../runtime/this-machine.ts';
 import { ScenarioError } from '../../options/options.ts';
+import { keepPublishedHosts } from '../../workloads/http/published-hosts.ts';
 
 /**
  * Acts on the TCP connections of this thread, until the result is disposed.
@@ -41,7 +42,13 @@ export function followMovedPorts(movedPorts: Readonly<Record<string, string>> = 
     });
     return this;
   };
-  return { [Symbol.dispose]: () => void (Socket.prototype.connect = original) };
+  const hosts = keepPublishedHosts(movedPorts);
+  return {
+    [Symbol.dispose]() {
+      hosts[Symbol.dispose]();
+      Socket.prototype.connect = original;
+    },
+  };
 }
 
 /** @throws ScenarioError if this thread has connected to a moved port before `followMovedPorts` could act */

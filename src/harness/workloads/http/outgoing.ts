@@ -10,6 +10,7 @@ import { isMethod, type ValidHttp, withHeaders, withType } from './options.ts';
 import type { HttpRequest } from './inputs.ts';
 import { type RequestParts, type RequestText, requestTextOf } from './http1/request-text.ts';
 import { proxyHeaders } from './proxy.ts';
+import { withPublishedHost } from './published-hosts.ts';
 import type { RequestTarget } from './redirect-chain.ts';
 import { isContentHeader } from './redirect-rules.ts';
 import { bytesOf } from './request.ts';
@@ -52,7 +53,7 @@ export class Outgoing {
       method,
       path: isToProxy ? origin + path : path,
       host: origin.slice(origin.indexOf('//') + 2),
-      headers: withUserAgent(isToProxy ? { ...proxyHeaders(proxy), ...headers } : headers),
+      headers: withUserAgent(isToProxy ? { ...proxyHeaders(proxy), ...headers } : withPublishedHost(origin, headers)),
       body: body instanceof BlobContent ? Readable.from(body) : body,
     };
   }
