@@ -19,4 +19,9 @@ export interface MixWorkload {
    * operation.
    */
   readonly of: Readonly<Record<string, MixChoice>>;
+  /**
+   * 'sequential' takes the choices one after the other, so that even a short load reaches all of them. They then cannot have
+   * weights. Default 'random'.
+   */
+  readonly order?: 'random' | 'sequential';
 }

@@ -9,7 +9,7 @@ import { http } from '../http/http.ts';
 import type { AnyWorkloadKind, WorkloadKind } from '../workload-kind.ts';
 import type { MixWorkload } from './inputs.ts';
 
-const MAX_CHOICES = 100;
+export const MAX_CHOICES = 100;
 
 const kinds = new Kinds<AnyWorkloadKind>('workload', [http, grpc, userFunction]);
 
@@ -21,6 +21,7 @@ interface ValidChoice {
 export interface ValidMix {
   readonly kind: 'mix';
   readonly of: Readonly<Record<string, ValidChoice>>;
+  readonly order?: 'sequential';
 }
 
 const choice = kinds.schema(
@@ -37,6 +38,7 @@ const schema = options({
       (all) => Object.keys(all).length > 0 && Object.keys(all).length <= MAX_CHOICES,
       `must have 1 to ${MAX_CHOICES} choices`,
     ),
+  order: z.enum(['random', 'sequential'], "must be 'random' or 'sequential'").optional(),
 });
 
 function choicesOf({ of }: ValidMix) {
@@ -48,8 +50,9 @@ export const mix: WorkloadKind<MixWorkload, z.output<typeof schema>, ValidMix, N
   kind: 'mix',
   summary: 'named requests or flows, chosen at random by weight',
   schema,
-  valid: ({ of }) => ({
+  valid: ({ of, order }) => ({
     kind: 'mix',
+    ...(order === 'sequential' && { order }),
     of: Object.fromEntries(
       Object.entries(of).map(([name, { weight, ...input }]) => [
         name,
@@ -62,7 +65,12 @@ export const mix: WorkloadKind<MixWorkload, z.output<typeof schema>, ValidMix, N
   hasFunctions: (all) => choicesOf(all).some(({ kind, workload }) => kind.hasFunctions(workload)),
   isFlow: (all) => choicesOf(all).some(({ kind, workload }) => kind.isFlow?.(workload) === true),
   problems: (path, all, system) =>
-    choicesOf(all).flatMap(({ name, kind, workload }) => kind.problems?.(`${path}.of.${name}`, workload, system) ?? []),
+    choicesOf(all).flatMap(({ name, weight, kind, workload }) => [
+      ...(all.order === 'sequential' && weight !== 1
+        ? [`${path}.of.${name}.weight cannot be used with order: 'sequential'`]
+        : []),
+      ...(kind.problems?.(`${path}.of.${name}`, workload, system) ?? []),
+    ]),
   async checkFiles(load, all) {
     for (const { kind, workload } of choicesOf(all)) await kind.checkFiles?.(load, workload);
   },
@@ -93,10 +101,11 @@ export const mix: WorkloadKind<MixWorkload, z.output<typeof schema>, ValidMix, N
     let taken = 0;
     return {
       next(user) {
-        let left = context.random.float() * total;
+        const iteration = context.iterationInLoad(taken++);
+        let left = all.order === 'sequential' ? iteration % total : context.random.float() * total;
         const { name, isRead } =
           choices.find(({ weight }) => (left -= weight) < 0) ?? known(choices.at(-1), 'a mix has a choice');
-        return { operation: name, isRead, iteration: context.iterationInLoad(taken++), user: context.numberInLoad(user) };
+        return { operation: name, isRead, iteration, user: context.numberInLoad(user) };
       },
     };
   },
