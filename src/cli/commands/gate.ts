@@ -228,7 +228,7 @@ async function readGateInputs(invocation: GateInvocation): Promise<Inputs> {
   refuseRunningSystem(inputs, 'gate starts the system of each commit');
   const stray = hasScenario(inputs)
     ? undefined
-    : firstGiven(invocation, ['counts-only', 'window', 'restart', 'rate', 'vus', 'duration', 'warmup']);
+    : firstGiven(invocation, ['counts-only', 'window', 'restart', 'rate', 'vus', 'duration', 'warmup', 'timeout']);
   if (stray !== undefined) throw new UsageError(`--${stray} requires a scenario or a compose file`);
   const timing = firstGiven(invocation, ['cpu-profile', 'window']);
   if (flag(invocation, 'counts-only') && timing !== undefined)

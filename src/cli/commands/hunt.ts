@@ -90,8 +90,8 @@ Examples:
     if (inputs.kind === 'scenarios' && inputs.names.length !== 1)
       throw new UsageError('hunt takes one scenario: a compose file, the path of a module, or a name from windtunnel run --list');
     refuseRunningSystem(inputs, 'hunt starts and breaks a fresh system for each try');
-    const { ratePerSecond: rate, vus, warmupMs: warmup } = findSizeOverrides(inputs);
-    const [resized] = Object.entries({ rate, vus, warmup }).find(([, value]) => value !== undefined) ?? [];
+    const { ratePerSecond: rate, vus, warmupMs: warmup, timeoutMs: timeout } = findSizeOverrides(inputs);
+    const [resized] = Object.entries({ rate, vus, warmup, timeout }).find(([, value]) => value !== undefined) ?? [];
     if (resized !== undefined)
       throw new UsageError(
         `a hunt varies and shrinks the load as its file has it: change the file instead of giving --${resized}`,

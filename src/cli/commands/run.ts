@@ -4,6 +4,7 @@ import { packageFolder } from '../../runtime/package-files.ts';
 import { freshSeed } from '../../runtime/random.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { sum } from '../../runtime/sum.ts';
+import type { ScenarioResult } from '../../harness/result/schema.ts';
 import { checkFiles, listScenarios } from '../../harness/scenario/discover.ts';
 import { PASSES } from '../../harness/scenario/valid-scenario.ts';
 import { withOverrides } from '../../harness/scenario/validate.ts';
@@ -19,7 +20,7 @@ import {
   text,
   wholeNumber,
 } from '../command.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag } from '../inputs/input-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides, listPossibleScripts } from '../../harness/inputs/inputs.ts';
 import { loadInputs, printCoverage, printNote } from '../../harness/inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
@@ -91,6 +92,7 @@ const OPTIONS = groupsFirst(GROUPS, {
       description: "how long every load lasts: '30s', '5m'",
       defaultText: "the scenario's",
     },
+    timeout: { ...SIZE_OPTIONS.timeout, defaultText: "the scenario's" },
     warmup: {
       placeholder: 'D',
       description: "length of the warm-up, which is measured separately; '0s' measures a cold start",
@@ -189,7 +191,12 @@ More examples:
     const isMeasured = firstGiven(invocation, ['once', 'dry-run']) === undefined;
     const usesDefaultPasses = overrides.passes === undefined && overrides.readCalls !== false;
     const keepsSystem = isMeasured && (usesDefaultPasses || (overrides.passes === 'both' && overrides.readCalls !== false));
-    await using loaded = await loadInputs(inputs, { leavesOut: isMeasured ? 'failing' : 'none', keepsSystem });
+    await using loaded = await loadInputs(inputs, {
+      leavesOut: isMeasured ? 'failing' : 'none',
+      keepsSystem,
+      maySplit: true,
+      isVerbose: flag(invocation, 'verbose'),
+    });
     const isCompose = inputs.kind === 'described' && inputs.system.kind === 'compose';
     if (isMeasured && isCompose && usesDefaultPasses && loaded.scenarios.every(({ passes }) => passes === undefined))
       printNote('There is no survey, because its requests may change data outside the project. --passes both adds it.');
@@ -224,16 +231,19 @@ More examples:
     }
     const agents = await agentsOf(invocation, loadMs);
     const { measure } = await import('../measure.ts');
+    let results: readonly ScenarioResult[] = [];
     const code = await measure(invocation, {
       agents,
       seed,
       scenarios,
       startedSystem: loaded.startedSystem,
+      fit: loaded.fit,
+      onResults: (all) => (results = all),
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,
       ...terminal,
     });
-    printCoverage(loaded, code);
+    printCoverage(loaded, code, results);
     return code;
   },
 };

@@ -18,7 +18,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
     throw new UsageError('a scenario cannot change the rate of a script: give --rate to the command that runs the scenario');
   const missing = system.kind === 'compose' ? system.files.find((path) => !existsSync(path)) : undefined;
   if (missing !== undefined) throw new UsageError(`there is no file ${missing}`);
-  const options = { isTypeScript: file.endsWith('ts'), say: printNote };
+  const options = { isTypeScript: file.endsWith('ts'), say: printNote, maySplit: true };
   const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'failing' }).catch(async (error: unknown) => {
     const canSkipTrial = error instanceof ExpectedError && error.exitCode !== EXIT.interrupted;
     if (!canSkipTrial || traffic.kind !== 'openapi' || traffic.isServed) throw error;

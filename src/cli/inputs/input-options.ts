@@ -57,6 +57,7 @@ export const SIZE_OPTIONS = grouped('Load', {
   rate: { placeholder: 'R', description: "iterations a second of every load: '200', '30/min'" },
   vus: { placeholder: 'N', description: 'virtual users of every load' },
   duration: { placeholder: 'D', description: "how long every load lasts: '30s', '5m'" },
+  timeout: { placeholder: 'D', description: 'how long a request may take, also after the end of the load' },
   warmup: { placeholder: 'D', description: 'length of the warm-up, which is measured separately' },
 });
 

@@ -91,12 +91,15 @@ function refuseMissingExample(paths: readonly string[]): void {
   }
 }
 
-function readSize({ options: { rate, vus, duration, warmup } }: SizeInvocation): SizeInput {
+function readSize({ options: { rate, vus, duration, warmup, timeout } }: SizeInvocation): SizeInput {
+  const timeoutMs = timeout === undefined ? undefined : parseDuration(timeout);
+  if (timeoutMs === 0) throw new UsageError(`--timeout must be above 0, not '${timeout}'`);
   return {
     ratePerSecond: rate === undefined ? undefined : perSecondOf(rateOf(rate)),
     vus: countOf<{ vus: TextSpec }>({ options: { vus }, positionals: [] }, 'vus', MAX_VIRTUAL_USERS),
     durationMs: duration === undefined ? undefined : parseDuration(duration),
     warmupMs: warmup === undefined ? undefined : parseDuration(warmup),
+    timeoutMs,
   };
 }
 

@@ -48,12 +48,18 @@ export type TrafficInput =
 
 /** Operations per second of a load, or of each choice of a mix, if the user gives no rate. */
 export const USUAL_RATE = 10;
+export const USUAL_DURATION_MS = 10_000;
+/** Services that have just started, or that hash a password, often need more than a scenario's default. */
+export const USUAL_TIMEOUT_MS = 10_000;
 
 export interface SizeInput {
   readonly ratePerSecond?: number | undefined;
   readonly vus?: number | undefined;
   readonly durationMs?: number | undefined;
   readonly warmupMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
+  /** Has no flag. It is at least the timeout. */
+  readonly gracefulStopMs?: number | undefined;
 }
 
 /** A system and a load, from which a scenario is generated. */

@@ -1,6 +1,8 @@
 // Turns the inputs of a command into its scenarios.
 
 import { join } from 'node:path';
+import type { ScenarioResult } from '../result/schema.ts';
+import type { LoadFit } from '../run/passes.ts';
 import type { HandedSystem } from '../run/started-system.ts';
 import { loadScenarios } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
@@ -8,17 +10,20 @@ import { shareBuilds } from '../systems/docker/share-builds.ts';
 import type { SharedBuilds } from '../systems/system-kind.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { plural } from '../../runtime/numbers.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../runtime/clean-up.ts';
 import type { OpenApiFlow } from './openapi/openapi-flow.ts';
 import type { LeftOutOperation } from './openapi/operations.ts';
+import { describeCoverage } from './coverage.ts';
+import { fitToSurvey } from './load-size.ts';
 import type { Inputs } from './inputs.ts';
 import type { ResolveOptions } from './resolve-inputs.ts';
 
-export interface LoadInputsOptions extends Partial<Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate'>> {
+export interface LoadInputsOptions extends Partial<
+  Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate' | 'maySplit' | 'isVerbose'>
+> {
   /** The folder for a generated scenario. Default: a temporary one. */
   readonly folder?: string;
   /** Whether a survey follows, which goes on with the system that the trial of an OpenAPI document has started. Default false. */
@@ -31,6 +36,8 @@ export interface LoadedInputs extends AsyncDisposable {
   /** Present for a load from an OpenAPI document. */
   readonly flow?: OpenApiFlow | undefined;
   readonly builds?: SharedBuilds | undefined;
+  /** Present for a load whose size the survey chooses. */
+  readonly fit?: LoadFit | undefined;
   /** See `keepsSystem`. */
   readonly startedSystem?: HandedSystem | undefined;
   /** Takes operations out of `flow`, and returns its new scenario. Undefined for other loads, or if nothing would be left. */
@@ -52,7 +59,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
   const builds = startsTwice ? cleanup.use(await shareBuilds()) : undefined;
   const keepsSystemIn = options.keepsSystem === true ? cleanup : undefined;
-  const resolved = await resolveInputs(inputs, { leavesOut, say, minRate: options.minRate, isTypeScript: true, keepsSystemIn });
+  const resolved = await resolveInputs(inputs, { ...options, leavesOut, say, isTypeScript: true, keepsSystemIn });
   const folder = options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => discardFolder(path));
   const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
   const { traffic } = resolved;
@@ -64,6 +71,7 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
       return flow;
     },
     builds,
+    fit: traffic.kind === 'url' || traffic.kind === 'har' ? fitToSurvey(inputs.size) : undefined,
     startedSystem: resolved.startedSystem,
     async planWithout(operations) {
       if (traffic.kind !== 'openapi') return undefined;
@@ -78,9 +86,11 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
 }
 
 /** Prints a command's last line, so that a pass is not mistaken for one of the whole OpenAPI document. */
-export function printCoverage({ flow }: LoadedInputs, exitCode: number): void {
+export function printCoverage({ flow }: LoadedInputs, exitCode: number, results?: readonly ScenarioResult[]): void {
   if (flow === undefined || exitCode === EXIT.error || exitCode === EXIT.interrupted) return;
-  const { operations, leftOut, secured } = flow;
-  const behindLogin = secured.length === 0 ? '' : `, ${new Set(secured).size} of them behind the login`;
-  printNote(`The load tested ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')}${behindLogin}.`);
+  const counts = results?.flatMap(({ requests = [], survey, configuration }) => {
+    const alone = configuration['passes'] === 'survey' ? (survey?.routes ?? []) : [];
+    return [...requests, ...alone.map(({ name, sent, failed }) => ({ name, count: sent, failed }))];
+  });
+  printNote(describeCoverage(flow, counts));
 }

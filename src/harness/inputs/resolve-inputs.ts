@@ -1,9 +1,8 @@
 // Reads the document or the recording of a load.
 
-import { formatDuration } from '../../runtime/duration.ts';
 import { reachesOutside } from './compose/outside-state.ts';
 import { readHarFile } from './har/har-file.ts';
-import { chooseFlowRate } from './openapi/trial/flow-rate.ts';
+import { fitSize } from './load-size.ts';
 import type { ResolvedInputs } from './source/input-source.ts';
 import type { DescribedInputs } from './inputs.ts';
 import type { OpenApiTrialOptions, WorkingFlow } from './openapi/trial/openapi-trial.ts';
@@ -31,18 +30,9 @@ export async function resolveInputs(
   if (traffic.kind !== 'openapi') return { ...inputs, traffic };
   const { findWorkingFlow } = await import('./openapi/trial/openapi-trial.ts');
   const keepsSystemIn = inputs.isSurveyed ? options.keepsSystemIn : undefined;
-  const { flow, iterationMs, startedSystem } = await findWorkingFlow(inputs, traffic, { ...options, keepsSystemIn });
-  const ratePerSecond = Math.max(options.minRate ?? 0, chooseFlowRate(flow.operations.length, iterationMs));
-  const isLowered =
-    (inputs.size.ratePerSecond ?? inputs.size.vus) === undefined && ratePerSecond < chooseFlowRate(flow.operations.length);
-  if (isLowered)
-    options.say(
-      `One iteration takes ${formatDuration(iterationMs)} on the idle system, so the load starts only ${ratePerSecond} a second. --rate changes that.`,
-    );
-  return {
-    ...inputs,
-    startedSystem,
-    size: { ...inputs.size, ...(isLowered && { ratePerSecond }) },
-    traffic: { ...traffic, flow },
-  };
+  const { flow, fastestMs, startedSystem } = await findWorkingFlow(inputs, traffic, { ...options, keepsSystemIn });
+  const timesMs = flow.flows.map((names) => names.map((name) => fastestMs.get(name) ?? 0));
+  const { size, note } = fitSize(inputs.size, timesMs, options.minRate);
+  if (note !== undefined) options.say(note);
+  return { ...inputs, startedSystem, size, traffic: { ...traffic, flow } };
 }

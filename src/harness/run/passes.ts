@@ -16,18 +16,28 @@ import type { RunScenarioOptions } from './run-options.ts';
 import { observeScenario, runScenario } from './run.ts';
 import { failedResult } from './scenario-result.ts';
 
+/** Chooses the size of a generated load from the survey. */
+export interface LoadFit {
+  readonly surveyTimeoutMs: number;
+  /** Returns the scenario of the timed pass, and a line that explains a change. */
+  resize(scenario: ValidScenario, survey: SurveyResult): { readonly scenario: ValidScenario; readonly note?: string | undefined };
+}
+
 export interface PassOptions extends RunScenarioOptions {
+  readonly fit?: LoadFit | undefined;
+  /** Gets the scenario that `fit` has chosen. */
+  readonly onResize?: (scenario: ValidScenario) => void;
   /** Gets the survey's record as soon as it is known, if the survey has a system of its own. */
   readonly onSurvey: (survey: SurveyResult) => void;
 }
 
 /** Runs the passes that the scenario's option `passes` names. Rejects like `runScenario`. */
 export async function runPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
-  const { onSurvey, startedSystem, ...options } = given;
+  const { onSurvey, startedSystem, fit, onResize: _onResize, ...options } = given;
   const { passes = 'combined' } = scenario;
   if (passes === 'combined') return runScenario(scenario, options);
-  if (passes === 'both') return runBothPasses(scenario, options, { onSurvey, startedSystem });
-  const played = hasSurveyPass(scenario) ? toSurveyScenario(scenario) : toTimedScenario(scenario);
+  if (passes === 'both') return runBothPasses(scenario, options, { onSurvey, startedSystem }, given);
+  const played = hasSurveyPass(scenario) ? toSurveyScenario(scenario, fit?.surveyTimeoutMs) : toTimedScenario(scenario);
   const { print: _, ...silent } = options;
   const result = await runScenario(
     played,
@@ -42,14 +52,21 @@ async function runBothPasses(
   scenario: ValidScenario,
   options: RunScenarioOptions,
   ofSurvey: Pick<PassOptions, 'onSurvey' | 'startedSystem'>,
+  { fit, onResize }: Pick<PassOptions, 'fit' | 'onResize'>,
 ): Promise<ScenarioResult> {
   const { seed, clock, signal } = options;
   const startedWallMs = clock.wallTime();
   await using cleanup = createCleanup();
   cleanup.use(await systemKind(scenario.system).shareBuilds?.());
-  const { result, evidence } = await observeScenario(toSurveyScenario(scenario), { ...toSurveyOptions(options), ...ofSurvey });
+  const { result, evidence } = await observeScenario(toSurveyScenario(scenario, fit?.surveyTimeoutMs), {
+    ...toSurveyOptions(options),
+    ...ofSurvey,
+  });
   const surveyed = { result, calls: evidence.calls };
-  const timed = toTimedScenario(scenario);
+  const { scenario: fitted = scenario, note } = (result.survey && fit?.resize(scenario, result.survey)) ?? {};
+  if (note !== undefined) options.onNote?.(note);
+  onResize?.(fitted);
+  const timed = toTimedScenario(fitted);
   const withoutTimes = (reason: string): ScenarioResult => ({
     ...failedResult(timed, seed, startedWallMs, reason),
     ...describeSurveyPass(surveyed),

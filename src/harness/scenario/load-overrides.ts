@@ -21,6 +21,10 @@ export interface LoadOverrides {
    * limit, unless `vus` or `ratePerSecond` is given too. The nemesis lasts as long as the loads.
    */
   readonly durationMs?: number | undefined;
+  /** Replaces `operationTimeout`, in milliseconds, > 0. The last operations of every load get at least this long to end. */
+  readonly timeoutMs?: number | undefined;
+  /** Lowest `gracefulStop` of every load, in milliseconds. */
+  readonly gracefulStopMs?: number | undefined;
 }
 
 /** Users that a closed loop gets for each operation a second, when it becomes an open loop. Each operation may last this many seconds. */
@@ -69,8 +73,9 @@ export function withChosenLoads<T extends ScenarioData>(scenario: T, names: read
  * @param path names the load in messages
  * @throws ScenarioError if its executor cannot be changed in this way
  */
-export function resizeLoad(path: string, given: ValidLoad, { vus, ratePerSecond, durationMs }: LoadOverrides): ValidLoad {
-  let load = given;
+export function resizeLoad(path: string, given: ValidLoad, overrides: LoadOverrides): ValidLoad {
+  const { vus, ratePerSecond, durationMs, timeoutMs = 0, gracefulStopMs = timeoutMs } = overrides;
+  let load = gracefulStopMs > given.gracefulStopMs ? { ...given, gracefulStopMs } : given;
   if (durationMs !== undefined) load = executorOf(load).lasting?.(load, durationMs) ?? { ...load, durationMs };
   const { users } = executorOf(load).demand(load);
   const isCounted = executorOf(load).mustComplete === true;

@@ -22,12 +22,13 @@ export function passProblems(scenario: ScenarioData): string[] {
 }
 
 /** Returns the scenario of the survey. It has short loads, and no faults, checkers, warm-up or thresholds on times. */
-export function toSurveyScenario(scenario: ValidScenario): ValidScenario {
+export function toSurveyScenario(scenario: ValidScenario, operationTimeoutMs = scenario.operationTimeoutMs): ValidScenario {
   const { hooks, script } = scenario;
   const loads = shortenLoads(Object.entries(scenario.loads).filter(([, { workload }]) => !isChecked(workload)));
   return {
     ...scenario,
     loads,
+    operationTimeoutMs,
     totalDurationMs: Math.max(...Object.values(loads).map(endMsOf)),
     warmupMs: 0,
     warmupLimitMs: 0,

@@ -245,6 +245,7 @@ export function withOverrides(whole: ValidScenario, overrides: ScenarioOverrides
       ...(overrides.countCalls === true && { countCalls: true }),
       system,
       generators: overrides.generators ?? generatorsFor(whole, loads, overrides),
+      operationTimeoutMs: overrides.timeoutMs ?? scenario.operationTimeoutMs,
       warmupMs: overrides.warmupMs ?? ownWarmupMs,
       loads,
       totalDurationMs: totalMs,

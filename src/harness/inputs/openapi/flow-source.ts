@@ -5,19 +5,22 @@ import { quote } from '../source/scenario-source.ts';
 import type { Credential } from './credentials.ts';
 import { helperSources } from './helpers.ts';
 import type { LoginCode } from './login/login-source.ts';
+import { member } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { PARAMETER } from './routes.ts';
-import { type FlowStep, PHASES } from './steps.ts';
+import type { NamedFlow } from './split.ts';
+import { type FlowStep, PHASES, type StepResult } from './steps.ts';
 
 /** Longer arguments of a request are written on several lines. */
 const MAX_ARGUMENTS_LENGTH = 80;
+const NO_RESULT: StepResult = { fields: new Map() };
 
 export interface FlowCode {
   /** Names that the module must import from the scenario API. */
   readonly imports: readonly string[];
   /** Statements for the top level of the module, after that import. */
   readonly declarations: string;
-  /** A workload of the kind 'function', as an expression. Its requests use paths. */
+  /** A workload of the kind 'function', or a mix of those, as an expression. Its requests use paths. */
   readonly workload: string;
   /** Environment variables that must be set. */
   readonly variables: readonly string[];
@@ -34,11 +37,12 @@ export interface FlowAccess {
 }
 
 export function writeFlow(
-  steps: readonly FlowStep[],
+  flows: readonly NamedFlow[],
   basePathOf: (operation: ApiOperation) => string,
   isTypeScript: boolean,
   { login, asksForNothing, credentialsOf }: FlowAccess,
 ): FlowCode {
+  const steps = flows.flatMap((flow) => flow.steps);
   const variables = [...new Set(steps.flatMap(credentialsOf).flatMap((each) => each.variables))];
   const shared = findSharedHeaders(steps.map(credentialsOf));
   const isShared = ({ place }: Credential) => place === 'header' && shared.length > 0;
@@ -48,7 +52,7 @@ export function writeFlow(
       basePathOf(step.operation),
       credentialsOf(step).filter((each) => !isShared(each)),
     );
-  const statements = [
+  const access = [
     ...shared.map(([name, source]) => `http.headers[${quote(name)}] = ${source};`),
     ...(login === undefined ? [] : [login.statement]),
     ...(!asksForNothing
@@ -57,28 +61,48 @@ export function writeFlow(
           '// The document asks for no credentials. If the service does, set this to the whole header.',
           "http.headers['authorization'] = process.env['API_AUTHORIZATION'];",
         ]),
-    '// A request that fails skips only those that need its result. The iteration fails at its end.',
-    `const errors${isTypeScript ? ': unknown[]' : ''} = [];`,
-    `const keepGoing = (error${isTypeScript ? ': unknown' : ''}) => void errors.push(error);`,
-    ...writeSteps(steps, requestOf),
-    '',
-    'if (errors.length > 0) throw errors[0];',
-  ].join('\n');
+  ];
+  const sharesAccess = flows.length > 1 && access.length > 0;
+  const authorize = `async function authorize(http${isTypeScript ? ": FlowContext['http']" : ''}) {\n${indent(access.join('\n'), 2)}\n}`;
+  const choices = flows.map((flow): Field => [
+    flow.name,
+    writeFunction(sharesAccess ? ['await authorize(http);'] : access, writeSteps(flow.steps, requestOf), isTypeScript),
+  ]);
+  const mix = objectOf([
+    ['kind', "'mix'"],
+    ['order', "'sequential'"],
+    ['of', objectOf(choices)],
+  ]);
+  const workload = (choices.length === 1 ? choices[0]?.[1] : undefined) ?? mix.replaceAll(/^ +$/gm, '');
   const declared = login?.declared ?? [];
-  const { imports, sources } = helperSources(statements + (login?.declarations ?? ''), isTypeScript);
+  const { imports, sources } = helperSources(workload + authorize + (login?.declarations ?? ''), isTypeScript);
   return {
-    imports,
+    imports: [...imports, ...(sharesAccess && isTypeScript ? ['type FlowContext'] : [])],
     declarations: [
       ...sources,
       ...(login === undefined ? [] : [login.declarations]),
       ...writeVariables(variables.filter((name) => !declared.includes(name))),
+      ...(sharesAccess ? [authorize] : []),
     ].join('\n\n'),
-    workload: `{\n  kind: 'function',\n  async run({ http }) {\n${indent(statements, 4)}\n  },\n}`,
+    workload,
     variables: [...new Set([...(login?.isOptional === true ? [] : declared), ...variables])],
     optionalVariables: [...(login?.isOptional === true ? declared : []), ...(asksForNothing ? ['API_AUTHORIZATION'] : [])].concat(
       login?.tokenVariable ?? [],
     ),
   };
+}
+
+function writeFunction(access: readonly string[], requests: readonly string[], isTypeScript: boolean): string {
+  const statements = [
+    ...access,
+    '// A request that fails skips only those that need its result. The iteration fails at its end.',
+    `const errors${isTypeScript ? ': unknown[]' : ''} = [];`,
+    `const keepGoing = (error${isTypeScript ? ': unknown' : ''}) => void errors.push(error);`,
+    ...requests,
+    '',
+    'if (errors.length > 0) throw errors[0];',
+  ].join('\n');
+  return `{\n  kind: 'function',\n  async run({ http }) {\n${indent(statements, 4)}\n  },\n}`;
 }
 
 export function indent(source: string, spaces: number): string {
@@ -105,6 +129,7 @@ function findSharedHeaders(byStep: readonly (readonly Credential[])[]): Credenti
 function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => string): string[] {
   const blocks: { condition: string; lines: string[] }[] = [];
   const lastCreation = steps.findLastIndex((step) => step.phase === 'Create');
+  const results = findUsedResults(steps, requestOf);
   let phase = -1;
   for (const [at, step] of steps.entries()) {
     const isPreparation = step.phase === 'Read' && at < lastCreation;
@@ -118,11 +143,17 @@ function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => s
     const needed = [...step.needs].filter(
       (need) => !isImplied(need) || new RegExp(`\\b${need.result.variable}[.[}]`).test(request),
     );
-    const condition = needed.map(({ result }) => result.variable).join(' && ');
-    const { result } = step;
+    const fields = needed.flatMap((need) => {
+      const kept = results.get(need) ?? NO_RESULT;
+      return kept.fields.size < 2 ? [] : listUsedFields(kept, request).map(([name]) => kept.variable + member(name));
+    });
+    const condition = [...needed.map(({ result }) => result.variable), ...fields.map((each) => `${each} !== undefined`)].join(
+      ' && ',
+    );
+    const result = results.get(step) ?? NO_RESULT;
     const chosenId = step.chosenId ?? step.lookup?.marker;
     if (chosenId !== undefined) blocks.push({ condition: '', lines: [`const ${chosenId.variable} = ${chosenId.source};`] });
-    const reader = writeReader(step, requestOf);
+    const reader = writeReader(step, results, requestOf);
     const call =
       reader === ''
         ? `await http${request}.catch(keepGoing)`
@@ -141,22 +172,37 @@ function writeSteps(steps: readonly FlowStep[], requestOf: (step: FlowStep) => s
   );
 }
 
-function writeReader(
-  { result: { fields, firstItem }, operation, lookup, updates }: FlowStep,
-  requestOf: (step: FlowStep) => string,
-): string {
+/** Returns the part of each result that these steps use, so that a value which only other steps need cannot stop them. */
+function findUsedResults(steps: readonly FlowStep[], requestOf: (step: FlowStep) => string): Map<FlowStep, StepResult> {
+  const requests = steps.map(requestOf).join('\n');
+  const needed = new Set(steps.flatMap(({ needs }) => [...needs]));
+  return new Map([...needed].map((step) => [step, { ...step.result, fields: new Map(listUsedFields(step.result, requests)) }]));
+}
+
+function listUsedFields({ variable, fields }: StepResult, source: string): [string, string][] {
+  return [...fields].filter(([name]) =>
+    source
+      .split(variable + member(name))
+      .slice(1)
+      .some((rest) => !/^[\w$]/.test(rest)),
+  );
+}
+
+function writeReader(step: FlowStep, results: ReadonlyMap<FlowStep, StepResult>, requestOf: (step: FlowStep) => string): string {
+  const { operation, lookup, updates } = step;
+  const { fields, firstItem } = results.get(step) ?? NO_RESULT;
   if (firstItem !== undefined) return `.then((reply) => ${firstItem})`;
   // A new title often gives the object a new slug.
-  const slug = updates?.result.fields.get('slug');
+  const slug = updates && results.get(updates)?.fields.get('slug');
   if (slug !== undefined && fields.size === 0) {
     const kept = `${updates?.result.variable}.slug`;
     return `.then((reply) => (${kept} = ${slug} ?? ${kept}))`;
   }
   const fallback = lookup === undefined ? '' : ` ?? (await http${requestOf(lookup.list)}.then((list) => ${lookup.idSource}))`;
-  const kept = [...fields].map(([name, source]): Field => [
-    name,
-    `required(${source}${name === 'id' ? fallback : ''}, ${quote(`the ${name} from ${operation.name}`)})`,
-  ]);
+  const kept = [...fields].map(([name, source]): Field => {
+    const args = `${source}${name === 'id' ? fallback : ''}, ${quote(`the ${name} from ${operation.name}`)}`;
+    return [name, fields.size === 1 ? `required(${args})` : `valueOrError(${args}, errors)`];
+  });
   return kept.length === 0 ? '' : `.then(${lookup === undefined ? '' : 'async '}(reply) => (${objectOf(kept)}))`;
 }
 

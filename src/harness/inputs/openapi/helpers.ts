@@ -2,6 +2,13 @@
 
 import { DEFAULT_TEMPLATE, PASSWORD_TEMPLATE } from './scalars.ts';
 
+/** The helper that calls each of these functions. */
+const CALLERS: Readonly<Record<string, string>> = {
+  'unique(': 'NEW_PASSWORD',
+  'required(': 'valueOrError(',
+  'pickItem(': 'listedId(',
+};
+
 /** Returns the declarations that `statements` call, and the names that they need from the scenario API. */
 export function helperSources(statements: string, isTypeScript: boolean): { imports: string[]; sources: string[] } {
   const typed = (type: string) => (isTypeScript ? `: ${type}` : '');
@@ -26,6 +33,27 @@ function idOf(reply${typed('FlowReply')}, field = 'id') {
   const object = body?.[field] === undefined && body?.id === undefined ? (body?.data ?? body) : body;
   return object?.[field] ?? object?.id ?? object?._id ?? (isItem ? decodeURIComponent(item) : undefined);
 }`,
+    'valueOrError(': `/** Returns undefined for a missing value, which skips only the requests that need this value. */
+function valueOrError(value${typed('any')}, description${typed('string')}, errors${typed('unknown[]')}) {
+  try {
+    return required(value, description);
+  } catch (error) {
+    return void errors.push(error);
+  }
+}`,
+    'pickItem(': `/** Prefers an item that the load did not create, because another user may delete such an item at any time. */
+function pickItem(items${typed('any')}) {
+  if (!Array.isArray(items)) return undefined;
+  return items.find((item) => !/\\b${DEFAULT_TEMPLATE.replace(/\?+/, ({ length }) => `[a-z]{${length}}`)}\\b/.test(JSON.stringify(item))) ?? items[0];
+}`,
+    'listedId(': `/** Finds an id in a list whose fields the document does not describe. */
+function listedId(reply${typed('FlowReply')}, fields${typed('string[]')}) {
+  const body = /json/.test(String(reply.headers['content-type'])) && reply.body.length > 0 ? reply.json() : undefined;
+  const item = [body, ...Object.values(body ?? {})].map(pickItem).find((each) => each !== undefined);
+  const values = [item, ...fields.map((field) => item?.[field])];
+  const id${typed('any')} = values.find((value) => typeof value === 'string' || typeof value === 'number');
+  return id === undefined ? undefined : { id };
+}`,
     NEW_PASSWORD: `const NEW_PASSWORD = unique('${PASSWORD_TEMPLATE}');`,
     'findItem(': `function findItem(items${typed('any[] | undefined')}, field${typed('string')}, value${typed('string')}) {
   return items?.find((item) => item[field] === value);
@@ -36,11 +64,11 @@ function idOf(reply${typed('FlowReply')}, field = 'id') {
   return form;
 }`,
   };
-  const calls = (start: string) => statements.includes(start) || (start === 'unique(' && statements.includes('NEW_PASSWORD'));
+  const calls = (start: string) => statements.includes(start) || statements.includes(CALLERS[start] ?? start);
   const random = [...(calls('unique(') ? ['randomInt'] : []), ...(calls('randomUUID(') ? ['randomUUID'] : [])];
   return {
     imports: [
-      ...(calls('idOf(') && isTypeScript ? ['type FlowReply'] : []),
+      ...((calls('idOf(') || calls('listedId(')) && isTypeScript ? ['type FlowReply'] : []),
       ...(calls('required(') ? ['required'] : []),
       ...(calls('logIn(') ? ['logIn'] : []),
     ],

@@ -106,18 +106,36 @@ export class IdSources {
     return undefined;
   }
 
-  /** Takes the id of the first item of a collection that the flow cannot add to. */
+  /** Takes the id of an item of a collection that the flow cannot add to. */
   fromList(collection: string, wanted: WantedId): IdBinding | undefined {
+    const { routes, schemas, plan } = this.#context;
+    for (const operation of routes.findLists(collection).slice(0, MAX_CANDIDATES)) {
+      const list = findList(schemas, operation.response.schema);
+      if (list === undefined) continue;
+      const keys = schemas.flatten(list.items).type === 'string' ? [] : findIdField(schemas, list.items, wanted)?.keys;
+      const step = keys && plan(operation);
+      if (keys !== undefined && step !== undefined)
+        return this.#keepItem(step, `pickItem(reply.json()${list.keys.map((key) => member(key, true)).join('')})`, keys);
+    }
+    return undefined;
+  }
+
+  /** Like `fromList`, for a collection whose items the document does not describe. */
+  fromUndocumentedList(collection: string, { name, noun }: WantedId): IdBinding | undefined {
     const { routes, schemas, plan } = this.#context;
     const operation = routes.find('GET', routeOf(collection));
     const list = findList(schemas, operation?.response.schema);
-    if (list === undefined) return undefined;
-    const keys = schemas.flatten(list.items).type === 'string' ? [] : findIdField(schemas, list.items, wanted)?.keys;
-    const step = keys && plan(operation);
-    if (keys === undefined || step === undefined) return undefined;
+    const items = list && schemas.flatten(list.items);
+    if (routeOf(collection).endsWith('}') || items?.type === 'string' || (items?.properties.size ?? 0) > 0) return undefined;
+    const step = plan(operation);
+    const usual = isIdName(name) || name === 'pk' ? ['id', '_id', 'uuid', noun] : ['slug', 'key', 'name', 'id'];
+    return step && this.#keepItem(step, `listedId(reply, [${[...new Set([name, ...usual])].map(quote).join(', ')}])`, ['id']);
+  }
+
+  #keepItem(step: FlowStep, source: string, keys: readonly string[]): IdBinding {
     const use = () => {
-      step.result.firstItem = `reply.json()${[...list.keys, 0].map((key) => member(key, true)).join('')}`;
-      return this.#variableOf(step) + keys.map((key) => member(key)).join('');
+      step.result.firstItem = source;
+      return this.#variableOf(step) + keys.map((key, at) => member(key, at > 0)).join('');
     };
     return { step, isOwned: false, use };
   }

@@ -363,7 +363,7 @@ test.for([
   [{ include: ['books', 'POST /v1/books'] }, ['POST /books/', 'GET /books/', 'GET /books/{id}']],
   [{ include: ['/books/*'], exclude: ['GET', 'PUT'] }, ['POST /books/', 'DELETE /books/{id}']],
   [{ include: ['search'] }, ['POST /search']],
-  [{ isExternal: true }, ['GET /books/']],
+  [{ isExternal: true }, ['GET /books/', 'GET /books/{id}']],
   [{ isExternal: true, writes: true, include: ['post'] }, ['POST /books/', 'POST /search']],
 ])('%j selects %j', ([options, operations]) => {
   expect(generate(LIBRARY, undefined, options).operations).toEqual(operations);

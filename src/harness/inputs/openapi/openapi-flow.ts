@@ -8,19 +8,21 @@ import { type FlowCode, writeFlow } from './flow-source.ts';
 import { GivenValues } from './given-values.ts';
 import { type AccessOptions, planAccess } from './login/access.ts';
 import { type ApiOperation, type LeftOutOperation, listOperations } from './operations.ts';
-import { type FlowPlan, planFlow } from './plan.ts';
+import { type FlowPlan, planFlow, type PlanOptions } from './plan.ts';
 import { addReferencedFiles } from './referenced-files.ts';
+import { isRead } from './routes.ts';
 import { Scalars } from './scalars.ts';
 import { Schemas } from './schemas.ts';
 import { findUnselected } from './selection.ts';
 import { chooseServer } from './servers.ts';
+import { MAX_SINGLE_FLOW, type NamedFlow, narrowFlows, splitSteps } from './split.ts';
 import type { Api } from './steps.ts';
 
 const MAX_LISTED = 5;
 const MAX_UNREAD_LISTED = 20;
 const SAFE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS']);
 
-export interface OpenApiFlowOptions extends AccessOptions {
+export interface OpenApiFlowOptions extends AccessOptions, PlanOptions {
   /** Whether the source has type annotations. Without them it is JavaScript. */
   readonly isTypeScript: boolean;
   /** Whether the run did not start the system. The flow then only reads, unless `writes` is set. */
@@ -31,6 +33,16 @@ export interface OpenApiFlowOptions extends AccessOptions {
   readonly documentHeaders?: DocumentHeaders;
   /** Operations that are known to fail. */
   readonly leaveOut?: readonly LeftOutOperation[];
+  /** Whether a large document becomes a mix of short flows. Default false. */
+  readonly maySplit?: boolean;
+}
+
+/** Where an operation gets its ids. */
+export interface IdOrigin {
+  /** The operations that provide them. */
+  readonly needs: readonly string[];
+  /** Whether the operation only reads an object that the flow has created. */
+  readonly readsNewObject: boolean;
 }
 
 export interface OpenApiFlow extends FlowCode {
@@ -39,6 +51,11 @@ export interface OpenApiFlow extends FlowCode {
   readonly basePath: string;
   /** The names of the requests, such as 'GET /notes/{id}', in their order. */
   readonly operations: readonly string[];
+  /** The names of the requests of each flow. A request that provides an id may be in several. */
+  readonly flows: readonly (readonly string[])[];
+  readonly idOrigins: ReadonlyMap<string, IdOrigin>;
+  /** Writes only what is needed to try these operations. Absent for a small document, which is tried as a whole. */
+  readonly narrow?: (operations: readonly string[]) => FlowCode;
   /** The names of those requests that need credentials. */
   readonly secured: readonly string[];
   /** The end of a message about missing or refused credentials. It may be empty. */
@@ -48,6 +65,8 @@ export interface OpenApiFlow extends FlowCode {
   readonly warnings: readonly string[];
   /** Plans the flow again, without further operations. @throws UsageError if it would test nothing */
   readonly without: (operations: readonly LeftOutOperation[]) => OpenApiFlow;
+  /** Plans the flow again, with other options. Throws like `without`. */
+  readonly replan: (options: Partial<OpenApiFlowOptions>) => OpenApiFlow;
 }
 
 /**
@@ -64,15 +83,19 @@ export async function readOpenApiFlow(place: string, options: OpenApiFlowOptions
   const named = unread.slice(0, MAX_UNREAD_LISTED).map(({ file, reason }) => oneLine(`${file} was not read: ${reason}`));
   const others = unread.length > named.length ? [`${unread.length - named.length} more files were not read`] : [];
   try {
-    const flow = createOpenApiFlow(document, parseDocumentUrl(place), options);
-    return { ...flow, warnings: [...named, ...others, ...flow.warnings] };
+    return createOpenApiFlow(document, parseDocumentUrl(place), options, [...named, ...others]);
   } catch (error) {
     throw error instanceof UsageError ? new UsageError([error.message, ...named, ...others].join('\n')) : error;
   }
 }
 
 /** @param source the URL that the document came from */
-export function createOpenApiFlow(document: JsonObject, source: URL | undefined, options: OpenApiFlowOptions): OpenApiFlow {
+export function createOpenApiFlow(
+  document: JsonObject,
+  source: URL | undefined,
+  options: OpenApiFlowOptions,
+  fileWarnings: readonly string[] = [],
+): OpenApiFlow {
   const { isTypeScript, isExternal, isDisposable = false, leaveOut = [] } = options;
   const server = chooseServer(document, source);
   const { basePath } = server;
@@ -94,14 +117,15 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
     return undefined;
   };
 
-  const plan = planFlow(
-    api,
-    access,
-    (each) => findProblem(each) ?? leaveOut.find(({ operation }) => operation === each.name)?.reason,
-  );
+  const failing = new Map(leaveOut.map((each) => [each.operation, each]));
+  const plan = planFlow(api, access, (each) => findProblem(each) ?? failing.get(each.name)?.reason, options);
   const leftOut = [...unreadable, ...plan.leftOut]
     .filter(({ operation }) => !unselected.has(operation))
-    .map(({ operation, reason }) => ({ operation: oneLine(operation), reason: oneLine(reason) }));
+    .map(({ operation, reason, group = failing.get(operation)?.group }) => ({
+      operation: oneLine(operation),
+      reason: oneLine(reason),
+      ...(group !== undefined && { group: oneLine(group) }),
+    }));
   const secured = listNames(plan.steps.filter(({ credentials }) => credentials.length > 0));
   const written = access.write(plan.steps);
   if (secured.length === 0 && (isExternal !== undefined || leaveOut.length > 0)) {
@@ -118,16 +142,25 @@ export function createOpenApiFlow(document: JsonObject, source: URL | undefined,
     );
   if (leaveOut.length === 0) given.checkAllUsed();
   const alternatives = written.login?.alternatives ?? [];
+  const isLarge = plan.steps.length > MAX_SINGLE_FLOW;
+  const flows = isLarge && options.maySplit === true ? splitSteps(plan.steps) : [{ name: 'flow', steps: plan.steps }];
+  const write = (some: readonly NamedFlow[]): FlowCode =>
+    writeFlow(some, (operation) => serverOf(operation).basePath, isTypeScript, written);
+  const replan: OpenApiFlow['replan'] = (more) => createOpenApiFlow(document, source, { ...options, ...more }, fileWarnings);
   return {
-    ...writeFlow(plan.steps, (operation) => serverOf(operation).basePath, isTypeScript, written),
+    ...write(flows),
+    flows: flows.map(({ steps }) => steps.map(({ operation }) => operation.name)),
+    idOrigins: findIdOrigins(plan),
+    ...(isLarge && { narrow: (names: readonly string[]) => write(narrowFlows(flows, new Set(names))) }),
     origin: server.origin,
     basePath,
     operations: listNames(plan.steps),
     secured,
     loginAdvice: alternatives.length === 0 ? '' : `. You can also ${alternatives.join(', or ')}`,
     leftOut,
-    warnings: listWarnings(plan),
-    without: (more) => createOpenApiFlow(document, source, { ...options, leaveOut: [...leaveOut, ...more] }),
+    warnings: [...fileWarnings, ...listWarnings(plan)],
+    without: (more) => replan({ leaveOut: [...leaveOut, ...more] }),
+    replan,
   };
 }
 
@@ -142,6 +175,18 @@ function checkLoginReached(leftOut: readonly LeftOutOperation[], secured: Readon
   const failedFirst = locked.toSorted((a, b) => Number(b.reason.includes('HTTP')) - Number(a.reason.includes('HTTP')));
   throw new UsageError(
     `no operation behind the login can be tested:${listReasons(failedFirst)}\nAfter 401 or 403, check API_USER, API_PASSWORD, --login and the account's rights. To test only public operations, select them with --include`,
+  );
+}
+
+function findIdOrigins({ steps }: FlowPlan): Map<string, IdOrigin> {
+  return new Map(
+    [...Map.groupBy(steps, ({ operation }) => operation)].map(([operation, same]) => {
+      const needs = same.flatMap((step) => [...step.needs]);
+      return [
+        operation.name,
+        { needs: listNames(needs), readsNewObject: isRead(operation) && needs.some(({ isCreator }) => isCreator) },
+      ];
+    }),
   );
 }
 

@@ -51,6 +51,8 @@ export interface LeftOutOperation {
   /** Such as 'DELETE /notes'. */
   readonly operation: string;
   readonly reason: string;
+  /** The reason without its details, for a line about several operations. Default: the reason. */
+  readonly group?: string | undefined;
 }
 
 /** @throws UsageError if there are too many */

@@ -84,10 +84,16 @@ export class PathIds {
     const listed = found ?? this.#ids.fromList(collection, wanted);
     if (listed !== undefined) return listed;
     if (example !== undefined || asText(keywords['format']).startsWith('date')) return fromExample(false);
+    const guessed = this.#ids.fromUndocumentedList(collection, wanted);
+    if (guessed !== undefined) return guessed;
+    if (creator !== undefined)
+      throw new LeftOutError(
+        `{${name}} comes from ${creator.name}, which is left out`,
+        'each needs an id from an operation that is left out',
+      );
     throw new LeftOutError(
-      creator === undefined
-        ? `no operation creates or lists {${name}}, and it has no example; give one with --param`
-        : `{${name}} comes from ${creator.name}, which is left out`,
+      `no operation creates or lists {${name}}, and it has no example; give one with --param`,
+      'each has a parameter that no operation creates or lists; give it with --param',
     );
   }
 

@@ -29,6 +29,7 @@ import { isIdName } from './values.ts';
 
 /** Length of the longest chain of operations that need each other. */
 const MAX_CHAIN = 50;
+const NO_OBJECT = 'it fails on a new object, and no operation lists others; name one with --param';
 
 export interface FlowPlan {
   readonly steps: readonly FlowStep[];
@@ -40,9 +41,40 @@ export interface FlowPlan {
 /** Returns a reason to leave an operation out, if there is one. */
 type ProblemFinder = (operation: ApiOperation) => string | undefined;
 
+export interface PlanOptions {
+  /** Reads that must take their ids from lists, because they fail on a new object. A new repository has no commit to read. */
+  readonly readsExisting?: ReadonlySet<string>;
+  /** Whether a trial has shown that the lists have those ids. Default false. */
+  readonly isTried?: boolean;
+}
+
 /** @throws UsageError if the document exceeds a limit */
-export function planFlow(api: Api, credentials: AvailableCredentials, findProblem: ProblemFinder): FlowPlan {
-  return new Planner(api, credentials, findProblem).plan();
+export function planFlow(
+  api: Api,
+  credentials: AvailableCredentials,
+  findProblem: ProblemFinder,
+  { readsExisting = new Set(), isTried = false }: PlanOptions,
+): FlowPlan {
+  const shared = { ...api, routes: new Routes(api.operations, api.schemas), names: new VariableNames() };
+  const plan = (operations: readonly ApiOperation[], isExcluded: (operation: ApiOperation) => boolean): FlowPlan =>
+    new Planner(shared, credentials, (each) => findProblem(each) ?? (isExcluded(each) ? NO_OBJECT : undefined)).plan(operations);
+  const onNew = plan(api.operations, ({ name }) => readsExisting.has(name));
+  const missing = new Set(onNew.leftOut.map(({ operation }) => operation));
+  const reads = api.operations.filter((each) => missing.has(each.name) && isRead(each));
+  const found = plan(reads, (each) => !isRead(each)).steps.filter(({ operation }) => missing.has(operation.name));
+  const onExisting = [...new Set(found.flatMap((step) => [...step.needs, step]))];
+
+  // A list that both parts read would have two different costs under one name.
+  const names = new Set(onExisting.map(({ operation }) => operation.name));
+  const needed = new Set(onNew.steps.flatMap(({ needs }) => [...needs]));
+  const isReplaced = (step: FlowStep): boolean =>
+    names.has(step.operation.name) && !needed.has(step) && (isTried || step.needs.size === 0);
+  const kept = onNew.steps.filter((step) => !isReplaced(step));
+  return {
+    steps: kept.toSpliced(kept.findLastIndex(({ phase }) => phase === 'Create' || phase === 'Read') + 1, 0, ...onExisting),
+    leftOut: onNew.leftOut.filter(({ operation }) => !names.has(operation)),
+    neverDeleted: onNew.neverDeleted,
+  };
 }
 
 class Planner {
@@ -58,21 +90,16 @@ class Planner {
   readonly #deletions = new Map<FlowStep, FlowStep>();
   #chain = 0;
 
-  constructor(api: Api, credentials: AvailableCredentials, findProblem: ProblemFinder) {
+  constructor(shared: Omit<PlanContext, 'plan'>, credentials: AvailableCredentials, findProblem: ProblemFinder) {
     this.#credentials = credentials;
     this.#findProblem = findProblem;
-    this.#context = {
-      ...api,
-      routes: new Routes(api.operations, api.schemas),
-      names: new VariableNames(),
-      plan: (operation) => operation && this.#planOnce(operation),
-    };
+    this.#context = { ...shared, plan: (operation) => operation && this.#planOnce(operation) };
     this.#ids = new IdSources(this.#context);
   }
 
-  plan(): FlowPlan {
+  plan(operations: readonly ApiOperation[]): FlowPlan {
     const depth = ({ path }: ApiOperation) => path.split('{').length;
-    for (const operation of this.#context.operations.toSorted((a, b) => depth(a) - depth(b))) this.#planOnce(operation);
+    for (const operation of operations.toSorted((a, b) => depth(a) - depth(b))) this.#planOnce(operation);
     const cleanup = [...this.#deletions].flatMap(([created, deletion]) => this.#planCleanup(created, deletion));
     const steps = orderSteps([...this.#steps, ...cleanup]);
     return { steps, leftOut: this.#leftOut, neverDeleted: findNeverDeleted(steps).map(({ operation }) => operation.name) };
@@ -89,7 +116,7 @@ class Planner {
       if (step.deletes !== undefined) this.#deletions.set(step.deletes, step);
     } catch (error) {
       if (!(error instanceof LeftOutError)) throw error;
-      this.#leftOut.push({ operation: operation.name, reason: error.message });
+      this.#leftOut.push({ operation: operation.name, reason: error.message, group: error.group });
     }
     this.#chain--;
     return this.#planned.get(operation);
@@ -116,7 +143,8 @@ class Planner {
       nounOf(target?.step?.operation.path ?? '') === nounOf(operation.path.replace(/\/(delete|remove|destroy)$/, ''));
     const deletes = isDelete(operation) && isAboutTarget ? target?.step : undefined;
     const rival = deletes && this.#deletions.get(deletes);
-    if (rival !== undefined) throw new LeftOutError(`${rival.operation.name} deletes the same object`);
+    if (rival !== undefined)
+      throw new LeftOutError(`${rival.operation.name} deletes the same object`, 'another operation deletes the same object');
 
     // Add a part before it is read, as with PUT /teams/{id}/members/{user}.
     const addsPart =

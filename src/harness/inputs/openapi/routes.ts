@@ -11,6 +11,7 @@ export const PARAMETER = /\{([^{}]*)\}/g;
 const DISRUPTIVE =
   /^(shutdown|restart|reboot|reload|stop|kill|quit|reset|purge|clear|flush|wipe|truncate|drop|destroy|delete|remove|revoke|restore|import|migrate|logout|signout)(all)?$/;
 const READING = /^(search|query|find|filter|lookup|count|list|get|validate|check|preview|render|calculate|convert|echo|predict)$/;
+const LIST_ENDING = /\/(search|query|find|filter|list|all)$/;
 const NOT_A_COLLECTION = /^(settings|preferences|options|configs?|credentials|permissions|login|signin|password)$/;
 
 /** Returns '/notes/{}' for '/notes/{id}/'. */
@@ -78,6 +79,7 @@ export class Routes {
   /** The parameter that follows each collection, as {id} follows '/notes'. */
   readonly #itemIds = new Map<string, WantedId>();
   readonly #creatorsByNoun: ReadonlyMap<string, readonly ApiOperation[]>;
+  readonly #listsByNoun: ReadonlyMap<string, readonly ApiOperation[]>;
 
   constructor(operations: readonly ApiOperation[], schemas: Schemas) {
     this.#schemas = schemas;
@@ -87,6 +89,10 @@ export class Routes {
         const collection = operation.path.slice(0, index);
         this.#itemIds.set(routeOf(collection), this.describeId(operation, name, nounOf(collection)));
       }
+    this.#listsByNoun = Map.groupBy(
+      operations.filter((each) => isRead(each) && /^(GET|POST)$/.test(each.method) && !routeOf(each.path).endsWith('}')),
+      ({ path }) => nounOf(routeOf(path).replace(LIST_ENDING, '')),
+    );
     const creators = operations.filter((each) => this.isCreator(each));
     const depth = ({ path }: ApiOperation) => path.split('{').length * 100 + path.split('/').length;
     this.#creatorsByNoun = Map.groupBy(
@@ -109,6 +115,19 @@ export class Routes {
   /** Returns the operations that create a kind of object, those with the fewest parents first. */
   listCreators(noun: string): readonly ApiOperation[] {
     return this.#creatorsByNoun.get(noun) ?? [];
+  }
+
+  /**
+   * Returns the operations that may list a collection. Those at its own path come first, such as POST /notes/search. Then follow
+   * those for the same kind of object and the same parents, such as GET /admin/notes.
+   */
+  findLists(collection: string): ApiOperation[] {
+    const route = routeOf(collection).replace(/(\/\{\})+$/, '');
+    const parentsOf = (path: string): string => routeOf(path).replace(/[^}]*$/, '');
+    const isOwn = ({ path }: ApiOperation): boolean => routeOf(path).replace(LIST_ENDING, '') === route;
+    const lists = (this.#listsByNoun.get(nounOf(route)) ?? []).filter(({ path }) => parentsOf(path) === parentsOf(route));
+    const exact = this.find('GET', routeOf(collection));
+    return [...new Set([...(exact === undefined ? [] : [exact]), ...lists.filter(isOwn), ...lists])];
   }
 
   /** Returns the parameter by which other operations name the object that a POST creates. */

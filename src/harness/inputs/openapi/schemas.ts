@@ -10,7 +10,15 @@ const MAX_NESTING = 50;
 const MAX_WORK = 5_000_000;
 
 /** The reason why an operation is left out of the flow. */
-export class LeftOutError extends Error {}
+export class LeftOutError extends Error {
+  /** See `LeftOutOperation`. */
+  readonly group: string | undefined;
+
+  constructor(reason: string, group?: string) {
+    super(reason);
+    this.group = group;
+  }
+}
 
 /** A schema without references and alternatives at its top level. */
 export interface FlatSchema {

@@ -86,7 +86,10 @@ export function createValueRules(
     if (isIdentifier(name, depth) || (depth === 0 && !isCreator && listIdNames(ownId).includes(key)))
       return findOwnId(name, schema, depth > 0);
     const other = key.replace(/(uu)?id$/, '');
-    if (!isIdName(name) || other === '') return undefined;
+    // Django REST framework names a foreign key after its model, as in `site: 3`.
+    const isForeignKey =
+      depth === 1 && isCreator && key !== noun && (schema.type === 'integer' || schema.keywords['format'] === 'uuid');
+    if (!(isIdName(name) || isForeignKey) || other === '') return undefined;
     const fromList = () =>
       isCreator || isRead(operation) ? ids.fromList(`/${other}s`, { name, type: schema.type, noun: other }) : undefined;
     return use(

@@ -14,6 +14,7 @@ import { property, quote } from './scenario-source.ts';
 import { isFolder } from '../compose/compose-files.ts';
 import { chooseFlowRate } from '../openapi/trial/flow-rate.ts';
 import type { ComposeInput, DescribedInputs, RequestHeaders, SizeInput, SystemInput, TrafficInput } from '../inputs.ts';
+import { USUAL_DURATION_MS, USUAL_TIMEOUT_MS } from '../inputs.ts';
 import { RequestVariables } from './request-variables.ts';
 
 /** A load whose document or recording has been read. */
@@ -50,7 +51,6 @@ interface SourceContext extends ResolvedInputs {
   readonly writePath: (path: string) => string;
 }
 
-const DEFAULT_DURATION_MS = 10_000;
 /** An open loop may have users for this many seconds of arrivals, because iterations pile up during an outage. */
 const BACKLOG_SECONDS = 60;
 const MAX_BACKLOG_VUS = 10_000;
@@ -71,12 +71,15 @@ export function writeInputSource(inputs: ResolvedInputs, file: string, module = 
   const writePath = (path: string): string => quote(pathFromModule(file, path).split(sep).join('/') || '.');
   const context = { ...inputs, secrets, writePath };
   const { description, options, imports = [], declarations = '', variables = [] } = writeLoads(context);
+  // With the 60 s of a script, each row of `resilience` would wait that long for a request that hangs.
+  const usualTimeoutMs = traffic.kind === 'script' || traffic.kind === 'openapi' ? USUAL_TIMEOUT_MS : undefined;
   const scenario = objectOf([
     ['name', quote(nameScenario(system))],
     ['description', quote(description)],
     ['system', system.kind === 'compose' ? writeCompose(system, context) : writeExternal(system.baseUrl, traffic)],
     ...optional('passes', inputs.isSurveyed === true ? 'both' : undefined, quote),
     ...optional('warmup', size.warmupMs, writeDuration),
+    ...optional('operationTimeout', size.timeoutMs ?? usualTimeoutMs, writeDuration),
     ...options,
   ]);
   const names = [system.kind === 'compose' ? 'compose' : 'external', 'defineScenario', ...imports].toSorted();
@@ -123,8 +126,6 @@ function writeLoads(context: SourceContext): LoadSource {
     ...traffic.flow,
     description: `Users call ${operations.length} of ${plural(operations.length + leftOut.length, 'operation')} of an OpenAPI document.`,
     options: [
-      // Services that have just started, or that hash a password, often need more than the default.
-      ['operationTimeout', "'10s'"],
       writeClients(context.secrets.writeHeaders(traffic.headers), context),
       ['loads', objectOf([['users', writeLoad(workload, context.size, operations.length)]])],
     ],
@@ -147,11 +148,7 @@ function writeScript(path: string, { size, writePath }: SourceContext): LoadSour
   return {
     description: `The k6 script ${basename(path)}.`,
     imports: ['k6Script'],
-    options: [
-      // With the 60 s of a script, each row of `resilience` would wait that long for a request that hangs.
-      ['operationTimeout', "'10s'"],
-      ['loads', `k6Script(${writePath(path)}${env.length === 0 ? '' : `, { env: ${objectOf(env)} }`})`],
-    ],
+    options: [['loads', `k6Script(${writePath(path)}${env.length === 0 ? '' : `, { env: ${objectOf(env)} }`})`]],
   };
 }
 
@@ -192,15 +189,17 @@ function findBaseUrl(baseUrl: string, traffic: ResolvedTraffic): string {
 }
 
 /** Writes an open loop, or a closed one if only the users are given. @param requests the requests of one iteration */
-function writeLoad(workload: string, { ratePerSecond, vus, durationMs = DEFAULT_DURATION_MS }: SizeInput, requests = 1): string {
+function writeLoad(workload: string, size: SizeInput, requests = 1): string {
+  const { ratePerSecond, vus, durationMs = USUAL_DURATION_MS, timeoutMs = 0, gracefulStopMs = 0 } = size;
   const rate = ratePerSecond ?? chooseFlowRate(requests);
-  const maxVUs = vus ?? Math.min(MAX_BACKLOG_VUS, Math.ceil(rate * BACKLOG_SECONDS));
+  const maxVUs = vus ?? Math.min(MAX_BACKLOG_VUS, Math.ceil(Math.max(rate, 0.25) * BACKLOG_SECONDS));
   const executor =
     ratePerSecond === undefined && vus !== undefined
       ? { executor: "'constant-vus'", vus }
       : { executor: "'constant-arrival-rate'", rate, preAllocatedVUs: Math.min(maxVUs, Math.ceil(2 * rate)), maxVUs };
   // The default would cut off the last iterations of a long flow, and count them as failed.
-  const stop = requests > 1 && { gracefulStop: "'30s'" };
+  const stopMs = Math.max(requests > 1 ? 30_000 : 0, timeoutMs, gracefulStopMs);
+  const stop = stopMs > 0 && { gracefulStop: writeDuration(stopMs) };
   const options = { ...executor, duration: writeDuration(durationMs), ...stop, workload };
   return objectOf(Object.entries(options).map(([name, value]) => [name, String(value)]));
 }

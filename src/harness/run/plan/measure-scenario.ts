@@ -38,7 +38,7 @@ export async function measureScenario(
   { progress, print, ui, metrics, tools, requests, signal }: Surroundings,
 ): Promise<ScenarioResult> {
   const startedWallMs = systemClock.wallTime();
-  const shown = scenario.passes === 'survey' ? toSurveyScenario(scenario) : scenario;
+  let shown = scenario.passes === 'survey' ? toSurveyScenario(scenario) : scenario;
   let loading = false;
   using compiler = new CompilerPause();
   try {
@@ -53,6 +53,8 @@ export async function measureScenario(
       profiles: plan.profiles,
       agents: plan.agents,
       startedSystem: plan.startedSystem,
+      fit: plan.fit,
+      onResize: (fitted) => (shown = fitted),
       onSurvey: (survey) => progress.showSurvey(survey),
       requests,
       print: (text, stream) => {

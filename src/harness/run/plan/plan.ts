@@ -2,7 +2,8 @@
 
 import type { AgentsSource } from '../../load/generators/agents/agents.ts';
 import type { ListenAddress } from '../../observe/metrics/metrics-server.ts';
-import type { Microbenchmark, ObserverCost } from '../../result/schema.ts';
+import type { Microbenchmark, ObserverCost, ScenarioResult } from '../../result/schema.ts';
+import type { LoadFit } from '../passes.ts';
 import type { TraceOptions } from '../run-options.ts';
 import type { HandedSystem } from '../started-system.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -27,6 +28,10 @@ export interface Plan {
   readonly scenarios: readonly ValidScenario[];
   /** The system of the only scenario's survey, if the command has started it already. */
   readonly startedSystem?: HandedSystem | undefined;
+  /** Chooses the size of the only scenario's timed pass. If absent, the scenario keeps its own. */
+  readonly fit?: LoadFit | undefined;
+  /** Gets the results of the scenarios, after the summary is printed. */
+  readonly onResults?: (results: readonly ScenarioResult[]) => void;
   /** Microbenchmark options. If absent, no microbenchmarks run. */
   readonly micro?: MicroPlan;
   /** Adds counted CPU instructions to the timed microbenchmarks. If absent, they are only timed. */

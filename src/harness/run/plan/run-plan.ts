@@ -77,6 +77,7 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
   }
   const run = record.soFar(signal.aborted ? 'interrupted' : 'complete');
   const { exitCode, hasPage } = await finishRun(run, { record, requests, reports: plan.reports, tools, display, isStdoutTaken });
+  plan.onResults?.(run.scenarios);
   await addJobSummary(run, display.warn);
   interruption[Symbol.dispose]();
   await ui?.finish(run, hasPage ? shortPath(record.page) : undefined);

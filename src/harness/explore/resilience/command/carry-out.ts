@@ -109,7 +109,9 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     ...matrix,
     ...(compose && { notes: [...composeNotes(compose, matrix, status), ...warnings.map((warning) => `OpenAPI: ${warning}.`)] }),
     ...(inputs.flow && { operationCount: inputs.flow.operations.filter((name) => matrix.operations.includes(name)).length }),
-    ...(leftOut.length > 0 && { leftOut: [...(matrix.leftOut ?? []), ...leftOut] }),
+    ...(leftOut.length > 0 && {
+      leftOut: [...(matrix.leftOut ?? []), ...leftOut.map(({ operation, reason }) => ({ operation, reason }))],
+    }),
     exitCode: exitCodeOf(matrix, status !== 'complete'),
   });
 

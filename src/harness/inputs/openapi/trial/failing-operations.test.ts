@@ -21,7 +21,7 @@ test.for<[string, (n: number) => number[], string[]]>([
   ['one fails now and then', (n) => [n % 3 === 0 ? 200 : 500, 200, 200], []],
   ['the system needs half a minute', (n) => (n < 30 ? [502, 502, 200] : [200, 200, 200]), []],
   ['one is broken', () => [200, 200, 500], ['c: it fails without any fault (HTTP_500), a server error']],
-  ['one is never sent', () => [200, 200], ['c: it was never sent (no response had the id that it needs)']],
+  ['one is never sent', () => [200, 200], ['c: it needs an id that no response had; add data, or give the id with --param']],
 ])('%s', async ([, respond, expected]) => {
   let count = 0;
   const iterate = async () => ({
@@ -39,6 +39,10 @@ test.for<[string, (n: number) => number[], string[]]>([
 
 test.for(['HTTP 401', 'HTTP_400'])('a login that is refused with %s ends the trial at once', async (status) => {
   const [failure, options] = [{ code: LOGIN_FAILED, message: `the login failed: ${status}` }, createOptions()];
-  expect(await findFailingOperations(['a'], async () => ({ requests: [], failure }), options)).toEqual({ failing: [], failure });
+  expect(await findFailingOperations(['a'], async () => ({ requests: [], failure }), options)).toEqual({
+    failing: [],
+    working: [],
+    failure,
+  });
   expect(options.clock.now()).toBe(0);
 });

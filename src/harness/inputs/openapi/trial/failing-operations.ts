@@ -1,6 +1,7 @@
 // Repeats a flow until it is clear which of its operations fail without any fault.
 
 import type { PlayedRound, RoundFailure } from '../../../survey/single-user.ts';
+import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
 import { safeLine } from '../../../../runtime/plain-text.ts';
 import type { LeftOutOperation } from '../operations.ts';
@@ -11,8 +12,9 @@ export interface FailingOperation extends LeftOutOperation {
 }
 
 export interface TrialOutcome {
-  /** The operations that keep failing. If there are none, those that the flow never reaches. */
+  /** The operations that keep failing, and those that the flow never reaches. */
   readonly failing: readonly FailingOperation[];
+  readonly working: readonly string[];
   /** The failure of the last iteration. */
   readonly failure: RoundFailure | undefined;
 }
@@ -25,10 +27,16 @@ interface RepeatOptions {
   readonly signal: AbortSignal;
   /** Whether the system has just been started, so that server errors may end by themselves. */
   readonly mayBeStarting: boolean;
+  /** Whether an iteration is long, so that a request which the service refuses is tried only twice. Default false. */
+  readonly isLarge?: boolean;
+  /** Returns the operations that provide the ids of another. Default: any of them may. */
+  readonly listNeeds?: (operation: string) => readonly string[];
 }
 
 /** An operation is left out if it fails this many times in a row. One that fails now and then stays, and the run reports it. */
 const FAILURES_IN_A_ROW = 4;
+/** The same for tries that take long, such as those that time out. */
+const COSTLY_FAILURES = 2;
 /** The second iteration shows the operations that succeed only once. */
 const MIN_ITERATIONS = 2;
 const MAX_ITERATIONS = 8;
@@ -37,46 +45,72 @@ const RETRY_MS = 1_000;
 const FEW_ERRORS_MS = 8_000;
 const MAX_ERRORS_MS = 75_000;
 
-/** @throws the reason of the signal */
+/** @param iterate sends at least the operations that are still open @throws the reason of the signal */
 export async function findFailingOperations(
   operations: readonly string[],
-  iterate: () => Promise<PlayedRound>,
-  { clock, signal, mayBeStarting }: RepeatOptions,
+  iterate: (open: readonly string[]) => Promise<PlayedRound>,
+  { clock, signal, mayBeStarting, isLarge = false, listNeeds = () => operations }: RepeatOptions,
 ): Promise<TrialOutcome> {
   const startMs = clock.now();
   /** For each request that was sent, its failures since its last success. */
   const streaks = new Map<string, RoundFailure[]>();
+  const countFailures = (name: string): number => streaks.get(name)?.length ?? 0;
+  const isGivenUp = (name: string): boolean => {
+    const last = streaks.get(name)?.at(-1);
+    return countFailures(name) >= COSTLY_FAILURES && (last?.code === DEADLINE_EXCEEDED || (isLarge && !isServerError(last)));
+  };
+  const isRetried = (name: string): boolean => countFailures(name) > 0 && !isGivenUp(name);
+  let isStarting = false;
   for (let count = 1; ; count++) {
-    const { requests, failure } = await iterate();
+    const open = operations.filter((name) => isRetried(name) || (!streaks.has(name) && listNeeds(name).some(isRetried)));
+    const { requests, failure } = await iterate(count <= MIN_ITERATIONS || open.length === 0 || isStarting ? operations : open);
     signal.throwIfAborted();
-    for (const { name, failure: own } of requests)
+    for (const [name, same] of Map.groupBy(requests, (request) => request.name)) {
+      // A request that several flows send must work in all of them.
+      const own = same.find((request) => request.failure !== undefined)?.failure;
       streaks.set(name, own === undefined ? [] : [...(streaks.get(name) ?? []), own]);
+    }
     const elapsedMs = clock.now() - startMs;
-    const errors = requests.filter((request) => isServerError(request.failure)).length;
+    const errors = [...streaks.values()].filter((streak) => isServerError(streak.at(-1))).length;
     const isLockedOut = failure?.code === LOGIN_FAILED;
-    const isDown = isLockedOut ? !/[ _(]4\d\d\b/.test(failure.message ?? '') : 2 * errors >= requests.length;
+    const isDown = isLockedOut ? !/[ _(]4\d\d\b/.test(failure.message ?? '') : 2 * errors >= streaks.size;
+    isStarting = mayBeStarting && isDown;
     if (mayBeStarting && (isLockedOut ? isDown : errors > 0) && elapsedMs < (isDown ? MAX_ERRORS_MS : FEW_ERRORS_MS)) {
       await sleep(clock, RETRY_MS, signal);
       continue;
     }
-    if (isLockedOut) return { failing: [], failure };
+    if (isLockedOut) return { failing: [], working: [], failure };
     const needed = elapsedMs < MAX_ERRORS_MS ? FAILURES_IN_A_ROW : Math.min(count, FAILURES_IN_A_ROW);
-    const isOpen = operations.some((name) => (streaks.get(name)?.length ?? 0) > 0 && (streaks.get(name)?.length ?? 0) < needed);
+    const keepsFailing = (name: string): boolean => countFailures(name) >= needed || isGivenUp(name);
+    const isOpen = operations.some((name) => countFailures(name) > 0 && !keepsFailing(name));
     if (count < MIN_ITERATIONS || (isOpen && count < MAX_ITERATIONS)) continue;
-    const failing = operations.flatMap((operation) => {
-      const last = streaks
-        .get(operation)
-        ?.slice(needed - 1)
-        .at(-1);
-      return last
-        ? { operation, reason: `it fails without any fault (${describe(last)})`, isServerError: isServerError(last) }
-        : [];
-    });
-    if (failing.length > 0) return { failing, failure };
-    const reason = `it was never sent (${failure === undefined ? 'no response had the id that it needs' : describe(failure)})`;
-    const unsent = operations.filter((name) => !streaks.has(name));
-    return { failing: unsent.map((operation) => ({ operation, reason, isServerError: false })), failure };
+    const working = operations.filter((name) => streaks.has(name) && !keepsFailing(name));
+    const failing = operations.filter(keepsFailing).map((name) => describeFailing(name, streaks.get(name)?.at(-1) ?? {}));
+    // The next plan may find another source for the ids that a failing operation should have provided.
+    const unsent = operations.filter((name) => !streaks.has(name) && !listNeeds(name).some(keepsFailing));
+    const cause = failing.length === 0 ? failure : undefined;
+    // Requests that hang may have used up the time of their iteration.
+    const isBlocked = failing.some(({ operation }) => streaks.get(operation)?.at(-1)?.code === DEADLINE_EXCEEDED);
+    return { failing: [...failing, ...(isBlocked ? [] : unsent).map((name) => describeUnsent(name, cause))], working, failure };
   }
+}
+
+function describeFailing(operation: string, failure: RoundFailure): FailingOperation {
+  const advice = failure.code === DEADLINE_EXCEEDED ? '; to wait longer, raise --timeout' : '';
+  return {
+    operation,
+    reason: `it fails without any fault (${describe(failure)})`,
+    group: `each fails without any fault (${failure.code ?? 'an error'})${advice}`,
+    isServerError: isServerError(failure),
+  };
+}
+
+function describeUnsent(operation: string, failure: RoundFailure | undefined): FailingOperation {
+  const lacksId = failure === undefined || /^(VALUE_NOT_FOUND|HTTP_)/.test(failure.code ?? '');
+  const reason = lacksId
+    ? 'it needs an id that no response had; add data, or give the id with --param'
+    : `it was never sent (${describe(failure)})`;
+  return { operation, reason, isServerError: false };
 }
 
 function isServerError(failure: RoundFailure | undefined): boolean {

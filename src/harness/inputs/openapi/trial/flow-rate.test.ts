@@ -6,7 +6,7 @@ test.for([
   [40, 20, 3],
   [5, 120, 3],
   [18, 700, 0.5],
-  [18, 9_000, 0.25],
+  [18, 9_000, 0.05],
 ])('%i requests in %s ms start %d times a second', ([requests, iterationMs, rate]) => {
   expect(chooseFlowRate(requests, iterationMs)).toBe(rate);
 });

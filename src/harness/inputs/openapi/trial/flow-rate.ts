@@ -11,9 +11,9 @@ const FLOW_REQUEST_RATE = 60;
 const MIN_FLOW_RATE = 3;
 /** Share of the time for which the flow may keep a server with one thread busy. */
 const MAX_UTILIZATION = 0.5;
-const LOWEST_RATE = 0.25;
 /** There are few steps, so that two runs usually get the same rate. */
-const LOWER_RATES = [5, MIN_FLOW_RATE, 2, 1, 0.5];
+const LOWER_RATES = [5, MIN_FLOW_RATE, 2, 1, 0.5, 0.25, 0.1, 0.05, 0.02];
+const LOWEST_RATE = 0.01;
 /** An operation is slow if it takes this many times as long as the median one. */
 const SLOW_FACTOR = 5;
 const MAX_SLOW = 10;

@@ -1,0 +1,23 @@
+// Says which operations a load leaves out, in one line for each reason.
+
+import type { LeftOutOperation } from './operations.ts';
+
+const MAX_NAMED = 3;
+const MAX_GROUPS = 15;
+
+/** @param listsAll whether each operation gets a line of its own */
+export function describeLeftOut(leftOut: readonly LeftOutOperation[], listsAll = false): string[] {
+  const describeOne = ({ operation, reason }: LeftOutOperation): string => `${operation} is left out: ${reason}.`;
+  const groups = [...Map.groupBy(leftOut, ({ group, reason }) => group ?? reason.replace(/^it /, 'each '))].toSorted(
+    ([, a], [, b]) => b.length - a.length,
+  );
+  if (listsAll || leftOut.length <= MAX_NAMED) return groups.flatMap(([, members]) => members.map(describeOne));
+  const lines = groups.slice(0, MAX_GROUPS).flatMap(([reason, members]) => {
+    if (members.length === 1) return members.map(describeOne);
+    const named = members.slice(0, MAX_NAMED).map(({ operation }) => operation);
+    const more = members.length > MAX_NAMED ? ` and ${members.length - MAX_NAMED} more` : '';
+    return `${members.length} operations are left out: ${reason}. They are ${named.join(', ')}${more}.`;
+  });
+  if (lines.length === leftOut.length) return lines;
+  return [...lines, `In all, ${leftOut.length} operations are left out. windtunnel run --verbose gives the reason of each.`];
+}

@@ -1,0 +1,109 @@
+// Tries a flow and plans it again, until all of its operations work.
+
+import type { PlayedRound, SingleUser } from '../../../survey/single-user.ts';
+import { attempt } from '../../../../runtime/attempt.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { EXIT, ExpectedError, UsageError } from '../../../../runtime/exit-code.ts';
+import { plural } from '../../../../runtime/numbers.ts';
+import type { OpenApiFlow } from '../openapi-flow.ts';
+import type { LeftOutOperation } from '../operations.ts';
+import { findFailingOperations, LOGIN_FAILED, type TrialOutcome } from './failing-operations.ts';
+import { findTooSlow } from './flow-rate.ts';
+
+/** The system did not start, or has nothing that the load could test. */
+export class TrialError extends ExpectedError {
+  override readonly name = 'TrialError';
+
+  override get exitCode(): number {
+    return EXIT.invalid;
+  }
+}
+
+export interface SettleOptions {
+  readonly connect: (flow: OpenApiFlow) => Promise<SingleUser>;
+  readonly keepsServerErrors: boolean;
+  /** Operations that are too slow for this many iterations a second are left out. */
+  readonly minRate: number;
+  readonly mayBeStarting: boolean;
+  readonly say: (line: string) => void;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+export interface SettledFlow {
+  readonly flow: OpenApiFlow;
+  /** The shortest time in which each operation succeeded. */
+  readonly fastestMs: ReadonlyMap<string, number>;
+}
+
+/** A new plan may take an id from another operation, which may fail too. */
+const MAX_PLANS = 12;
+
+/** @throws TrialError, or the signal's reason */
+export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Promise<SettledFlow> {
+  const { keepsServerErrors, minRate } = options;
+  const fastestMs = new Map<string, number>();
+  const leaveOut: LeftOutOperation[] = [];
+  const readsExisting = new Set<string>();
+  /** Each operation that has worked, together with the sources of its ids. */
+  const proven = new Set<string>();
+  let flow = first;
+  const keyOf = (name: string): string => JSON.stringify([name, flow.idOrigins.get(name)?.needs]);
+  for (let count = 0; count < MAX_PLANS; count++) {
+    const isLarge = flow.narrow !== undefined;
+    const untried = flow.operations.filter((name) => !isLarge || !proven.has(keyOf(name)));
+    const mayBeStarting = options.mayBeStarting && count === 0;
+    const { failing, working, failure } = await tryOperations(flow, untried, fastestMs, { ...options, mayBeStarting });
+    if (failure?.code === LOGIN_FAILED) throw new TrialError(`nothing was tested: ${failure.message}${flow.loginAdvice}`);
+    for (const name of working) proven.add(keyOf(name));
+    const found = failing.filter(({ isServerError }) => !keepsServerErrors || !isServerError);
+    const slow = found.length > 0 ? [] : await findTooSlow(flow.operations, fastestMs, minRate, listRemaining(flow));
+    if (found.length + slow.length === 0) break;
+
+    // A read that a new object cannot answer gets a second chance on an object from a list.
+    const reads = found.filter((each) => !each.isServerError && flow.idOrigins.get(each.operation)?.readsNewObject === true);
+    for (const { operation } of reads) readsExisting.add(operation);
+    leaveOut.push(...slow, ...found.filter((each) => !reads.includes(each)));
+    const planned = reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting }).operations);
+    leaveOut.push(...reads.filter(({ operation }) => planned?.includes(operation) !== true));
+    try {
+      flow = first.replan({ leaveOut, readsExisting });
+    } catch (error) {
+      throw error instanceof UsageError ? new TrialError(`nothing was tested: ${error.message}`) : error;
+    }
+  }
+  return { flow: flow.replan({ isTried: true }), fastestMs };
+}
+
+function listRemaining(flow: OpenApiFlow): (slow: readonly LeftOutOperation[]) => Promise<readonly string[]> {
+  return async (slow) => attempt(() => flow.without(slow).operations) ?? [];
+}
+
+async function tryOperations(
+  flow: OpenApiFlow,
+  operations: readonly string[],
+  fastestMs: Map<string, number>,
+  options: SettleOptions,
+): Promise<TrialOutcome> {
+  if (operations.length === 0) return { failing: [], working: [], failure: undefined };
+  await using cleanup = new AsyncDisposableStack();
+  const users = new Map<string, SingleUser>();
+  const iterate = async (open: readonly string[]): Promise<PlayedRound> => {
+    if (flow.narrow !== undefined)
+      options.say(
+        `trying ${open.length} of ${plural(flow.operations.length, 'operation')}; ${fastestMs.size} have worked so far`,
+      );
+    const part = { ...flow, ...flow.narrow?.(open) };
+    const user = users.get(part.workload) ?? cleanup.use(await options.connect(part));
+    users.set(part.workload, user);
+    const round = await user.playRound();
+    for (const { name, durationMs, failure } of round.requests)
+      if (failure === undefined) fastestMs.set(name, Math.min(durationMs, fastestMs.get(name) ?? Infinity));
+    return round;
+  };
+  return await findFailingOperations(operations, iterate, {
+    ...options,
+    isLarge: flow.narrow !== undefined,
+    listNeeds: (name) => flow.idOrigins.get(name)?.needs ?? [],
+  });
+}
