@@ -16,6 +16,8 @@ export const FINAL_IDLE_MS = 300;
 /** That time grows by this multiple of the slowest request, up to a limit. */
 const FINAL_SHADOWS = 6;
 const MAX_FINAL_SHADOW_MS = 3_000;
+/** A survey of more routes than this has shorter pauses. */
+export const MANY_ROUTES = 60;
 const MIN_IDLE_MS = 2;
 /** Each pause is longer by a random time up to this, so that the requests do not keep step with a timer. */
 const MAX_JITTER_MS = 12;
@@ -74,7 +76,9 @@ export class Pacer {
     // One round in three sends a request only when it would be over in the others, so that no job can meet it in all rounds.
     const shiftMs = round % 3 === 2 ? MAX_JITTER_MS + shadowMs + TRAILING_MS : 0;
     const jitterMs = round > MIN_REQUESTS ? LATER_JITTER_MS : MAX_JITTER_MS;
-    return MIN_IDLE_MS + jitterMs * this.#random.float() + shadowMs + shiftMs;
+    // The pauses before many routes add up to enough idle time, and the shifted round still shows the job of a request.
+    const isLarge = this.#followers.size > MANY_ROUTES;
+    return MIN_IDLE_MS + jitterMs * this.#random.float() + (isLarge ? 0 : shadowMs) + shiftMs;
   }
 
   /**
