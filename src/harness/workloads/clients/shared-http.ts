@@ -67,7 +67,7 @@ export class SharedHttp {
     const base = service === undefined ? this.#nextBase?.() : `http://${this.#address(service)}`;
     if (base !== undefined) return this.#urlsByBase.get(base)?.get(url) ?? this.#join(base, url);
     throw unsendable(
-      `'${shownUrl(url)}' is a path, but the system has no HTTP endpoints: give a whole URL, or clients.http.baseUrl`,
+      `'${shownUrl(url)}' is a path, but the system has no HTTP endpoints: give a whole URL, or clients.http.baseUrl in a scenario`,
       'no-endpoint',
     );
   }

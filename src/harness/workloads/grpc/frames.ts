@@ -92,7 +92,7 @@ function decompressed(message: Buffer, encoding: string, maxBytes: number): Buff
 
 function tooLarge(what: string, maxBytes: number): FrameError {
   return new FrameError(
-    `the server sent a message ${what}; the limit is ${maxBytes} bytes (maxAnswerBytes raises it, as an option of the grpc workload or of grpc.call)`,
+    `the server sent a message ${what}; the limit is ${maxBytes} bytes (maxAnswerBytes raises it, as an option of a scenario's grpc workload or of grpc.call)`,
     true,
   );
 }

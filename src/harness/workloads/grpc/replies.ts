@@ -60,7 +60,7 @@ export class Replies {
       this.#keptBytes += message.length + OVERHEAD_BYTES;
       if (this.#keptBytes > maxBytes)
         throw new FrameError(
-          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; set the option 'replies' to end the call after fewer replies, or raise maxAnswerBytes`,
+          `the replies exceed ${Math.floor(maxBytes / 2 ** 20)} MiB; set the option 'replies' to end the call after fewer replies, or raise maxAnswerBytes in a scenario`,
           true,
         );
       this.#kept.push(message);

@@ -2,7 +2,7 @@
 
 export const ANSWER_TOO_LARGE = 'ANSWER_TOO_LARGE';
 export const DEFAULT_MAX_ANSWER_BYTES = 32 * 2 ** 20;
-export const RAISE_THE_LIMIT = ' (maxAnswerBytes raises the limit)';
+export const RAISE_THE_LIMIT = ' (in a scenario, maxAnswerBytes raises the limit)';
 
 /** Limit for the memory of all responses that a thread is receiving, as a multiple of the limit for one response. */
 const TOGETHER = 8;

@@ -100,7 +100,7 @@ describe.each([
     expect(await send(url, { check: () => true, maxAnswerBytes: 50_000 })).toMatchObject({ outcome: 'ok' });
     expect(await send(url, { check: () => true, maxAnswerBytes: 49_999 })).toMatchObject({
       code: 'ANSWER_TOO_LARGE',
-      message: 'the decompressed body has more than 49999 bytes (maxAnswerBytes raises the limit)',
+      message: 'the decompressed body has more than 49999 bytes (in a scenario, maxAnswerBytes raises the limit)',
     });
   });
 });

@@ -112,7 +112,9 @@ export class RedirectChain {
     const { url, method } = this.#target;
     if (this.#policy.isInScope(this.#firstUrl, url)) return undefined;
     if (expectStatus === undefined && onlyReads(method)) return { outcome: 'ok', exchange: this.#exchange ?? {} };
-    return this.fail(`a redirect to ${url.origin} leaves the system: expect its status, or add that origin to redirectOrigins`);
+    return this.fail(
+      `a redirect to ${url.origin} leaves the system: in a scenario, expect its status, or add that origin to redirectOrigins`,
+    );
   }
 
   /** Returns the outcome of a chain whose last redirect could not be followed. */

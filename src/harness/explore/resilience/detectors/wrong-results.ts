@@ -3,7 +3,7 @@ import type { WeaknessDetector } from '../detector.ts';
 import { describeFailure } from '../evidence.ts';
 
 const RULE_REMEDY =
-  'Give repeated writes an idempotency key, and keep pending work in the same transaction as its cause. If the system only needs longer, raise convergeWithin.';
+  'Give repeated writes an idempotency key, and keep pending work in the same transaction as its cause. If the system only needs longer, raise convergeWithin in the scenario.';
 
 /** Passes on the verdict of a checked workload or of `verify`, so that a row with a violation gets no tick. */
 export const wrongResults: WeaknessDetector = {

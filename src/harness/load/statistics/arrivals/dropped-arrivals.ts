@@ -73,7 +73,7 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
     // A script cannot have that threshold.
     const advice = scenario.script ? '' : `; a threshold on the count of operations{load:${name}} allows fewer`;
     return [
-      `${made} of ${wanted} iterations of ${theLoad(name)} were made before its maxDuration of ${formatDuration(durationMs)} was over: give it more time or more virtual users${advice}`,
+      `${made} of ${wanted} iterations of ${theLoad(name)} were made before its maxDuration of ${formatDuration(durationMs)} was over: give it more time (--duration) or more virtual users${advice}`,
     ];
   });
 }

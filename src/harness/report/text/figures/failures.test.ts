@@ -67,7 +67,7 @@ test('the option that ends an operation is named', () => {
     failure('b', 1, { code: 'deadline-exceeded', message: 'late' }),
   ];
   const samples = failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures }).map(({ sample }) => sample);
-  expect(samples[0]).toBe('no response within operationTimeout (2.0s): raise it if responses may take longer');
+  expect(samples[0]).toBe('no response within operationTimeout (2.0s): raise --timeout if responses may take longer');
   expect(samples[1]).toMatch(/^late; no response within operationTimeout/);
   const told = [failure('a', 3, { code: 'DEADLINE_EXCEEDED', message: 'no answer within 2 s' })];
   expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures: told })[0]?.sample).toBe(samples[0]);

@@ -79,12 +79,14 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const option = ownMs === undefined ? 'operationTimeout' : 'its timeout';
     // If only a fault made requests late, a longer timeout would hide that the service hangs.
     const isFromFault = [...row.phases.keys()].every((phase) => phase === 'fault' || phase === 'recovery');
-    const remedy = isFromFault ? 'the fault made requests hang' : 'raise it if responses may take longer';
+    const remedy = isFromFault
+      ? 'the fault made requests hang'
+      : `raise ${ownMs === undefined ? '--timeout' : 'it'} if responses may take longer`;
     return `${LATE} ${option} (${formatDuration(limitMs)}): ${remedy}`;
   }
   // After a fault, more time would hide that the service hangs.
   if (code === CUT_OFF && scenario.faults.length === 0)
-    return 'still running when the load ended: raise gracefulStop if responses may take longer';
+    return 'still running when the load ended: raise gracefulStop or --timeout if responses may take longer';
   if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
     return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
@@ -98,7 +100,9 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     // Add the name of the HTTP status only if the service sent no message, because a message says more.
     ...(sample === undefined ? [name] : []),
     ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
-    ...(isRedirect && !isInFlow ? ['followRedirects (-L) follows redirects, and expectStatus accepts them'] : []),
+    ...(isRedirect && !isInFlow
+      ? ['followRedirects (-L) follows redirects, and expectStatus (--expect-status) accepts them']
+      : []),
     ...(isInFlow ? ['run --once shows each request and response'] : []),
   ];
   return parts.length === 0 ? undefined : parts.join('; ');

@@ -117,7 +117,7 @@ function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): st
   const result = known(scenario.loads?.[reason.load], 'the load of a reason');
   const { load, ended, cutOffInPause = 0, rowsRanOutAtMs = 0 } = result;
   if (reason.kind === 'cut-off')
-    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of ${theLoad(load)} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop to let them finish`;
+    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of ${theLoad(load)} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop or --timeout to let them finish`;
   if (reason.kind === 'out-of-rows')
     return `${theLoad(load)} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
   const why = mostFrequentFailure(scenario, load);

@@ -44,7 +44,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
   if (reason.kind === 'still-waiting')
     return reason.exitCode === EXIT.thresholds
       ? `${name} did not recover after ${fault}: nothing succeeded any more, and every user was still waiting for a response after the recovery time`
-      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. So that they try again, lower the timeout of their requests (operationTimeout, or AbortSignal.timeout for fetch)`;
+      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. So that they try again, lower the timeout of their requests (--timeout, operationTimeout, or AbortSignal.timeout for fetch)`;
   const counts = countFailures(reason, scenario, 'after');
   return reason.workedAgainMs === undefined
     ? `${name} did not recover after ${fault}: ${counts}`

@@ -219,7 +219,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   protected advice(_outputTail: string, end: ProcessEnd | undefined): string {
     const { outline, member } = this.#options;
     if (end?.code === 0 && this.#options.isFront)
-      return ' It would get the requests. If it is meant to end, choose another service with `requestsTo`, or give it `job: true`.';
+      return ' It would get the requests. If it is meant to end, choose another service with `requestsTo`, or give it `job: true` in a scenario.';
     if (end !== undefined) return end.code === 0 ? ` If it is meant to end, give the service \`job: true\`.` : '';
     return outline.settings.ready === undefined && outline.portsFrom !== 'scenario' && this.#awaitsPort
       ? ` If it does not listen on its port ${member.port}, give the service a \`port\`, or \`ready: 'started'\`.`
