@@ -9,6 +9,8 @@ import { type Markup, markup, type Part } from '../html/markup.ts';
 
 /** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
+/** Further findings are folded together. */
+const MAX_LISTED = 6;
 
 /**
  * Shows a scenario's findings and open questions.
@@ -18,7 +20,10 @@ export function findingsPart(scenario: ScenarioResult, number: number, has: (id:
   const { findings = [] } = scenario.diagnosis ?? {};
   const found = findings.map((finding, at) => findingItem(finding, at < MAX_OPEN, targetsOf(finding.link, number).find(has)));
   return [
-    found.length > 0 && markup`<h3>${found.length === 1 ? 'Finding' : 'Findings'}</h3><ol class="findings">${found}</ol>`,
+    found.length > 0 &&
+      markup`<h3>${found.length === 1 ? 'Finding' : 'Findings'}</h3><ol class="findings">${found.slice(0, MAX_LISTED)}</ol>`,
+    found.length > MAX_LISTED &&
+      markup`<details><summary class="note">${found.length - MAX_LISTED} more</summary><ol class="findings">${found.slice(MAX_LISTED)}</ol></details>`,
     hasTrouble(scenario) && questionList(scenario),
   ];
 }
@@ -42,12 +47,17 @@ function questionList({ diagnosis }: ScenarioResult): Markup | false {
   return items.length > 0 && markup`<h3>Not known</h3><ul class="findings">${items}</ul>`;
 }
 
-function findingItem({ sentence, evidence, link }: Finding, isOpen: boolean, target: string | undefined): Markup {
+export function findingItem(
+  { headline, sentence, evidence, link }: Finding,
+  isOpen: boolean,
+  target: string | undefined,
+): Markup {
   const list =
     evidence.length > 0 && markup`<ul class="evidence">${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
   const words = link.to === 'trace' ? 'a trace that shows it' : linkWords(link);
-  return markup`<li class="finding"><p class="sentence">${withNames(sentence)}</p>
-${isOpen || list === false ? list : markup`<details class="note"><summary>Evidence</summary>${list}</details>`}
+  const below = markup`${headline !== undefined && markup`<p>${withNames(sentence)}</p>`}${list}`;
+  return markup`<li class="finding"><p class="sentence">${headline ?? withNames(sentence)}</p>
+${isOpen || below.text === '' ? below : markup`<details class="note"><summary>Evidence</summary>${below}</details>`}
 ${target !== undefined && markup`<p><a class="onward" href="${`#${target}`}">See ${words}</a></p>`}</li>`;
 }
 
