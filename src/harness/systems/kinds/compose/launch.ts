@@ -36,6 +36,7 @@ import { chooseObservedServices } from './observed-services.ts';
 import type { ValidComposeFile } from './options.ts';
 import { longRunning, outlineOf, outlineProblems, type ServiceOutline, withApp } from './outline.ts';
 import { dropFixedPorts, explainTakenPort, listFixedPorts, publish } from './publishing.ts';
+import { addProfilers } from './profiling.ts';
 import { ComposeProject } from './project.ts';
 import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
 import { listNeighbours } from './seal/neighbours.ts';
@@ -213,6 +214,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     const outline = await withImagePorts(attempt.outline, model, project, onStep);
     const front = chosenFront(outline, system, onNote);
     const places = await arrange(model, outline, freePorts, project, attempt);
+    if (attempt.profiling !== undefined) await addProfilers(model, outline, project, attempt.profiling);
     const members = longRunning(outline).flatMap((service) => service.members);
     const onlyObserves = attempt.network === 'direct' && attempt.observesCalls === true && attempt.whyNoLinks === undefined;
     const observed = onlyObserves ? chooseObservedServices(model, outline, attempt.sealPlan.settings, front) : undefined;

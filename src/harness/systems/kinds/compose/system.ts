@@ -257,7 +257,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       mark: `${project.name}/${APP}`,
       guard: this.guard,
       environment: tracing === undefined ? {} : tracingEnvironment(APP, tracing.receiver),
-      nodeOptions: profiling?.(APP),
+      profiling,
       logFile: this.#logOf(APP),
       clock: this.clock,
       onEvent: this.report,

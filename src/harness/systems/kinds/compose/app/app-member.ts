@@ -5,6 +5,7 @@ import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../
 import { FIRST_EPHEMERAL_PORT } from '../../../docker/links/listeners.ts';
 import type { Guard } from '../../../members/guard.ts';
 import { spawnGuarded } from '../../../members/guarded-program.ts';
+import type { MemberProfiling } from '../../../members/member-profiling.ts';
 import { LastLines, readLines } from '../../../members/output-lines.ts';
 import { MARK } from '../../../members/process-family.ts';
 import type { ChildHandle, ProcessEnd, ProcessHandle } from '../../../members/process-handle.ts';
@@ -25,8 +26,8 @@ export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDef
   /** Value of `MARK`, which no other run has. */
   readonly mark: string;
   readonly guard: Guard;
-  /** Options to add to NODE_OPTIONS of the application, but not of set-up commands. */
-  readonly nodeOptions: string | undefined;
+  /** Profiles the application, but not its set-up commands. */
+  readonly profiling: MemberProfiling | undefined;
   readonly onNote: (note: string) => void;
 }
 
@@ -74,10 +75,10 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { plan, nodeOptions } = this.#options;
+    const { plan, profiling } = this.#options;
     // A shell would not pass the stop signal on, so a single command replaces it.
     const isSingle = !/[;&|()\n]|^\s*(exec|exit|\.) /.test(plan.command);
-    return this.#run(['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command], nodeOptions);
+    return this.#run(['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command], profiling);
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
@@ -131,7 +132,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     return true;
   }
 
-  #run(args: readonly string[], nodeOptions?: string): Promise<ChildHandle> {
+  #run(args: readonly string[], profiling?: MemberProfiling): Promise<ChildHandle> {
     const { plan, network, mark, guard } = this.#options;
     const checkout = process.env[GATED_CHECKOUT];
     const environment: NodeJS.ProcessEnv = {
@@ -141,7 +142,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
       ...this.variables(),
       [MARK]: mark,
     };
-    if (nodeOptions !== undefined) environment['NODE_OPTIONS'] = `${nodeOptions} ${environment['NODE_OPTIONS'] ?? ''}`;
+    Object.assign(environment, profiling?.attach(this.id, { variables: environment }).variables);
     // With an absolute path into the user's checkout, both sides of a gate would run the same code.
     const own = this.noted(args).map((arg) =>
       arg.replaceAll(/(?<=^|[\s=])\/[^\s'";&|)]+|(?<=['"])\/[^'"]+/g, (path) => pathForTree(plan.folder, checkout, path) ?? path),
