@@ -1,0 +1,4 @@
+FROM node:26-bookworm-slim
+WORKDIR /app
+COPY . .
+CMD ["node", "server.js"]
