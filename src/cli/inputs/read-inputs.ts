@@ -117,13 +117,14 @@ function refuseDescribingFlags(invocation: InputInvocation, [name]: readonly str
 type SystemAndTraffic = Pick<DescribedInputs, 'system' | 'traffic'>;
 
 async function readProject(invocation: InputInvocation, files: readonly string[], load?: NamedLoad): Promise<SystemAndTraffic> {
+  const app = readApp(invocation);
   if (load === undefined)
     throw new UsageError(
-      `a compose file requires --url, such as --url /orders, or --script, --openapi or --har, to say what to request. ${adviseScenario(files)}`,
+      `a compose file requires --url, such as --url /orders, or --script, --openapi or --har, to say what to request${app === undefined ? `. ${adviseScenario(files)}` : ''}`,
     );
   if (files.length > 1 && files.some(isFolder))
     throw new UsageError(`name compose files or one folder, not ${files.join(' and ')}`);
-  const [app, port] = [readApp(invocation), wholeNumber(invocation, 'port', 1, 65_535)];
+  const port = wholeNumber(invocation, 'port', 1, 65_535);
   const service = text(invocation, 'service') ?? (app && APP);
   if (port !== undefined && service === undefined) throw new UsageError('--port requires --service or --app');
   const namesIn = (flag: 'compose-profile' | 'without'): string[] =>
