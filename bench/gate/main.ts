@@ -18,6 +18,8 @@ interface Change {
   readonly edit?: readonly [file: string, from: string, to: string];
   /** Matches the id of the expected finding, followed by its first cause. */
   readonly finding?: RegExp;
+  /** Whether the change is made to the shop with ten orders, and gated with --grow. */
+  readonly needsData?: boolean;
   /** The goal on two cores. */
   readonly goalMs?: number;
 }
@@ -32,11 +34,24 @@ const CHANGES: Readonly<Record<string, Change>> = {
   response: { edit: ['api.mjs', 'length: 50', 'length: 500'], finding: /products response bytes/, goalMs: 60_000 },
   index: { edit: ['schema.sql', 'CREATE INDEX', '--'], finding: /customer p50 .*FROM customers/, goalMs: 180_000 },
   none: {},
+  'grown-loop': {
+    needsData: true,
+    edit: ['api.mjs', '[...new Set(emails)]', 'emails.filter((email, at) => emails.indexOf(email) === at)'],
+    finding: /export growth of CPU time of api .*listCustomers/,
+    goalMs: 180_000,
+  },
+  'grown-index': {
+    needsData: true,
+    edit: ['schema.sql', 'CREATE INDEX', '--'],
+    finding: /mine growth of CPU time of db .*lower\(email\)/,
+    goalMs: 180_000,
+  },
+  'grown-none': { needsData: true },
 };
 
 /** Returns a git repository whose working tree has the change. */
-async function createShop({ edit }: Change): Promise<string> {
-  const cwd = copyShop(join(import.meta.dirname, 'shop'), [POSTGRES_CLIENT]);
+async function createShop({ edit, needsData }: Change): Promise<string> {
+  const cwd = copyShop(join(import.meta.dirname, needsData === true ? 'small-shop' : 'shop'), [POSTGRES_CLIENT]);
   for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '-m', 'Add the shop']])
     await runProgram(['git', '-c', 'user.name=bench', '-c', 'user.email=bench@example.com', ...args], { cwd });
   if (edit === undefined) return cwd;
@@ -54,6 +69,7 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
   const cwd = await createShop(change);
   const results = join(cwd, 'results');
   const args = ['gate', 'compose.yaml', '--script', 'load.js', '--base', 'HEAD', '--results', results, ...flags];
+  if (change.needsData === true) args.push('--grow');
   const startMs = systemClock.now();
   const { code } = await startProgram([process.execPath, windtunnelProgram(), ...args], {
     cwd,
@@ -62,7 +78,9 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
   const tookMs = systemClock.now() - startMs;
   const [path] = await listGates(results);
   const { subjects, setUpSeconds = 0 } = path === undefined ? { subjects: [] } : await readGate(path);
-  const isNamed = subjects.some(({ id, verdict, causes }) => verdict === 'slower' && finding?.test(`${id} ${causes?.[0]?.name}`));
+  const isNamed = subjects.some(
+    ({ id, verdict, causes, reason }) => verdict === 'slower' && finding?.test(`${id} ${causes?.[0]?.name ?? reason}`),
+  );
   if (finding === undefined ? code !== EXIT.passed : !isNamed) {
     process.exitCode = 1;
     return `${name}: wrong result with exit code ${code}, see ${cwd}`;

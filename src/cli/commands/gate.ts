@@ -29,6 +29,7 @@ import { patternsOf } from '../options/measure-options.ts';
 import { wantsColour } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { recordCommand } from '../recorded-command.ts';
+import { checkGrowth, readGrowth } from '../options/growth-options.ts';
 
 /** Time between updates of the progress display. */
 const TICK_MS = 1_000;
@@ -50,6 +51,7 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
     'scenarios',
     'window',
     'counts-only',
+    'grow',
     'budget',
     'format',
     'strict',
@@ -127,11 +129,13 @@ Examples:
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
     const minChange = readMinChange(invocation);
+    const growth = readGrowth(invocation);
     const shard = shardOf(invocation);
     const inputs = await readGateInputs(invocation);
     const { patterns, commands } = subjectsOf(invocation, inputs);
     // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
     await using loaded = await loadInputs(inputs, { leavesOut: 'refused' });
+    await checkGrowth(growth, loaded.scenarios);
     for (const scenario of loaded.scenarios) await checkMachineFor(scenario);
     const builder = loaded.scenarios.map(({ system }) => systemKind(system)).find((kind) => kind.shareBuilds !== undefined);
     await using _builds = loaded.builds === undefined ? await builder?.shareBuilds?.() : undefined;
@@ -155,6 +159,7 @@ Examples:
         scenarios,
         turnMs: windowMs(invocation),
         restart: flag(invocation, 'restart'),
+        growth,
         countsOnly: flag(invocation, 'counts-only'),
         planWithout: async (requests) =>
           loaded.planWithout?.(requests).then((scenario) => scenario && withOverrides(scenario, overrides)),

@@ -34,6 +34,7 @@ import { scenarioList } from '../scenario-list.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
+import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
 
 /** The everyday flags come first in the help text. */
 const GROUPS = ['Options', 'Load', 'k6 scripts', 'Result', 'Metrics and profiles', 'Traces', 'System'];
@@ -51,6 +52,7 @@ const OPTIONS = groupsFirst(GROUPS, {
     defaultText: "both for a compose file, or the scenario's",
   },
   'count-calls': { description: 'with --passes combined: survey each route after the load, on the same system' },
+  ...GROWTH_OPTIONS,
   ...INPUT_OPTIONS,
   ...SCRIPT_OPTIONS,
   ...K6_FLAGS,
@@ -123,6 +125,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
     ...EVERYDAY_INPUTS,
     'once',
     'passes',
+    'grow',
     'env-file',
     'env',
     'load',
@@ -185,6 +188,7 @@ More examples:
       throw new UsageError('--count-calls needs links that read calls: leave out --read-calls off');
     if (overrides.countCalls && overrides.passes === 'timed')
       throw new UsageError('--count-calls needs the survey: leave out --passes timed');
+    const growth = readGrowth(invocation);
     const recording = recordingOf(invocation);
     passLoadToScripts({ ...invocation, positionals: listPossibleScripts(inputs) }, inputs.size);
     await passFlagsToScripts(invocation);
@@ -207,6 +211,7 @@ More examples:
       const judged = { ...scenario, script: { ...script, onlyThresholds: !flag(invocation, 'strict') } };
       return withOverrides(judged, { ...overrides, vus: undefined, durationMs: undefined });
     });
+    await checkGrowth(growth, scenarios);
     const terminal = await prepareScriptOutput(
       invocation,
       scenarios.some(({ script }) => script),
@@ -221,7 +226,7 @@ More examples:
     }
     const seed = wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed();
     if (flag(invocation, 'once')) {
-      const other = firstGiven(invocation, ['agents', 'on', 'reporter', 'requests', 'ui']);
+      const other = firstGiven(invocation, ['agents', 'on', 'reporter', 'requests', 'ui', 'grow', 'grow-with', 'grow-for']);
       if (other !== undefined) throw new UsageError(`--once runs on this machine and measures nothing: leave out --${other}`);
       const [{ tryOnce }, { createTerminalDisplay }] = await Promise.all([
         import('../../harness/run/plan/try-once.ts'),
@@ -238,6 +243,7 @@ More examples:
       scenarios,
       startedSystem: loaded.startedSystem,
       fit: loaded.fit,
+      growth,
       onResults: (all) => (results = all),
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,

@@ -6,6 +6,7 @@ import type { Invocation, OptionSpecs } from '../command.ts';
 import { INPUT_OPTIONS, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { REPORTER_OPTION } from '../reports.ts';
 import { BENCHMARKS_OPTION, RESULTS_OPTION } from '../options/measure-options.ts';
+import { GROWTH_OPTIONS } from '../options/growth-options.ts';
 
 export const FORMATS = ['text', 'json', 'markdown'] as const;
 export const REPORTS = [...FORMATS, 'junit', 'html'] as const;
@@ -70,6 +71,7 @@ export const GATE_OPTIONS = {
     defaultText: "a turn of 1.6s to 5s, or the scenario's duration where systems restart",
   },
   restart: { description: 'start the systems of a scenario anew in every round, and run its whole load' },
+  ...GROWTH_OPTIONS,
   'counts-only': { description: 'compare only the statements, rows, calls and response bytes of single requests, and no times' },
   budget: {
     placeholder: 'DURATION',

@@ -133,7 +133,7 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
     port,
     profiles: namesIn('compose-profile'),
     without: namesIn('without'),
-    setup: list(invocation, 'setup').map(parseSetupCommand),
+    setup: list(invocation, 'setup').map((each) => parseSetupCommand(each)),
   };
   const traffic = await readTraffic(invocation, load);
   const misnamed = files.flatMap((file) => describeMisnamedFile(file) ?? []);
@@ -142,10 +142,10 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
 }
 
 /** The error omits the value, which may have a password. */
-function parseSetupCommand(value: string): SetupCommand {
+export function parseSetupCommand(value: string, flag = '--setup', example = 'npm run migrate'): SetupCommand {
   const [, service, command] = /^\s*([\w.-]+):\s*(\S.*)$/s.exec(value) ?? [];
   if (service === undefined || command === undefined)
-    throw new UsageError("--setup takes a service, a colon and a command, such as --setup 'api: npm run migrate'");
+    throw new UsageError(`${flag} takes a service, a colon and a command, such as ${flag} 'api: ${example}'`);
   return { service, command };
 }
 

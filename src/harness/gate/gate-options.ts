@@ -4,6 +4,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { PlayOptions } from '../compare/rounds/play-rounds.ts';
 import type { Shard } from './shard.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
+import type { GrowthOptions } from '../run/growth-pass.ts';
 
 export interface FailingRequest {
   readonly operation: string;
@@ -24,6 +25,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly restart?: boolean | undefined;
   /** Whether scenarios end after their pass of single requests. */
   readonly countsOnly?: boolean | undefined;
+  /** Present if scenarios are also compared with more data. */
+  readonly growth?: GrowthOptions | undefined;
   /** For a generated load: returns its scenario without some requests, or undefined if it cannot do without them. */
   readonly planWithout?: ((requests: readonly FailingRequest[]) => Promise<ValidScenario | undefined>) | undefined;
   /** Shell commands of other benchmark runners. */

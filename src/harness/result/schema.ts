@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { memberFailure, faultWindow, roleChange, simulatedDisks, skippedFault } from './parts/faults.ts';
 import { count, ms, outcome, phase, timestamp } from './fields.ts';
+import { dataGrowth } from './parts/data-growth.ts';
 import { diagnosis } from './parts/findings.ts';
 import { instrument } from './parts/instrument.ts';
 import { checkResult, checkedOperations, thresholdResult } from './parts/judgements.ts';
@@ -203,6 +204,7 @@ const scenarioResult = z.strictObject({
     .describe('Operations that were acknowledged and did not survive; absent when no check could tell'),
   instrument,
   traces: scenarioTraces.optional().describe('Absent when the run was not traced'),
+  dataGrowth: dataGrowth.optional().describe('How the cost of each route grows with the data. Only with --grow'),
   diagnosis: diagnosis.optional().describe('Why it was slow or failed; absent in results of older versions'),
   thresholds: z.array(thresholdResult),
   checks: z.array(checkResult).describe("Verdicts of the correctness checkers. A flow's named checks are in ownMetrics"),

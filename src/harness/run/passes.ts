@@ -15,6 +15,7 @@ import { describeSurveyPass, SURVEY_FOLDER } from './observers/survey-pass.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { observeScenario, runScenario } from './run.ts';
 import { failedResult } from './scenario-result.ts';
+import type { GrowthOptions } from './growth-pass.ts';
 
 /** Chooses the size of a generated load from the survey. */
 export interface LoadFit {
@@ -25,14 +26,23 @@ export interface LoadFit {
 
 export interface PassOptions extends RunScenarioOptions {
   readonly fit?: LoadFit | undefined;
+  readonly growth?: GrowthOptions | undefined;
   /** Gets the scenario that `fit` has chosen. */
   readonly onResize?: (scenario: ValidScenario) => void;
   /** Gets the survey's record as soon as it is known, if the survey has a system of its own. */
   readonly onSurvey: (survey: SurveyResult) => void;
 }
 
-/** Runs the passes that the scenario's option `passes` names. Rejects like `runScenario`. */
-export async function runPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
+/** Runs the passes that the scenario's option `passes` names, and then the growth experiment. Rejects like `runScenario`. */
+export async function runPasses(scenario: ValidScenario, { growth, ...options }: PassOptions): Promise<ScenarioResult> {
+  const result = await runOwnPasses(scenario, options);
+  if (growth === undefined || result.status !== 'complete') return result;
+  const { measureGrowth, withGrowth } = await import('./growth-pass.ts');
+  const { seed, clock, signal, folder, onStep } = options;
+  return withGrowth(result, await measureGrowth(scenario, growth, { seed, clock, signal, folder, onStep, onProgress: () => {} }));
+}
+
+async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
   const { onSurvey, startedSystem, fit, onResize: _onResize, ...options } = given;
   const { passes = 'combined' } = scenario;
   if (passes === 'combined') return runScenario(scenario, options);

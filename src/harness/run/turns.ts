@@ -16,6 +16,11 @@ import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
 import { loadAndBreak } from './steps/measurement.ts';
+import { sleep } from '../../runtime/clock.ts';
+import { abortable, poll } from '../../runtime/wait.ts';
+
+/** A service counts as idle if it uses at most this CPU time. */
+const IDLE = { cpuMs: 15, withinMs: 300 };
 
 export interface PlayedTurn {
   readonly result: ScenarioResult;
@@ -26,10 +31,16 @@ export interface PlayedTurn {
 export interface PassSettings {
   /** Whether the services are profiled. Default false. */
   readonly isProfiled?: boolean;
+  /** See `SurveyOptions`. Default true. */
+  readonly keepsThinkTime?: boolean;
 }
 
 export interface Turns extends AsyncDisposable {
-  readonly system: Pick<RunningSystem, 'network'>;
+  readonly system: Pick<RunningSystem, 'network' | 'runCommand'>;
+  /** Repeats the load's writes, and resolves with the number of rounds. @throws if they add nothing */
+  repeatWrites(rounds: number, limitMs: number): Promise<number>;
+  /** Waits until no service uses much CPU time, or the time is up. */
+  awaitIdle(timeoutMs: number): Promise<void>;
   /**
    * Runs the load once more. Users keep their state, and the numbers of iterations continue.
    * @param slices if given, the turn lasts for their period, and starts operations only in its own slices
@@ -94,14 +105,31 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     };
   }
 
-  async function beginPass({ isProfiled = false }: PassSettings = {}): Promise<Survey> {
+  async function beginPass({ isProfiled = false, keepsThinkTime = true }: PassSettings = {}): Promise<Survey> {
     const run = { ...launched, scenario, options, generators };
     const profiler = isProfiled ? launched.profiler : undefined;
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
-    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true, startCpuMeter, profiler });
+    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime, startCpuMeter, profiler });
     await survey.warmUp();
     return survey;
   }
 
-  return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
+  async function repeatWrites(rounds: number, limitMs: number): Promise<number> {
+    const writes = await abortable(generators.repeatWrites({ rounds, limitMs }), options.signal).finally(() =>
+      generators.cancelSingle(),
+    );
+    if (writes.problem !== undefined) throw new Error(writes.problem);
+    return writes.rounds;
+  }
+
+  async function awaitIdle(timeoutMs: number): Promise<void> {
+    const { clock, signal } = options;
+    await poll(clock, { intervalMs: 1, timeoutMs, signal }, async () => {
+      const readCpu = startCpuMeter();
+      await sleep(clock, IDLE.withinMs, signal);
+      return [...readCpu().values()].every((ms) => ms <= IDLE.cpuMs);
+    });
+  }
+
+  return { system, repeatWrites, awaitIdle, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
 }

@@ -45,6 +45,7 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
         failed: failed.length,
         ...(last !== undefined && { failure: describeFailure(last) }),
         ...(figures && { figures }),
+        ...(sent.length > 0 && sent.every(({ isEmptyList }) => isEmptyList) && { emptyList: true }),
         ...(open !== undefined && { open }),
       },
       needsMore: doubt !== undefined && !isHopeless,

@@ -25,7 +25,10 @@ export interface RunAddresses extends Omit<SystemAddresses, 'names'> {
 export interface ConnectOptions
   extends
     RunAddresses,
-    Pick<SharedContext, 'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript' | 'awaitTurn' | 'limitThinkTime'> {
+    Pick<
+      SharedContext,
+      'clock' | 'random' | 'tracer' | 'metrics' | 'measures' | 'transcript' | 'awaitTurn' | 'limitThinkTime' | 'surveyResponses'
+    > {
   readonly scenario: ValidScenario;
   /** Random numbers for users' functions; see DriverContext. Default: `random`. */
   readonly functionRandom?: Random;

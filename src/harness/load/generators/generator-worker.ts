@@ -42,6 +42,7 @@ import { followMovedPorts } from './moved-ports.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
 import { SingleRounds } from './single-rounds.ts';
+import { repeatWrites } from './repeat-writes.ts';
 
 /**
  * Interval between event batches. In short runs at 5,000 requests/s, the p99 was lower than with 100 ms. The cause is unknown.
@@ -199,10 +200,13 @@ class GeneratorHost {
         this.#nextSampleMs = SAMPLE_EVERY_MS;
         this.#writer.reset();
         return this.#post({ type: 'was-reset' });
+      case 'repeat-writes':
       case 'send-single': {
         const single = known(this.#single, 'the scenario counts calls');
-        const order = { originMs: message.sharedOriginMs - sharedTimeOffsetMs(), keepsThinkTime: message.keepsThinkTime };
         const players = { drivers: this.#drivers, started: this.#started, generators: this.#data.share.of, random: this.#random };
+        if (message.type === 'repeat-writes')
+          return this.#post({ type: 'repeated-writes', writes: await repeatWrites(single, message.order, players, systemClock) });
+        const order = { originMs: message.sharedOriginMs - sharedTimeOffsetMs(), keepsThinkTime: message.keepsThinkTime };
         return this.#post({ type: 'sent-single', step: await single.step(order, players) });
       }
       case 'cancel-single':

@@ -39,6 +39,7 @@ import type { GeneratorBatch, GeneratorTracing, DriversModule } from './protocol
 import { RunHooks } from './run-hooks.ts';
 import type { SingleStep, StepOrder } from './single-rounds.ts';
 import { joinWarmUps } from './warm-up.ts';
+import type { RepeatedWrites, WriteOrder } from './repeat-writes.ts';
 
 export interface GeneratorsOptions {
   readonly scenario: ValidScenario;
@@ -251,6 +252,12 @@ export class Generators {
   async stepSingle({ originMs, keepsThinkTime }: StepOrder): Promise<SingleStep> {
     const message = { type: 'send-single', sharedOriginMs: originMs + sharedTimeOffsetMs(), keepsThinkTime } as const;
     return (await known(this.#threads[0], 'there is a generator').ask(message, 'sent-single')).step;
+  }
+
+  /** Lets the first generator add data, while no load runs. @throws GeneratorError */
+  async repeatWrites(order: WriteOrder): Promise<RepeatedWrites> {
+    return (await known(this.#threads[0], 'there is a generator').ask({ type: 'repeat-writes', order }, 'repeated-writes'))
+      .writes;
   }
 
   /** Ends the round of single requests. */

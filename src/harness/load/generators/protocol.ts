@@ -23,6 +23,7 @@ import type { SingleStep } from './single-rounds.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
 import type { Acknowledged } from '../../workloads/acknowledgements.ts';
+import type { RepeatedWrites, WriteOrder } from './repeat-writes.ts';
 
 /** A module for tests, with an export that connects like `connectDrivers`. */
 export interface DriversModule {
@@ -82,6 +83,7 @@ export type ToGenerator =
   | { readonly type: 'reset'; readonly slices?: Slices | undefined }
   /** Carries out one step of `SingleRounds`. It needs the scenario's `countCalls`, and goes to the first generator. */
   | { readonly type: 'send-single'; readonly sharedOriginMs: number; readonly keepsThinkTime: boolean }
+  | { readonly type: 'repeat-writes'; readonly order: WriteOrder }
   | { readonly type: 'cancel-single' }
   /** Starts no new operations. Operations in flight get their graceful stop. */
   | { readonly type: 'stop' }
@@ -123,6 +125,7 @@ export type FromGenerator =
   | ({ readonly type: 'users-prepared' } & PreparedUsers)
   | { readonly type: 'points'; readonly points: readonly Point[] }
   | { readonly type: 'was-reset' }
+  | { readonly type: 'repeated-writes'; readonly writes: RepeatedWrites }
   | { readonly type: 'sent-single'; readonly step: SingleStep }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */

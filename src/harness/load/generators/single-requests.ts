@@ -20,7 +20,7 @@ const MAX_STREAM_WAIT_MS = 2_000;
 export type EndedRequest = Pick<
   Ended,
   'load' | 'operation' | 'outcome' | 'code' | 'message' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'
->;
+> & { readonly isEmptyList?: boolean };
 
 export interface SingleRequestsOptions {
   readonly clock: Clock;

@@ -9,6 +9,7 @@ import type { Measures } from '../../workloads/measures.ts';
 import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import type { ConnectOptions, Drivers } from './connect.ts';
 import { type EndedRequest, planRound, SingleRequests } from './single-requests.ts';
+import { SurveyResponses } from '../../workloads/http/survey-responses.ts';
 
 /** A longer iteration is cut off. The survey's pauses count only for a load that has been cut off before, as an endless one is. */
 const MAX_ITERATION_MS = 60_000;
@@ -42,6 +43,7 @@ export interface RoundPlayers {
 }
 
 export class SingleRounds {
+  readonly responses: SurveyResponses = new SurveyResponses();
   readonly #clock: Clock;
   readonly #single: SingleRequests;
   readonly #requests: EndedRequest[] = [];
@@ -57,7 +59,7 @@ export class SingleRounds {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#single = new SingleRequests({ clock, onRequest: (each) => this.#requests.push(each), pace: () => this.#awaitStep() });
+    this.#single = new SingleRequests({ clock, onRequest: (each) => this.#record(each), pace: () => this.#awaitStep() });
   }
 
   /** Whether a round is under way. */
@@ -65,16 +67,21 @@ export class SingleRounds {
     return this.#single.isActive;
   }
 
+  get wasCancelled(): boolean {
+    return this.#cancel.signal.aborted;
+  }
+
   /** Returns the options with which the drivers must be connected. `measures` gets nothing of a round. */
-  intercept(measures: Measures): Pick<ConnectOptions, 'measures' | 'awaitTurn' | 'limitThinkTime'> {
+  intercept(measures: Measures): Pick<ConnectOptions, 'measures' | 'awaitTurn' | 'limitThinkTime' | 'surveyResponses'> {
     const { record, awaitTurn } = this.#single;
     const isActive = (): boolean => this.isActive;
     return {
       awaitTurn,
+      surveyResponses: () => (this.isActive ? this.responses : undefined),
       limitThinkTime: (ms) => {
         if (!this.isActive || this.#keepsThinkTime || ms <= SHORT_PAUSE_MS) return ms;
         this.#hasCutThinkTime = true;
-        return SHORT_PAUSE_MS;
+        return this.responses.replaysReads ? 0 : SHORT_PAUSE_MS;
       },
       measures: {
         get points() {
@@ -110,6 +117,7 @@ export class SingleRounds {
   async #play(originMs: number, { drivers, started, generators, random }: RoundPlayers): Promise<void> {
     const { signal } = (this.#cancel = new AbortController());
     this.#hasCutThinkTime = false;
+    this.responses.beginRound();
     this.#single.begin(originMs);
     try {
       for (const [name, load] of Object.entries(drivers.loads ?? {})) {
@@ -149,6 +157,11 @@ export class SingleRounds {
     drivers.byLoad?.get(operation.load)?.cutOff?.(operation);
     cutOff.abort(new Error('the iteration was cut off'));
     return CUT_OFF;
+  }
+
+  #record(request: EndedRequest): void {
+    const { isEmptyList, wasSent } = this.responses.endRequest(request.outcome === 'ok');
+    if (wasSent) this.#requests.push({ ...request, ...(isEmptyList && { isEmptyList }) });
   }
 
   #awaitStep(): Promise<void> {

@@ -29,6 +29,8 @@ export interface SentRequest extends Interval {
   /** The error code of a request that did not succeed. */
   readonly code?: string | undefined;
   readonly responseBytes?: number | undefined;
+  /** Whether the response was a list without items. Only the survey looks. */
+  readonly isEmptyList?: boolean | undefined;
   /** The service that got the request, if that is known and every call passes a link. */
   readonly service?: string | undefined;
   /** For an abandoned request: the time from which the survey has seen the system quiet. */

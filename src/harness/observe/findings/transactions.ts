@@ -107,7 +107,7 @@ function matchHolds(waits: readonly Call[], holds: readonly Hold[]): Hold[] {
   return explained.length >= MIN_OBSERVATIONS && share >= 0.6 && !isChance ? explained.map(({ hold }) => hold) : [];
 }
 
-function tablesOf(statement: string): Set<string> {
+export function tablesOf(statement: string): Set<string> {
   const names = [...statement.matchAll(TABLE)].map(([, table, advisory = '']) => table ?? advisory);
   return new Set(names.map((name) => name.replace(/^.*\./, '').replaceAll(/["`]/g, '').toLowerCase()));
 }

@@ -35,6 +35,7 @@ import { fit } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { thresholdTable } from './verdict/threshold-table.ts';
 import { timelineChart } from './figures/timeline-chart.ts';
+import { growthTable, warnOfEmptyLists } from './causes/data-growth.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -49,6 +50,8 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     requests(scenario, style, width),
     describeLinkCost(scenario).flatMap((sentence) => hang('  ! ', sentence, width)),
     terminalLines([{ ...surveyTable(scenario.survey), indent: 2 }], style, width),
+    terminalLines([{ ...growthTable(scenario.dataGrowth), indent: 2 }], style, width),
+    warnOfEmptyLists(scenario).flatMap((sentence) => hang('  ', sentence, width)),
     totals(scenario, style, width),
     terminalLines([loadsTable(scenario)], style, width),
     saturationTable(scenario, style, width),

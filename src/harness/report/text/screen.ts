@@ -17,6 +17,8 @@ const MAX_LINES: ReadonlyMap<string | undefined, number> = new Map([
   ['bench', 21],
 ]);
 const DEFAULT_MAX_LINES = 40;
+/** Further lines for the table and the findings of --grow. */
+const GROWTH_LINES = 20;
 
 /** Returns text that ends in a newline. Text from the run cannot contain terminal escapes. */
 export function renderScreen(run: Run, options: SummaryOptions): string {
@@ -25,5 +27,9 @@ export function renderScreen(run: Run, options: SummaryOptions): string {
   const maxLines = (MAX_LINES.get(run.command[0]) ?? DEFAULT_MAX_LINES) * run.scenarios.length;
   const { style, width } = layoutOf(options);
   const legendLines = run.command[0] === 'bench' ? benchLegend(run, style, width).items.length : 0;
-  return renderForTerminal(runBlocks(run, options), options, maxLines + legendLines);
+  return renderForTerminal(
+    runBlocks(run, options),
+    options,
+    maxLines + legendLines + GROWTH_LINES * run.scenarios.filter(({ dataGrowth }) => dataGrowth).length,
+  );
 }

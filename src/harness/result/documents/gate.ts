@@ -6,6 +6,7 @@ import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
 import { environment } from '../schema.ts';
 import { plannedQuestion, questions } from '../parts/questions.ts';
+import { dataGrowth, hottestFunction } from '../parts/data-growth.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const GATE_VERSION = 2;
@@ -131,6 +132,10 @@ const subject = z.strictObject({
     .describe(
       'Present for a count of single requests, which has no rounds and is listed only if it changed. A change within its limit has the verdict `same`',
     ),
+  withData: z
+    .strictObject({ size: z.int().min(0), place: hottestFunction.optional() })
+    .optional()
+    .describe('Present for a figure of --grow, which has no rounds and is listed only if it changed'),
   causes: z.array(cause).optional().describe('The statements, calls or functions that account for the change, the largest first'),
   acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
 });
@@ -154,6 +159,7 @@ const gatedScenario = z.strictObject({
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),
   measures: z.array(z.enum(MEASURES)).describe('The quantities that could be compared'),
   countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
+  dataGrowth: z.strictObject({ base: dataGrowth.optional(), head: dataGrowth }).optional().describe('Only with --grow'),
   countsOnly: z.literal(true).optional().describe('No times were measured, because of --counts-only'),
   notes: z.array(z.string()).optional().describe('Sentences on what was not counted or profiled, and on changes to the load'),
   omitted: z.int().min(1).optional().describe('Number of figures that were not judged, because the scenario has too many'),

@@ -10,6 +10,7 @@ const link = z.discriminatedUnion('to', [
     to: z.literal('log'),
     member: z.string(),
     calls: z.literal(true).optional().describe("The evidence is among the member's calls"),
+    growth: z.literal(true).optional().describe('The evidence is in `dataGrowth`, and `member` names the route'),
   }),
 ]);
 /** The place that shows a finding's evidence. */
@@ -71,6 +72,7 @@ export function piecesOf(sentence: string): { readonly text: string; readonly is
 }
 
 /** Returns the kind of evidence. `to` has no value for calls, because released programs rely on its list of values. */
-export function linkKind(link: FindingLink): FindingLink['to'] | 'calls' {
+export function linkKind(link: FindingLink): FindingLink['to'] | 'calls' | 'growth' {
+  if ('growth' in link) return 'growth';
   return 'calls' in link ? 'calls' : link.to;
 }

@@ -54,6 +54,7 @@ const surveyedRoute = z.strictObject({
   failed: count,
   failure: z.string().optional().describe('The status or the error code of the last request that failed'),
   figures: routeFigures.optional().describe('The figures of one request. Absent if too few requests succeeded alone'),
+  emptyList: z.literal(true).optional().describe('Present if every response was a JSON list without items'),
   open: z
     .string()
     .optional()

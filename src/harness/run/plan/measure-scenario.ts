@@ -54,6 +54,7 @@ export async function measureScenario(
       agents: plan.agents,
       startedSystem: plan.startedSystem,
       fit: plan.fit,
+      growth: plan.growth,
       onResize: (fitted) => (shown = fitted),
       onSurvey: (survey) => progress.showSurvey(survey),
       requests,

@@ -8,6 +8,7 @@ import type { TraceOptions } from '../run-options.ts';
 import type { HandedSystem } from '../started-system.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report } from '../display/make-report.ts';
+import type { GrowthOptions } from '../growth-pass.ts';
 
 /** The run passes this to each part of a plan that its caller provides. */
 export interface PartContext {
@@ -41,6 +42,8 @@ export interface Plan {
   /** Measures the cost of tracing, and yields it as far as it is known. If absent, that cost is not measured. */
   readonly measureObserverCost?: ((context: PartContext) => AsyncIterable<ObserverCost>) | undefined;
   readonly traces?: TraceOptions | undefined;
+  /** Present if each scenario is also measured with more data. */
+  readonly growth?: GrowthOptions | undefined;
   /** Whether to take CPU profiles of the members. */
   readonly profiles?: boolean;
   /** The parent of all result folders. */

@@ -16,6 +16,7 @@ import { adviseOnTimeout, type RequestTimeout } from './client-use.ts';
 import type { EventStream } from './event-stream.ts';
 import { RequestTrace } from './request-trace.ts';
 import type { SharedHttp } from './shared-http.ts';
+import type { KeptResponse } from '../http/survey-responses.ts';
 
 /** HTTP status 206. The body of such a response is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;
@@ -75,7 +76,20 @@ export class Hop implements Caller, AnswerReader {
     const context = { clock, check: undefined, maxAnswerBytes: options.maxAnswerBytes, loop: tracer?.loop };
     this.#exchange = new ReadExchange(context, shared.transport.deadlinesFor(options.timeout.ms), connections, outgoing, this);
     this.#exchange.readers = this.#shown === undefined ? [this] : [this.#shown, this];
+    const survey = options.stream === undefined ? shared.context.surveyResponses?.() : undefined;
+    const substitute = survey?.substitute(outgoing);
+    if (substitute !== undefined) {
+      this.#replay(substitute);
+      return;
+    }
+    if (survey !== undefined) this.#exchange.readers = [...this.#exchange.readers, survey.watch(outgoing)];
     this.#exchange.start();
+  }
+
+  #replay({ status, headers, body }: KeptResponse): void {
+    this.began(status, headers);
+    this.received(body);
+    this.answered({ outcome: 'ok' });
   }
 
   cancel(): void {

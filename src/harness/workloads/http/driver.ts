@@ -20,7 +20,7 @@ import { httpCheck, isThenable } from './check.ts';
 import type { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
-import { shownExchange } from './read-exchange.ts';
+import { ReadExchange, shownExchange } from './read-exchange.ts';
 import { createRedirectScope, type RedirectScope } from './redirect-scope.ts';
 import { RedirectedOperation, type StartExchange } from './redirected-operation.ts';
 import { urlsOf } from './request.ts';
@@ -43,6 +43,7 @@ export class HttpDriver implements Driver<NumberedAction> {
   readonly #make: HttpWorkload['request'];
   readonly #users: DriverContext['users'];
   readonly #transcript: DriverContext['transcript'];
+  readonly #surveyResponses: DriverContext['surveyResponses'];
   readonly #timeoutMs: number;
   readonly #context: ExchangeContext;
   readonly #transport: HttpTransport;
@@ -61,6 +62,7 @@ export class HttpDriver implements Driver<NumberedAction> {
     this.#make = own?.request;
     this.#users = context.users;
     this.#transcript = context.transcript;
+    this.#surveyResponses = context.surveyResponses;
     this.#timeoutMs = workload.timeoutMs ?? timeoutMs;
     this.#context = { clock, check: own?.check && httpCheck(own.check), maxAnswerBytes, loop: tracer?.loop };
     const destinations = urlsOf(workload, context).map((url) => ({
@@ -113,6 +115,7 @@ export class HttpDriver implements Driver<NumberedAction> {
       answerLater(caller, unanswered(outgoing, CANCELLED, false));
       return;
     }
+    if (this.#surveyResponses?.()?.substitute(outgoing) !== undefined) return answerLater(caller, { outcome: 'ok' });
     this.#watch(caller.signal);
     const deadlines = this.#transport.deadlinesFor(timeoutMs);
     if (this.#workload.followRedirects === true)
@@ -121,6 +124,9 @@ export class HttpDriver implements Driver<NumberedAction> {
   }
 
   #exchangeOf(deadlines: Deadlines, connections: HttpConnections, outgoing: Outgoing, caller: Caller): HttpExchange {
+    const reader = this.#surveyResponses?.()?.watch(outgoing);
+    if (reader !== undefined)
+      return Object.assign(new ReadExchange(this.#context, deadlines, connections, outgoing, caller), { readers: [reader] });
     if (this.#transcript === undefined) return new HttpExchange(this.#context, deadlines, connections, outgoing, caller);
     return shownExchange(this.#transcript, this.#context, deadlines, connections, outgoing, caller);
   }

@@ -66,6 +66,10 @@ export class Outgoing {
     return (this.#text ??= requestTextOf(this.#parts));
   }
 
+  get path(): string {
+    return this.#given.path;
+  }
+
   get origin(): string {
     return this.#given.origin;
   }

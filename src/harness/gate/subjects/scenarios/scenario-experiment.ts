@@ -56,6 +56,8 @@ import type { ScenarioSide } from './scenario-sides.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { makeId } from '../../lists/listed-ids.ts';
+import { type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
+import { compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
 export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
@@ -70,6 +72,7 @@ export interface ScenarioExperimentOptions {
   readonly minChange?: number | undefined;
   /** Whether no rounds follow the counts. */
   readonly countsOnly?: boolean | undefined;
+  readonly growth?: GrowthOptions | undefined;
   /** Default: `turnLengthMs`. */
   readonly turnMs?: number | undefined;
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
@@ -112,6 +115,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #restartedBecause: string | undefined;
   #session: Session | undefined;
   #counts: JudgedCounts | undefined;
+  #dataGrowth: JudgedGrowth | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
@@ -136,7 +140,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** The answers that belong to no metric. */
   get answers(): Question[] {
-    const answers = [...(this.#counts?.questions ?? []), ...this.#leftOut];
+    const answers = [
+      ...(this.#counts?.questions ?? []),
+      ...this.#leftOut,
+      ...(this.#dataGrowth ? [this.#dataGrowth.question] : []),
+    ];
     if (this.#options.countsOnly === true)
       return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
     const { omitted } = this.#metrics;
@@ -148,7 +156,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   get isClearlyWorse(): boolean {
     const { acceptances = [], minChange = 0 } = this.#options;
-    const counts = this.#counts?.changes.map((each) => accept(each, acceptances)) ?? [];
+    const counts = [this.#counts, this.#dataGrowth]
+      .flatMap((judged) => judged?.changes ?? [])
+      .map((each) => accept(each, acceptances));
     if (counts.some(({ verdict, first: { ratio = 1 } }) => verdict === 'slower' && ratio >= 1 + minChange)) return true;
     // If the slowdown may be accepted, the other figures decide the gate.
     return acceptances.length === 0 && this.#metrics.hasClearSlowdown(Math.log1p(minChange));
@@ -160,7 +170,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.#options.countsOnly !== true;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
-    const counted = { name: this.id, ...(routes && { countedRoutes: routes.length }), ...(notes.length > 0 && { notes }) };
+    const counted = {
+      name: this.id,
+      ...(this.#dataGrowth && { dataGrowth: this.#dataGrowth.measured }),
+      ...(routes && { countedRoutes: routes.length }),
+      ...(notes.length > 0 && { notes }),
+    };
     if (this.#options.countsOnly === true) return { ...counted, countsOnly: true, measures };
     return {
       ...counted,
@@ -186,6 +201,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
       this.#counts = this.#judgeCounts(readings);
+      if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
       this.#expectRoutes(this.#counts.routes, readings);
       for (const { load, operation } of this.#counts.routes.filter(isMuchSlower))
         this.#metrics.suspect(`${load}: ${operation} p50`);
@@ -194,6 +210,24 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       if (error instanceof ExperimentError) this.#failure = error;
       throw error;
     }
+  }
+
+  /** Measures both sides with more data, if that was asked for. Each gets a fresh system. Resolves with the figures that changed. */
+  async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
+    const { growth, sides, thresholds = [] } = this.#options;
+    if (growth === undefined || this.#failure !== undefined) return [];
+    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, async (side, plan) => {
+      await using cleanup = createCleanup();
+      const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
+      const options = {
+        ...(await this.#optionsFor(side, surroundings, cleanup)),
+        systemId: `${this.id}-${side}-${surroundings.random.seed}`,
+        onStep,
+      };
+      return await measureGrowth({ ...this.#scenario, system: sides[side].system }, plan, options);
+    });
+    for (const note of this.#dataGrowth.notes) this.notes.add(note);
+    return this.#dataGrowth.changes;
   }
 
   /** Counts the timed routes that were too rare for the first counts. Resolves with `counted`, in which their rows are replaced. */

@@ -46,7 +46,11 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   const experiments: ScenarioExperiment[] = [];
   const counted: GateSubject[] = [];
   for (const scenario of scenarios) {
-    const { experiment, subjects } = await countScenario(scenario, { ...context, onNote }, lists);
+    const { experiment, subjects: ofCounts } = await countScenario(scenario, { ...context, onNote }, lists);
+    const subjects = [
+      ...ofCounts,
+      ...(await experiment.compareDataGrowth({ ...context, random: random.fork('data'), core: undefined })),
+    ];
     experiments.push(experiment);
     counted.push(...subjects);
     if (countsOnly === true) await experiment[Symbol.asyncDispose]();

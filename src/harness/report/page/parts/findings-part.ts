@@ -67,7 +67,7 @@ const FIGURES: Record<'cpu' | 'memory' | 'gc', MemberFigure> = { cpu: 'cpu', mem
 /** Returns the ids of the page elements that may show a finding's evidence, the most specific first. */
 function targetsOf(link: FindingLink, number: number): string[] {
   if (link.to === 'trace') return [`trace-${link.traceId}`];
-  const section = linkKind(link) === 'calls' ? 'calls' : { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
+  const section = linkKind(link) !== link.to ? linkKind(link) : { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
   const own = link.to === 'chart' ? FIGURES[link.chart] : link.member;
   return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
 }

@@ -49,6 +49,11 @@ import { figures } from '../html/tables.ts';
 import { pathPart, type ShownTraces, shownTraces, tracePart } from '../traces/trace-part.ts';
 import { violationPart } from './violation-part.ts';
 import { describeLinkCost } from '../../text/figures/link-cost.ts';
+import { growthPart } from '../calls/growth-part.ts';
+import { warnOfEmptyLists } from '../../text/causes/data-growth.ts';
+
+/** Further warnings are folded, so that the table of routes stays near the top. */
+const MAX_WARNINGS = 3;
 
 /** A scenario's HTML, and the sections that it has. */
 export interface ScenarioPart {
@@ -64,6 +69,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   const { link, isUnderWay } = context;
   const requests = asRequests(scenario);
   return [
+    ['growth', 'Growth', growthPart(scenario.dataGrowth)],
     ['calls', 'Calls', callsPart(scenario)],
     ['paths', 'Where the time went', pathPart(scenario)],
     ['errors', 'Errors', [failedRequestPart(scenario), errorPart(scenario)]],
@@ -149,7 +155,11 @@ function storyPart(scenario: ScenarioResult): Part {
 }
 
 function alarms(scenario: ScenarioResult): Part {
-  const { status, statusReason, invalid, notes = [] } = scenario;
+  const { status, statusReason, invalid } = scenario;
+  const notes = [...warnOfEmptyLists(scenario), ...(scenario.notes ?? [])];
+  const warnings = describeWarnings(scenario).map(
+    (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>warning</strong> ${withNames(sentence)}</p></div>`,
+  );
   const unsteady = unsteadyLoads(scenario);
   return [
     // If only the thresholds of a k6 script count, a warning below says the same.
@@ -162,9 +172,9 @@ function alarms(scenario: ScenarioResult): Part {
       markup`<div class="alarm" role="note"><p><strong>${status}</strong> not all of this scenario was run</p>${statusReason !== undefined && reasonParts(statusReason)}</div>`,
     invalid.length > 0 &&
       markup`<div class="alarm" role="note"><p><strong>invalid</strong> do not use the numbers of this scenario:</p><ul>${invalid.map((reason) => markup`<li>${reason}</li>`)}</ul></div>`,
-    describeWarnings(scenario).map(
-      (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>warning</strong> ${withNames(sentence)}</p></div>`,
-    ),
+    warnings.slice(0, MAX_WARNINGS),
+    warnings.length > MAX_WARNINGS &&
+      markup`<details><summary class="note">${warnings.length - MAX_WARNINGS} more</summary>${warnings.slice(MAX_WARNINGS)}</details>`,
     notes.length > 0 &&
       markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> on what was not seen or kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
     describeLinkCost(scenario).map(

@@ -26,9 +26,20 @@ import { fold, type Style } from '../layout/text.ts';
 import { namesInShort } from '../verdict/reasons.ts';
 import { askedThresholds, observedText, thresholdMarks, thresholdNote, thresholdRows } from '../verdict/threshold-table.ts';
 import { askedVerdicts } from '../verdict/verdict-lines.ts';
-import { type Block, drawing, type List, type Marker, numberColumn, OPTIONAL_GAP, type Shortening, textColumn } from './block.ts';
+import {
+  type Block,
+  drawing,
+  GAP,
+  type List,
+  type Marker,
+  numberColumn,
+  OPTIONAL_GAP,
+  type Shortening,
+  textColumn,
+} from './block.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from './phrase.ts';
+import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -56,6 +67,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     ...alarm(scenario),
     OPTIONAL_GAP,
     ...figures(scenario),
+    ...(scenario.dataGrowth === undefined ? [] : [GAP, growthTable(scenario.dataGrowth)]),
     { ...sentences('!', describeLinkCost(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     OPTIONAL_GAP,
     ...thresholds(scenario),
@@ -66,7 +78,10 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },
     failures(scenario),
     sentences('·', briefReasonsOf(scenario), { rank: RANK.figure, keep: 1 }),
-    sentences('·', [...otherNamesHint(scenario), ...repeatedRequests(scenario)], { rank: RANK.cause, keep: 1 }),
+    sentences('·', [...warnOfEmptyLists(scenario), ...otherNamesHint(scenario), ...repeatedRequests(scenario)], {
+      rank: RANK.cause,
+      keep: 1,
+    }),
     ...findings(scenario),
     sentences('·', callSentences(scenario), { rank: hasSurvey(scenario) ? RANK.figure : RANK.aside }),
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),

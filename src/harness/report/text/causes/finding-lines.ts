@@ -34,7 +34,7 @@ export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
 }
 
 function evidenceText({ evidence, link }: Finding): string {
-  return [...evidence, `See ${linkWords(link)}${linkKind(link) === 'calls' ? ' on the page' : ''}.`].join(' ');
+  return [...evidence, `See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`].join(' ');
 }
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;

@@ -56,10 +56,14 @@ export function gateChanges(gate: Gate): GateChange[] {
       direction: counted !== undefined && verdict === 'same' ? 'small' : DIRECTIONS[verdict],
       word: wordText(subject),
       isTotal:
-        subject.kind === 'scenario' && !/: (?!iteration |step ).+ (p\d+|failures)$/s.test(subject.id) && counted === undefined,
+        subject.kind === 'scenario' &&
+        !/: (?!iteration |step ).+ (p\d+|failures)$/s.test(subject.id) &&
+        (counted ?? subject.withData) === undefined,
       statistics: counted
         ? { limit: valueText(subject, Math.floor(counted.limit)) }
-        : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
+        : subject.withData
+          ? {}
+          : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
       causes,
       note: [acceptance && acceptanceText(acceptance), remarkText(subject)].filter(Boolean).join('; ') || undefined,
       isFolded: (isQuiet(subject) && blocking === undefined) || overtaken === true || isBesideThePoint,
@@ -83,14 +87,15 @@ export function reasonsBeyondRows(gate: Gate): string[] {
 }
 
 const OF_REQUEST =
-  /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|failures|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
+  /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|growth of .+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
 
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
 function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'] = []) {
   const metricOf = (subject: GateSubject): string => idWithPath(subject).slice(experimentOf(subject).length).trim();
   const parse = (subject: GateSubject) => {
     // Calls that spans have counted begin with the name of a service, and not of a load.
-    const isOfLoad = subject.kind === 'scenario' && (subject.counted !== undefined || subject.measure !== 'calls');
+    const isOfLoad =
+      subject.kind === 'scenario' && ((subject.counted ?? subject.withData) !== undefined || subject.measure !== 'calls');
     return isOfLoad ? OF_REQUEST.exec(metricOf(subject))?.groups : undefined;
   };
   const isAlone = new Set([...subjects.map(experimentOf), ...scenarios.map(({ name }) => name)]).size === 1;

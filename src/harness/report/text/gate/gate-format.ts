@@ -107,7 +107,10 @@ export function findMargin(subjects: readonly GateSubject[]): number {
 /** Returns the headline of a gate that passes. */
 export function passedText(gate: Omit<Gate, 'exit'>): string {
   const except = gate.subjects.some(({ verdict }) => verdict === 'accepted') ? ', except for accepted changes' : '';
-  if (gate.scenarios?.some(({ countsOnly }) => countsOnly) === true && gate.subjects.every(({ counted }) => counted)) {
+  if (
+    gate.scenarios?.some(({ countsOnly }) => countsOnly) === true &&
+    gate.subjects.every(({ counted, withData }) => counted ?? withData)
+  ) {
     const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
     return `the counts of ${plural(routes, 'route')} are within their limits${except}; times were not compared`;
   }
@@ -130,8 +133,8 @@ export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
 }
 
-function isTimed({ measure, unaffected, counted }: GateSubject): boolean {
-  return measure !== 'instructions' && unaffected !== true && counted === undefined;
+function isTimed({ measure, unaffected, counted, withData }: GateSubject): boolean {
+  return measure !== 'instructions' && unaffected !== true && (counted ?? withData) === undefined;
 }
 
 const MINUTE_SECONDS = 60;

@@ -83,6 +83,7 @@ export function worseText(subject: GateSubject): string {
   const { id, measure, base = 0, head = 0, counted } = subject;
   if (counted !== undefined)
     return `${id}: ${formatCount(base)} became ${formatCount(head)}, and the limit is ${formatCount(counted.limit)}`;
+  if (subject.withData !== undefined) return `${id}: ${subject.reason}`;
   if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
   const { ratio = NaN } = shownValues(subject);
   if (measure === 'instructions') return `${id} takes more instructions: x${ratio.toFixed(3)}`;

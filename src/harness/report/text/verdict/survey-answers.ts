@@ -5,11 +5,16 @@ import type { SurveyedRoute } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
 import { namesInShort } from './reasons.ts';
+import { answerGrowth } from '../causes/data-growth.ts';
 
 export function answerPasses(scenario: ScenarioResult): Question[] {
   const { leftOut = [], configuration } = scenario;
   const reason = `--passes ${String(configuration['passes'])} leaves out the pass that would answer it`;
-  return [...answerSurvey(scenario), ...leftOut.map((asked): Question => ({ ...asked, answer: 'outside the scope', reason }))];
+  return [
+    ...answerSurvey(scenario),
+    ...(scenario.dataGrowth ? [answerGrowth(scenario.name, scenario.dataGrowth)] : []),
+    ...leftOut.map((asked): Question => ({ ...asked, answer: 'outside the scope', reason })),
+  ];
 }
 
 function answerSurvey(scenario: ScenarioResult): Question[] {

@@ -128,7 +128,7 @@ export class RunCalls implements Listener, SurveyLinks {
     const isTraceable =
       line !== undefined && redirected?.place?.startsWith('/') !== false && (this.#gaps.length === 0 || !this.hasLinks);
     const member = isTraceable ? this.#memberAt(line.url) : undefined;
-    return { ...this.#toRequest(ended, 0), service: member && this.serviceOf(member) };
+    return { ...this.#toRequest(ended, 0), isEmptyList: ended.isEmptyList, service: member && this.serviceOf(member) };
   }
 
   /** @param offsetMs is added to the request's times */

@@ -71,8 +71,13 @@ export async function runSetupCommands(commands: readonly SetupCommand[], surrou
   }
 }
 
-async function runCommand({ service, command }: SetupCommand, { memberOf, clock }: SetupSurroundings): Promise<void> {
-  const subject = hideSecrets(`the set-up command '${command}' in ${service}`);
+/** @throws LaunchError */
+export async function runCommand(
+  { service, command }: SetupCommand,
+  { memberOf, clock }: Pick<SetupSurroundings, 'memberOf' | 'clock'>,
+  noun = 'the set-up command',
+): Promise<void> {
+  const subject = hideSecrets(`${noun} '${command}' in ${service}`);
   // Plain words run without a shell, which some images lack.
   const isPlain = /^[\w./-]+( [\w./:=@,+-]+)*$/.test(command) && !/^(\.|source|exec|exit|cd) /.test(command);
   const running = known(memberOf(service), `${service} has started`).execute(

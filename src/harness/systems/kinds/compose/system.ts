@@ -27,7 +27,7 @@ import type { ObservedServices } from './observed-services.ts';
 import type { SetupCommand } from './options.ts';
 import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
-import { runSetupCommands } from './setup-commands.ts';
+import { runCommand, runSetupCommands } from './setup-commands.ts';
 import { type Needs, startInOrder } from './startup.ts';
 
 /** A member or a job whose container has been created. */
@@ -246,6 +246,11 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? '');
     return runSetupCommands(this.#options.setup ?? [], { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
   }
+
+  readonly runCommand = (command: SetupCommand): Promise<void> => {
+    const member = this.#created.find(({ outline }) => outline.name === command.service)?.name ?? command.service;
+    return runCommand(command, { memberOf: () => this.servers.get(member), clock: this.clock }, 'the command');
+  };
 
   /** See `Startable.reach`. */
   async #reach(container: ServiceContainer, condition: string): Promise<string | undefined> {

@@ -1,0 +1,180 @@
+// Compares how each route's cost grows with the data in the two commits.
+
+import { formatCount, plural } from '../../../../../runtime/numbers.ts';
+import { routeKey } from '../../../../observe/calls/call.ts';
+import { answerGrowth, describeEmptyLists, nameSeries, nameShape } from '../../../../report/text/causes/data-growth.ts';
+import { namesInShort } from '../../../../report/text/verdict/reasons.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import {
+  type DataGrowth,
+  GROWTH_SHAPES,
+  type GrowthSeries,
+  isGrowing,
+  type RouteGrowth,
+} from '../../../../result/parts/data-growth.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
+import { describeCause, findHottest } from '../../../../survey/growth/growth-findings.ts';
+import { findShape, MIN_RISE, MIN_SIZES } from '../../../../survey/growth/shape.ts';
+import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
+import { nameRoute } from './count-questions.ts';
+import type { GrowthOptions } from '../../../../run/growth-pass.ts';
+import type { SurveyReading } from '../../../../survey/survey.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+
+/**
+ * A growing value fails at the first multiple of BASE's if its shape is worse too, and else at the second. The commits are measured
+ * one after the other, so a smaller difference in CPU time may be the machine's.
+ */
+const FACTOR = { worseShape: 2, sameShape: 3 };
+
+const UNITS = {
+  queries: { measure: 'calls', unit: 'per operation' },
+  rows: { measure: 'calls', unit: 'per operation' },
+  'response bytes': { measure: 'traffic', unit: 'bytes' },
+  'CPU time': { measure: 'cpu', unit: 'ms' },
+} as const;
+const WITHOUT_ROUNDS = { kind: 'scenario', better: 'lower', seconds: 0 } as const;
+
+export interface JudgedGrowth {
+  readonly changes: readonly GateSubject[];
+  readonly measured: { readonly base?: DataGrowth; readonly head: DataGrowth };
+  readonly question: Question;
+  readonly notes: readonly string[];
+}
+
+interface RoutePair {
+  readonly name: string;
+  readonly sizes: readonly number[];
+  readonly base: RouteGrowth;
+  readonly head: RouteGrowth;
+}
+
+/** HEAD goes first and chooses the sizes, because its routes may get too slow sooner. */
+export async function compareGrowth(
+  scenario: string,
+  growth: GrowthOptions,
+  thresholds: readonly Threshold[],
+  measure: (side: Side, plan: GrowthOptions) => Promise<DataGrowth>,
+): Promise<JudgedGrowth> {
+  const head = await measure('head', growth);
+  const { sizes } = head;
+  // BASE must reach the same sizes, even if it or the machine is slower.
+  const base = sizes.length < MIN_SIZES ? undefined : await measure('base', { ...growth, budgetMs: 3 * growth.budgetMs, sizes });
+  return judgeGrowth(scenario, base, head, thresholds);
+}
+
+export function warnOfEmptyRoutes({ sent }: SurveyReading): string[] {
+  return describeEmptyLists(
+    [...Map.groupBy(sent, ({ name }) => name)].flatMap(([name, own]) =>
+      own.every(({ isEmptyList }) => isEmptyList) ? name : [],
+    ),
+  );
+}
+
+/** @param base has the first sizes of `head`. Undefined if HEAD has too few to compare */
+function judgeGrowth(
+  scenario: string,
+  base: DataGrowth | undefined,
+  head: DataGrowth,
+  thresholds: readonly Threshold[],
+): JudgedGrowth {
+  const ofBase = new Map(base?.routes.map((route) => [routeKey(route), route]));
+  const pairs = head.routes.flatMap((route): RoutePair[] => {
+    const before = ofBase.get(routeKey(route));
+    return before === undefined ? [] : [{ name: nameRoute(scenario, route), sizes: head.sizes, base: before, head: route }];
+  });
+  const compared = new Set(
+    pairs.filter((pair) => pair.head.open === undefined && countSizes(pair.base) >= MIN_SIZES).map((pair) => pair.head),
+  );
+  const open = head.routes.filter((route) => !compared.has(route)).map(({ name }) => name);
+  const [side, broken] = head.problem === undefined && base?.problem !== undefined ? ['BASE', base] : ['HEAD', head];
+  return {
+    measured: { ...(base && { base }), head },
+    changes: pairs.flatMap((pair) => [
+      ...judgeFailure(pair),
+      ...pair.head.series.flatMap((series) => judgeSeries(pair, series, thresholds)),
+    ]),
+    question: answerGrowth(scenario, {
+      ...broken,
+      ...(broken.problem !== undefined && { problem: `in ${side}, ${broken.problem}` }),
+    }),
+    notes:
+      base === undefined
+        ? []
+        : [
+            `The growth of ${plural(compared.size, 'route')} was compared up to size ${formatCount(base.sizes.at(-1) ?? 0)}.`,
+            ...(open.length === 0
+              ? []
+              : [
+                  `The growth of these routes is not known, because their data did not grow or they did not work: ${namesInShort(open)}.`,
+                ]),
+          ],
+  };
+}
+
+function countSizes({ series }: RouteGrowth): number {
+  return series[0]?.values.length ?? 0;
+}
+
+function identify(name: string, figure: string): Pick<GateSubject, 'id' | 'question'> {
+  return { id: `${name} ${figure}`, question: { topic: 'route', name, figure } };
+}
+
+function judgeFailure({ name, base, head }: RoutePair): GateSubject[] {
+  if (head.failed === undefined || countSizes(base) <= countSizes(head)) return [];
+  const { size, failure } = head.failed;
+  const values = {
+    measure: 'failures',
+    unit: 'percent',
+    base: 0,
+    head: 100,
+    first: { rounds: [], judged: 0, pSlower: 1, pFaster: 1 },
+  } satisfies Partial<GateSubject>;
+  const reason = `at size ${formatCount(size)}, it fails only in HEAD (${failure})`;
+  return [
+    { ...WITHOUT_ROUNDS, ...identify(name, 'failures with more data'), ...values, verdict: 'slower', reason, withData: { size } },
+  ];
+}
+
+function judgeSeries(
+  { name, sizes, base, head }: RoutePair,
+  whole: GrowthSeries,
+  thresholds: readonly Threshold[],
+): GateSubject[] {
+  const { quantity, service } = whole;
+  const length = Math.min(countSizes(base), countSizes(head));
+  // A count that was always 0 has no series. CPU time without one was not measured.
+  const { values = service === undefined ? sizes.map(() => 0) : [] } =
+    base.series.find((each) => each.quantity === quantity && each.service === service) ?? {};
+  if (Math.min(length, values.length) < MIN_SIZES) return [];
+  const read = (all: readonly number[]) => ({
+    value: all[length - 1] ?? 0,
+    shape: findShape(sizes, { quantity, values: all.slice(0, length) }),
+  });
+  const [before, after, size] = [read(values), read(whole.values), sizes[length - 1] ?? 0];
+  const identity = identify(name, `growth of ${nameSeries(whole)}`);
+  const isWorse = (one: typeof before, other: typeof before): boolean => {
+    const isShapeWorse = GROWTH_SHAPES.indexOf(one.shape ?? 'flat') > GROWTH_SHAPES.indexOf(other.shape ?? 'flat');
+    const factor = Math.max(
+      isShapeWorse ? FACTOR.worseShape : FACTOR.sameShape,
+      Math.exp(leastChangeFor(identity.id, thresholds) ?? 0),
+    );
+    return isGrowing(one) && one.value >= Math.max(factor * other.value, other.value + MIN_RISE[quantity]);
+  };
+  if (!isWorse(after, before) && !isWorse(before, after)) return [];
+  const isSlower = isWorse(after, before);
+  const place = isSlower ? findHottest(head, whole) : undefined;
+  return [
+    {
+      ...WITHOUT_ROUNDS,
+      ...UNITS[quantity],
+      ...identity,
+      verdict: isSlower ? 'slower' : 'faster',
+      reason: `up to size ${formatCount(size)}, it is ${nameShape(before.shape)} in BASE and ${nameShape(after.shape)} in HEAD${isSlower ? describeCause(head, whole) : ''}`,
+      base: before.value,
+      head: after.value,
+      first: { rounds: [], judged: 0, pSlower: 1, pFaster: 1, ratio: (after.value || 1) / (before.value || 1) },
+      withData: { size, ...(place && { place }) },
+    },
+  ];
+}

@@ -1,0 +1,98 @@
+// Describes how the cost of each route grows with the data.
+
+import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import {
+  type DataGrowth,
+  findSeries,
+  type GrowthSeries,
+  type GrowthShape,
+  isGrowing,
+} from '../../../result/parts/data-growth.ts';
+import type { PlannedQuestion, Question } from '../../../result/parts/questions.ts';
+import { type MarkedCell, type Table, textColumn } from '../blocks/block.ts';
+import { quote } from '../blocks/phrase.ts';
+import { RANK } from '../layout/fit-screen.ts';
+import { namesInShort } from '../verdict/reasons.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+
+const QUANTITIES = ['queries', 'rows', 'response bytes', 'CPU time'] as const;
+
+export function nameShape(shape: GrowthShape | undefined): string {
+  return shape === 'superlinear' ? 'worse than linear' : (shape ?? 'not known');
+}
+
+export function nameSeries({ quantity, service }: GrowthSeries): string {
+  return service === undefined ? quantity : `${quantity} of ${service}`;
+}
+
+export function formatGrowthValue({ quantity }: GrowthSeries, value: number): string {
+  if (quantity === 'CPU time') return formatLatency(value);
+  return quantity === 'response bytes' ? formatBytes(value) : formatCount(value);
+}
+
+/** Returns a text such as '11 at size 10, 101 at size 100, 1,001 at size 1,000'. */
+export function describePoints(sizes: readonly number[], series: GrowthSeries): string {
+  return series.values
+    .map((value, at) => `${formatGrowthValue(series, value)} at size ${formatCount(sizes[at] ?? 0)}`)
+    .join(', ');
+}
+
+export function describeSizes({ source, sizes }: DataGrowth): string {
+  const meaning = source === 'writes' ? "how often the load's writes were sent" : 'the number that your command got';
+  return `Measured at ${plural(sizes.length, 'size')} from ${formatCount(sizes[0] ?? 0)} to ${formatCount(sizes.at(-1) ?? 0)}. The size is ${meaning}.`;
+}
+
+/** Returns the routes that grow first, and those whose growth is not known last. */
+export function rankByGrowth(growth: DataGrowth | undefined): DataGrowth['routes'] {
+  return (growth?.routes ?? []).toSorted(
+    (a, b) => b.series.filter(isGrowing).length - a.series.filter(isGrowing).length || Number('open' in a) - Number('open' in b),
+  );
+}
+
+export function growthTable(growth: DataGrowth | undefined): Table {
+  const toCell = (series: GrowthSeries | undefined): MarkedCell => ({
+    text: series === undefined ? '–' : nameShape(series.shape),
+    tone: series !== undefined && isGrowing(series) ? 'doubtful' : undefined,
+  });
+  return {
+    kind: 'table',
+    indent: 4,
+    isNamed: true,
+    columns: ['growth with the data', ...QUANTITIES].map(textColumn),
+    rows: rankByGrowth(growth).map((route) => ({
+      cells: [quote(route.name), ...QUANTITIES.map((quantity) => toCell(findSeries(route, quantity)))],
+      note: { name: route.name, text: route.open },
+    })),
+    nameRows: namesInShort,
+    caption: growth === undefined ? '' : describeSizes(growth),
+    shortening: { rank: RANK.figure, fixedRows: 1, keep: 5, more: (count) => `and ${plural(count, 'more route')} on the page` },
+  };
+}
+
+/** Answers whether the experiment has worked. */
+export function answerGrowth(scenario: string, { problem, remedy }: Pick<DataGrowth, 'problem' | 'remedy'>): Question {
+  const asked: PlannedQuestion = { topic: 'growth test', name: scenario };
+  if (problem === undefined) return { ...asked, answer: 'held' };
+  const summary = 'growth with the data is not known';
+  return {
+    ...asked,
+    answer: 'not answered',
+    summary,
+    reason: `--grow has no complete result: ${problem}`,
+    ...(remedy && { remedy }),
+  };
+}
+
+/** Warns that routes were measured without data. @param empty the routes that returned empty lists */
+export function describeEmptyLists(empty: readonly string[]): string[] {
+  if (empty.length === 0) return [];
+  return [
+    `${plural(empty.length, 'route')} returned an empty list, which hides the cost of its items: ${namesInShort(empty)}. --grow measures with more data.`,
+  ];
+}
+
+export function warnOfEmptyLists({ survey, dataGrowth }: ScenarioResult): string[] {
+  return describeEmptyLists(
+    dataGrowth === undefined ? (survey?.routes.flatMap(({ name, emptyList }) => (emptyList ? name : [])) ?? []) : [],
+  );
+}

@@ -1,0 +1,135 @@
+// Runs the growth experiment on a fresh system, so that no other measurement sees its data.
+
+import { join } from 'node:path';
+import { known } from '../../runtime/assert.ts';
+import { errorMessage } from '../../runtime/error-message.ts';
+import { UsageError } from '../../runtime/exit-code.ts';
+import type { DataGrowth } from '../result/parts/data-growth.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { toSurveyScenario } from '../scenario/passes.ts';
+import { folderOf, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { growData, type GrowingSystem } from '../survey/growth/grow-data.ts';
+import { listGrowthFindings } from '../survey/growth/growth-findings.ts';
+import { reduceReading, type SizeReading } from '../survey/growth/size-reading.ts';
+import type { SetupCommand } from '../systems/kinds/compose/options.ts';
+import { factsOf, systemKind } from '../systems/registry.ts';
+import type { RunScenarioOptions } from './run-options.ts';
+import { startTurns, type Turns } from './turns.ts';
+
+export interface GrowthOptions {
+  /** The time for adding data. */
+  readonly budgetMs: number;
+  /** Adds data in place of the load's writes. `{size}` stands for the new total, and `{added}` for the difference. */
+  readonly command?: SetupCommand | undefined;
+  /** See `GrowthPlan`. */
+  readonly sizes?: readonly number[] | undefined;
+}
+
+/** The rounds at each size. They follow a warm-up, and each of them writes too. */
+const ROUNDS = 5;
+const ROUNDS_OF_MANY_ROUTES = 3;
+const MANY_ROUTES = 20;
+/** Longest wait for workers and the database to finish what the new data has caused. */
+const SETTLING_MS = 10_000;
+const MIN_TIMEOUT_MS = 20_000;
+
+/** Call this before anything starts. @throws UsageError unless the run throws all of the system's data away */
+export function checkGrowable(scenario: ValidScenario, { command }: GrowthOptions): void {
+  const { name, system, loads } = scenario;
+  const { comesFrom, services } = factsOf(system);
+  if (comesFrom !== 'folder')
+    throw new UsageError(
+      `--grow adds much data, so it needs services that the run starts and throws away, as from a compose file. The system of ${name} is not of that kind`,
+    );
+  const [risk] = systemKind(system).describeRisks?.(system, folderOf(scenario.basedOn ?? scenario.module)) ?? [];
+  if (risk !== undefined) throw new UsageError(`--grow is refused, because it could add data outside the project: ${risk}`);
+  if (Object.values(loads).every(({ workload }) => isChecked(workload)))
+    throw new UsageError(`--grow leaves out checked loads, and ${name} has no other load`);
+  if (command === undefined) return;
+  if (system.kind !== 'compose-file')
+    throw new UsageError('--grow-with requires a compose file, in whose service the command runs');
+  if (!services.includes(command.service))
+    throw new UsageError(`--grow-with: there is no service '${command.service}'. The services are: ${services.join(', ')}`);
+}
+
+/** Never rejects: a failure becomes the result's `problem`. */
+export async function measureGrowth(
+  scenario: ValidScenario,
+  growth: GrowthOptions,
+  given: RunScenarioOptions,
+): Promise<DataGrowth> {
+  const { command } = growth;
+  const onStep = (text: string): void => given.onStep(`growth: ${text}`, 'surveying');
+  const surveyed = toSurveyScenario(scenario, Math.max(MIN_TIMEOUT_MS, scenario.operationTimeoutMs));
+  try {
+    await using turns = await startTurns(surveyed, { ...given, folder: join(given.folder, 'growth'), onStep });
+    const system = command === undefined ? growByWrites(turns) : growByCommand(turns, command, given);
+    return await growData(system, { ...growth, clock: given.clock, onStep });
+  } catch (error) {
+    return {
+      source: command === undefined ? 'writes' : 'command',
+      sizes: [],
+      durationMs: 0,
+      routes: [],
+      problem: errorMessage(error),
+    };
+  }
+}
+
+/** The findings of growth come first, because the user has asked for them. */
+export function withGrowth(result: ScenarioResult, dataGrowth: DataGrowth): ScenarioResult {
+  const { diagnosis = { findings: [], notKnown: [], summary: '' } } = result;
+  const findings = [...listGrowthFindings(dataGrowth), ...diagnosis.findings].sort(
+    (a, b) => Number('minor' in a) - Number('minor' in b),
+  );
+  return { ...result, dataGrowth, diagnosis: { ...diagnosis, findings } };
+}
+
+function growByWrites(turns: Turns): GrowingSystem {
+  let written = 0;
+  let rounds = ROUNDS;
+  return {
+    source: 'writes',
+    async grow(size, limitMs) {
+      // The size is that of the middle round, whose counts are the median.
+      const whileMeasuring = 1 + Math.ceil(rounds / 2);
+      written += await turns.repeatWrites(size - whileMeasuring - written, limitMs);
+      return written + whileMeasuring;
+    },
+    async measure(isProfiled) {
+      const reading = await measureRoutes(turns, rounds, isProfiled);
+      written += 1 + rounds;
+      if (reading.size > MANY_ROUTES) rounds = ROUNDS_OF_MANY_ROUTES;
+      return reading;
+    },
+  };
+}
+
+function growByCommand(turns: Turns, { service, command }: SetupCommand, { clock }: RunScenarioOptions): GrowingSystem {
+  const runCommand = known(turns.system.runCommand, 'a compose project runs commands');
+  const runs: { readonly added: number; readonly ms: number }[] = [];
+  let reached = 0;
+  return {
+    source: 'command',
+    async grow(wanted, limitMs) {
+      // A command cannot be stopped halfway, so the size is cut to what its last two runs suggest it can add in time.
+      const [before, last] = runs.slice(-2);
+      const msPerItem = before && last && last.ms > 2 * before.ms ? (last.ms - before.ms) / (last.added - before.added || 1) : 0;
+      const size = Math.min(wanted, reached + Math.floor(limitMs / msPerItem));
+      if (size < 2 * reached) return reached;
+      const [startMs, added] = [clock.now(), size - reached];
+      await runCommand({ service, command: command.replaceAll('{size}', String(size)).replaceAll('{added}', String(added)) });
+      runs.push({ added, ms: clock.now() - startMs });
+      return (reached = size);
+    },
+    measure: (isProfiled) => measureRoutes(turns, ROUNDS, isProfiled),
+  };
+}
+
+async function measureRoutes(turns: Turns, rounds: number, isProfiled: boolean): Promise<SizeReading> {
+  await turns.awaitIdle(SETTLING_MS);
+  const survey = await turns.beginPass({ isProfiled, keepsThinkTime: false });
+  for (let round = 0; round < (isProfiled ? ROUNDS_OF_MANY_ROUTES : rounds); round++) await survey.playRound();
+  await survey.endProfiles();
+  return reduceReading(await survey.read());
+}

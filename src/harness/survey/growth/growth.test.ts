@@ -1,0 +1,126 @@
+// The growth experiment on simulated routes, whose true costs are known.
+
+import { describe, expect, test } from 'vitest';
+import { Random } from '../../../runtime/random.ts';
+import { compareGrowth } from '../../gate/subjects/scenarios/counts/judge-growth.ts';
+import { growthPart } from '../../report/page/calls/growth-part.ts';
+import { markup } from '../../report/page/html/markup.ts';
+import { dataGrowth } from '../../result/parts/data-growth.ts';
+import { growData } from './grow-data.ts';
+import { listGrowthFindings } from './growth-findings.ts';
+import { findShape } from './shape.ts';
+
+const exactly = (value) => ({ min: value, median: value, max: value });
+
+function readRoute(name, { query = 'SELECT * FROM orders', queries = 1, rows = 1, items = rows, api = 1, db = 0.3, ...more }) {
+  const counts = { statements: exactly(queries), calls: exactly(0), rows: exactly(rows), links: [{ calls: exactly(queries) }] };
+  const computing = [{ service: 'api', functions: [{ name: 'mergeRows', file: 'export.js', line: 41, share: 0.95 }] }];
+  const figures = { ...counts, timeMs: exactly(api + db), responseBytes: exactly(120 + 40 * items), computing };
+  return {
+    route: { load: 'users', name, sent: 5, failed: 0, figures, ...more },
+    cpuMs: new Map(Object.entries({ api, db })),
+    calls: new Map([[query, { from: 'api', to: 'db', name: query, queries, rows, time: db }]]),
+  };
+}
+
+function grow(read, { msPerWrite = 4, name = 'GET /orders', ...plan } = {}) {
+  let [size, nowMs] = [0, 0];
+  const system = {
+    source: 'writes',
+    async grow(wanted, limitMs) {
+      const added = Math.min(wanted - size, Math.floor(limitMs / msPerWrite));
+      nowMs += added * msPerWrite;
+      return (size += added);
+    },
+    measure: async () =>
+      new Map([
+        [`users\n${name}`, readRoute(name, read(size))],
+        ['users\nPOST /orders', readRoute('POST /orders', { query: 'INSERT INTO orders VALUES (?)' })],
+      ]),
+  };
+  return growData(system, { budgetMs: 40_000, clock: { now: () => nowMs }, onStep() {}, ...plan });
+}
+
+const byKey = () => ({});
+const paged = (limit) => (size) => ({ rows: Math.min(limit, size), api: 1 + Math.min(limit, size) / 10 });
+const whole = (size) => ({ rows: size, api: 1 + size / 100 });
+const quadratic = (size) => ({ rows: size, api: 1 + size ** 2 / 1e4 });
+const scan = (size) => ({ db: 0.3 + size / 2_000 });
+const breaks = (size) => (size > 1_000 ? { figures: undefined, failed: 5, failure: '500' } : {});
+
+describe('findings', () => {
+  test.each([
+    ['a read by key', byKey, []],
+    ['a page of 20', paged(20), []],
+    ['a page of 100', paged(100), []],
+    ['a page of 1,000', paged(1_000), []],
+    ['a whole list', whole, ['unlimited-list']],
+    ['a list that is read in batches', (size) => ({ ...whole(size), queries: Math.ceil(size / 100) }), ['unlimited-list']],
+    ['a query for each row', (size) => ({ queries: size, rows: size, items: 1 }), ['query-per-row']],
+    ['a quadratic loop', quadratic, ['superlinear-cost', 'unlimited-list']],
+    ['a scan', scan, ['growing-cost']],
+    ['a count in the application', (size) => ({ rows: size, items: 1 }), ['growing-cost']],
+    ['a route that breaks', breaks, ['fails-with-data']],
+  ])('of %s', async (_, read, kinds) => {
+    expect(listGrowthFindings(dataGrowth.parse(await grow(read))).map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  test('name the table and the line', async () => {
+    const [{ sentence }] = listGrowthFindings(await grow(quadratic));
+    expect(sentence).toMatch(/grows faster than `orders`.*95% of it is in `mergeRows` \(`export.js:41`\)/);
+  });
+});
+
+test.each([
+  [{ query: 'SELECT * FROM tags' }, 'nothing shows that its data grew'],
+  [{ rows: 0, emptyList: true }, 'it still returns an empty list'],
+])('a route whose data did not grow is not flat: %j', async (cost, open) => {
+  const [route] = (await grow(() => cost)).routes;
+  expect([route.open, route.series.filter(({ shape }) => shape)]).toEqual([open, []]);
+});
+
+test('the sizes fit the budget, and stop before a request gets too slow', async () => {
+  expect((await grow(byKey)).sizes).toEqual([10, 100, 1_000, 10_000]);
+  expect((await grow(quadratic)).sizes).toEqual([10, 100, 1_000, 5_000]);
+  expect((await grow(byKey, { msPerWrite: 500 })).sizes).toEqual([10, 27, 80]);
+  expect(await grow(byKey, { msPerWrite: 3_000 })).toMatchObject({ sizes: [10], remedy: 'Allow more time with --grow-for.' });
+});
+
+test('CPU times that vary by a half keep their shape', () => {
+  const [random, sizes] = [new Random(1), [10, 100, 1_000, 10_000]];
+  const shapesOf = (costMs) =>
+    new Set(
+      Array.from({ length: 300 }, () =>
+        findShape(sizes, { quantity: 'CPU time', values: sizes.map((size) => costMs(size) * (1 + random.float() / 2)) }),
+      ),
+    );
+  const costs = [() => 8, (size) => 2 + size / 100, (size) => 2 + (size * Math.log2(size)) / 500, (size) => 2 + size ** 2 / 1e5];
+  expect(costs.flatMap((each) => [...shapesOf(each)])).toEqual(['flat', 'linear', 'linear', 'superlinear']);
+});
+
+test('the page has the points, and keeps names as text', async () => {
+  const { text } = markup`${growthPart(await grow(whole, { name: 'GET /<img>' }))}`;
+  expect(text).toMatch(/GET \/&lt;img&gt;.*<polyline.*>101ms</s);
+});
+
+describe('the gate', () => {
+  const compare = (sides, thresholds = [], more = {}) =>
+    compareGrowth('shop', { budgetMs: 40_000 }, thresholds, (side, plan) => grow(sides[side], { ...plan, ...more[side] }));
+
+  test.each([
+    ['the same quadratic loop', quadratic, quadratic, []],
+    ['a new quadratic loop', whole, quadratic, ['growth of CPU time of api slower']],
+    ['a lost index', byKey, scan, ['growth of CPU time of db slower']],
+    ['a new index', scan, byKey, ['growth of CPU time of db faster']],
+    ['a constant cost', byKey, () => ({ api: 9 }), []],
+    ['a new failure', byKey, breaks, ['failures with more data slower']],
+  ])('judges %s', async (_, base, head, expected) => {
+    const { changes, question } = await compare({ base, head });
+    expect([changes.map((each) => `${each.question.figure} ${each.verdict}`), question.answer]).toEqual([expected, 'held']);
+  });
+
+  test.each(['base', 'head'])('has no answer if the data of %s does not grow in time', async (side) => {
+    const { question } = await compare({ base: byKey, head: byKey }, [], { [side]: { msPerWrite: 3_000 } });
+    expect(question).toMatchObject({ answer: 'not answered', reason: expect.stringContaining(`in ${side.toUpperCase()}`) });
+  });
+});
