@@ -77,6 +77,11 @@ const OPTIONS = {
       description: 'time in which operations must work again',
       defaultText: "the scenario's, or 5s",
     },
+    'drain-timeout': {
+      placeholder: 'D',
+      description: 'time after the load in which accepted background work must be done; 0s leaves that work unjudged',
+      defaultText: "the scenario's, or 90s",
+    },
     optional: {
       multiple: true,
       placeholder: 'DEPENDENCY',
@@ -129,6 +134,7 @@ Examples:
       timeoutMs: durationOf(invocation, 'timeout', 1_000),
       recoveryMs: durationOf(invocation, 'recovery', 0),
       warmupMs: durationOf(invocation, 'warmup', 0),
+      drainTimeoutMs: durationOf(invocation, 'drain-timeout', 0),
       dropsPackets: flag(invocation, 'drop-packets'),
       skip: list(invocation, 'skip').flatMap((rows) => rows.split(',')),
       only: list(invocation, 'only').flatMap((rows) => rows.split(',')),

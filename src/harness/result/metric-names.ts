@@ -26,7 +26,8 @@ export function isOfFaults(name: string): boolean {
 /** Whether the values of a metric are milliseconds. */
 export function isTime(name: string): boolean {
   return (
-    isOfFaults(name) || /^((response|service|request)_time|first_byte|first_event|event_gap|gc_time|event_loop_delay)$/.test(name)
+    isOfFaults(name) ||
+    /^((response|service|request|drain)_time|first_byte|first_event|event_gap|gc_time|event_loop_delay)$/.test(name)
   );
 }
 

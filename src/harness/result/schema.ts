@@ -46,6 +46,7 @@ export {
 import { scenarioCalls } from './parts/calls.ts';
 import { linkResult, linkUse } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
+import { ledgerResult } from './parts/ledger.ts';
 import { surveyResult } from './parts/survey.ts';
 import { plannedQuestion, questions } from './parts/questions.ts';
 
@@ -165,6 +166,7 @@ const scenarioResult = z.strictObject({
       'The calls that each link carried until the end of the load; absent without a fault on requests or `recordDetails`',
     ),
   calls: scenarioCalls.optional().describe('The statements and requests between the services; absent if no link has seen any'),
+  ledger: ledgerResult.optional().describe('The background work of accepted requests; absent if links saw none'),
   survey: surveyResult.optional().describe('The cost of each route alone; absent without a survey'),
   leftOut: z
     .array(plannedQuestion)

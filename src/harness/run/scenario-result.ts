@@ -56,6 +56,8 @@ import { factsOf } from '../systems/registry.ts';
 import { defaultThresholds } from '../verdict/default-thresholds.ts';
 import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInput } from '../verdict/lateness.ts';
 import { asRequests } from '../load/statistics/figures/flow-figures.ts';
+import { observeDrainTime } from '../observe/ledger/ledger-findings.ts';
+import type { ThresholdExpression } from '../options/threshold-expression.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {
@@ -111,6 +113,7 @@ export interface ResultParts extends Measured {
   /** Path relative to the folder of run.json. */
   readonly metricsFile: string;
   readonly calls?: CallAnalysis | undefined;
+  readonly ledger?: ScenarioResult['ledger'];
   readonly memberSeries?: readonly MemberSeries[];
   readonly resources?: readonly MemberResources[];
 }
@@ -272,6 +275,7 @@ function judgeThresholds(
     test: { durationMs: parts.durationMs, onlyThresholds: scenario.script?.onlyThresholds },
     faults: parts.figures,
     operationsLost: operationsLost(checks),
+    drainTime: (expression: ThresholdExpression) => observeDrainTime(parts.ledger, expression),
     calls: observeCalls.bind(undefined, parts.calls?.counted),
     knee: saturation && kneeOf(saturation),
     members: figuresOf(parts.memberSeries ?? [], phases),

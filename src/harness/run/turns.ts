@@ -16,11 +16,19 @@ import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
 import { loadAndBreak } from './steps/measurement.ts';
+import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
+import { WorkWatch } from '../survey/effects/work-watch.ts';
+import { countWorkerCalls, type WorkerCalls } from '../survey/effects/worker-calls.ts';
 
 export interface PlayedTurn {
   readonly result: ScenarioResult;
   /** Returns the samples of one of the scenario's thresholds on a distribution. */
   readonly selectSamples: (threshold: AnyThreshold) => SampleSet | undefined;
+}
+
+export interface CountingPass extends Pick<Survey, 'playRound' | 'read' | 'routeNames'> {
+  /** Waits for the jobs of all rounds. Resolves with undefined after the first turn, because a turn may leave a backlog. */
+  countWorkers?(): Promise<WorkerCalls | undefined>;
 }
 
 export interface Turns extends AsyncDisposable {
@@ -32,7 +40,7 @@ export interface Turns extends AsyncDisposable {
    */
   play(slices?: Slices): Promise<PlayedTurn>;
   /** Begins a survey between two turns, and plays its warm-up. */
-  readonly beginPass: () => Promise<Pick<Survey, 'playRound' | 'read' | 'routeNames'>>;
+  readonly beginPass: () => Promise<CountingPass>;
 }
 
 /**
@@ -54,11 +62,19 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     const { problem } = await generators.hooks.tearDown();
     if (problem !== undefined) options.onNote?.(problem);
   });
+  const surveyed = { ...launched, scenario, options, generators };
+  const { drainTimeout = DRAIN_TIMEOUT_MS.healthy } = scenario.backgroundWork ?? {};
+  const firstLinks = createRunCalls(surveyed);
+  const firstWork = new WorkWatch({ ...options, links: firstLinks, onProgress: (text) => options.onStep(text, 'surveying') });
+  firstLinks.listener = firstWork;
+  if (drainTimeout > 0) await firstWork.begin(true);
   await generators.hooks.setUp();
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
+  let hasPlayed = false;
 
   async function play(slices?: Slices): Promise<PlayedTurn> {
+    hasPlayed = true;
     const played = slices === undefined ? scenario : lasting(scenario, slices.periodMs);
     await using turn = new AsyncDisposableStack();
     const members = turn.use(new RunMembers(played, options));
@@ -87,12 +103,18 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     };
   }
 
-  async function beginPass(): Promise<Survey> {
-    const run = { ...launched, scenario, options, generators };
+  async function beginPass(): Promise<CountingPass> {
+    const work = hasPlayed || drainTimeout === 0 ? undefined : firstWork;
+    await work?.begin(false);
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
-    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true });
+    const survey = createSurvey(surveyed, { links: work ? firstLinks : createRunCalls(surveyed), keepsThinkTime: true });
     await survey.warmUp();
-    return survey;
+    return {
+      routeNames: survey.routeNames,
+      playRound: () => survey.playRound(),
+      read: () => survey.read(),
+      countWorkers: async () => work && countWorkerCalls(work, drainTimeout),
+    };
   }
 
   return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };

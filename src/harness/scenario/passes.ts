@@ -43,10 +43,11 @@ export function toSurveyScenario(scenario: ValidScenario): ValidScenario {
   };
 }
 
-/** Returns the scenario of the timed pass. Its services connect directly, unless a fault needs links. */
+/** Returns the scenario of the timed pass. Its services connect directly, unless a fault or a threshold on `drain_time` needs links. */
 export function toTimedScenario(scenario: ValidScenario): ValidScenario {
   const thresholds = scenario.thresholds.filter((each) => hasSurveyPass(scenario) || !isOnCalls(each));
-  return { ...scenario, thresholds, readCalls: false, countCalls: undefined };
+  const readCalls = scenario.readCalls !== false && thresholds.some(({ selector }) => selector.name === 'drain_time');
+  return { ...scenario, thresholds, readCalls, countCalls: undefined };
 }
 
 /** Returns the variables of the survey's generators. A script's flags override its other settings. */

@@ -64,6 +64,7 @@ export type {
   RequestContext,
   Service,
 } from './released-types.ts';
+import type { BackgroundOptions } from './background-options.ts';
 export type { OwnWorkload, Workload, WorkloadOf } from '../workloads/registry.ts';
 export type * from '../workloads/inputs.ts';
 export type * from './hook-inputs.ts';
@@ -196,6 +197,8 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly countCalls?: boolean;
   /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */
   readonly resilience?: ResilienceOptions<Kind>;
+  /** How long a run waits for the jobs of its requests: `{ drainTimeout: '2m' }`. See docs/guides/background-work.md. */
+  readonly backgroundWork?: BackgroundOptions;
   /**
    * Whether to write details.json, with every request and with the traffic between members. Containers then get the switch or
    * links, as for a network fault. Default false.

@@ -125,6 +125,8 @@ export const METRICS = {
    * open count has a value only if its whole range is on one side of the limit. See docs/reference/survey.md.
    */
   calls: { aggregations: ['max', 'min', 'avg', 'med'], tags: ['operation', 'load', 'member'] },
+  /** Milliseconds from the end of the load until its background work was done. See docs/guides/background-work.md. */
+  drain_time: { aggregations: ['max'], tags: [] },
   /** Cores that a member uses in each second. */
   cpu: OF_RESOURCES,
   /** Bytes of a member's resident memory, and their growth per second. */
@@ -293,6 +295,7 @@ export function percentileWarning({ aggregation }: ThresholdExpression): string 
 /** Returns a reason if a threshold cannot have `abortOnFail` because it can be evaluated only after the run. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
   if (name === 'operations_lost') return 'what was lost is known only when the run is over';
+  if (name === 'drain_time') return 'the time to drain is known only after the load';
   if (name === 'calls') return 'the calls of a request are counted only after the run';
   if (name === 'metric' || isResourceMetric(name)) return 'the metrics of members are judged only after the run';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;

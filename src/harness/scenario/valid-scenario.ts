@@ -13,6 +13,7 @@ import type { ValidResilience } from './resilience-options.ts';
 import type { Threshold } from './thresholds.ts';
 import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import type { ValidScript } from '../k6/valid-script.ts';
+import type { ValidBackground } from './background-options.ts';
 
 declare const checked: unique symbol;
 
@@ -149,6 +150,7 @@ export interface ScenarioData {
   readonly passes?: Passes | undefined;
   readonly countCalls?: boolean | undefined;
   readonly resilience?: ValidResilience | undefined;
+  readonly backgroundWork?: ValidBackground | undefined;
   readonly recordDetails?: boolean | undefined;
   readonly readCalls?: boolean | undefined;
   readonly preferLinks?: boolean | undefined;

@@ -43,6 +43,7 @@ import { clientsOptions } from '../workloads/clients/options.ts';
 import { loadFileOptions } from '../workloads/users/options.ts';
 import { latestWarmupEndMs, middleMs } from './warm-up-length.ts';
 import { CONVERGE_WITHIN_MS } from '../workloads/checked/promise-options.ts';
+import { backgroundOptions } from './background-options.ts';
 
 export const MAX_GENERATORS = 16;
 const DEFAULT_WARMUP_MS = 2_000;
@@ -125,6 +126,7 @@ export const scenario = options(
     thresholds: thresholds.default([]),
     checks: checks.default({}),
     resilience: resilienceOptions.optional(),
+    backgroundWork: backgroundOptions.optional(),
     passes: oneOf(...PASSES).optional(),
     countCalls: trueOrFalse().optional(),
     recordDetails: trueOrFalse().optional(),

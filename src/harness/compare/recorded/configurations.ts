@@ -5,7 +5,16 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
 
 /** Configuration keys that do not affect the measurements. `readCalls` and `passes` matter only if they add links. */
-const WITHOUT_INFLUENCE = new Set(['name', 'description', 'thresholds', 'checks', 'countCalls', 'readCalls', 'passes']);
+const WITHOUT_INFLUENCE = new Set([
+  'name',
+  'description',
+  'thresholds',
+  'checks',
+  'countCalls',
+  'readCalls',
+  'passes',
+  'backgroundWork',
+]);
 
 /** Default values that only some releases wrote into a result's configuration. */
 const DEFAULTS: Readonly<Record<string, string>> = { warmupLimitMs: '15000', importPaths: '[]', isChecked: 'false' };

@@ -37,7 +37,9 @@ export function checkSelections(
             ? `; ${rowId(meant)} is left out: ${whyLeftOut(meant)}`
             : words.includes('deploy')
               ? `; ${NO_REPLICAS}`
-              : '';
+              : words.some((word) => word === 'worker-stop' || word === 'worker-kill')
+                ? '; the healthy run showed no background write that follows each request'
+                : '';
         return `--only '${text}' selects no row: there are ${rows.map(rowId).join(', ')}${why}`;
       }),
     ...optional

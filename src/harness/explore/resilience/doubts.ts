@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
 import { classifyInvalid, describeUnproven } from '../../result/evidence.ts';
+import { whyNoLedger } from './background-work.ts';
 import { judgeCallerExit } from './caller-exits.ts';
 import { isFailedRestart } from './detectors/dies.ts';
 import type { RowEvidence } from './evidence.ts';
@@ -99,7 +100,7 @@ export function whyIncomplete(evidence: RowEvidence): string | undefined {
   const { row, operations, resumeMs } = evidence;
   if (resumeMs === undefined && operations.every(({ during }) => during.length === 0))
     return 'no request was sent during the failure';
-  return row.failure.whyUntested?.(evidence);
+  return row.failure.whyUntested?.(evidence) ?? whyNoLedger(evidence);
 }
 
 /** Returns how much longer the load had to last to show whether operations recover, or to see a replica's callers cope. */

@@ -62,10 +62,10 @@ export interface Failure {
   readonly summary: string;
   /**
    * link: the traffic between a caller and its dependency. dependency: the dependency's members are stopped, which all its
-   * callers notice. replica: one member of a service with several is stopped. system: the load, or whatever a scenario's own row
-   * names.
+   * callers notice. replica: one member of a service with several is stopped. worker: one member of a service with background
+   * work is stopped. system: the load, or whatever a scenario's own row names.
    */
-  readonly actsOn: 'link' | 'dependency' | 'replica' | 'system';
+  readonly actsOn: 'link' | 'dependency' | 'replica' | 'worker' | 'system';
   /** Whether operations are expected to fail, and must work again afterwards. */
   readonly isOutage: boolean;
   /** Set if chance decides whether a request fails. A comparison then ignores errors that are no weakness. */

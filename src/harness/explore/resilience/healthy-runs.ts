@@ -32,7 +32,7 @@ const LOAD_MS = 4_000;
 const WAITS_MS = [20_000, 75_000];
 
 export function playHealthy(session: ResilienceSession, window: LoadWindow, folder: string): Promise<PlayOutcome> {
-  return session.play(surveyVariant(session.target, window), folder, window.durationMs);
+  return session.play({ ...surveyVariant(session.target, window), backgroundWork: { effects: [] } }, folder, window.durationMs);
 }
 
 /**

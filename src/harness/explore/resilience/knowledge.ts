@@ -6,7 +6,7 @@ import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
 import { countCalls, type OperationId } from './operations.ts';
 import type { Dependency } from './row-plan.ts';
-import type { Row } from './rows.ts';
+import { type Row, stopsOneMember } from './rows.ts';
 import type { Survey } from './survey.ts';
 
 /** A healthy run of all loads together. It shows what happens late in a row even without the failure. */
@@ -76,7 +76,7 @@ export class Knowledge {
   whyUnused({ name, load }: OperationId, row: Row): string | undefined {
     const { dependencies, fronts } = this.#survey;
     if (row.failure.actsOn === 'system') return undefined;
-    if (row.failure.actsOn === 'replica' || (row.failure.actsOn === 'dependency' && fronts.includes(row.to))) return undefined;
+    if (stopsOneMember(row.failure) || (row.failure.actsOn === 'dependency' && fronts.includes(row.to))) return undefined;
     // A service that is down fails for all its callers.
     const failed = row.failure.actsOn === 'dependency' ? dependencies.filter(({ to }) => to === row.to) : [row];
     const reasons = failed.map((dependency) => {

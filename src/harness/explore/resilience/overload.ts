@@ -37,7 +37,7 @@ export const OVERLOAD: Required<
   recovery: { maxBackoffMs: 60_000, watchMs: TAIL_MS.usual, startSlackMs: 1_000 },
   whyLeftOut: (_, { whyRateFixed }) => whyRateFixed,
   whyUntested: (run) => whyNotCarried(run) ?? whyOursLimits(run),
-  skipsDetector: (kind) => !['wrong-results', 'dies', 'stays-overloaded'].includes(kind),
+  skipsDetector: (kind) => !['wrong-results', 'dies', 'stays-overloaded', 'unfinished-work'].includes(kind),
 };
 
 /** Returns the time after which callers give up, and the duration of a trigger that makes them do so. */

@@ -5,6 +5,7 @@ import { plural } from '../../../runtime/numbers.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { MatrixRow } from '../../result/documents/resilience.ts';
 import { factsOf } from '../../systems/registry.ts';
+import { describeHealthyWork } from './background-work.ts';
 import { type Surveyed, takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
 import { explainLeftOut, leaveOut, type LeftOut } from './left-out.ts';
@@ -74,6 +75,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
   if (chosen.length === 0) throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}`]);
   session.onProgress(`found ${survey.dependencies.map(({ from, to }) => `${from} -> ${to}`).join(', ') || 'no dependency'}`);
+  for (const text of describeHealthyWork(survey, run.result)) addNote(text);
   if (chosen.some(({ failure }) => failure.loadLevel !== 'light')) await rates.chooseOwn();
   const { limit, note } = chosen.length > 1 ? await chooseParallel(session, run, rates.cores) : { limit: 1 };
   if (note !== undefined) addNote(note);
@@ -99,7 +101,9 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
       return reason === undefined ? [] : [{ id: rowId(row), reason }];
     });
     const notes = [
-      ...(session.only.length === 0 && survey.replicas.length === 0 ? [`No graceful stop was tested: ${NO_REPLICAS}.`] : []),
+      ...(session.only.length === 0 && survey.replicas.length + survey.workers.length === 0
+        ? [`No graceful stop was tested: ${NO_REPLICAS}.`]
+        : []),
       ...(chosen.length < selected.length ? [`--skip left out ${plural(selected.length - chosen.length, 'row')}.`] : []),
       ...(startMs > 0 ? [describeStart(startMs)] : []),
       ...services
@@ -145,15 +149,17 @@ function describeUnconnected(service: string): string {
   return `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. Give it a load of its own, or one that reaches it. Outside a compose file, its callers must use address('${service}').`;
 }
 
-/** Returns the callers of these rows to which neither the load nor another service connects. */
-function listWorkers(rows: readonly Row[], { fronts, dependencies }: Survey): string[] {
+/** Returns the callers of these rows to which neither the load nor another service connects, and whose work is not counted. */
+function listWorkers(rows: readonly Row[], { fronts, dependencies, effects }: Survey): string[] {
   const called = new Set([...fronts, ...dependencies.map(({ to }) => to)]);
   const callers = new Set(dependencies.map(({ from }) => from));
-  return [...callers].filter((caller) => !called.has(caller) && rows.some(({ from }) => from === caller));
+  return [...callers].filter(
+    (caller) => !called.has(caller) && !effects.some(({ from }) => from === caller) && rows.some(({ from }) => from === caller),
+  );
 }
 
 function describeWorker(service: string): string {
-  return `No request reaches \`${service}\`, so its cells show the responses of other services. Its tick means that it uses its dependency again. Only a scenario's \`verify\` can show that it loses no work.`;
+  return `No request reaches \`${service}\`, so its cells show the responses of other services. None of its writes was seen to follow the requests, so its tick means only that it uses its dependency again. Only a scenario's \`verify\` can show that it loses no work.`;
 }
 
 /** @param selected the rows before --skip */

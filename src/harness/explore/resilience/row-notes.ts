@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
+import { notesOnBackgroundWork } from './background-work.ts';
 import { listCallerExits } from './caller-exits.ts';
 import { notesOnDeadConnections } from './detectors/keeps-dead-connections.ts';
 import { notesOnRepeatedWrites } from './detectors/repeats-writes.ts';
@@ -24,6 +25,7 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     ...notesOnGrowth(shown),
     ...restartNotes(shown),
     ...notesOnRepeatedWrites(shown),
+    ...notesOnBackgroundWork(shown),
     ...notesOnDeadConnections(shown),
     ...(weaknesses.length === 0 ? slowLinkNotes(shown) : []),
     ...unconfirmed,

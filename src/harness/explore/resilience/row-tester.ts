@@ -77,7 +77,7 @@ export class RowTester {
     this.#session = session;
     this.#context = context;
     this.#startMs = withMargin(context.survey.startMs);
-    this.#warmupMs = Math.max(session.target.warmupMs, this.#startMs);
+    this.#warmupMs = Math.max(session.target.warmupMs, this.#startMs, context.survey.workStartMs);
   }
 
   /** Returns the plan of a row's next run. The failure begins when the operations work, and all jobs have ended. */

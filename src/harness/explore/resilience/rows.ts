@@ -23,12 +23,17 @@ export function rowId(row: Row): string {
 
 export function rowWords({ from, to, failure }: Row): string[] {
   if (failure.actsOn === 'system') return [failure.name];
-  return failure.actsOn === 'replica' ? [from, failure.name] : [from, to, failure.name];
+  return stopsOneMember(failure) ? [from, failure.name] : [from, to, failure.name];
 }
 
 export function rowSubject({ from, to, failure }: Row): string {
   if (failure.actsOn === 'system') return 'the scenario';
-  return failure.actsOn === 'replica' ? from : `${from} -> ${to}`;
+  return stopsOneMember(failure) ? from : `${from} -> ${to}`;
+}
+
+/** Whether the row's `from` is a member, and its `to` is that member's service. */
+export function stopsOneMember({ actsOn }: Failure): boolean {
+  return actsOn === 'replica' || actsOn === 'worker';
 }
 
 /** Whether operations are expected to fail in this row, and must work again afterwards. */
@@ -56,6 +61,7 @@ export function listRows(survey: Survey, ownFailures: readonly Failure[]): Row[]
   return [
     ...survey.dependencies.flatMap((each) => rowsOf(each, 'link', 'dependency')),
     ...survey.replicas.flatMap(({ id, service }) => rowsOf({ from: id, to: service }, 'replica')),
+    ...survey.workers.flatMap(({ id, service }) => rowsOf({ from: id, to: service }, 'worker')),
     ...rowsOf({ from: '', to: '' }, 'system'),
   ];
 }

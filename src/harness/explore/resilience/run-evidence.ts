@@ -45,7 +45,10 @@ export interface RunEvidence extends Limits {
   readonly row: Dependency;
   readonly result: ScenarioResult;
   readonly members: readonly Member[];
-  readonly survey: Pick<Survey, 'dependencies' | 'fronts' | 'hasTraffic' | 'hasUnreadTraffic' | 'servicesOf' | 'dropsPackets'>;
+  readonly survey: Pick<
+    Survey,
+    'dependencies' | 'fronts' | 'hasTraffic' | 'hasUnreadTraffic' | 'servicesOf' | 'dropsPackets' | 'effects' | 'ledger'
+  >;
   /** The row's failure. A restart ends when the member is ready again. */
   readonly fault: FaultWindow;
   /** The faults that make up `fault`, in the order in which they began. */

@@ -4,7 +4,7 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { OperationId } from './operations.ts';
-import { type Row, rowWords } from './rows.ts';
+import { type Row, rowWords, stopsOneMember } from './rows.ts';
 import { BASIC_FAILURES } from './failures/registry.ts';
 
 /** The word that selects `BASIC_FAILURES`. */
@@ -33,8 +33,8 @@ export function parseSelector(given: string, option: string, known: readonly str
 
 /** Returns the words by which a selector can name a row. A deployment is also named by its service. */
 export function namesOf(row: Row): string[] {
-  const [{ actsOn }, isBasic] = [row.failure, BASIC_FAILURES.includes(row.failure)];
-  return [...(actsOn === 'replica' ? [row.to] : []), ...rowWords(row), ...(isBasic ? [BASIC] : [])];
+  const isBasic = BASIC_FAILURES.includes(row.failure);
+  return [...(stopsOneMember(row.failure) && row.from !== row.to ? [row.to] : []), ...rowWords(row), ...(isBasic ? [BASIC] : [])];
 }
 
 /** Whether the selector's words occur among `words` in the same order. */

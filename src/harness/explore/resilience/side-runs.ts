@@ -91,7 +91,7 @@ export class SideRuns {
     const calm = { ...plan, faults: [], kinds: [], load: { ...plan.load, changes: [] } };
     // With retries, a stall of this machine could be a trigger too.
     const patient = { ...calm, load: { ...calm.load, giveUpMs: undefined } };
-    const variant = rowVariant(session.target, rowId(row), patient, context.survey);
+    const variant = rowVariant(session.target, rowId(row), patient, { ...context.survey, effects: [] });
     const played = await session.play(variant, `${this.#folder}/${folder}`, plan.durationMs);
     const evidence = 'problem' in played ? undefined : gatherEvidence(row, calm, played, context);
     context.knowledge.endures = evidence && findCollapsed(evidence).length === 0;
@@ -105,7 +105,7 @@ export class SideRuns {
     const shortest = { ...extras, watchesLonger: false, watchesLongest: false, failsTwice: false };
     const countsAttempts = row.failure.actsOn === 'dependency' && !survey.isOnPackets;
     const plan = planRow(row, survey, limits, { ...shortest, countsAttempts });
-    const variant = rowVariant(session.target, rowId(row), plan, survey, onlyLoad);
+    const variant = rowVariant(session.target, rowId(row), plan, { ...survey, effects: [] }, onlyLoad);
     const played = await session.play(variant, `${this.#folder}/${folder}`, plan.durationMs);
     return 'problem' in played ? undefined : gatherEvidence(row, plan, played, context);
   }

@@ -5,6 +5,7 @@ import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Details, LinkCall, LinkStatement } from '../../result/documents/details.ts';
 import type { CallFigures } from '../../result/parts/calls.ts';
+import { type Effect, isExact, type LedgerResult } from '../../result/parts/ledger.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
@@ -28,6 +29,14 @@ export interface Survey {
   readonly dependencies: readonly Dependency[];
   /** Members of services with several members, if the service has any traffic. */
   readonly replicas: readonly Member[];
+  /** The background work of the healthy run. */
+  readonly ledger: LedgerResult | undefined;
+  /** The background writes that the rows count. */
+  readonly effects: readonly Effect[];
+  /** One member of each service that makes such writes. */
+  readonly workers: readonly Member[];
+  /** Time from the start of the load until each of these writes had been made once, rounded down to half seconds. */
+  readonly workStartMs: number;
   /** Services to which the load connects. */
   readonly fronts: readonly string[];
   /** Services that had no connection with anybody. */
@@ -119,8 +128,15 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
   const flowMs = Math.max(0, ...whole.map(({ calls }) => medianOf(calls.map(({ startMs, endMs }) => endMs - startMs))));
   const useBy: Survey['useBy'] = (load, dependency) => observeUse(run, load, dependency, members);
   const assertions = groupAssertions(details, scenario.loads);
+  const { ledger } = run.result;
+  const entries = ledger?.entries.filter(({ effect }) => isExact(effect)) ?? [];
+  const working = new Set(entries.map(({ effect }) => effect.from));
   return {
     dependencies,
+    ledger,
+    effects: entries.map(({ effect }) => effect),
+    workers: [...working].flatMap((name) => members.find(({ service }) => service === name) ?? []),
+    workStartMs: Math.floor(Math.max(0, ...entries.map(({ firstMs = 0 }) => firstMs)) / 500) * 500,
     replicas: members.filter(({ service }) => ids(service).length > 1 && isConnected(service)),
     fronts,
     unconnected: services.filter((service) => !isConnected(service)),

@@ -1,6 +1,8 @@
 // Turns the user's scenario into the scenarios of the survey and of the rows.
 
 import { known } from '../../../runtime/assert.ts';
+import type { Effect } from '../../result/parts/ledger.ts';
+import type { BackgroundOptions } from '../../scenario/background-options.ts';
 import type { Scenario, Variant } from '../../scenario/scenario.ts';
 import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts';
 import { MAX_VIRTUAL_USERS } from '../../workloads/executors/arrival-rate.ts';
@@ -19,6 +21,8 @@ export interface ResilienceTarget extends Limits {
   readonly hasGeneratedLoads?: boolean;
   /** The flag --drop-packets. */
   readonly dropsPackets?: boolean;
+  /** Longest wait for background work after a load, if the user has chosen it. */
+  readonly drainTimeoutMs?: number | undefined;
 }
 
 /** The time for which a load begins operations, and its rates. */
@@ -43,6 +47,7 @@ export function surveyVariant(target: ResilienceTarget, window: LoadWindow): Var
     loads: mapLoads(target, () => window, MAX_FLOW_MS),
     faults: [],
     thresholds: {},
+    backgroundWork: limitDrain(target),
     recordDetails: true,
   };
 }
@@ -55,7 +60,7 @@ export function rowVariant(
   target: ResilienceTarget,
   id: string,
   plan: RowPlan,
-  { flowMs, hasChecks }: { readonly flowMs: number; readonly hasChecks: boolean },
+  { flowMs, hasChecks, effects }: { readonly flowMs: number; readonly hasChecks: boolean; readonly effects: readonly Effect[] },
   onlyLoad?: string,
 ): Variant<string> {
   const windowOf = (load: string): LoadWindow =>
@@ -65,11 +70,16 @@ export function rowVariant(
     operationTimeout: durationText(plan.load.giveUpMs ?? target.timeoutMs),
     recovery: durationText(plan.allowedRecoveryMs),
     warmup: durationText(plan.limits.warmupMs),
+    backgroundWork: { ...limitDrain(target), effects },
     ...plan.options,
     loads: mapLoads(target, windowOf, flowMs),
     faults: plan.faults as unknown as NonNullable<Variant<string>['faults']>,
     thresholds: { operations_failed: ['rate<1'], ...(hasChecks && { checks: ['rate>=0'] }) },
   };
+}
+
+function limitDrain({ drainTimeoutMs }: ResilienceTarget): BackgroundOptions {
+  return drainTimeoutMs === undefined ? {} : { drainTimeout: durationText(drainTimeoutMs) };
 }
 
 function commonOptions({ valid, timeoutMs, recoveryMs }: ResilienceTarget, purpose: string) {

@@ -6,6 +6,7 @@ import { largestOf } from '../../../runtime/intervals.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
 import type { Call } from '../calls/call.ts';
+import { findLedgerProblems } from '../ledger/ledger-findings.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../traces/received-span.ts';
 import { readTraces } from '../traces/trace-file.ts';
 import { Activity } from './activity.ts';
@@ -93,7 +94,13 @@ export function diagnose(
   const left = examined.map((each) => withoutTimeOf(shown, each.left));
   const notKnown = left.flatMap((each) => questionsOf(each, causes)).slice(0, MAX_QUESTIONS);
   const { explained, summary } = verdictOf(result, left, { findings: causes, notKnown }, isUndecided);
-  return { ...result, diagnosis: { findings, notKnown, summary }, verdicts: { ...result.verdicts, explained } };
+  // Background work costs no request any time, so it has no part in the verdict.
+  const ofLedger = result.ledger?.pass === 'survey' ? findLedgerProblems(surveyed, true) : findLedgerProblems(result);
+  return {
+    ...result,
+    diagnosis: { findings: [...ofLedger, ...findings], notKnown, summary },
+    verdicts: { ...result.verdicts, explained },
+  };
 }
 
 function examineLinks(

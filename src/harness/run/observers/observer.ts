@@ -60,7 +60,7 @@ export interface WatchedLoad {
 }
 
 /** The data that thresholds and detectors read, but that the result does not hold. */
-export interface ObservedEvidence extends Pick<ResultParts, 'calls' | 'memberSeries' | 'resources'> {
+export interface ObservedEvidence extends Pick<ResultParts, 'calls' | 'ledger' | 'memberSeries' | 'resources'> {
   readonly spanLog?: SpanLog;
   /** The result of the survey's own system, to whose clock `calls` is then relative. */
   readonly surveyed?: ScenarioResult;

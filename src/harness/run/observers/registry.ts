@@ -3,6 +3,7 @@
 import { Random } from '../../../runtime/random.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
+import { RunLedger } from './links/run-ledger.ts';
 import { RunLinks } from './links/run-links.ts';
 import type { Observer } from './observer.ts';
 import { observeDetails, observeDisks } from './recorders.ts';
@@ -27,6 +28,7 @@ export async function startObservers(
     points,
     links,
     options.surveyed && observeSurveyPass(options.surveyed),
+    new RunLedger(links),
     scenario.recordDetails === true ? observeDetails(links) : undefined,
     observeDisks(),
     // The kept traces include the calls that the links have read.

@@ -25,8 +25,8 @@ export function observeSurveyPass(pass: SurveyPass): Observer {
 }
 
 /** Returns the survey's parts of the scenario's result. */
-export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult, 'calls' | 'survey'> {
-  const { name, calls, survey = { durationMs: 0, rounds: 0, routes: [] }, durationMs, requests, totals } = result;
+export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult, 'calls' | 'ledger' | 'survey'> {
+  const { name, calls, ledger, survey = { durationMs: 0, rounds: 0, routes: [] }, durationMs, requests, totals } = result;
   const problem = findProblem(result);
   const ownSystem = {
     loadMs: durationMs,
@@ -34,7 +34,7 @@ export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult,
     folder: join(SURVEY_FOLDER, name),
     ...(problem !== undefined && { problem }),
   };
-  return { ...(calls && { calls }), survey: { ...survey, ownSystem } };
+  return { ...(calls && { calls }), ...(ledger && { ledger: { ...ledger, pass: 'survey' } }), survey: { ...survey, ownSystem } };
 }
 
 /** A short load may be late or fail at times, and still shows calls. A member or a generator that ended has spoiled the survey. */

@@ -1,17 +1,13 @@
 // Finds what the links and the logs say about a row's caller: the call in which it waited, and its own error.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { fit } from '../../../../runtime/plain-text.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
+import { quoteLoggedError } from '../../../observe/logs/logged-error.ts';
 import type { RunEvidence } from '../run-evidence.ts';
 import { membersOf } from '../traffic.ts';
 
 const MAX_CALLS = 2;
 const MIN_WAIT_MS = 1_000;
-const MAX_LINE_LENGTH = 180;
-/** An access log only repeats the status that the load has seen. */
-const ACCESS_LINE = /HTTP 5\d\d$/;
-const EXCEPTION_LINE = /^[\w.$]*(?:Error|Exception|\.[A-Z]\w+): /;
 
 /** Names the calls that waited longest on the row's link. They may belong to any operation. */
 export function describeWaitingCalls({ row: { from, to }, result }: RunEvidence): string[] {
@@ -29,14 +25,8 @@ export function describeWaitingCalls({ row: { from, to }, result }: RunEvidence)
  */
 export function describeLoggedError({ row, result, members, fault }: RunEvidence, sinceMs: number): string[] {
   const callers = [row.from, ...membersOf(row.from, members)];
-  const candidates = (result.logPatterns ?? [])
-    .filter(({ member, firstMs, lastMs }) => callers.includes(member) && firstMs >= fault.startMs - 1 && lastMs >= sinceMs)
-    .filter(({ pattern }) => !ACCESS_LINE.test(pattern))
-    .map((each) => ({ ...each, exception: each.example.split('\n').findLast((line) => EXCEPTION_LINE.test(line)) }));
-  const found = candidates.find(({ exception }) => exception !== undefined) ?? candidates[0];
-  if (found === undefined) return [];
-  const [first = ''] = found.example.split('\n');
-  // The message of a line in JSON may come after the cut.
-  const line = found.exception ?? (first.startsWith('{') ? found.pattern : first);
-  return [`\`${found.member}\` logged: ${fit(line.trim().replaceAll('`', ''), MAX_LINE_LENGTH)}`];
+  const candidates = (result.logPatterns ?? []).filter(
+    ({ member, firstMs, lastMs }) => callers.includes(member) && firstMs >= fault.startMs - 1 && lastMs >= sinceMs,
+  );
+  return quoteLoggedError(candidates);
 }

@@ -153,16 +153,22 @@ function faultKindsOf({ faults = [] }: Variant<string>): string[] {
   return faults.flatMap((fault) => ('kind' in fault ? [fault.kind] : []));
 }
 
-function repeatWriter({ valid, timeoutMs, dropsPackets }: ResilienceTarget, folder: string): ResilienceSession['writeRepeat'] {
+function repeatWriter(
+  { valid, timeoutMs, dropsPackets, drainTimeoutMs }: ResilienceTarget,
+  folder: string,
+): ResilienceSession['writeRepeat'] {
   const variables = variablesOf(valid).filter((name) => process.env[name] !== undefined);
   return async (variant, file, row, { sentence, evidence, thresholds }) => {
     const path = join(folder, file);
     const argument = asArgument(shortPath(path));
     const timeout = timeoutMs < DEFAULT_TIMEOUT_MS ? ['--timeout', durationText(timeoutMs)] : [];
+    const drain = drainTimeoutMs === undefined ? [] : ['--drain-timeout', durationText(drainTimeoutMs)];
     const network = dropsPackets === true ? ['--drop-packets'] : [];
     // Without a threshold that tells, `run` would inject the same faults, but pass.
     const command = commandLine(
-      thresholds === undefined ? ['resilience', argument, '--only', rowId(row), ...timeout, ...network] : ['run', argument],
+      thresholds === undefined
+        ? ['resilience', argument, '--only', rowId(row), ...timeout, ...network, ...drain]
+        : ['run', argument],
     );
     const heading = [
       ...wrap(plain(`${sentence} ${evidence.join('; ')}`), COMMENT_WIDTH),

@@ -20,6 +20,7 @@ export interface TargetOrder {
   readonly timeoutMs: number | undefined;
   readonly recoveryMs: number | undefined;
   readonly warmupMs: number | undefined;
+  readonly drainTimeoutMs?: number | undefined;
   readonly dropsPackets: boolean;
   readonly only: readonly string[];
   readonly skip: readonly string[];
@@ -78,6 +79,7 @@ export async function loadTarget(
       valid,
       written,
       dropsPackets: order.dropsPackets,
+      drainTimeoutMs: order.drainTimeoutMs ?? valid.backgroundWork?.drainTimeout,
       rate: order.inputs.size.ratePerSecond,
       hasGeneratedLoads: order.inputs.kind === 'described' && order.inputs.traffic.kind !== 'script',
       timeoutMs: order.timeoutMs ?? Math.max(DEFAULT_TIMEOUT_MS, valid.operationTimeoutMs),

@@ -13,12 +13,14 @@ import { leaks } from './leaks.ts';
 import { multipliesDelay } from './multiplies-delay.ts';
 import { needsOptional } from './needs-optional.ts';
 import { noRecovery } from './no-recovery.ts';
+import { repeatedWork } from './repeated-work.ts';
 import { repeatsWrites } from './repeats-writes.ts';
 import { retriesAtOnce } from './retries-at-once.ts';
 import { spreads } from './spreads.ts';
 import { staleConnections } from './stale-connections.ts';
 import { staysOverloaded } from './stays-overloaded.ts';
 import { staysReadOnly } from './stays-read-only.ts';
+import { unfinishedWork } from './unfinished-work.ts';
 import { wrongResults } from './wrong-results.ts';
 
 /** Causes come before their consequences. */
@@ -37,6 +39,8 @@ export const WEAKNESS_DETECTORS: readonly WeaknessDetector[] = [
   hangs,
   needsOptional,
   repeatsWrites,
+  unfinishedWork,
+  repeatedWork,
   ignoresRetryAfter,
   retriesAtOnce,
   amplifies,

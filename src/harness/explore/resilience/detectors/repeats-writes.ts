@@ -31,6 +31,7 @@ const MAX_ROUTES = 5;
 export const repeatsWrites: WeaknessDetector = {
   kind: 'repeats-writes',
   harm: 'wrong-data',
+  explains: ['repeated-work'],
   remedy:
     'Send the same Idempotency-Key with every attempt of a write, or do not repeat a write whose outcome is unknown. If the repeat is harmless, show that with `verify`, or accept it.',
   detect(evidence) {

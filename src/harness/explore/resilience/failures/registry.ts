@@ -15,6 +15,7 @@ import { slow } from './slow.ts';
 import { stall } from './stall.ts';
 import { surge } from './surge.ts';
 import { tableLock } from './table-lock.ts';
+import { workerKill, workerStop } from './worker-stops.ts';
 
 /** In the order of the matrix. `slow` comes first, because it shows who uses a dependency. */
 // prettier-ignore
@@ -34,6 +35,8 @@ export const FAILURES: readonly Failure[] = [
   stall,
   coldCache,
   deploy,
+  workerStop,
+  workerKill,
   surge,
 ];
 

@@ -412,7 +412,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const memberTracing =
       factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
     const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
-    const result = await blaming(side, surroundings, run({ ...scenario, system }, options));
+    const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
     return { result, routes: counter.take() };
   }
 

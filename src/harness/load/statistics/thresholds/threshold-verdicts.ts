@@ -56,6 +56,8 @@ export interface Findings {
   readonly members?: MemberFigures | undefined;
   /** The calls of single requests. Undefined before the end. */
   readonly calls?: ((tags: ThresholdTags, aggregation: Aggregation, expression: ThresholdExpression) => Observation) | undefined;
+  /** The time that background work needed after the load. Undefined before the end. */
+  readonly drainTime?: ((expression: ThresholdExpression) => Observation) | undefined;
   /** The members' use of resources. Undefined before the end. */
   readonly resources?: ResourceFigures | undefined;
   /**
@@ -303,6 +305,8 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
       return findings.members?.(tags, expression.aggregation, expression);
     case 'calls':
       return findings.calls?.(tags, expression.aggregation, expression);
+    case 'drain_time':
+      return findings.drainTime?.(expression);
     case 'operations_lost':
       return findings.operationsLost;
     case 'knee':

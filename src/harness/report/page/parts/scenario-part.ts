@@ -49,6 +49,7 @@ import { figures } from '../html/tables.ts';
 import { pathPart, type ShownTraces, shownTraces, tracePart } from '../traces/trace-part.ts';
 import { violationPart } from './violation-part.ts';
 import { describeLinkCost } from '../../text/figures/link-cost.ts';
+import { ledgerPart } from '../calls/ledger-part.ts';
 
 /** A scenario's HTML, and the sections that it has. */
 export interface ScenarioPart {
@@ -66,6 +67,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
   return [
     ['survey', 'Survey', surveyPart(scenario)],
     ['calls', 'Calls', callsPart(scenario)],
+    ['background', 'Background work', ledgerPart(scenario, context)],
     ['paths', 'Where the time went', pathPart(scenario)],
     ['errors', 'Errors', [failedRequestPart(scenario), errorPart(scenario)]],
     ['faults', 'Faults', !isUnderWay && faultPart(scenario)],

@@ -20,9 +20,12 @@ export function createSurvey(
   run: SurveyedRun,
   given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter'> & { readonly links: RunCalls },
 ): Survey {
-  const { generators, options } = run;
-  const sender: SurveySender = { step: (order) => generators.stepSingle(order), cancel: () => generators.cancelSingle() };
+  const [{ options }, sender] = [run, createSender(run)];
   return new Survey({ ...given, sender, clock: options.clock, signal: options.signal });
+}
+
+export function createSender({ generators }: Pick<SurveyedRun, 'generators'>): SurveySender {
+  return { step: (order) => generators.stepSingle(order), cancel: () => generators.cancelSingle() };
 }
 
 /** A service has a time only if all its running members can be read. `signal` ends the look-up of containers. */

@@ -19,6 +19,7 @@ import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { CallReport, CallSource, LinkGap } from '../../../links/call-report.ts';
 import type { SurveyLinks } from '../../../survey/survey-links.ts';
 import type { SystemFacts } from '../../../systems/system-kind.ts';
+import type { WorkWatch } from '../../../survey/effects/work-watch.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Time without requests in which the calls of timers and workers show. */
@@ -31,6 +32,8 @@ const NO_CALLS: CallReport = { totals: [], edges: [], calls: [], connections: []
 export class RunCalls implements Listener, SurveyLinks {
   readonly routeNames: RouteNames;
   readonly serviceOf: (member: string) => string;
+  /** Gets every report and every request, of the load and of a survey. */
+  listener: Pick<WorkWatch, 'addReport' | 'addRequest'> | undefined;
   readonly #liveRoutes: LiveRoutes;
   readonly #source: CallSource | undefined;
   readonly #gaps: readonly LinkGap[];
@@ -123,12 +126,18 @@ export class RunCalls implements Listener, SurveyLinks {
   }
 
   describeRequest(ended: EndedRequest): SentRequest {
-    const { line, redirected } = ended.exchange ?? {};
+    const request = { ...this.#toRequest(ended, 0), service: this.#findService(ended) };
+    this.listener?.addRequest(request, 0, () => request.service);
+    return request;
+  }
+
+  #findService({ exchange }: EndedRequest): string | undefined {
+    const { line, redirected } = exchange ?? {};
     // A redirect may lead to another service. A call that passes no link may reach any.
     const isTraceable =
       line !== undefined && redirected?.place?.startsWith('/') !== false && (this.#gaps.length === 0 || !this.hasLinks);
     const member = isTraceable ? this.#memberAt(line.url) : undefined;
-    return { ...this.#toRequest(ended, 0), service: member && this.serviceOf(member) };
+    return member && this.serviceOf(member);
   }
 
   /** @param offsetMs is added to the request's times */
@@ -214,9 +223,11 @@ export class RunCalls implements Listener, SurveyLinks {
   #addRequest(ended: EndedRequest): void {
     const request = this.#toRequest(ended, this.#startedWallMs - this.#originWallMs);
     this.#active?.addRequest(request);
+    this.listener?.addRequest(request, this.#originWallMs, () => this.#findService(ended));
   }
 
   #add(report: CallReport): void {
+    this.listener?.addReport(report);
     this.#active?.addReport(report, this.#clock.wallTime());
     if (!this.#isLoading) return this.#sums.addUnread(report.edges);
     this.#sums.add(report);

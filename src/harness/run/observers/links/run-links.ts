@@ -31,6 +31,10 @@ export class RunLinks implements Observer {
   #links: LinkResult[] = [];
   #surveyed: { readonly survey: Survey; readonly record: SurveyResult } | undefined;
 
+  get calls(): RunCalls | undefined {
+    return this.#calls;
+  }
+
   attach(run: LaunchedRun): void {
     this.#calls = run.system.calls && createRunCalls(run);
     this.routeNames = this.#calls?.routeNames ?? this.routeNames;

@@ -8,13 +8,14 @@ import { isCounted, routeKey, type SentRequest } from '../../../../observe/calls
 import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
+import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Edge, LinkGap } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { compareCounts, type CountChange } from './count-change.ts';
 import { addAsRoundTrips } from './unread-links.ts';
 
-export type PassReadings = Readonly<Record<Side, SurveyReading>>;
+export type PassReadings = Readonly<Record<Side, SurveyReading & { readonly workers?: WorkerCalls | undefined }>>;
 
 export interface RouteSide {
   readonly sent: number;

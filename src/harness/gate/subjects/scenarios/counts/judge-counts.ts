@@ -25,6 +25,7 @@ import {
 } from './counted-routes.ts';
 import { findRepeatedCalls } from './repeated-calls.ts';
 import { findTrafficChanges } from './unread-links.ts';
+import { compareWorkers } from './worker-counts.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
@@ -44,6 +45,14 @@ interface CountContext {
   readonly thresholds: readonly Threshold[];
   readonly readings: PassReadings;
   readonly unreadLinks: readonly Edge[];
+}
+
+/** A route or a worker. */
+interface CountOwner {
+  readonly topic: string;
+  readonly id: string;
+  readonly name: string;
+  readonly requests: number;
 }
 
 /** The median of a count with two usual values, as behind a cache, jumps by chance. From this many requests on, the mean can clear it. */
@@ -76,7 +85,12 @@ const COUNT = {
 export function judgeCounts(scenario: string, readings: PassReadings, thresholds: readonly Threshold[]): JudgedCounts {
   const routes = pairRoutes(readings);
   const context: CountContext = { scenario, thresholds, readings, unreadLinks: listUnreadLinks(readings) };
-  const changes = judgeRoutes(routes, context);
+  const workers = compareWorkers(scenario, readings.base.workers, readings.head.workers);
+  const ofWorkers = workers.flatMap((each) =>
+    each.changes.flatMap((change) => judgeChange({ ...each, topic: 'worker' }, change, context)),
+  );
+  // A queue's own commands vary with the timing of its jobs, so a worker's change within the limit is not shown.
+  const changes = [...judgeRoutes(routes, context), ...ofWorkers.filter(({ verdict }) => verdict !== 'same')];
   const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
@@ -95,6 +109,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
       ...kept.map((route) => answerRoute(scenario, route, readings)),
       ...listFirstOnlyRoutes(scenario, readings),
       ...answerLinks(scenario, readings),
+      ...workers.map(({ question }) => question),
     ],
     needsMore: changes.some(({ fewSamples }) => fewSamples) || routes.some((route) => isRare(route, readings.head.rounds)),
     notes: describeLinks(context).filter((note) => !changes.some(({ reason }) => reason === note)),
@@ -151,8 +166,9 @@ function judgeRanges(best: readonly GateSubject[], worst: readonly GateSubject[]
 }
 
 function judgeRoute(route: CountedRoute, context: CountContext): GateSubject[] {
+  const owner = { topic: 'route', id: nameRoute(context.scenario, route), name: route.name, requests: countRequests(route) };
   const judge = (changes: readonly CountChange[]): GateSubject[] =>
-    changes.flatMap((change) => judgeChange(route, change, context));
+    changes.flatMap((change) => judgeChange(owner, change, context));
   const totals = judge(findChangedTotals(route));
   // A total names its loops already. A second row with the same verdict would need a second entry in accepted.json.
   const isCovered = ({ quantity, isCertain }: CountChange): boolean => {
@@ -178,11 +194,11 @@ function selectWorst(subjects: readonly GateSubject[]): GateSubject[] {
     .map((worst) => (worst.causes === undefined ? worst : { ...worst, causes: [...new Set([...worst.causes, ...causes])] }));
 }
 
-function judgeChange(route: CountedRoute, change: CountChange, context: CountContext): GateSubject[] {
+function judgeChange(owner: CountOwner, change: CountChange, context: CountContext): GateSubject[] {
   const { quantity, base, head, isCertain, means, link, causes = [] } = change;
-  const name = nameRoute(context.scenario, route);
+  const { topic, id: name, requests } = owner;
   const limitFor = findLimit(name, change, context);
-  const [limit, requests] = [limitFor(base), countRequests(route)];
+  const limit = limitFor(base);
   if (!isCertain && (head <= limit || (requests >= MIN_REQUESTS_FOR_MEAN && means.head <= limitFor(means.base)))) return [];
   // Among readable statements, a new loop of this size would fail. Round trips cannot tell it from as many different statements.
   const loopLimit = findLimit(name, change, context, (value) => value + countLimit('repeated statements', 0))(base);
@@ -196,7 +212,7 @@ function judgeChange(route: CountedRoute, change: CountChange, context: CountCon
     {
       ...COUNT,
       id: `${name} ${nameCount(quantity, link?.to)}`,
-      question: { topic: 'route', name, figure: nameCount(quantity, link?.to) },
+      question: { topic, name, figure: nameCount(quantity, link?.to) },
       ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
       ...(link !== undefined && verdict === 'slower' && { reason: describeUnreadLink(link, context.readings) }),
@@ -206,7 +222,7 @@ function judgeChange(route: CountedRoute, change: CountChange, context: CountCon
       head,
       first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },
       counted: {
-        route: route.name,
+        route: owner.name,
         quantity,
         ...(link !== undefined && { service: link.to }),
         requests,

@@ -39,7 +39,8 @@ export async function playPassTogether(
   };
   let readings = await play(FIRST);
   for (let extensions = 0; extensions < maxExtensions && needsMore(readings); extensions++) readings = await play(FURTHER);
-  return readings;
+  const workers = await onBothSides(passes, surroundings, async (pass) => pass.countWorkers?.());
+  return { base: { ...readings.base, workers: workers.get('base') }, head: { ...readings.head, workers: workers.get('head') } };
 }
 
 /** Starts one side after the other, for systems that cannot run side by side. Rejects like `playPassTogether`. */
@@ -56,7 +57,7 @@ export async function playPassApart(
       surroundings,
       repeat(() => pass.playRound(), limit, surroundings.clock),
     );
-    return { rounds, reading: await pass.read(), names: pass.routeNames };
+    return { rounds, reading: { ...(await pass.read()), workers: await pass.countWorkers?.() }, names: pass.routeNames };
   };
   // BASE has stopped when a doubt shows, so it gets more rounds from the start.
   const base = await play('base', FURTHER);

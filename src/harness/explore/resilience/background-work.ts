@@ -1,0 +1,83 @@
+// Reads the ledgers of the healthy run and of the rows: which differences are no weakness, and what a reader should know of them.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
+import { findLedgerProblems } from '../../observe/ledger/ledger-findings.ts';
+import { describeUnsure, nameCauses, quoteCall, selectWorst } from '../../observe/ledger/ledger-sentences.ts';
+import { isExact, type LedgerEntry } from '../../result/parts/ledger.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { describeLoggedError } from './advice/member-evidence.ts';
+import type { RowEvidence } from './evidence.ts';
+import { rowId } from './rows.ts';
+import type { Survey } from './survey.ts';
+
+const MAX_NAMED_EFFECTS = 3;
+
+/** Returns why missing writes are no weakness, as a clause that can follow 'but'. */
+export function whyLossExcused({ effect, isActive }: LedgerEntry, { row, operations }: RowEvidence): string | undefined {
+  if (isActive) return 'it was still working off its backlog';
+  const causes = operations.filter(({ load }) => effect.causes.some((cause) => cause.load === load));
+  if (effect.to === row.to && causes.some(({ isOptional }) => isOptional)) return `\`${row.to}\` is optional`;
+  const mayMerge = effect.isDistinct === false && !effect.isCumulative;
+  return mayMerge ? 'several jobs write the same values, so one write may stand for all of them' : undefined;
+}
+
+export function whyRepeatExcused({ result, giveUpMs }: RowEvidence): string | undefined {
+  if (giveUpMs !== undefined) return 'the callers repeated their requests too';
+  const rules = result.checks.filter(({ hook }) => hook === 'verify');
+  return rules.length > 0 && rules.every(({ verdict }) => verdict === 'valid') ? '`verify` holds' : undefined;
+}
+
+/** Quotes the worker's own error, or else that of the row's caller. */
+export function describeWorkerError({ effect }: LedgerEntry, evidence: RowEvidence): string[] {
+  const own = describeLoggedError({ ...evidence, row: effect }, evidence.fault.startMs);
+  return own.length > 0 ? own : describeLoggedError(evidence, evidence.fault.startMs);
+}
+
+/** Returns why a run says nothing about background work that the healthy run has shown, or undefined. */
+export function whyNoLedger({ survey, result }: RowEvidence): string | undefined {
+  const isMissing = survey.effects.length > 0 && result.ledger === undefined && result.calls !== undefined;
+  return isMissing ? 'the background work was not counted, because the links failed or no job was accepted' : undefined;
+}
+
+export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
+  const {
+    row,
+    recoveryMs,
+    survey,
+    result: { ledger },
+  } = evidence;
+  if (ledger === undefined)
+    return survey.effects.length === 0 ? [] : [`In ${rowId(row)}, no link read the calls, so background work was not judged.`];
+  const { entries, waitedMs, drainMs = 0 } = ledger;
+  const open = selectWorst(entries, ({ missing, unsure }) => missing + unsure).flatMap((each) => {
+    const [{ effect, missing, expected }, excuse] = [each, whyLossExcused(each, evidence)];
+    if (missing === 0) return [describeUnsure(each)];
+    const counts = `${formatCount(missing)} of ${plural(expected, 'write')} of ${quoteCall(effect)}`;
+    return excuse === undefined
+      ? []
+      : [`\`${effect.from}\` had not done ${counts} ${formatDuration(waitedMs)} after the load, but ${excuse}.`];
+  });
+  const repeated = selectWorst(entries, ({ twice, surplus }) => twice + surplus).flatMap((each) => {
+    const excuse = each.twice > 0 ? whyRepeatExcused(evidence) : 'they were not seen to repeat earlier values';
+    const counts = `${plural(each.twice + each.surplus, 'more write')} of ${quoteCall(each.effect)}`;
+    return excuse === undefined ? [] : [`\`${each.effect.from}\` made ${counts} than the requests call for, but ${excuse}.`];
+  });
+  const isLate = drainMs > recoveryMs + (survey.ledger?.drainMs ?? 0);
+  const late = isLate ? [`all accepted work was done, but the last of it only ${formatDuration(drainMs)} after the load.`] : [];
+  return [...open, ...repeated, ...late].map((note) => `In ${rowId(row)}, ${note}`);
+}
+
+/** Says which work the rows judge, and what was wrong with it in the healthy run. */
+export function describeHealthyWork({ effects, ledger }: Survey, result: ScenarioResult): string[] {
+  const judged = [...Map.groupBy(effects, ({ from }) => from)].map(([service, own]) => {
+    const named = own.slice(0, MAX_NAMED_EFFECTS).map((each) => `${quoteCall(each)} after ${nameCauses(each)}`);
+    const more = own.length > named.length ? `, and ${plural(own.length - named.length, 'more write')}` : '';
+    return `Each row counts this background work of \`${service}\`: ${named.join(', ')}${more}.`;
+  });
+  const shared = selectWorst(ledger?.entries ?? [], ({ effect }) => Number(!isExact(effect))).map(
+    ({ effect }) =>
+      `${quoteCall(effect)} of \`${effect.from}\` is not judged, because ${effect.isAssumed ? 'its backlog did not drain. Give a lower --rate' : 'it is not known which route causes it. Test that route alone'}.`,
+  );
+  return [...judged, ...shared, ...findLedgerProblems(result).map(({ sentence }) => `Without any fault: ${sentence}`)];
+}

@@ -1,0 +1,67 @@
+// Compares the writes that accepted requests call for with those that were made. Every doubt counts in favour of the system.
+
+import { sum } from '../../../runtime/sum.ts';
+import type { Effect, LedgerEntry } from '../../result/parts/ledger.ts';
+import type { CallAccount } from './call-account.ts';
+import { CountSeries } from './count-series.ts';
+import { traceExpected } from './job-waits.ts';
+import { type Ledger, MAX_ACCOUNTS } from './ledger.ts';
+import type { FindRecorded } from './recorded-writes.ts';
+
+export interface Balance extends Pick<
+  LedgerEntry,
+  'effect' | 'expected' | 'done' | 'missing' | 'unsure' | 'twice' | 'surplus' | 'failed'
+> {
+  readonly series: CountSeries;
+  readonly isCumulative: boolean;
+}
+
+/** A call of this many times the usual size may carry the results of several jobs. */
+const BATCH_FACTOR = 1.5;
+
+export function balanceEffects(effects: readonly Effect[], ledger: Ledger, findRecorded?: FindRecorded): Balance[] {
+  const balances = effects.map((effect) => balanceEffect(effect, effects, ledger, findRecorded));
+  // A timestamp or a fresh id hides a repeat from the digests. A surplus shows it, unless it is only that of a log of attempts.
+  return balances.map((each) => {
+    const siblings = balances.filter(({ effect }) => effect.from === each.effect.from);
+    const isRepeated = /^insert /i.test(each.effect.name) && siblings.every(({ twice, surplus }) => twice + surplus > 0);
+    return isRepeated ? { ...each, twice: each.twice + each.surplus, surplus: 0 } : each;
+  });
+}
+
+function balanceEffect(effect: Effect, all: readonly Effect[], ledger: Ledger, findRecorded?: FindRecorded): Balance {
+  const expected = traceExpected(effect.causes, ledger).total;
+  const account = ledger.accounts.find(({ id }) => id === effect.id);
+  const none = { effect, expected, done: 0, missing: 0, unsure: 0, twice: 0, surplus: 0, failed: 0, isCumulative: false };
+  if (account === undefined)
+    return { ...none, series: new CountSeries(), [ledger.accounts.length < MAX_ACCOUNTS ? 'missing' : 'unsure']: expected };
+  const { calls, rows, unanswered, unchanged, failed, write } = account;
+  const [series, recorded] = [account[effect.unit], findRecorded?.(account)];
+  const perCall = Math.ceil(series.total / calls.total) || 1;
+  // A write without a response was made if the link saw its commit, or if its repeat found nothing left to do.
+  const confirmed = Math.min(unanswered, Math.max(unchanged, (recorded?.committed ?? 0) - calls.total));
+  const done = Math.max(series.total, Math.min(expected, series.total + confirmed * perCall));
+  const deficit = Math.max(0, expected - done);
+  const hasBatches =
+    write?.store === 'sql' ? rows.total > calls.total && unanswered > 0 : account.maxBytes > BATCH_FACTOR * effect.maxBytes;
+  const possible = (unanswered - confirmed) * perCall + countOtherForms(account, all, ledger);
+  const unsure = hasBatches ? deficit : Math.min(deficit, possible);
+  const counts = { ...none, series, done, missing: deficit - unsure, unsure, failed };
+  if (write?.isCumulative !== true || (write.store === 'redis' && ledger.roles.mayBeQueue(effect.to))) return counts;
+  const isRecorded = recorded !== undefined && series.total === calls.total;
+  const excess = Math.max(0, (isRecorded ? recorded.added : ledger.isApproximate ? 0 : series.total) - expected);
+  // Two requests may have equal values by chance, so a repeat counts only if there are too many writes as well.
+  const twice = effect.isDistinct === true ? Math.min(excess, recorded?.repeats ?? 0) : 0;
+  // A request that failed may have left a job all the same.
+  const ofFailed = sum(effect.causes, ({ id, times }) => times * (ledger.routes.find((route) => route.id === id)?.failed ?? 0));
+  return { ...counts, isCumulative: true, twice, surplus: Math.max(0, Math.floor(excess - twice - ofFailed)) };
+}
+
+/** Counts the unknown writes of the same service to the same table, because a retry or a batch may use another statement. */
+function countOtherForms({ call, write }: CallAccount, effects: readonly Effect[], ledger: Ledger): number {
+  const others = ledger
+    .listBackgroundWrites()
+    .filter((each) => each.call.from === call.from && each.call.to === call.to && each.write?.target === write?.target)
+    .filter(({ id }) => !effects.some((effect) => effect.id === id));
+  return sum(others, ({ rows }) => rows.total);
+}

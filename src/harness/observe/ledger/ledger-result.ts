@@ -1,0 +1,77 @@
+// Sums up a ledger for run.json.
+
+import { sum } from '../../../runtime/sum.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
+import type { LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import { isActive, MIN_CALLS } from './activity.ts';
+import type { Balance } from './balance.ts';
+import { findGrowingBacklog, findTimeOf, traceExpected } from './job-waits.ts';
+import type { Ledger } from './ledger.ts';
+
+/** All times are wall times. */
+export interface DrainedLoad {
+  readonly startMs: number;
+  readonly endMs: number;
+  /** When the wait after the load ended. */
+  readonly closedMs: number;
+  readonly hasFaults: boolean;
+}
+
+const TIMELINE_POINTS = 100;
+const MAX_UNSTEADY = 20;
+
+/** Returns undefined for a system without background work. */
+export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: DrainedLoad): LedgerResult | undefined {
+  const { startMs, endMs, closedMs } = load;
+  const balances = all.filter(({ expected }) => expected > 0);
+  const unsteady = ledger
+    .listBackgroundWrites()
+    .filter(
+      ({ id, call, rows }) =>
+        rows.total >= MIN_CALLS && ledger.roles.isWorker(call.from) && !all.some(({ effect }) => effect.id === id),
+    )
+    .toSorted((a, b) => b.calls.total - a.calls.total)
+    .slice(0, MAX_UNSTEADY)
+    .map(({ call: { from, to, name }, calls }) => ({
+      from,
+      to,
+      name: shortenStatement(name),
+      count: calls.total,
+      isActive: isActive(calls, closedMs),
+    }));
+  if (balances.length + unsteady.length === 0) return undefined;
+  const at = Array.from({ length: TIMELINE_POINTS + 1 }, (_, step) => Math.ceil((step * (closedMs - startMs)) / TIMELINE_POINTS));
+  const isDrained = balances.length > 0 && balances.every(({ done, expected }) => done >= expected);
+  const lastMs = Math.max(endMs, ...balances.map(({ series, expected }) => findTimeOf(series, expected)));
+  return {
+    entries: balances.map((each) => createEntry(each, ledger, load, at)),
+    unsteady,
+    accepted: ledger.accepted,
+    at,
+    waitedMs: Math.max(0, closedMs - endMs),
+    ...(isDrained && { drainMs: lastMs - endMs }),
+  };
+}
+
+function createEntry(
+  { series, isCumulative: _, ...counts }: Balance,
+  ledger: Ledger,
+  load: DrainedLoad,
+  at: readonly number[],
+): LedgerEntry {
+  const { startMs, closedMs, hasFaults } = load;
+  const { causes } = counts.effect;
+  const expected = traceExpected(causes, ledger);
+  const requests = sum(ledger.routes, ({ id, accepted }) => (causes.some((cause) => cause.id === id) ? accepted.total : 0));
+  const isGoingOn = counts.done < counts.expected && isActive(series, closedMs);
+  // Jobs that were dropped or merged would look like a growing wait too.
+  const isQueued = !hasFaults && (isGoingOn || counts.done >= counts.expected);
+  const backlog = isQueued ? findGrowingBacklog(expected, series, Math.min(requests, expected.total)) : undefined;
+  return {
+    ...counts,
+    isActive: isGoingOn,
+    ...(series.total > 0 && { firstMs: series.firstMs - startMs, lastMs: series.lastMs - startMs }),
+    ...(backlog && { backlog }),
+    timeline: { expected: at.map((ms) => expected.totalAt(startMs + ms)), done: at.map((ms) => series.totalAt(startMs + ms)) },
+  };
+}

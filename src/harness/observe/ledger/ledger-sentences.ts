@@ -1,0 +1,55 @@
+// The words for a ledger, which the findings of a run and the rows of `resilience` share.
+
+import { formatDuration } from '../../../runtime/duration.ts';
+import { formatCount, plural } from '../../../runtime/numbers.ts';
+import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+
+export const USE_VERIFY = "A scenario's `verify` can check such work.";
+const MAX_NAMED_ROUTES = 3;
+
+export function quoteCall({ name }: Pick<Effect, 'name'>): string {
+  return `\`${name.replaceAll('`', '')}\``;
+}
+
+export function nameCauses({ causes, isShared }: Effect): string {
+  return causes.length > MAX_NAMED_ROUTES
+    ? plural(causes.length, 'route')
+    : causes.map(quoteCall).join(isShared ? ' or ' : ' and ');
+}
+
+/** Returns the entry of each service that has the largest share of this count, if it has any. */
+export function selectWorst(entries: readonly LedgerEntry[], count: (entry: LedgerEntry) => number): LedgerEntry[] {
+  const ranked = entries.filter((each) => count(each) > 0).toSorted((a, b) => count(b) / b.expected - count(a) / a.expected);
+  return [...Map.groupBy(ranked, ({ effect }) => effect.from).values()].flatMap((own) => own.slice(0, 1));
+}
+
+export function describeCounts({ effect, expected, done }: LedgerEntry): string {
+  return `the accepted requests of ${nameCauses(effect)} call for ${plural(expected, 'write')} of ${quoteCall(effect)} to \`${effect.to}\`, and ${formatCount(done)} succeeded`;
+}
+
+/** Names a write of the same jobs that was made more often. Undefined if there is none. */
+export function describeHalfDone({ effect, missing, expected }: LedgerEntry, { entries }: LedgerResult): string | undefined {
+  const further = entries.find(
+    (each) => nameCauses(each.effect) === nameCauses(effect) && (each.missing + each.unsure) / each.expected < missing / expected,
+  );
+  return (
+    further &&
+    `some jobs are half done: ${quoteCall(further.effect)} succeeded ${formatCount(further.done)} of ${plural(further.expected, 'time')}`
+  );
+}
+
+export function describeUnsure({ effect, unsure, expected }: LedgerEntry): string {
+  return `${formatCount(unsure)} of ${plural(expected, 'write')} of ${quoteCall(effect)} by \`${effect.from}\` may be lost: they got no response, or may have been made in another form. ${USE_VERIFY}`;
+}
+
+/** Returns a sentence for each worker that has writes without a steady ratio. */
+export function describeUnsteady({ unsteady, accepted, waitedMs }: LedgerResult): string[] {
+  return [...Map.groupBy(unsteady, ({ from }) => from).values()]
+    .flatMap((own) => own.slice(0, 1))
+    .map((each) => {
+      const why = each.isActive
+        ? `had not stopped ${formatDuration(waitedMs)} after the load, so it is a timer or has a backlog`
+        : 'so has no steady ratio, as with batched, debounced, delayed or lost work';
+      return `Some background work of \`${each.from}\` is not judged: ${quoteCall(each)} succeeded ${plural(each.count, 'time')} for ${plural(accepted, 'request')}, and ${why}. ${USE_VERIFY}`;
+    });
+}

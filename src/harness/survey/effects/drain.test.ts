@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { learnFromTotals } from '../../observe/ledger/learn-effects.ts';
+import { INSERT, type Job, playJobs } from '../../observe/ledger/testing/jobs.ts';
+import { describeOpenEffects, describeOpenWrites, type DrainPlan } from './drain.ts';
+
+const after = (waitedMs: number) => ({ nowMs: 4_000 + waitedMs, waitedMs, limitMs: 90_000 });
+
+test.for<[string, Job, boolean]>([
+  ['writes within requests', (number) => [{ from: 'api', endMs: 100 * number + 5 }], false],
+  ['empty polls', () => [{ affectedRows: 0 }], false],
+  ['a heartbeat in each second', (number) => (number % 10 === 9 ? [{}] : []), false],
+  ['a slow worker', (number) => (number < 15 ? [{ endMs: 250 * (number + 1) }] : []), true],
+])('the wait after a load with %s', ([, job, waits]) => {
+  expect(describeOpenWrites(playJobs(job), { effects: [], minWaitMs: 0 }, after(0)) !== undefined).toBe(waits);
+});
+
+const [stopped, guarded] = [new Set(['worker']), `${INSERT.name} ON CONFLICT DO NOTHING`];
+
+test.for<[string, string, number, Partial<DrainPlan>, boolean]>([
+  ['all work is done', INSERT.name, 40, {}, false],
+  ['a job may wait for its lease', INSERT.name, 39, {}, true],
+  ['no fault has held a job up', INSERT.name, 39, { hasFaults: false }, false],
+  ['the worker has died', INSERT.name, 39, { isGone: () => true }, false],
+  ['a stopped worker may repeat a job', INSERT.name, 40, { stopped }, true],
+  ['that repeat would be harmless', guarded, 40, { stopped }, false],
+])('the wait 20 s after the load if %s', ([, name, done, changes, waits]) => {
+  const effects = learnFromTotals(
+    playJobs(() => [{ name }]),
+    Infinity,
+  );
+  const plan: DrainPlan = { effects, hasFaults: true, stopped: new Set(), isGone: () => false, minWaitMs: 0, ...changes };
+  const ledger = playJobs((number) => (number < done ? [{ name }] : []));
+  expect(describeOpenEffects(ledger, plan, after(20_000)) !== undefined).toBe(waits);
+});

@@ -1,0 +1,69 @@
+// Decides how long to wait for background work after the last request.
+
+import { formatCount, plural } from '../../../runtime/numbers.ts';
+import { findBacklogProofMs, isActive, mayStillBalance, predictMs, type WaitState } from '../../observe/ledger/activity.ts';
+import { type Balance, balanceEffects } from '../../observe/ledger/balance.ts';
+import type { CallAccount } from '../../observe/ledger/call-account.ts';
+import { listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
+import type { Ledger } from '../../observe/ledger/ledger.ts';
+import type { FindRecorded } from '../../observe/ledger/recorded-writes.ts';
+import type { Effect } from '../../result/parts/ledger.ts';
+
+/** Without a fault, no job waits for a lease, so the wait ends after this much silence. */
+const HEALTHY_SILENCE_MS = 5_000;
+/** A worker is watched for this long before its backlog counts as too long to wait for. */
+const MIN_WATCH_MS = 6_500;
+
+export interface DrainPlan {
+  readonly effects: readonly Effect[];
+  readonly hasFaults: boolean;
+  /** The services that a fault has stopped. Their jobs may run again when a lease ends, long after the ledger has balanced. */
+  readonly stopped: ReadonlySet<string>;
+  /** Whether all members of a service have ended for good. */
+  readonly isGone: (service: string) => boolean;
+  /** Open work is awaited for at least this long, because a threshold asks about that time. */
+  readonly minWaitMs: number;
+  readonly findRecorded?: FindRecorded | undefined;
+}
+
+/** Says how far the known effects are. Returns undefined if a longer wait would tell nothing. */
+export function describeOpenEffects(ledger: Ledger, plan: DrainPlan, state: WaitState): string | undefined {
+  const open = balanceEffects(plan.effects, ledger, plan.findRecorded).find((each) => isOpen(each, plan, state));
+  if (open === undefined) return undefined;
+  const counts = `${open.effect.from} has done ${formatCount(open.done)} of ${plural(open.expected, 'write')}`;
+  return open.done < open.expected ? counts : `${counts}, and may repeat some`;
+}
+
+/** Does the same for the writes whose ratio is not known yet. */
+export function describeOpenWrites(
+  ledger: Ledger,
+  { effects: known, minWaitMs }: Pick<DrainPlan, 'effects' | 'minWaitMs'>,
+  state: WaitState,
+): string | undefined {
+  const mayBeBehind = (account: CallAccount): boolean => {
+    const proofMs = findBacklogProofMs(account, ledger);
+    return (
+      proofMs !== undefined &&
+      isActive(account.calls, state.nowMs) &&
+      (account.calls.lastMs < proofMs || state.waitedMs <= minWaitMs)
+    );
+  };
+  const open = ledger
+    .listBackgroundWrites()
+    .filter((each) => !known.some(({ id }) => id === each.id) && listPossibleCauses(each, ledger).length > 0)
+    .find((each) => mayStillBalance(each, ledger, state) || mayBeBehind(each));
+  return open && `${open.call.from} has made ${plural(open.calls.total, 'write')} for ${plural(ledger.accepted, 'request')}`;
+}
+
+function isOpen(
+  balance: Balance,
+  { hasFaults, stopped, isGone, minWaitMs }: DrainPlan,
+  { nowMs, waitedMs, limitMs }: WaitState,
+): boolean {
+  const { effect, expected, done, twice, series, isCumulative } = balance;
+  if (done >= expected) return isCumulative && (isActive(series, nowMs) || (twice === 0 && stopped.has(effect.from)));
+  if (waitedMs <= Math.max(minWaitMs, effect.delayMs)) return true;
+  if (isActive(series, nowMs))
+    return waitedMs < MIN_WATCH_MS || predictMs(series, expected - done, nowMs) < 2 * (limitMs - waitedMs);
+  return (hasFaults && !isGone(effect.from)) || Math.min(waitedMs, nowMs - series.lastMs) < HEALTHY_SILENCE_MS + effect.delayMs;
+}
