@@ -23,6 +23,7 @@ import { Reach } from './reach.ts';
 import { samplesOf } from './samples.ts';
 import { namesInSpans, withNames } from './service-names.ts';
 import type { SpanLog } from './span-log.ts';
+import { listSurveySamples } from './survey-samples.ts';
 import { verdictOf } from './verdict.ts';
 
 const MAX_QUESTIONS = 3;
@@ -80,6 +81,7 @@ export function diagnose(
   const onLinks = (calls === undefined ? [] : examineLinks(result, surveyed, calls, awaited, reach)).filter(
     (each) => !isInSpans(each, rename(each.detection.service), result, activity, inSpans),
   );
+  onLinks.push(...examineSurvey(result, activity));
   const all = [...inSpans, ...onLinks];
   const findings = mergeFindings(all);
   const causes = findings.filter(({ minor }) => minor === undefined);
@@ -101,6 +103,17 @@ export function diagnose(
     diagnosis: { findings: [...ofLedger, ...findings], notKnown, summary },
     verdicts: { ...result.verdicts, explained },
   };
+}
+
+function examineSurvey(result: ScenarioResult, activity: Activity): Found[] {
+  const common = { result, activity, steps: [], maxOpen: new Map<string, number>() };
+  const found = listSurveySamples(result).flatMap((sample) => {
+    const reached = new Set(sample.computing?.map(({ service }) => service));
+    return examine({ ...common, sample, reached }, result).found;
+  });
+  return result.survey?.ownSystem === undefined
+    ? found
+    : found.map((each) => ({ ...each, finding: { ...each.finding, pass: 'survey' } }));
 }
 
 function examineLinks(

@@ -8,7 +8,7 @@ interface Order {
 const orders = new WeakMap<HTMLTableElement, Order>();
 
 /** The first click puts the largest number or the first name on top, and the next click reverses the order. */
-export function sortOnClick(): void {
+export function sortOnClick(onSorted: () => void): void {
   document.addEventListener('click', ({ target }) => {
     const head = (target as Element).closest('table.sortable thead button')?.closest('th');
     const table = head?.closest('table');
@@ -17,6 +17,7 @@ export function sortOnClick(): void {
     const isAscending = before?.column === head.cellIndex ? !before.isAscending : !head.classList.contains('n');
     orders.set(table, { column: head.cellIndex, isAscending });
     sort(table);
+    onSorted();
   });
 }
 
@@ -38,5 +39,8 @@ function sort(table: HTMLTableElement): void {
     if (a === '' || b === '') return Number(a === '') - Number(b === '');
     return (isAscending ? 1 : -1) * (isNumber ? Number(a) - Number(b) : a.localeCompare(b, 'en', { numeric: true }));
   };
-  for (const body of table.tBodies) body.append(...[...body.rows].sort((a, b) => compare(valueOf(a), valueOf(b))));
+  for (const body of table.tBodies) {
+    const rows = [...body.rows].filter((row) => !row.matches('.detail')).sort((a, b) => compare(valueOf(a), valueOf(b)));
+    body.append(...rows.flatMap((row) => (row.nextElementSibling?.matches('.detail') ? [row, row.nextElementSibling] : row)));
+  }
 }
