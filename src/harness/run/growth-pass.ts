@@ -62,7 +62,7 @@ export async function measureGrowth(
   const onStep = (text: string): void => given.onStep(`growth: ${text}`, 'surveying');
   const surveyed = toSurveyScenario(scenario, Math.max(MIN_TIMEOUT_MS, scenario.operationTimeoutMs));
   try {
-    await using turns = await startTurns(surveyed, { ...given, folder: join(given.folder, 'growth'), onStep });
+    await using turns = await startTurns({ ...surveyed, backgroundWork: { drainTimeout: 0 } }, { ...given, folder: join(given.folder, 'growth'), onStep });
     const system = command === undefined ? growByWrites(turns) : growByCommand(turns, command, given);
     return await growData(system, { ...growth, clock: given.clock, onStep });
   } catch (error) {
