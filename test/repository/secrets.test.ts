@@ -62,7 +62,7 @@ const KEPT_FIELDS: Listing = {
   'the machine and the commits': `architecture base branch commit cpuModel governor harnessVersion head host hostname kernel
     machineName nodeVersion platform ref valgrind`,
   "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
-    protocols recoveryUnknown remedy startedAt strongest summary symptoms topic what words wouldTell`,
+    protocols recoveryUnknown remedy runtime startedAt strongest summary symptoms topic what words wouldTell`,
   "the user's reason in accepted.json": 'accepted',
   'hidden before the text was cut or quoted': 'at command evidence example headline library pattern place sentence text title',
 };

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { writeGate } from '../../harness/gate/gate-files.ts';
 import { withSaveFailure } from '../../harness/gate/gate-verdict.ts';
 import type { GateOutcome } from '../../harness/gate/gate.ts';
+import { renderAnnotations } from '../../harness/report/formats/gate-annotations.ts';
 import { renderGateJunit } from '../../harness/report/formats/gate-junit.ts';
 import { renderGatePage } from '../../harness/report/page/gate-page.ts';
 import { renderGateMarkdown } from '../../harness/report/formats/gate-markdown.ts';
@@ -55,6 +56,8 @@ export async function saveAndReport(outcome: GateOutcome, results: string, { pri
     written.push(await attemptWrite(`${file} was not written`, write));
   }
   const gate = written.includes(false) ? withSaveFailure(saved.gate) : saved.gate;
+  // The runner reads commands from both streams, and standard output may be JSON.
+  if (process.env['GITHUB_ACTIONS'] === 'true') process.stderr.write(renderAnnotations(gate));
   process.stdout.write(render(printed, { ...saved, gate }, wantsColour(process.stdout)));
   return gate.exit.code;
 }

@@ -17,7 +17,7 @@ export function installed(): Installation {
 const WORKED = new Set<number | null>([0, 94, 95, 99, 105]);
 
 /** Tests see the screen that users get, unless they pass `--verbose`. No test adds to the summary of the job that runs it. */
-const OUTPUT = { NO_COLOR: '1', WINDTUNNEL_VERBOSE: '', GITHUB_STEP_SUMMARY: '' };
+const OUTPUT = { NO_COLOR: '1', WINDTUNNEL_VERBOSE: '', GITHUB_STEP_SUMMARY: '', GITHUB_ACTIONS: '' };
 
 export interface Running {
   readonly child: ChildProcess;

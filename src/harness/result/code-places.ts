@@ -15,5 +15,10 @@ export function describeCode(code: CodePlace, quote = (name: string): string => 
 
 /** Lists the functions with the most CPU time. The profiles of older versions have only the innermost ones, also of libraries. */
 export function listHottest({ ownFunctions, hottest }: MemberProfile): OwnFunction[] {
-  return ownFunctions ?? hottest.filter(({ name }) => name !== '(program)').map((each) => ({ ...each, share: each.selfShare }));
+  return (
+    ownFunctions ??
+    hottest
+      .filter(({ name }) => name !== '(program)')
+      .map(({ name, file, line, selfShare }) => ({ name, file, line, share: selfShare }))
+  );
 }

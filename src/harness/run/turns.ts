@@ -8,6 +8,7 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { lasting, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { Survey } from '../survey/survey.ts';
+import { factsOf } from '../systems/registry.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
 import { createRunCalls, createSurvey, meterServices } from './observers/links/create-survey.ts';
@@ -53,7 +54,8 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true, isSurveyed: true }, starting);
   const { system, watch } = launched;
   const stopped = starting.adopt(new AbortController(), (each) => each.abort());
-  const serviceOf = (member: string): string => system.members.find(({ id }) => id === member)?.service || member;
+  const { members: planned } = factsOf(scenario.system);
+  const serviceOf = (member: string): string => planned.find(({ id }) => id === member)?.service || member;
   const startCpuMeter = meterServices(launched, serviceOf, stopped.signal);
   const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched);
   starting.defer(() => generators.terminate());

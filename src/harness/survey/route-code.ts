@@ -21,6 +21,11 @@ export function listMeasured(requests: readonly SentRequest[]): string[] {
 
 /** Returns the CPU time of a service for each request, without what the service uses in as long a time between requests. */
 export function listOwnCpuMs(requests: readonly SentRequest[], service: string): number[] {
+  // Outside Linux, only the samples tell the time.
+  if (!requests.some(({ cpuMs }) => cpuMs?.has(service)))
+    return requests
+      .filter(({ profiles }) => profiles?.has(service))
+      .map((each) => sum(listSamples([each], service), ({ ms }) => ms));
   const idleCores = quantileOf(
     requests.flatMap((request) => request.idleCores?.get(service) ?? []),
     0.25,
@@ -42,12 +47,11 @@ export function listSamples(requests: readonly SentRequest[], service: string): 
 
 /** Returns nothing for a service that hardly computes. */
 export function summariseComputing(requests: readonly SentRequest[], service: string): RouteComputing[] {
-  const [measured, samples] = [listOwnCpuMs(requests, service), listSamples(requests, service)];
-  const times = measured.length > 0 ? measured : requests.map((request) => sum(listSamples([request], service), ({ ms }) => ms));
+  const [times, samples] = [listOwnCpuMs(requests, service), listSamples(requests, service)];
   if (sum(times) < MIN_SAMPLED_MS) return [];
   const allMs = sum(requests, ({ cpuMs }) => cpuMs?.get(service) ?? 0);
   // Shares are of all CPU time, because a profiler misses some threads, such as those of Node's thread pool.
-  const functions = sum(times) < MIN_OWN_SHARE * allMs ? [] : listOwnFunctions(samples, sum(measured));
+  const functions = sum(times) < MIN_OWN_SHARE * allMs ? [] : listOwnFunctions(samples, sum(times));
   const isProfiled = requests.some(({ profiles }) => profiles?.has(service));
   return [
     {

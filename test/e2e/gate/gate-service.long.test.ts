@@ -77,6 +77,7 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
   writeShop(repository, head);
   const running = start(['gate', './shop.scenario.ts', '--base=HEAD', '--format=json', '--results=out', ...flags], {
     cwd: folder,
+    env: { GITHUB_ACTIONS: 'true' },
   });
   expect((await running.ended).code, running.err() + running.out()).toBe(exitCode);
   const gate = gateSchema.parse(JSON.parse(running.out()));
@@ -132,9 +133,18 @@ test('--counts-only does not pass a HEAD that crashes', NIGHTLY, async () => {
   expect(find('/products failures')).toMatchObject({ verdict: 'slower', head: 100 });
 });
 
-test('--cpu-profile names the function of a slower route', NIGHTLY, async () => {
-  const work = 'for (let step = 0; step < 4e7; step++) globalThis.state = Math.imul(globalThis.state, 31) + step | 0';
-  const { find, files } = await gateShop({ work }, 94, '--cpu-profile', '--vus=1');
-  expect(find('/products p50')?.causes?.[0]).toMatchObject({ kind: 'function', name: 'renderProducts api.cjs', service: 'api' });
+const LOOP = 'for (let step = 0; step < 4e7; step++) globalThis.state = Math.imul(globalThis.state, 31) + step | 0';
+const CAUSE = { kind: 'function', name: 'renderProducts api.cjs', service: 'api' };
+
+test('a slower route names the function that gained the time, and annotates its line', NIGHTLY, async () => {
+  const { find, scenarios, stderr } = await gateShop({ work: LOOP }, 94, '--vus=1');
+  expect(find('/products p50')?.causes?.[0]).toMatchObject(CAUSE);
+  expect(scenarios?.[0]?.routeCpu?.[0]).toMatchObject({ route: 'GET /products', service: 'api', grew: true, profile: {} });
+  expect(stderr).toMatch(/^::error file=api\.cjs,line=5,.*GET \/products.*renderProducts/m);
+});
+
+test('--cpu-profile also saves profiles of the load', NIGHTLY, async () => {
+  const { find, files } = await gateShop({ work: LOOP }, 94, '--cpu-profile', '--vus=1');
+  expect(find('/products p50')?.causes?.[0]).toMatchObject(CAUSE);
   expect(files).toContain('shop-head-api.cpuprofile');
 });

@@ -6,14 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { Project } from '../../../src/harness/benchmarks/micro/testing/project.ts';
-import {
-  findLine,
-  JAVA_PROGRAM,
-  NODE_PROGRAM,
-  OWN_HOOKS,
-  PYTHON_PROGRAM,
-  STORE_PROGRAM,
-} from './testing/profiled-programs.ts';
+import { findLine, JAVA_PROGRAM, NODE_PROGRAM, OWN_HOOKS, PYTHON_PROGRAM, STORE_PROGRAM } from './testing/profiled-programs.ts';
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { runProgram } from '../../../src/runtime/program.ts';
@@ -52,7 +45,11 @@ async function createShop(runtime: Runtime, context: TestContext, changes: objec
   const { name: image, problem } = await baseImage();
   context.skip(problem !== undefined, problem);
   const { file, program, command } = SERVICES[runtime];
-  const common = { init: true, expose: [8000], environment: { PORT: '8000', BIND: '0.0.0.0', DB_PASSWORD: PASSWORD } };
+  const common = {
+    stop_signal: 'SIGKILL',
+    expose: [8000],
+    environment: { PORT: '8000', BIND: '0.0.0.0', DB_PASSWORD: PASSWORD },
+  };
   // Without a registry, Python and Java come from this machine.
   const borrowed = runtime === 'node' ? [] : ['/usr', ...globSync('/etc/{alternatives,java*}')];
   const confined = { read_only: true, user: '65534', cap_drop: ['ALL'], volumes: borrowed.map((path) => `${path}:${path}:ro`) };
@@ -68,11 +65,10 @@ async function createShop(runtime: Runtime, context: TestContext, changes: objec
       },
     }),
     'load.js': `import http from 'k6/http';
-import { check } from 'k6';
 export const options = { vus: 1, iterations: 1 };
 export default function () {
   for (const path of ['/hot', '/quadratic', '/healthy', '/calls'])
-    check(http.get('http://localhost' + path), { 'has its own hook': ({ body }) => body === 'kept' });
+    if (http.get('http://localhost' + path).body !== 'kept') throw new Error('the service has lost its own hook');
 }
 `,
   });

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, formatPercent, plural } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
 import { describeCode, listHottest } from '../../result/code-places.ts';
-import type { MemberProfile } from '../../result/parts/members.ts';
+import { listProfiles, type MemberProfile } from '../../result/parts/members.ts';
 import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { sum } from '../../../runtime/sum.ts';
@@ -45,8 +45,10 @@ export function failureWords(evidence: Evidence): string {
   return `${formatCount(failureCount(evidence))} of ${plural(countIn(phase), noun)}${when} failed with ${named(code)}`;
 }
 
-export function profileOf({ profiles = [] }: ScenarioResult, service: string): MemberProfile | undefined {
-  return profiles.filter((each) => each.service === service).toSorted((a, b) => b.busyMs - a.busyMs)[0];
+export function profileOf(result: ScenarioResult, service: string): MemberProfile | undefined {
+  return listProfiles(result)
+    .filter((each) => each.service === service)
+    .toSorted((a, b) => b.busyMs - a.busyMs)[0];
 }
 
 /** Whether --cpu-profile may work for a service in this language. An unknown language may be any of them. */

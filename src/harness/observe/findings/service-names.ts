@@ -26,10 +26,11 @@ export function namesInSpans(traced: readonly string[], { memberResources = [] }
 
 /** Renames the services in the members' resource figures and profiles. */
 export function withNames(rename: (service: string) => string, result: ScenarioResult): ScenarioResult {
-  const { memberResources = [], profiles = [] } = result;
+  const { memberResources = [], profiles = [], otherProfiles = [] } = result;
   return {
     ...result,
     memberResources: memberResources.map((each) => ({ ...each, service: rename(each.service) })),
     profiles: profiles.map((each) => ({ ...each, service: rename(each.service) })),
+    otherProfiles: otherProfiles.map((each) => ({ ...each, service: rename(each.service) })),
   };
 }

@@ -15,6 +15,7 @@ import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
 import { markup } from './html/markup.ts';
 import { changeSummary, phraseMarkup } from './parts/change-parts.ts';
+import { routeCpuPart } from './parts/route-cpu-part.ts';
 
 /** Text from the result cannot become markup or script. */
 export function renderGatePage(original: Gate): string {
@@ -44,7 +45,7 @@ export function renderGatePage(original: Gate): string {
     .map(({ label, text }) => markup`<p>${label !== undefined && markup`<strong>${label}:</strong> `}${phraseMarkup(text)}</p>`);
   const body =
     markup`<header class="page"><h1><span>Windtunnel</span> Gate</h1><ul class="facts"><li>${gate.id}</li></ul></header>
-<main id="comparison">${summary}
+<main id="comparison">${summary}${gate.scenarios?.map(routeCpuPart)}
 <section class="card changes"><h2>Notes</h2>${remarks}
 <p class="note">${methodText(gate)}</p></section></main>`.text;
   return renderDocument(

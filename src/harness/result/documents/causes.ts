@@ -1,6 +1,7 @@
 // The counts of a request and the causes of a change, which gates and comparisons share.
 
 import { z } from 'zod';
+import { codePlace } from '../parts/members.ts';
 
 /** The quantities that the pass of single requests counts for each route. */
 export const COUNTED_QUANTITIES = ['statements', 'calls', 'rows', 'response bytes'] as const;
@@ -23,5 +24,6 @@ export const cause = z.strictObject({
     .describe('`calls` and `rows` are for one request. `ms` is the time of all such calls, or in the function, for one request'),
   base: z.number().min(0),
   head: z.number().min(0),
+  code: codePlace.optional().describe('The place of a function in HEAD'),
 });
 export type GateCause = z.infer<typeof cause>;

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { cause, GATED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
+import { routeCpu } from './route-cpu.ts';
 import { environment } from '../schema.ts';
 import { plannedQuestion, questions } from '../parts/questions.ts';
 
@@ -154,6 +155,7 @@ const gatedScenario = z.strictObject({
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),
   measures: z.array(z.enum(MEASURES)).describe('The quantities that could be compared'),
   countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
+  routeCpu: z.array(routeCpu).optional().describe('The CPU time of each route in each service, the largest gain first'),
   countsOnly: z.literal(true).optional().describe('No times were measured, because of --counts-only'),
   notes: z.array(z.string()).optional().describe('Sentences on what was not counted or profiled, and on changes to the load'),
   omitted: z.int().min(1).optional().describe('Number of figures that were not judged, because the scenario has too many'),

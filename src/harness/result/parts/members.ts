@@ -105,7 +105,7 @@ export type OwnFunction = z.infer<typeof ownFunction>;
 export const memberProfile = z.strictObject({
   member: z.string(),
   service: z.string(),
-  runtime: z.enum(['node', 'go', 'python', 'jvm']),
+  runtime: z.string().describe("Such as 'python' or 'jvm'"),
   files: z.array(z.string()).describe('The whole profiles, for other tools, relative to the folder of run.json'),
   durationMs: z.number().min(0).describe('Time that was profiled: the load, without its warm-up'),
   busyMs: z.number().min(0).describe('Time of the samples that were not idle. Shares are of this'),
@@ -140,8 +140,26 @@ export const memberFields = {
     .array(logPattern)
     .optional()
     .describe('Errors and warnings that members logged during the load. Those with `around` come first; absent without any'),
-  profiles: z.array(memberProfile).optional().describe('CPU profiles; only with --cpu-profile'),
+  profiles: z
+    .array(memberProfile.extend({ runtime: z.enum(['node', 'go']) }))
+    .optional()
+    .describe('CPU profiles of Node and Go during the load; only with --cpu-profile'),
+  otherProfiles: z.array(memberProfile).optional().describe('The same for all other runtimes'),
 };
+
+type ProfileFields = Pick<z.infer<z.ZodObject<typeof memberFields>>, 'profiles' | 'otherProfiles'>;
+
+/** `profiles` has no further runtimes, because released programs rely on its list of values. */
+export function splitProfiles(all: readonly MemberProfile[]): ProfileFields {
+  const isReleased = (each: MemberProfile): each is MemberProfile & { runtime: 'node' | 'go' } =>
+    each.runtime === 'node' || each.runtime === 'go';
+  const [profiles, otherProfiles] = [all.filter(isReleased), all.filter((each) => !isReleased(each))];
+  return { ...(profiles.length > 0 && { profiles }), ...(otherProfiles.length > 0 && { otherProfiles }) };
+}
+
+export function listProfiles({ profiles = [], otherProfiles = [] }: ProfileFields): MemberProfile[] {
+  return [...profiles, ...otherProfiles];
+}
 
 /** Whether a metric of `memberMetrics` comes from the language's runtime, not from the service's own code. */
 export function isOfRuntime(name: string): boolean {

@@ -12,7 +12,7 @@ import { pprofOrigins } from '../../observe/profiles/pprof-origins.ts';
 import { Profiler } from '../../observe/profiles/profiler.ts';
 import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../../observe/resources/member-resources.ts';
 import { ResourceWatch } from '../../observe/resources/resource-watch.ts';
-import type { MemberProfile, MemberResources } from '../../result/parts/members.ts';
+import { splitProfiles, type MemberProfile, type MemberResources } from '../../result/parts/members.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { askedFor } from '../../scenario/asked-for.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -149,7 +149,7 @@ export class RunMembers implements Observer {
     return {
       ...(machineUse && { machineUse }),
       ...(logPatterns.length > 0 && { logPatterns }),
-      ...(profiles.length > 0 && { profiles }),
+      ...splitProfiles(profiles),
     };
   }
 

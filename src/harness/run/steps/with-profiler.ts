@@ -1,10 +1,11 @@
 // Starts a system with profilers where the run has a use for them, and without them if they keep it from starting.
 
+import { attempt } from '../../../runtime/attempt.ts';
 import { SystemProfiler } from '../../observe/profiles/system-profiler.ts';
 import { folderOf, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { isPortTaken } from '../../systems/members/launched-system.ts';
 import type { MemberProfiling } from '../../systems/members/member-profiling.ts';
-import { factsOf } from '../../systems/registry.ts';
+import { factsOf, systemKind } from '../../systems/registry.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import type { StartedSystem } from '../started-system.ts';
@@ -19,15 +20,20 @@ export async function startWithProfiler(
   const { clock, signal, profiles = false, isSurveyed = options.onSurvey !== undefined } = options;
   const { members, services } = factsOf(scenario.system);
   if (!profiles && (!isSurveyed || services.length === 0 || process.env['WINDTUNNEL_PROFILES'] === 'off')) return start();
-  const folder = options.systemFolder ?? folderOf(scenario.basedOn ?? scenario.module);
+  const base = options.systemFolder ?? folderOf(scenario.basedOn ?? scenario.module);
+  // A generated scenario lies in a temporary folder, far from its compose file.
+  const [first] = attempt(() => systemKind(scenario.system).describePrograms?.(scenario.system, base))?.folders ?? [];
+  const folder = first === undefined || first.startsWith(`${base}/`) ? base : first;
   const serviceOf = (member: string): string => members.find(({ id }) => id === member)?.service || member;
   const profiler = cleanup.use(new SystemProfiler({ folder, serviceOf, clock }));
   try {
     return { ...(await start(profiler)), profiler };
   } catch (error) {
     const { attachedMembers } = profiler;
-    // The error need not mention the profiler: a script may set its own PYTHONPATH only if there is none.
-    if (!(error instanceof LaunchError) || signal.aborted || attachedMembers.length === 0 || isPortTaken(error)) throw error;
+    if (!(error instanceof LaunchError) || signal.aborted || isPortTaken(error)) throw error;
+    // The error names the member, but need not mention the profiler: a script may set its own PYTHONPATH only if there is none.
+    const words = error.message.replace(/\n.*/s, '').split(/[^\w.-]+|\.(?!\w)/);
+    if (!attachedMembers.some((member) => words.includes(member) || words.includes(serviceOf(member)))) throw error;
     const failure = `the system did not start with profilers (${error.message.replace(/(?:\. |\n).*/s, '')})`;
     options.onStep(`${failure}, so it starts again without them`, 'starting');
     for (const member of attachedMembers)

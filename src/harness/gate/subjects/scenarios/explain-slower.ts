@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { formatLatency } from '../../../../runtime/numbers.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
@@ -9,9 +10,11 @@ import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
+import type { ComparedCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
 import { makeId } from '../../lists/listed-ids.ts';
+import { listProfiles } from '../../../result/parts/members.ts';
 
 export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder'>;
 
@@ -47,28 +50,48 @@ export async function explainSlower(
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
   const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(explainAll, context));
-  await scenario[Symbol.asyncDispose]();
   const routeOf = (subject: GateSubject) => routes.find((route) => isAbout(subject, route));
   for (const subject of slower) {
     const route = routeOf(subject);
     const causes = route === undefined ? [] : findSlowerCalls(route);
     if (causes.length > 0) found.set(subject, { causes });
   }
-  const unexplained = slower.filter((each) => routeOf(each) !== undefined && !found.has(each));
+  const listUnexplained = (): GateSubject[] => slower.filter((each) => routeOf(each) !== undefined && !found.has(each));
+  const isWorseCount = ({ counted, verdict }: GateSubject): boolean => counted !== undefined && verdict === 'slower';
+  const hasWorseCount = ({ question }: GateSubject): boolean =>
+    subjects.some((each) => isWorseCount(each) && each.question?.name === question?.name);
+  const needsProfiles = !listUnexplained().every(hasWorseCount) || (found.size === 0 && !subjects.some(isWorseCount));
+  const compared = needsProfiles
+    ? await search(`profiling the routes of ${scenario.id}`, () => scenario.profileRoutes(context))
+    : [];
+  await scenario[Symbol.asyncDispose]();
+  // If no single route is slower, the route with the largest gain explains a figure of the whole load.
+  const ofWhole = slower.some(routeOf) ? [] : [slower.find(({ measure }) => measure === 'cpu') ?? slower[0]];
+  for (const [at, gain] of compared.filter(({ record }) => record.grew).entries()) {
+    const explained = [...slower.filter((each) => isAbout(each, gain.route)), ...(at === 0 ? ofWhole : [])];
+    if (explained.length > 0) scenario.notes.add(describeGain(gain));
+    if (gain.causes.length === 0) continue;
+    for (const subject of explained) found.set(subject, { causes: [...(found.get(subject)?.causes ?? []), ...gain.causes] });
+  }
+  const unexplained = listUnexplained();
   if (found.size === 0 || unexplained.length > 0) {
     const growth = await search(`tracing ${scenario.id}`, () => scenario.growth(context));
     if (growth.length > 0) found.set(slower[0], { ...found.get(slower[0]), growth });
   }
-  const hasWorseCount = ({ question }: GateSubject): boolean =>
-    subjects.some((each) => each.counted !== undefined && each.verdict === 'slower' && each.question?.name === question?.name);
   if (context.profile) {
     const functions = await search(`profiling ${scenario.id}`, () => compareProfiles(scenario, context));
     const [worst = slower[0]] = unexplained.toSorted((a, b) => (b.first.ratio ?? 0) - (a.first.ratio ?? 0));
-    if (functions.length > 0)
+    if (functions.length > 0 && (unexplained.length > 0 || compared.every(({ causes }) => causes.length === 0)))
       found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
   } else if (found.size === 0 && !unexplained.every(hasWorseCount) && !signal.aborted)
-    scenario.notes.add('No statement or call explains the slowdown. --cpu-profile looks for a function that does.');
+    scenario.notes.add(
+      'No statement, call or function of a single request explains the slowdown. --cpu-profile profiles the whole load.',
+    );
   return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
+}
+
+function describeGain({ record: { route, service, base, head } }: ComparedCpu): string {
+  return `The CPU time of ${service} for one ${route} grew from ${formatLatency(base)} to ${formatLatency(head)}.`;
 }
 
 /** Profiles both sides, and keeps their files for the result. */
@@ -82,9 +105,9 @@ async function compareProfiles(scenario: ScenarioExperiment, context: ExplainCon
     return result;
   };
   const head = await profile('head');
-  if (head.profiles === undefined) {
+  if (listProfiles(head).length === 0) {
     scenario.notes.add(
-      'Nothing was profiled: --cpu-profile needs Node processes outside containers, or Go programs that serve pprof.',
+      'Nothing was profiled: --cpu-profile needs Node, Python or JVM services, or Go programs that serve pprof.',
     );
     return [];
   }

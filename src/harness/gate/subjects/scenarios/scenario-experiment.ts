@@ -45,10 +45,11 @@ import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
-import { playPassApart, playPassTogether } from './counts/play-pass.ts';
+import { playPassApart, playPassTogether, playProfiledPass } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
+import { type ComparedCpu, compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
 import { type RunningSide, startSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
@@ -112,6 +113,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #restartedBecause: string | undefined;
   #session: Session | undefined;
   #counts: JudgedCounts | undefined;
+  #profiled: readonly CountedRoute[] | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
@@ -162,8 +164,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
     const counted = { name: this.id, ...(routes && { countedRoutes: routes.length }), ...(notes.length > 0 && { notes }) };
     if (this.#options.countsOnly === true) return { ...counted, countsOnly: true, measures };
+    const routeCpu = recordRouteCpu(this.#profiled ?? this.#counts?.routes ?? []);
     return {
       ...counted,
+      ...(routeCpu.length > 0 && { routeCpu }),
       ...(restartedBecause === undefined ? { turnMs: this.#turnMs } : { restartedBecause }),
       ...(this.#slicedRounds > 0 && { slicedRounds: this.#slicedRounds }),
       measures,
@@ -234,6 +238,23 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
     if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
     return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
+  }
+
+  /**
+   * Profiles single requests of both sides. Systems that do not run are started for that only if a route's CPU time has grown.
+   * Rejects like `play`.
+   */
+  async profileRoutes(surroundings: Surroundings): Promise<ComparedCpu[]> {
+    const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
+    if (countable === undefined || this.#counts === undefined) return [];
+    if (running === undefined && !compareRouteCpu(this.#counts.routes).some(({ record }) => record.grew)) return [];
+    const { readings, notes } = await playProfiledPass(
+      (side, cleanup) => running?.get(side) ?? this.#startSide(side, countable, surroundings, cleanup),
+      surroundings,
+    );
+    for (const note of notes) this.notes.add(note);
+    this.#profiled = pairRoutes(readings);
+    return compareRouteCpu(this.#profiled);
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {

@@ -6,6 +6,7 @@ import { remarkOnRoute } from '../../text/blocks/survey.ts';
 import { isFailing, type RouteRow } from '../../text/figures/route-rows.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { findingItem } from '../parts/findings-part.ts';
+import { ownFunctionTable } from '../parts/profile-part.ts';
 import { routeWaterfall } from './route-waterfall.ts';
 import type { StatementTexts } from './statement-texts.ts';
 
@@ -47,5 +48,6 @@ function describeSurvey(route: SurveyedRoute): Part {
     remark !== undefined && markup`<p class="${failed > 0 ? 'bad' : 'note'}">In the survey, ${remark}.</p>`,
     figures &&
       markup`<p>Without other load, a request took ${formatLatency(figures.timeMs.min)} to ${formatLatency(figures.timeMs.max)}.${cpu && ` CPU time: ${cpu}.`}</p>`,
+    figures?.computing?.map(({ service, functions = [] }) => ownFunctionTable(service, functions)),
   ];
 }

@@ -74,9 +74,9 @@ export interface HeatMap {
 export interface FlameData {
   readonly name: string;
   readonly busyMs: number;
-  readonly functions: readonly (readonly [name: string, place: string])[];
-  /** The call tree, in the format of a profile's `stacks` in run.json. */
-  readonly stacks: readonly (readonly [caller: number, called: number, ms: number])[];
+  readonly functions: readonly (readonly [name: string, place: string, isLibrary: boolean])[];
+  /** The call tree, in the format of a profile's `stacks` in run.json. A gate adds the time in BASE. */
+  readonly stacks: readonly (readonly [caller: number, called: number, ms: number, baseMs?: number])[];
 }
 
 /** The time markers of a scenario's charts: warm-up, faults, new leaders and violations. Times are seconds since its start. */

@@ -1,6 +1,6 @@
 // Draws the flame graphs of profiles with d3-flame-graph. Only pages with a profile contain this script.
 
-import { formatShare } from '../../../../runtime/numbers.ts';
+import { formatLatency, formatShare } from '../../../../runtime/numbers.ts';
 import type { FlameData } from './chart-data.ts';
 
 interface Frame {
@@ -8,6 +8,9 @@ interface Frame {
   readonly place: string;
   /** Milliseconds in this function and the functions that it calls. */
   readonly value: number;
+  /** The same in BASE, in a differential graph. */
+  readonly baseMs?: number | undefined;
+  readonly isLibrary?: boolean | undefined;
   readonly children: Frame[];
 }
 
@@ -56,8 +59,10 @@ function draw(place: HTMLElement, data: FlameData, width: number): void {
     .minFrameSize(2)
     .transitionDuration(0)
     .inverted(true)
-    .label(({ data: frame }) => `${frame.name}  ${formatShare(frame.value / data.busyMs)}  ${frame.place}`)
-    .setColorMapper(({ data: frame }) => colourOf(frame))
+    .label(({ data: frame }) => `${frame.name}  ${describeTime(frame, data.busyMs)}  ${frame.place}`)
+    .setColorMapper(({ data: frame }) =>
+      frame.baseMs === undefined ? colourOf(frame) : colourChange(frame.value - frame.baseMs, data.busyMs),
+    )
     .setDetailsElement(place.nextElementSibling);
   place.replaceChildren();
   graph(d3.select(place).datum(treeOf(data)));
@@ -66,9 +71,9 @@ function draw(place: HTMLElement, data: FlameData, width: number): void {
 function treeOf({ name, busyMs, functions, stacks }: FlameData): Frame {
   const root: Frame = { name, place: '', value: busyMs, children: [] };
   const frames: Frame[] = [];
-  for (const [caller, called, value] of stacks) {
-    const [own = '', place = ''] = functions[called] ?? [];
-    const frame = { name: own, place, value, children: [] };
+  for (const [caller, called, value, baseMs] of stacks) {
+    const [own = '', place = '', isLibrary] = functions[called] ?? [];
+    const frame = { name: own, place, value, baseMs, isLibrary, children: [] };
     (frames[caller] ?? root).children.push(frame);
     frames.push(frame);
   }
@@ -79,9 +84,19 @@ function treeOf({ name, busyMs, functions, stacks }: FlameData): Frame {
  * The service's own code gets warm colours, and all other code gets cool colours. The shade varies with the function's name, so
  * that neighbouring frames can be told apart.
  */
-function colourOf({ name, place }: Frame): string {
+function colourOf({ name, place, isLibrary = false }: Frame): string {
   const shade = (name.length * 7 + name.charCodeAt(name.length - 1)) % 12;
-  return LIBRARY_FILE.test(place) || (/\.(go|s)(:|$)/.test(place) && GO_FUNCTION.test(name))
+  return isLibrary || LIBRARY_FILE.test(place) || (/\.(go|s)(:|$)/.test(place) && GO_FUNCTION.test(name))
     ? `hsl(210 30% ${72 + shade}%)`
     : `hsl(${22 + 2 * shade} 95% 68%)`;
+}
+
+/** The colour deepens with the change's share of the whole time. */
+function colourChange(gainMs: number, busyMs: number): string {
+  const strength = Math.sqrt(Math.min(1, Math.abs(gainMs) / busyMs));
+  return `hsl(${gainMs > 0 ? 4 : 215} ${95 * strength}% ${86 - 16 * strength}%)`;
+}
+
+function describeTime({ value, baseMs }: Frame, busyMs: number): string {
+  return baseMs === undefined ? formatShare(value / busyMs) : `${formatLatency(baseMs)} → ${formatLatency(value)}`;
 }

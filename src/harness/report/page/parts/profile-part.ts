@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { placeOf } from '../../../result/code-places.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';
-import type { MemberProfile, OwnFunction } from '../../../result/parts/members.ts';
+import { listProfiles, type MemberProfile, type OwnFunction } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { FlameData } from '../client/chart-data.ts';
@@ -14,8 +14,8 @@ import { dataTable, numberColumns } from '../html/tables.ts';
 const MAX_FUNCTIONS = 10;
 const MAX_FILES = 6;
 
-export function profilePart({ profiles = [] }: ScenarioResult, link: FileLink, number: number): Part {
-  return profiles
+export function profilePart(result: ScenarioResult, link: FileLink, number: number): Part {
+  return listProfiles(result)
     .toSorted((a, b) => b.busyMs - a.busyMs)
     .map((profile) => oneProfile(profile, link, anchorOf(number, `profile-${profile.member}`)));
 }
@@ -34,12 +34,11 @@ function oneProfile(
       markup`<span class="note">${placeOf(each)}</span>`,
     ],
   }));
-  const flames: FlameData = { name: member, busyMs, functions: functions.map((each) => [each.name, placeOf(each)]), stacks };
+  const legend = 'callers above, width is time, runtime and libraries in grey; a click zooms';
   const links = files.slice(0, MAX_FILES).map((file) => [' ', link(file)]);
   return markup`<section class="part" id="${id}"><h3>Profile of ${member} <span class="note">busy for ${formatDuration(busyMs)} in ${formatDuration(durationMs)}</span></h3>
 ${ownFunctionTable(member, ownFunctions)}${dataTable(`Hottest functions of ${member}`, columns, rows)}
-<figure class="flames"><figcaption><h4>Flame graph</h4><span class="note">callers above, width is time, runtime and libraries in grey; a click zooms</span></figcaption>
-<div data-flames="${JSON.stringify(flames)}" role="img" aria-label="${`Flame graph of ${member}. The table above has its hottest functions.`}"></div><p class="note pointed"></p></figure>
+${flameFigure('Flame graph', legend, { name: member, busyMs, functions, stacks })}
 ${files.length > 0 && markup`<p class="note">Whole:${links}${files.length > MAX_FILES && ` and ${files.length - MAX_FILES} more`}</p>`}</section>`;
 }
 
@@ -59,4 +58,17 @@ export function ownFunctionTable(service: string, functions: readonly OwnFunctio
     ],
   }));
   return rows.length > 0 && dataTable(`The code of ${service} with the most CPU time`, columns, rows);
+}
+
+export function flameFigure(
+  title: string,
+  legend: string,
+  profile: Omit<FlameData, 'functions'> & Pick<MemberProfile, 'functions'>,
+): Markup {
+  const flames: FlameData = {
+    ...profile,
+    functions: profile.functions.map((each) => [each.name, placeOf(each), each.library !== undefined]),
+  };
+  return markup`<figure class="flames"><figcaption><h4>${title}</h4><span class="note">${legend}</span></figcaption>
+<div data-flames="${JSON.stringify(flames)}" role="img" aria-label="${`Flame graph of ${profile.name}. A table above has its hottest functions.`}"></div><p class="note pointed"></p></figure>`;
 }

@@ -10,7 +10,7 @@ import { formatShare } from '../../../../runtime/numbers.ts';
 import { hang, type Style } from '../layout/text.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 import { listHottest, placeOf } from '../../../result/code-places.ts';
-import type { OwnFunction } from '../../../result/parts/members.ts';
+import { listProfiles, type OwnFunction } from '../../../result/parts/members.ts';
 
 const MAX_FUNCTIONS = 3;
 const MAX_PATTERNS = 5;
@@ -43,7 +43,8 @@ export function logLines({ logPatterns = [] }: ScenarioResult, style: Style, wid
   ];
 }
 
-export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, width: number): string[] {
+export function hottestLines(result: ScenarioResult, style: Style, width: number): string[] {
+  const profiles = listProfiles(result);
   if (profiles.length === 0) return [];
   const names = Math.max(...profiles.map(({ member }) => member.length));
   return [
@@ -64,12 +65,12 @@ export function hottestLines({ profiles = [] }: ScenarioResult, style: Style, wi
 
 /** Returns the screen's lines on members: each member's hottest function, and the errors that coincide with a problem. */
 export function memberScreenParts(
-  { logPatterns = [], profiles = [] }: ScenarioResult,
+  { logPatterns = [], ...result }: ScenarioResult,
   style: Style,
   width: number,
   folder: string,
 ): ScreenPart[] {
-  const hottest = profiles
+  const hottest = listProfiles(result)
     .toSorted((a, b) => b.busyMs - a.busyMs)
     .map((profile) => ({ member: profile.member, first: listHottest(profile)[0] }))
     .flatMap(({ member, first }) =>

@@ -5,6 +5,7 @@ import { formatNanoseconds, formatValue } from '../../../../runtime/numbers.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
+import { placeOf } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import type { RouteCount } from '../../../result/documents/gate.ts';
@@ -130,7 +131,11 @@ export function causePhrase(cause: GateCause): Phrase {
 
 const MAX_CAUSE_LENGTH = 160;
 
-function nameCause({ kind, name, service }: GateCause): Phrase {
+function nameCause({ kind, name, service, code }: GateCause): Phrase {
+  if (code?.file !== undefined) {
+    const library = code.library === undefined ? '' : phrase`, with ${quoteName(code.library)}`;
+    return phrase`${quoteName(code.name)} (${quoteName(placeOf(code))}${library}) in ${quoteName(service)}`;
+  }
   const shown = quoteName(kind === 'statement' ? shortenStatement(name) : fit(name, MAX_CAUSE_LENGTH));
   return kind === 'statement' || service === '' ? shown : phrase`${shown} ${kind === 'call' ? 'to' : 'in'} ${quoteName(service)}`;
 }

@@ -21,6 +21,7 @@ interface PassLimit {
 const FIRST: PassLimit = { rounds: 30, ms: 10_000 };
 /** Rounds that are added while a doubt remains. */
 const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
+const PROFILED: PassLimit = { rounds: 30, ms: 4_000 };
 const MAX_EXTENSIONS = 4;
 
 /** @throws ExperimentError that names the side; the signal's reason */
@@ -40,6 +41,36 @@ export async function playPassTogether(
   let readings = await play(FIRST);
   for (let extensions = 0; extensions < maxExtensions && needsMore(readings); extensions++) readings = await play(FURTHER);
   return readings;
+}
+
+export interface ProfiledPass {
+  readonly readings: PassReadings;
+  /** Why profiles are missing. */
+  readonly notes: readonly string[];
+}
+
+/**
+ * Plays single requests with profilers, on one side after the other, so that neither takes the other's CPU.
+ * @param reach returns a side that runs already, or starts it. Rejects like `playPassTogether`
+ */
+export async function playProfiledPass(
+  reach: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide> | RunningSide,
+  surroundings: Surroundings,
+): Promise<ProfiledPass> {
+  const play = async (side: Side, limit: PassLimit) => {
+    await using cleanup = createCleanup();
+    const pass = await (await reach(side, cleanup)).beginPass({ isProfiled: true });
+    const rounds = await repeat(() => pass.playRound(), limit, surroundings.clock);
+    const notes = (await pass.endProfiles()).map((note) => `In ${side.toUpperCase()}, ${note}.`);
+    return { rounds, notes, reading: await pass.read(), names: pass.routeNames };
+  };
+  // HEAD is the slower side, so it decides how many rounds fit.
+  const head = await blaming('head', surroundings, play('head', PROFILED));
+  const base = await blaming('base', surroundings, play('base', { rounds: head.rounds, ms: Infinity }));
+  return {
+    readings: shareRouteNames(base.reading, head.reading, [base.names, head.names]),
+    notes: [...base.notes, ...head.notes],
+  };
 }
 
 /** Starts one side after the other, for systems that cannot run side by side. Rejects like `playPassTogether`. */

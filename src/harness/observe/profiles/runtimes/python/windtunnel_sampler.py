@@ -235,7 +235,8 @@ def start() -> None:
         # A subinterpreter cannot end while it has a thread. It always starts in a process that has our thread already.
         if len(os.listdir("/proc/self/task")) > 1:
             raise RuntimeError("the interpreter started in a process that had other threads")
-    elif "uwsgi" in sys.builtin_module_names:
+    # The package pyuwsgi runs that server inside an ordinary interpreter.
+    if "uwsgi" in sys.builtin_module_names or "uwsgi" in " ".join(getattr(sys, "orig_argv", None) or getattr(sys, "argv", [])):
         raise RuntimeError("Python is embedded in uwsgi, where a sampling thread is not safe")
     Agent()
     os.register_at_fork(after_in_child=restart_in_child)

@@ -1,0 +1,105 @@
+// Compares the CPU time of each route's single requests between the sides, and finds the functions that have gained it.
+
+import { quantileOf } from '../../../../runtime/intervals.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import { selectLargest } from '../../../compare/figures/count-rule.ts';
+import { MIN_REQUESTS } from '../../../observe/calls/attribution.ts';
+import { CallTree } from '../../../observe/profiles/call-tree.ts';
+import { chargeFunctions } from '../../../observe/profiles/own-functions.ts';
+import type { WeightedStack } from '../../../observe/profiles/samples.ts';
+import type { GateCause } from '../../../result/documents/causes.ts';
+import type { ProfileDifference, RouteCpu } from '../../../result/documents/route-cpu.ts';
+import type { MemberProfile, ProfiledFunction } from '../../../result/parts/members.ts';
+import { listMeasured, listOwnCpuMs, listSamples } from '../../../survey/route-code.ts';
+import { makeId } from '../../lists/listed-ids.ts';
+import { type CountedRoute, countRequests, type RouteSide } from './counts/counted-routes.ts';
+
+export interface ComparedCpu {
+  readonly route: CountedRoute;
+  readonly record: RouteCpu;
+  /** The functions that have gained the time. Empty without profiles of both sides. */
+  readonly causes: readonly GateCause[];
+}
+
+/** A time has grown if it did so by this factor. */
+const MIN_FACTOR = 1.2;
+/** Smaller times are not listed, and smaller gains do not count. */
+const MIN_MS = 0.5;
+/** A function must have this share of the route's gain, and this much gain in all requests together, which is five samples. */
+const MIN_SHARE = 0.25;
+const MIN_SAMPLED_MS = 10;
+
+const MAX_PROFILES = 5;
+
+/** Returns the entries for gate.json. Only the largest gains keep their profiles. */
+export function recordRouteCpu(routes: readonly CountedRoute[]): RouteCpu[] {
+  let kept = 0;
+  return compareRouteCpu(routes).map(({ record: { profile, ...record } }) =>
+    profile !== undefined && kept++ < MAX_PROFILES ? { ...record, profile } : record,
+  );
+}
+
+/** Returns an entry for each service that works for a route, the largest gain first. */
+export function compareRouteCpu(routes: readonly CountedRoute[]): ComparedCpu[] {
+  return routes
+    .filter((route) => countRequests(route) >= MIN_REQUESTS)
+    .flatMap((route) => listMeasured(route.head.requests).flatMap((service) => compareService(route, service)))
+    .sort(({ record: a }, { record: b }) => b.head - b.base - (a.head - a.base));
+}
+
+function compareService(route: CountedRoute, service: string): ComparedCpu[] {
+  const [before, after] = [listOwnCpuMs(route.base.requests, service), listOwnCpuMs(route.head.requests, service)];
+  const [base, head] = [quantileOf(before, 0.5), quantileOf(after, 0.5)];
+  if (Math.min(before.length, after.length) < MIN_REQUESTS || Math.max(base, head) < MIN_MS) return [];
+  const hasGrown = head >= Math.max(MIN_FACTOR * base, base + MIN_MS) && quantileOf(after, 0.25) > quantileOf(before, 0.75);
+  const record: RouteCpu = { load: route.load, route: makeId(route.name), service, base, head, ...(hasGrown && { grew: true }) };
+  const [inBase, inHead] = [route.base, route.head].map((side) => listSamplesPerRequest(side, service));
+  if (!hasGrown || inBase === undefined || inHead === undefined || inHead.length === 0) return [{ route, record, causes: [] }];
+  const minMs = Math.max(MIN_SHARE * (head - base), MIN_SAMPLED_MS / countRequests(route));
+  const causes = compareFunctions(inBase, inHead, service).filter(
+    (each) => each.head >= Math.max(MIN_FACTOR * each.base, each.base + minMs),
+  );
+  return [{ route, record: { ...record, profile: compareTrees(inBase, inHead) }, causes: selectLargest(causes) }];
+}
+
+/** Returns undefined if the side has no profile, so that no function looks new. */
+function listSamplesPerRequest({ requests }: RouteSide, service: string): WeightedStack[] | undefined {
+  if (!requests.some(({ profiles }) => profiles?.has(service))) return undefined;
+  return listSamples(requests, service).map(({ stack, ms }) => ({ stack, ms: ms / requests.length }));
+}
+
+/** Lines move between commits, so a function is known by its name and its file. */
+function nameFunction({ name, file = '' }: ProfiledFunction): string {
+  return `${name} ${file}`.trim();
+}
+
+function compareFunctions(base: readonly WeightedStack[], head: readonly WeightedStack[], service: string): GateCause[] {
+  const index = (samples: readonly WeightedStack[]) => Map.groupBy(chargeFunctions(samples), ({ place }) => nameFunction(place));
+  const before = index(base);
+  return [...index(head)].map(([name, own]) => ({
+    kind: 'function',
+    name,
+    service,
+    unit: 'ms',
+    base: sum(before.get(name) ?? [], ({ ms }) => ms),
+    head: sum(own, ({ ms }) => ms),
+    code: own[0]?.place,
+  }));
+}
+
+function compareTrees(base: readonly WeightedStack[], head: readonly WeightedStack[]): ProfileDifference {
+  const [before, { functions, stacks, paths }] = [buildTree(base), buildTree(head)];
+  const baseMs = new Map(before.stacks.map(([, , ms], at) => [before.paths[at], ms]));
+  return { functions, stacks: stacks.map((call, at) => [...call, baseMs.get(paths[at]) ?? 0]) };
+}
+
+/** `paths` identifies each call by all its callers. */
+function buildTree(
+  samples: readonly WeightedStack[],
+): Pick<MemberProfile, 'functions' | 'stacks'> & { readonly paths: string[] } {
+  const withoutLines = samples.map(({ stack, ms }) => ({ ms, stack: stack.map(({ name, file }) => ({ name, file })) }));
+  const { functions, stacks } = CallTree.of(withoutLines).summary();
+  const [names, paths] = [functions.map(nameFunction), [] as string[]];
+  for (const [caller, called] of stacks) paths.push(`${paths[caller] ?? ''}\n${names[called]}`);
+  return { functions, stacks, paths };
+}

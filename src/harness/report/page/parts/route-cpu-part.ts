@@ -1,0 +1,35 @@
+// Shows the CPU time of each route in both commits of a gate, and a differential flame graph where it has grown.
+
+import { formatLatency } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { GatedScenario } from '../../../result/documents/gate.ts';
+import type { RouteCpu } from '../../../result/documents/route-cpu.ts';
+import { markup, type Part } from '../html/markup.ts';
+import { dataTable, numberColumns } from '../html/tables.ts';
+import { flameFigure } from './profile-part.ts';
+
+const MAX_ROWS = 30;
+const LEGEND = 'callers above, width is the time in head; red has gained time, blue has lost it; a click zooms';
+
+export function routeCpuPart({ name, routeCpu = [] }: GatedScenario): Part {
+  if (routeCpu.length === 0) return undefined;
+  const columns = [{ head: 'route' }, { head: 'service' }, ...numberColumns(['base', 'head']), { head: 'change' }];
+  const rows = routeCpu.slice(0, MAX_ROWS).map(({ route, service, base, head, grew }) => ({
+    cells: [
+      markup`<code>${route}</code>`,
+      service,
+      formatLatency(base),
+      formatLatency(head),
+      grew ? `+${formatLatency(head - base)}` : 'no clear gain',
+    ],
+  }));
+  return markup`<section class="card changes"><h2>CPU time of ${name} <span class="note">for one request that is alone</span></h2>
+${dataTable(`CPU time of the routes of ${name}`, columns, rows)}
+${routeCpu.length > MAX_ROWS && markup`<p class="note">gate.json has ${routeCpu.length - MAX_ROWS} more, with smaller gains.</p>`}${routeCpu.map(differenceFigure)}</section>`;
+}
+
+function differenceFigure({ route, service, profile }: RouteCpu): Part {
+  if (profile === undefined) return undefined;
+  const busyMs = sum(profile.stacks, ([caller, , ms]) => (caller === -1 ? ms : 0));
+  return flameFigure(`${route} in ${service}`, LEGEND, { ...profile, name: service, busyMs });
+}
