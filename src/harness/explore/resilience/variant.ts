@@ -34,8 +34,8 @@ export interface LoadWindow extends LoadShape {
 export const MAX_FLOW_MS = 60_000;
 const BRIEF_MS = 1_000;
 const MAX_USUAL_RATE = 100;
-/** SDKs usually retry twice. With one retry, a plain queue drains at any load below half of its capacity. */
-const RETRIES = 1;
+/** Common SDKs make three or four attempts. With four, a plain queue drains at any load below a quarter of its capacity. */
+export const RETRIES = 3;
 const MAX_PREPARED_USERS = 500;
 /** Options of a load that do not belong to its executor. */
 const KEPT = ['workload', 'data', 'files'];

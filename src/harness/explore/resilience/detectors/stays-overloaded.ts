@@ -11,6 +11,7 @@ import { findCollapsed, tailOf, describeGrowth, OVERLOAD_REMEDY } from '../overl
 import { countCalls, describeFailures } from '../operations.ts';
 import { hasLink } from '../rows.ts';
 import { bytesOnLink, type ObservedOperation } from '../run-evidence.ts';
+import { RETRIES } from '../variant.ts';
 import { namesUnrecovered, noRecovery } from './no-recovery.ts';
 
 const CACHE_REMEDY =
@@ -56,7 +57,7 @@ function describeCollapse(
     sentence: `\`${operation.name}\` stays down under a load that it carried before: its successes are not back ${formatDuration(loadEndMs - fault.endMs)} after ${describePastFailure(row)}.`,
     evidence: [
       `${before} requests a second succeeded before, and ${after} at the end, when ${describeFailures(last)}`,
-      `callers gave up after ${formatDuration(giveUpMs)}, and repeated a failed request once`,
+      `callers gave up after ${formatDuration(giveUpMs)}, and repeated a failed request up to ${RETRIES} times`,
       ...(isAbandoned ? [`\`${row.from}\` no longer used \`${row.to}\``] : describeGrowth(evidence)),
     ],
     ...(fault.kind === 'wipe' && { remedy: CACHE_REMEDY }),

@@ -74,8 +74,8 @@ describe.for(['stall', 'surge'])('%s', (row) => {
   });
 
   test.for<[string, Model]>([
-    ['a queue that drains', { loads: open(20) }],
-    ['a queue that drains slowly', { loads: open(29) }],
+    ['a queue that drains', { loads: open(10) }],
+    ['a queue that drains slowly', { loads: open(14) }],
     ['load shedding', { loads: open(55), calls: queue({ maxWaitMs: 500 }) }],
   ])('passes %s', async ([, model]) => {
     expect(await judge(row, model)).toMatchObject({ outcome: 'passed' });
@@ -103,6 +103,10 @@ describe.for(['stall', 'surge'])('%s', (row) => {
   ])('is not tested if it says: %s', async ([reason, model]) => {
     expect(await judge(row, model)).toMatchObject({ outcome: 'untested', problem: expect.stringContaining(reason) });
   });
+});
+
+test('a queue that would drain under one retry collapses under the four attempts of an SDK', async () => {
+  expect((await judge('stall', { loads: open(29) })).kinds).toEqual(['stays-overloaded']);
 });
 
 test('a surge that cannot overload the system gets no tick', async () => {

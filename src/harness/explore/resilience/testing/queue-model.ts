@@ -22,7 +22,8 @@ export function queueing({ capacity, maxWaitMs = Infinity, pauseMs = 0 }: QueueM
       const startRate = Number(options['rate'] ?? options['startRate']);
       const stages = (options['stages'] as ValidStage[] | undefined) ?? [{ target: startRate, durationMs }];
       const nextArrival = evenArrivals(rampingRate(startRate, stages, 1_000));
-      const [calls, retriesMs]: [Call[], number[]] = [[], []];
+      const calls: Call[] = [];
+      const retries: { readonly atMs: number; readonly left: number }[] = [];
       let freeMs = 0;
       const serve = (startMs: number): Call => {
         const beginMs = Math.max(
@@ -36,11 +37,14 @@ export function queueing({ capacity, maxWaitMs = Infinity, pauseMs = 0 }: QueueM
         const error = isRefused ? 'HTTP_503' : tookMs === operationTimeoutMs ? DEADLINE_EXCEEDED : undefined;
         return { load, operation: 'GET', kind: 'request', startMs, endMs: startMs + tookMs + pauseMs, tookMs, error };
       };
-      for (let atMs = nextArrival(); atMs !== undefined; atMs = nextArrival()) {
-        while ((retriesMs[0] ?? Infinity) <= atMs) calls.push(serve(retriesMs.shift() as number));
+      const attempt = ({ atMs, left }: (typeof retries)[number]): void => {
         const call = serve(atMs);
         calls.push(call);
-        if (call.error !== undefined && options['retries'] === 1) retriesMs.push(call.endMs);
+        if (call.error !== undefined && left > 0) retries.push({ atMs: call.endMs, left: left - 1 });
+      };
+      for (let atMs = nextArrival(); atMs !== undefined; atMs = nextArrival()) {
+        while ((retries[0]?.atMs ?? Infinity) <= atMs) retries.splice(0, 1).forEach(attempt);
+        attempt({ atMs, left: Number(options['retries'] ?? 0) });
       }
       return calls;
     });
