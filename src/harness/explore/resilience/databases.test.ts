@@ -139,3 +139,7 @@ test('--drop-packets accuses nobody if the run had links', async () => {
     expect.stringMatching(/^a dead host/),
   ]);
 });
+
+test('a protocol that links cannot read is not said to have no writes', async () => {
+  await expect(testModel(['lost-response'], { isUnread: true })).rejects.toThrow('the link cannot read this protocol');
+});

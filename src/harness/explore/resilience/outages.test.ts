@@ -235,6 +235,7 @@ test.for([
     isDuring &&
     fault && { error: undefined, tookMs: Math.min(2_500 + growth * (atMs - fault.startMs), fault.endMs - atMs) };
   expect((await judge('silent', { optional: ['db'], respond })).found).toEqual(expected);
+  expect((await judge('silent', { respond })).notes.join().includes('give --optional db')).toBe(expected.length > 0);
 });
 
 test.for([

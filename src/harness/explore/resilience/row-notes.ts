@@ -5,6 +5,7 @@ import { plural } from '../../../runtime/numbers.ts';
 import { notesOnBackgroundWork } from './background-work.ts';
 import { listCallerExits } from './caller-exits.ts';
 import { notesOnDeadConnections } from './detectors/keeps-dead-connections.ts';
+import { notesOnRequired } from './detectors/needs-optional.ts';
 import { notesOnRepeatedWrites } from './detectors/repeats-writes.ts';
 import { describePastFailure, type RowEvidence } from './evidence.ts';
 import { type Detected, findLastingInSideRun, type JudgedRun } from './judge.ts';
@@ -27,7 +28,7 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     ...notesOnRepeatedWrites(shown),
     ...notesOnBackgroundWork(shown),
     ...notesOnDeadConnections(shown),
-    ...(weaknesses.length === 0 ? slowLinkNotes(shown) : []),
+    ...(weaknesses.length === 0 ? [...slowLinkNotes(shown), ...notesOnRequired(shown)] : []),
     ...unconfirmed,
   ];
 }

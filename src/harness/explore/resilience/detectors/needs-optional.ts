@@ -5,6 +5,7 @@ import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { countCalls, describeFailures, tookMs } from '../operations.ts';
 import { findBacklog } from '../backlog.ts';
 import type { ObservedOperation } from '../run-evidence.ts';
+import { hasLink, isOutage } from '../rows.ts';
 
 export const needsOptional: WeaknessDetector = {
   kind: 'needs-optional',
@@ -48,5 +49,16 @@ function judgeBacklog(operation: ObservedOperation, evidence: RowEvidence): Dete
         'Each request holds a worker until its timeout. Shorten that timeout, or skip the dependency with a circuit breaker.',
       certainty: 'likely',
     },
+  ];
+}
+
+/** Says if a row without a weakness would have this one, were its dependency optional. */
+export function notesOnRequired(evidence: RowEvidence): string[] {
+  const { row } = evidence;
+  if (!hasLink(row) || !isOutage(row) || row.failure.skipsDetector?.(needsOptional.kind, evidence)) return [];
+  const operations = evidence.operations.filter(({ isOptional }) => !isOptional).map((each) => ({ ...each, isOptional: true }));
+  if (needsOptional.detect({ ...evidence, operations, assertions: [] }, []).length === 0) return [];
+  return [
+    `Requests fail or queue without \`${row.to}\`. Those rows pass only because it counts as required: if requests must work without it, give --optional ${row.to}.`,
   ];
 }

@@ -6,6 +6,8 @@ import type { Dependency } from '../row-plan.ts';
 import type { RunEvidence } from '../run-evidence.ts';
 import type { Survey } from '../survey.ts';
 
+const UNREAD = 'the link cannot read this protocol, so its writes cannot be told from its reads';
+
 /** Returns why a link showed no calls that a failure could change. @param plainReason the reason if the link is not encrypted */
 export function whyNoCalls(dependency: Dependency, survey: Survey, plainReason: string): string {
   if (survey.isOnPackets) return ON_PACKETS;
@@ -16,7 +18,8 @@ export function whyNoCalls(dependency: Dependency, survey: Survey, plainReason: 
 
 export function whyNoCommits(dependency: Dependency, survey: Survey): string | undefined {
   const hasCommits = areRegular(writesAmong(survey.statementsOf(dependency)));
-  return hasCommits ? undefined : whyNoCalls(dependency, survey, 'no regular writes were seen');
+  const reason = survey.hasUnreadTraffic(dependency) ? UNREAD : 'no regular writes were seen';
+  return hasCommits ? undefined : whyNoCalls(dependency, survey, reason);
 }
 
 /** Whether the link carries one of these protocols, or its protocol cannot be seen. */
