@@ -11,6 +11,7 @@ import { answering } from '../../../observe/stack/stack.ts';
 import type { RowLink } from '../../../result/documents/resilience.ts';
 import type { Run } from '../../../result/schema.ts';
 import { findStack } from '../../../run/plan/outside-tools.ts';
+import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
 
 export interface PlayerOptions {
   /** The folder of the result. */
@@ -39,12 +40,16 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
   let cancelProgress: Cancel | undefined;
   let hasSpans = false;
   let hasRows = false;
+  let drain = '';
   return {
     async play(variant, path, durationMs) {
       hasRows ||= (variant.faults ?? []).length > 0;
+      const { effects = [], drainTimeout = formatDuration(DRAIN_TIMEOUT_MS.afterFault) } = variant.backgroundWork ?? {};
+      if (effects.length > 0) drain = `; jobs then get up to ${drainTimeout}`;
       // Tracing costs CPU time in every run, so rows are traced only if the survey has shown that somebody would gain from it.
       const keepsTraces = !hasRows || hasSpans || answers?.jaeger === true;
-      if (running.size === 0) cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () => say(describeRunning(running)));
+      if (running.size === 0)
+        cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () => say(describeRunning(running) + drain));
       running.set(path, durationMs);
       try {
         const played = await playVariant(variant, {

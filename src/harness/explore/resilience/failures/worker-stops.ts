@@ -7,7 +7,7 @@ import type { RunEvidence } from '../run-evidence.ts';
 import { deploy, SLOWED_MS } from './deploy.ts';
 
 const STOPPED_MS = 1_000;
-/** Time for which the worker works between its return and the slowing of its links. */
+/** Time for which the worker works between its return and the slowing of its queue. */
 const WORKING_MS = 1_500;
 
 const COMMON = {
@@ -58,11 +58,15 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
     faults: [0, secondMs].map((offsetMs) => ({ fault: { kind, target: member }, offsetMs, durationMs: STOPPED_MS })),
     helpers: survey.dependencies
       .filter((each) => each.from === service && survey.hasTraffic(each))
-      .map(({ to }) => ({
-        fault: { kind: 'latency', between: [member, to], delay: '150ms' },
-        offsetMs: secondMs - SLOWED_MS,
-        durationMs: SLOWED_MS + STOPPED_MS,
-      })),
+      .map(({ to }) => {
+        // Behind a slow queue, no job might reach the other links in time to prove their delay.
+        const slowedMs = SLOWED_MS + (survey.effects.some((effect) => effect.to === to) ? WORKING_MS : 0);
+        return {
+          fault: { kind: 'latency', between: [member, to], delay: '150ms' },
+          offsetMs: secondMs - slowedMs,
+          durationMs: slowedMs + STOPPED_MS,
+        };
+      }),
   };
 }
 

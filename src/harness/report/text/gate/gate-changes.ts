@@ -102,6 +102,8 @@ function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'
       const [, metric, figure = ''] = /^(.+) (\S+)$/s.exec(metricOf(subject)) ?? [];
       return { name: prefix + metric, figure };
     }
+    if (subject.question?.topic === 'worker' && subject.counted !== undefined)
+      return { name: prefix + subject.counted.route, figure: showFigure(subject.counted.quantity) };
     const { load, row, figure = '' } = parse(subject) ?? {};
     if (row === undefined) {
       const [, part, rest = ''] = (subject.kind === 'scenario' && /^(.+?): (.*)$/s.exec(metricOf(subject))) || [];

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import { type Model, testModel } from './testing/model.ts';
+
+const effect: Effect = {
+  id: 'insert',
+  from: 'api',
+  to: 'db',
+  name: 'INSERT INTO receipts',
+  unit: 'rows',
+  causes: [{ id: 'orders', load: 'orders', name: 'GET /orders', times: 1 }],
+  delayMs: 50,
+  maxBytes: 100,
+  isCumulative: true,
+};
+
+function createLedger(counts: Partial<LedgerEntry>): LedgerResult {
+  const balanced = { effect, expected: 40, done: 40, missing: 0, unsure: 0, twice: 0, surplus: 0, failed: 0, isActive: false };
+  const entry = { ...balanced, firstMs: 50, lastMs: 20_000, timeline: { expected: [], done: [] }, ...counts };
+  return { entries: [entry], unsteady: [], accepted: 40, at: [], waitedMs: 90_000 };
+}
+
+const withLedger = (ledger: LedgerResult): Model => ({ everyResult: { ledger: createLedger({}) }, result: () => ({ ledger }) });
+
+test.for<[Partial<LedgerEntry>, string[], string]>([
+  [{}, [], 'Each row counts this background work of `api`'],
+  [{ missing: 5 }, ['api: 5 of 40 writes not done'], ''],
+  [{ twice: 2 }, ['api: 2 of 40 writes done twice'], ''],
+  [{ missing: 5, isActive: true }, [], 'still working off its backlog'],
+  [{ unsure: 1 }, [], 'may be lost'],
+  [{ missing: 5, effect: { ...effect, isDistinct: false, isCumulative: false } }, [], 'one write may stand for all'],
+])('a row with the counts %j', async ([counts, labels, note]) => {
+  const { rows, notes, variants } = await testModel(['api:db:restart'], withLedger(createLedger(counts)));
+  expect(rows[0]?.weaknesses.map(({ label }) => label)).toEqual(labels);
+  expect(notes.join()).toContain(note);
+  expect(variants.at(-1)?.backgroundWork).toEqual({ effects: [effect] });
+});
+
+test('a job that waits for its lease is late, and no weakness', async () => {
+  const { rows, notes } = await testModel(['worker-kill'], withLedger({ ...createLedger({}), drainMs: 55_000 }));
+  expect(rows).toMatchObject([{ id: 'api-1:worker-kill', outcome: 'passed' }]);
+  expect(notes.join()).toContain('the last of it only 55.0s after the load');
+});
+
+test('a system without background work has no rows for workers', async () => {
+  await expect(testModel(['worker-kill'])).rejects.toThrow('no background write');
+});
