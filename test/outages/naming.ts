@@ -21,6 +21,8 @@ export const FAILURE_NAMES = {
   /** The dependency stalls for a few seconds under load. */
   stall: ['stall'],
   'cold cache': ['cold-cache'],
+  'stopped worker': ['worker-stop'],
+  'killed worker': ['worker-kill'],
 } satisfies Record<string, string[]>;
 
 /** The failures whose rows have no link. */
@@ -39,6 +41,8 @@ export const WEAKNESS_NAMES = {
   /** The scenario's `verify` does not hold. */
   'breaks a rule': ['wrong-results'],
   'repeats a write': ['repeats-writes'],
+  'leaves work undone': ['unfinished-work'],
+  'does work twice': ['repeated-work'],
   'ignores Retry-After': ['ignores-retry-after'],
   'uses stale connections': ['stale-connections'],
   'stays read-only': ['stays-read-only'],

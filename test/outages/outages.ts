@@ -6,8 +6,8 @@ import type { Failure, WeaknessKind } from './naming.ts';
 
 /** An outage is named if a row of this link, with one of these failures, has one of these weaknesses. */
 export interface NamingRows {
-  /** A failure of the whole system, such as a surge, needs no link. */
-  readonly link?: `${string} -> ${string}`;
+  /** A failure of the whole system, such as a surge, needs no link. That of a worker has its name. */
+  readonly link?: `${string} -> ${string}` | 'worker';
   readonly failures: readonly Failure[];
   readonly weaknesses: readonly WeaknessKind[];
 }

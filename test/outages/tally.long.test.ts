@@ -16,10 +16,12 @@ const MATRICES_AT_ONCE = 3;
 test.for(CORPORA)('$name: $minNamed outages are named, and no fixed form is accused', { timeout }, async (corpus) => {
   requireInstallation();
   const results = chooseResultsFolder();
-  const trials = corpus.outages.flatMap((outage) => FORMS.map((form) => ({ outage, form })));
+  const trials = corpus.outages
+    .flatMap((outage) => FORMS.map((form) => ({ outage, form })))
+    .filter(({ outage }) => !corpus.fixesOnlyReport || outage.namedBy !== 'no row');
   const scores = await inLanes(trials, MATRICES_AT_ONCE, async (trial) => {
     // Any row can accuse a fixed form, but only some can name an outage.
-    const run = trial.form === 'fixed' ? runMatrix : runNamingRows;
+    const run = trial.form === 'fixed' && !corpus.fixesOnlyReport ? runMatrix : runNamingRows;
     await run(installed().program, results, trial);
     return scoreMatrix(trial, readMatrix(results, trial));
   });

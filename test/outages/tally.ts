@@ -12,7 +12,7 @@ import { type Outage, outageName } from './outages.ts';
 import { formatScore, formatTally, scoreMatrix } from './score.ts';
 
 const USAGE = `Usage: node test/outages/tally.ts [NAME...] [--form broken|fixed] [--jobs N] [--only ROW | --quick] [--from FOLDER]
-  NAME           an outage, or a corpus: libraries or postmortems (default: all)
+  NAME           an outage, or a corpus: libraries, postmortems or jobs (default: all)
   --jobs N       matrices that run at once (default: 1)
   --only ROW     as in windtunnel resilience; may be repeated
   --quick        run only the rows that can name each outage

@@ -3,7 +3,7 @@
 import { Pool } from 'pg';
 import { log } from './service.js';
 
-const pool = new Pool({
+export const pool = new Pool({
   connectionString: `postgres://postgres@${process.env.DB_ADDRESS}/postgres`,
   connectionTimeoutMillis: 2_000,
   query_timeout: 2_000,

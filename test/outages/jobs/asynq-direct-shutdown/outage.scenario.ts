@@ -1,0 +1,3 @@
+import { defineJobScenario } from '../job-scenario.ts';
+
+export default defineJobScenario(import.meta.dirname, 'asynq', 'redis');
