@@ -1,5 +1,6 @@
 // Reads the document or the recording of a load.
 
+import { refuseMissingApp } from './compose/missing-app.ts';
 import { reachesOutside } from './compose/outside-state.ts';
 import { readHarFile } from './har/har-file.ts';
 import { fitSize } from './load-size.ts';
@@ -15,6 +16,7 @@ export async function resolveInputs(
   options: ResolveOptions,
 ): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem'>>> {
   const { system, traffic } = given;
+  if (system.kind === 'compose') refuseMissingApp(system);
   const inputs = { ...given, isSurveyed: system.kind === 'compose' && !reachesOutside(system) };
   if (traffic.kind === 'har') {
     const { recording, warnings } = await readHarFile(traffic.path);
