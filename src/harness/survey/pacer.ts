@@ -55,6 +55,8 @@ export class Pacer {
   readonly #followers = new Map<string, Map<string, number>>();
   readonly #reports: CallReport[] = [];
   #lastRoute = '';
+  /** The requests of the current round that have ended. */
+  sentInRound = 0;
 
   constructor(links: SurveyLinks, clock: Clock, signal: AbortSignal) {
     [this.#links, this.#clock, this.#signal] = [links, clock, signal];
@@ -67,6 +69,7 @@ export class Pacer {
       this.#followers.set(this.#lastRoute, followers.set(routeKey(request), request.outcome === 'ok' ? lengthOf(request) : 0));
       this.#lastRoute = routeKey(request);
     }
+    this.sentInRound = requests.length === 0 ? 0 : this.sentInRound + requests.length;
     if (requests.length === 0) this.#lastRoute = '';
   }
 

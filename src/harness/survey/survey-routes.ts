@@ -1,12 +1,13 @@
 // Surveys the routes of one run, and decides when there have been enough rounds.
 
-import type { Clock } from '../../runtime/clock.ts';
+import { type Clock, every } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { plural } from '../../runtime/numbers.ts';
+import { formatCount, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
 import type { SentRequest } from '../observe/calls/call.ts';
 import type { SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
+import { MANY_ROUTES } from './pacer.ts';
 import { recordRoutes, type RouteState } from './survey-record.ts';
 import type { Survey } from './survey.ts';
 
@@ -14,10 +15,13 @@ import type { Survey } from './survey.ts';
 const TIME_LIMIT = { ms: 4_500, perRouteMs: 375, timesResponses: 12 };
 /** A count that is only a range gets further time, because a timer shows its beat only after several periods. */
 const TIME_FOR_RANGES_MS = 12_000;
+/** Among many routes, some are nearly always open. Further rounds must not hold back the table of the others beyond this time. */
+const MANY_ROUTES_LIMIT_MS = 90_000;
+const PROGRESS_MS = 3_000;
 
 export interface SurveyRoutesOptions {
   readonly clock: Clock;
-  /** Called before each round. */
+  /** Called before each round, and during a long one. */
   readonly onProgress: (text: string) => void;
   /** Routes that a load has sent already. The survey waits for those that a flow sends only at times. */
   readonly expected?: readonly SentRequest[] | undefined;
@@ -44,19 +48,27 @@ export async function surveyRoutes(
     problem ??= failure && failure.reason;
     states = recordRoutes(reading, expected);
   };
+  const showProgress = async (title: string, playRound: () => Promise<void>): Promise<void> => {
+    const total = survey.sentInRound;
+    onProgress(title);
+    const stop = every(clock, PROGRESS_MS, () => {
+      const next = survey.sentInRound + 1;
+      onProgress(`${title}, request ${formatCount(next)}${next > total ? '' : ` of ${formatCount(total)}`}`);
+    });
+    await playRound().finally(stop);
+  };
   const play = async (detail: string): Promise<void> => {
-    onProgress(`surveying the routes, round ${roundsMs.length + 1}: ${detail}`);
     const fromMs = clock.now();
-    await survey.playRound();
+    await showProgress(`surveying the routes, round ${roundsMs.length + 1}: ${detail}`, () => survey.playRound());
     roundsMs.push(clock.now() - fromMs);
   };
   try {
-    onProgress('surveying the routes, warm-up');
-    await survey.warmUp();
+    await showProgress('surveying the routes, warm-up', () => survey.warmUp());
     while (roundsMs.length < MIN_REQUESTS) await play(plural(survey.routeCount, 'route'));
     await evaluate();
     const responsesMs = sum(states, ({ route }) => route.figures?.timeMs.median ?? 0);
-    const limitMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
+    const wantedMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
+    const limitMs = states.length > MANY_ROUTES ? Math.min(wantedMs, MANY_ROUTES_LIMIT_MS) : wantedMs;
     for (;;) {
       const unsettled = states.filter(({ needsMore }) => needsMore);
       const moreMs = unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;

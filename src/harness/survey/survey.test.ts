@@ -194,3 +194,16 @@ test('a count is exact, or an open range that contains the truth', async () => {
   // Leaving everything open would be right too, but useless.
   expect(tally.exact).toBeGreaterThan(1.5 * tally.open);
 });
+
+test('the shorter pauses among many routes still tell their jobs from them', async () => {
+  const routes = times(70, (at) => ({
+    statements: at % 4,
+    durationMs: [5, 30, 250][at % 3],
+    ...(at % 10 === 1 && { job: { afterMs: 60 + 2 * at, statements: 3, name: 'UPDATE ?' } }),
+  }));
+  const { record, progress } = await surveySimulation({ routes });
+  const exact = record.routes.flatMap(({ figures, open }, at) => (open === undefined ? [[figures.statements.max, at % 4]] : []));
+  expect(exact.filter(([counted, truth]) => counted !== truth)).toEqual([]);
+  expect(exact.length).toBeGreaterThan(60);
+  expect(progress).toContainEqual(expect.stringMatching(/round 2: 70 routes, request \d+ of 70$/));
+});

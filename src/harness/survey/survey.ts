@@ -85,6 +85,10 @@ export class Survey {
     return this.#options.links.routeNames;
   }
 
+  get sentInRound(): number {
+    return this.#pacer.sentInRound;
+  }
+
   /** The number of routes in the warm-up. */
   get routeCount(): number {
     return new Set(this.#warmUp.map(routeKey)).size;
