@@ -28,6 +28,7 @@ export function listIdNames({ name, type, noun }: WantedId): string[] {
   if (/(id|^pk)$/.test(own)) return [own, short, ...ids];
   if (/^(index|number)$/.test(short)) return [own, 'number', 'index'];
   if (type === 'integer') return [own, short, ...(short === '' ? ids : [])];
+  if (/^(file)?path$/.test(own)) return [own, 'path'];
   if (short === '') return [own, `${noun}name`, ...NAMES, ...ids];
   return [own, short, `${noun}${short}`, ...(short.endsWith('name') ? ['name', 'login', 'title'] : [])];
 }

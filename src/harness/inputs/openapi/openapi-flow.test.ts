@@ -493,3 +493,40 @@ test('a command is refused if the flow can call nothing behind the login', () =>
   expect(() => generate(document, undefined, { isExternal: true })).toThrow('behind the login can be tested:\n  GET /jobs/{id}');
   expect(generate(document, undefined, { isExternal: true, include: ['/notes'] }).operations).toEqual(['GET /notes']);
 });
+
+const listOf = (item) => returns({ type: 'array', items: item });
+
+test('a value that a response lacks skips only the requests that need it', async () => {
+  const paths = {
+    '/users': creates(undefined, object({ id: INTEGER, slug: STRING })),
+    '/users/{id}': { get: {}, delete: {} },
+    '/users/{slug}/page': { get: {} },
+  };
+  const { lines, answer } = await run(documentOf(paths));
+  expect([lines, answer.code]).toEqual([['POST /users', 'GET /users/0', 'DELETE /users/0'], 'VALUE_NOT_FOUND']);
+});
+
+test.for([
+  ['a search', { '/notes/search': { post: listOf(object({ id: INTEGER })) } }, [{ id: 7 }]],
+  ['another path', { '/admin/notes': { get: listOf(object({ id: INTEGER })) } }, [{ id: 7 }]],
+  ['a list without a schema', { '/notes': { get: {} } }, { count: 1, results: [{ id: 7 }] }],
+  ['an item that the load did not create', { '/notes': { get: {} } }, [{ id: 8, title: 'wtabcdefghij' }, { id: 7 }]],
+])('a read takes its id from %s, and a deletion does not', async ([, paths, list]) => {
+  const { lines } = await run(documentOf({ ...paths, '/notes/{id}': { get: {}, delete: {} } }), () => [200, list]);
+  expect(lines.slice(1)).toEqual(['GET /notes/7']);
+});
+
+test('a foreign key may have the name of its model', async () => {
+  const { requests } = await run(
+    documentOf({ '/racks': creates(object({ site: INTEGER, height: INTEGER })), '/sites': creates() }),
+  );
+  expect(requests[1].json()).toEqual({ site: 0, height: 1 });
+});
+
+test('an object is also read by another field, but not deleted by it', async () => {
+  const paths = {
+    '/notes': creates(undefined, object({ id: INTEGER, tag: STRING })),
+    '/notes/by-tag/{tag}': { get: {}, delete: {} },
+  };
+  expect((await run(documentOf(paths), () => [200, { tag: 'a' }])).lines).toEqual(['POST /notes', 'GET /notes/by-tag/a']);
+});

@@ -37,10 +37,11 @@ export interface OpenApiFlowOptions extends AccessOptions, PlanOptions {
   readonly maySplit?: boolean;
 }
 
-/** Where an operation gets its ids. */
-export interface IdOrigin {
-  /** The operations that provide them. */
+export interface PlannedRequest {
+  /** The operations that provide its ids. */
   readonly needs: readonly string[];
+  /** The source of its query and body. */
+  readonly values: string;
   /** Whether the operation only reads an object that the flow has created. */
   readonly readsNewObject: boolean;
 }
@@ -53,7 +54,7 @@ export interface OpenApiFlow extends FlowCode {
   readonly operations: readonly string[];
   /** The names of the requests of each flow. A request that provides an id may be in several. */
   readonly flows: readonly (readonly string[])[];
-  readonly idOrigins: ReadonlyMap<string, IdOrigin>;
+  readonly planned: ReadonlyMap<string, PlannedRequest>;
   /** Writes only what is needed to try these operations. Absent for a small document, which is tried as a whole. */
   readonly narrow?: (operations: readonly string[]) => FlowCode;
   /** The names of those requests that need credentials. */
@@ -150,7 +151,7 @@ export function createOpenApiFlow(
   return {
     ...write(flows),
     flows: flows.map(({ steps }) => steps.map(({ operation }) => operation.name)),
-    idOrigins: findIdOrigins(plan),
+    planned: describePlanned(plan),
     ...(isLarge && { narrow: (names: readonly string[]) => write(narrowFlows(flows, new Set(names))) }),
     origin: server.origin,
     basePath,
@@ -178,13 +179,17 @@ function checkLoginReached(leftOut: readonly LeftOutOperation[], secured: Readon
   );
 }
 
-function findIdOrigins({ steps }: FlowPlan): Map<string, IdOrigin> {
+function describePlanned({ steps }: FlowPlan): Map<string, PlannedRequest> {
   return new Map(
     [...Map.groupBy(steps, ({ operation }) => operation)].map(([operation, same]) => {
       const needs = same.flatMap((step) => [...step.needs]);
       return [
         operation.name,
-        { needs: listNames(needs), readsNewObject: isRead(operation) && needs.some(({ isCreator }) => isCreator) },
+        {
+          needs: listNames(needs),
+          values: JSON.stringify([same[0]?.query, same[0]?.body]),
+          readsNewObject: isRead(operation) && needs.some(({ isCreator }) => isCreator),
+        },
       ];
     }),
   );

@@ -5,7 +5,7 @@ import { findIdField, type WantedId } from './id-fields.ts';
 import type { IdSources } from './id-sources.ts';
 import { lastNoun, normalize, singular } from './names.ts';
 import type { ApiOperation } from './operations.ts';
-import { nounOf, PARAMETER, routeOf } from './routes.ts';
+import { isRead, nounOf, PARAMETER, routeOf, withoutLookup } from './routes.ts';
 import { TOO_SHORT } from './scalars.ts';
 import { LeftOutError } from './schemas.ts';
 import type { ChosenId, IdBinding, PlanContext } from './steps.ts';
@@ -44,6 +44,7 @@ export class PathIds {
         this.bindings.push(
           this.#fromUser(id, collection) ??
             (wanted.length > 1 ? sameNoun?.[at] : undefined) ??
+            this.#fromLookup(id, collection) ??
             this.#bind(id, collection, sameNoun?.[at]),
         );
       }
@@ -54,6 +55,17 @@ export class PathIds {
   #fromUser({ name }: WantedId, collection: string): IdBinding | undefined {
     const source = [`${collection}{${name}}`, name].flatMap((key) => this.#context.given.find(key, 'string') ?? [])[0];
     return source === undefined ? undefined : { use: () => source, isOwned: false };
+  }
+
+  /** Such a field may not be unique, so the object does not count as the flow's own. */
+  #fromLookup(wanted: WantedId, collection: string): IdBinding | undefined {
+    const { routes, plan } = this.#context;
+    const parent = withoutLookup(collection, wanted.name);
+    if (parent === collection || !isRead(this.#operation) || routes.findCreator(routeOf(collection)) !== undefined)
+      return undefined;
+    const id = { ...wanted, noun: nounOf(parent) };
+    const found = this.#ids.fromCreator(plan(routes.findCreator(routeOf(parent))), id, false) ?? this.#ids.fromList(parent, id);
+    return found && { ...found, isOwned: false };
   }
 
   /** @param collection the path before the parameter */

@@ -44,6 +44,8 @@ type ProblemFinder = (operation: ApiOperation) => string | undefined;
 export interface PlanOptions {
   /** Reads that must take their ids from lists, because they fail on a new object. A new repository has no commit to read. */
   readonly readsExisting?: ReadonlySet<string>;
+  /** Operations that send no optional examples, because those may name objects that do not exist. */
+  readonly withoutExamples?: ReadonlySet<string>;
   /** Whether a trial has shown that the lists have those ids. Default false. */
   readonly isTried?: boolean;
 }
@@ -53,9 +55,9 @@ export function planFlow(
   api: Api,
   credentials: AvailableCredentials,
   findProblem: ProblemFinder,
-  { readsExisting = new Set(), isTried = false }: PlanOptions,
+  { readsExisting = new Set(), withoutExamples = new Set(), isTried = false }: PlanOptions,
 ): FlowPlan {
-  const shared = { ...api, routes: new Routes(api.operations, api.schemas), names: new VariableNames() };
+  const shared = { ...api, withoutExamples, routes: new Routes(api.operations, api.schemas), names: new VariableNames() };
   const plan = (operations: readonly ApiOperation[], isExcluded: (operation: ApiOperation) => boolean): FlowPlan =>
     new Planner(shared, credentials, (each) => findProblem(each) ?? (isExcluded(each) ? NO_OBJECT : undefined)).plan(operations);
   const onNew = plan(api.operations, ({ name }) => readsExisting.has(name));

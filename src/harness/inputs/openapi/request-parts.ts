@@ -24,7 +24,7 @@ export function writeRequestParts(
     if (rules.findGiven(name, '', 0) !== undefined) return true;
     if (isCredentialName(name) || (place === 'header' && /^(accept|content-type|content-length|host)$/i.test(name))) return false;
     if (isRequired) return true;
-    if (place !== 'query' || rules.isWrite || POSITION.test(name) || isIdName(name)) return false;
+    if (place !== 'query' || rules.isWrite || rules.skipsExamples === true || POSITION.test(name) || isIdName(name)) return false;
     return (example ?? findExample(rules.schemas.flatten(schema).keywords)) !== undefined;
   };
   const fieldsIn = (place: string) =>

@@ -10,7 +10,8 @@ export const PARAMETER = /\{([^{}]*)\}/g;
 
 const DISRUPTIVE =
   /^(shutdown|restart|reboot|reload|stop|kill|quit|reset|purge|clear|flush|wipe|truncate|drop|destroy|delete|remove|revoke|restore|import|migrate|logout|signout)(all)?$/;
-const READING = /^(search|query|find|filter|lookup|count|list|get|validate|check|preview|render|calculate|convert|echo|predict)$/;
+const READING =
+  /^(search|query|find|filter|paginate|lookup|count|list|get|validate|check|preview|render|calculate|convert|echo|predict)$/;
 const LIST_ENDING = /\/(search|query|find|filter|list|all)$/;
 const NOT_A_COLLECTION = /^(settings|preferences|options|configs?|credentials|permissions|login|signin|password)$/;
 
@@ -21,6 +22,14 @@ export function routeOf(path: string): string {
 
 export function nounOf(path: string): string {
   return singular(normalize(lastNoun(path)));
+}
+
+/** Returns '/notes/' for the start of '/notes/by-slug/{slug}' or '/notes/slug/{slug}', which find a note by another field. */
+export function withoutLookup(collection: string, parameter: string): string {
+  const [, parent = '', segment = ''] = /^(.*[^}]\/)([^/{}]+)\/$/.exec(collection) ?? [];
+  const field = normalize(segment).replace(/^by/, '');
+  const noun = normalize(lastNoun(parent));
+  return singular(noun) !== noun && [field, singular(noun) + field].includes(normalize(parameter)) ? parent : collection;
 }
 
 /** Returns the words of the path's last segment. None if that is a parameter. */

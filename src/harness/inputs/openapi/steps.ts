@@ -67,6 +67,8 @@ export interface Api {
 
 /** The state that the parts of the planner share. */
 export interface PlanContext extends Api {
+  /** See `PlanOptions`. */
+  readonly withoutExamples: ReadonlySet<string>;
   readonly routes: Routes;
   readonly names: VariableNames;
   /** Plans an operation once. Returns undefined if it is left out, or is being planned. */

@@ -115,6 +115,7 @@ export function createValueRules(
       isIdentifier,
       needsIdentifier,
       findKnown,
+      skipsExamples: context.withoutExamples.has(operation.name),
       // Hashing a new password would take most of the update's time.
       skipsOptionalPassword: operation.method === 'PATCH',
       ...(context.ownsAccount &&

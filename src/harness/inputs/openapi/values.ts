@@ -36,6 +36,8 @@ export interface ValueRules {
   readonly findKnown: (name: string, schema: FlatSchema, depth: number) => string | undefined;
   /** Returns the source of a value that the user has given. Such a field is sent even if it is optional. */
   readonly findGiven: (name: string, type: string, depth: number) => string | undefined;
+  /** Whether an example is no reason to send an optional field. */
+  readonly skipsExamples?: boolean;
   readonly skipsOptionalPassword?: boolean;
   /** Fields of the body that are not sent. */
   readonly omitted?: ReadonlySet<string>;
@@ -122,7 +124,7 @@ export class ValueWriter {
     return (
       OFTEN_UNIQUE.test(key) &&
       !/country|currency|language|postal|zip/.test(key) &&
-      (mayConflict || (example ?? keywords['default']) === undefined)
+      (mayConflict || this.#rules.skipsExamples === true || (example ?? keywords['default']) === undefined)
     );
   }
 
@@ -137,6 +139,8 @@ export class ValueWriter {
       if (this.#rules.skipsOptionalPassword === true && isPasswordName(name)) return false;
       // An id from an example may name an object that exists, which the request would then overwrite.
       if (isIdName(name) && (isIdentifier(name, depth + 1) || (normalize(name) === 'id' && depth === 0))) return false;
+      if (this.#rules.skipsExamples === true)
+        return USUALLY_NEEDED.test(name) || ALWAYS_UNIQUE.test(name) || isIdentifier(name, depth + 1);
       if (example !== undefined) return isInExample(name);
       if (depth > 2 || isIdName(name)) return false;
       return (

@@ -34,7 +34,7 @@ export interface RequestTimeout {
 
 /** Returns the advice that ends the message of a request that has timed out. */
 export function adviseOnTimeout({ option }: RequestTimeout): string {
-  return `to wait longer, raise ${option === 'operationTimeout' ? '--timeout (operationTimeout)' : option}`;
+  return `to wait longer, raise ${option === 'operationTimeout' ? 'operationTimeout (--timeout)' : option}`;
 }
 
 export interface KeptSample {

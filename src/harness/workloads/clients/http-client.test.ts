@@ -242,6 +242,6 @@ test.each([
   const { as } = await flowOf(({ http }) => http.get('/', options), { httpEndpoints: [silent.address], clients, timeoutMs: 20 });
   expect(await as()).toMatchObject({
     code: 'deadline-exceeded',
-    message: `GET /: no response within 20.0ms; to wait longer, raise ${option}`,
+    message: `GET /: no response within 20.0ms; to wait longer, raise ${option}${option === 'operationTimeout' ? ' (--timeout)' : ''}`,
   });
 });

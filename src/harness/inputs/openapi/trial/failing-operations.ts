@@ -85,12 +85,17 @@ export async function findFailingOperations(
     const isOpen = operations.some((name) => countFailures(name) > 0 && !keepsFailing(name));
     if (count < MIN_ITERATIONS || (isOpen && count < MAX_ITERATIONS)) continue;
     const working = operations.filter((name) => streaks.has(name) && !keepsFailing(name));
-    const failing = operations.filter(keepsFailing).map((name) => describeFailing(name, streaks.get(name)?.at(-1) ?? {}));
+    const codeOf = (name: string): string => streaks.get(name)?.at(-1)?.code ?? '';
+    // Some servers close the connection after an error of their own, which breaks the next request. The next plan tries that again.
+    const hasCrashed = operations.some((name) => keepsFailing(name) && codeOf(name).startsWith('HTTP_5'));
+    const failing = operations
+      .filter((name) => keepsFailing(name) && !(hasCrashed && codeOf(name) === 'ECONNRESET'))
+      .map((name) => describeFailing(name, streaks.get(name)?.at(-1) ?? {}));
     // The next plan may find another source for the ids that a failing operation should have provided.
     const unsent = operations.filter((name) => !streaks.has(name) && !listNeeds(name).some(keepsFailing));
     const cause = failing.length === 0 ? failure : undefined;
     // Requests that hang may have used up the time of their iteration.
-    const isBlocked = failing.some(({ operation }) => streaks.get(operation)?.at(-1)?.code === DEADLINE_EXCEEDED);
+    const isBlocked = failing.some(({ operation }) => codeOf(operation) === DEADLINE_EXCEEDED);
     return { failing: [...failing, ...(isBlocked ? [] : unsent).map((name) => describeUnsent(name, cause))], working, failure };
   }
 }

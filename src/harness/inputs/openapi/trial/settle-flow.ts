@@ -7,6 +7,7 @@ import { EXIT, ExpectedError, UsageError } from '../../../../runtime/exit-code.t
 import { plural } from '../../../../runtime/numbers.ts';
 import type { OpenApiFlow } from '../openapi-flow.ts';
 import type { LeftOutOperation } from '../operations.ts';
+import { MAX_SINGLE_FLOW } from '../split.ts';
 import { findFailingOperations, LOGIN_FAILED, type TrialOutcome } from './failing-operations.ts';
 import { findTooSlow } from './flow-rate.ts';
 
@@ -45,10 +46,11 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
   const fastestMs = new Map<string, number>();
   const leaveOut: LeftOutOperation[] = [];
   const readsExisting = new Set<string>();
+  const withoutExamples = new Set<string>();
   /** Each operation that has worked, together with the sources of its ids. */
   const proven = new Set<string>();
   let flow = first;
-  const keyOf = (name: string): string => JSON.stringify([name, flow.idOrigins.get(name)?.needs]);
+  const keyOf = (name: string): string => JSON.stringify([name, flow.planned.get(name)?.needs]);
   for (let count = 0; count < MAX_PLANS; count++) {
     const isLarge = flow.narrow !== undefined;
     const untried = flow.operations.filter((name) => !isLarge || !proven.has(keyOf(name)));
@@ -60,19 +62,37 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
     const slow = found.length > 0 ? [] : await findTooSlow(flow.operations, fastestMs, minRate, listRemaining(flow));
     if (found.length + slow.length === 0) break;
 
+    const plainer = selectWithExamples(flow, found, withoutExamples);
+    for (const { operation } of plainer) withoutExamples.add(operation);
+    const rest = found.filter((each) => !plainer.includes(each));
     // A read that a new object cannot answer gets a second chance on an object from a list.
-    const reads = found.filter((each) => !each.isServerError && flow.idOrigins.get(each.operation)?.readsNewObject === true);
+    const reads = rest.filter((each) => !each.isServerError && flow.planned.get(each.operation)?.readsNewObject === true);
     for (const { operation } of reads) readsExisting.add(operation);
-    leaveOut.push(...slow, ...found.filter((each) => !reads.includes(each)));
-    const planned = reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting }).operations);
+    leaveOut.push(...slow, ...rest.filter((each) => !reads.includes(each)));
+    const planned =
+      reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting, withoutExamples }).operations);
     leaveOut.push(...reads.filter(({ operation }) => planned?.includes(operation) !== true));
     try {
-      flow = first.replan({ leaveOut, readsExisting });
+      flow = first.replan({ leaveOut, readsExisting, withoutExamples });
     } catch (error) {
       throw error instanceof UsageError ? new TrialError(`nothing was tested: ${error.message}`) : error;
     }
   }
   return { flow: flow.replan({ isTried: true }), fastestMs };
+}
+
+/** Returns the operations whose request would change without its optional examples. They get a second chance in that form. */
+function selectWithExamples(
+  flow: OpenApiFlow,
+  failing: readonly LeftOutOperation[],
+  done: ReadonlySet<string>,
+): LeftOutOperation[] {
+  const withoutExamples = new Set([...done, ...failing.map(({ operation }) => operation)]);
+  const plainer = attempt(() => flow.replan({ withoutExamples }));
+  return failing.filter(({ operation }) => {
+    const values = plainer?.planned.get(operation)?.values;
+    return !done.has(operation) && values !== undefined && values !== flow.planned.get(operation)?.values;
+  });
 }
 
 function listRemaining(flow: OpenApiFlow): (slow: readonly LeftOutOperation[]) => Promise<readonly string[]> {
@@ -89,9 +109,9 @@ async function tryOperations(
   await using cleanup = new AsyncDisposableStack();
   const users = new Map<string, SingleUser>();
   const iterate = async (open: readonly string[]): Promise<PlayedRound> => {
-    if (flow.narrow !== undefined)
+    if (flow.narrow !== undefined && (users.size === 0 || open.length > MAX_SINGLE_FLOW))
       options.say(
-        `trying ${open.length} of ${plural(flow.operations.length, 'operation')}; ${fastestMs.size} have worked so far`,
+        `${fastestMs.size} of ${plural(flow.operations.length, 'operation')} have worked so far; trying ${open.length}`,
       );
     const part = { ...flow, ...flow.narrow?.(open) };
     const user = users.get(part.workload) ?? cleanup.use(await options.connect(part));
@@ -104,6 +124,6 @@ async function tryOperations(
   return await findFailingOperations(operations, iterate, {
     ...options,
     isLarge: flow.narrow !== undefined,
-    listNeeds: (name) => flow.idOrigins.get(name)?.needs ?? [],
+    listNeeds: (name) => flow.planned.get(name)?.needs ?? [],
   });
 }

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { describeCoverage } from './coverage.ts';
+import { fitSize } from './load-size.ts';
+
+const flows = (count, requests, ms) => Array.from({ length: count }, () => Array(requests).fill(ms));
+
+test.for([
+  ['a quick flow keeps the usual size', {}, flows(1, 3, 2), [10, 10, 10, 30]],
+  ['an iteration of 49 s ends before the next', {}, flows(1, 7, 7_000), [0.01, 120, 40, 270]],
+  ['many flows run four times each', {}, flows(15, 20, 20), [1, 60, 10, 30]],
+  ['a given rate still reaches every flow', { ratePerSecond: 0.1 }, flows(15, 20, 20), [0.1, 170, 10, 30]],
+  ['given values stay', { vus: 2, durationMs: 1_000, timeoutMs: 40_000 }, flows(15, 20, 20), [undefined, 1, 40, 40]],
+])('%s', ([, given, timesMs, expected]) => {
+  const { ratePerSecond, durationMs, timeoutMs, gracefulStopMs } = fitSize(given, timesMs).size;
+  expect([ratePerSecond, ...[durationMs, timeoutMs, gracefulStopMs].map((ms) => ms / 1_000)]).toEqual(expected);
+});
+
+test('only an operation that succeeded counts as tested', () => {
+  const flow = { operations: ['a', 'b', 'c', 'd'], secured: ['a', 'c'], leftOut: [{}] };
+  const requests = [
+    { count: 4, failed: 3 },
+    { name: 'a', count: 2, failed: 1 },
+    { name: 'b', count: 2, failed: 2 },
+  ];
+  expect(describeCoverage(flow, requests)).toBe(
+    'The load tested 1 of 5 operations, 1 of them behind the login. b never succeeded. It did not reach c and 1 more: an id was missing, or --duration was too short.',
+  );
+});

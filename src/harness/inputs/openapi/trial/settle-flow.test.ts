@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { createOpenApiFlow } from '../openapi-flow.ts';
+import { settleFlow } from './settle-flow.ts';
+
+const schema = { type: 'object', properties: { name: { type: 'string' }, pool: { type: 'string', example: 'my-pool' } } };
+const paths = {
+  '/jobs': { get: {}, post: { requestBody: { content: { 'application/json': { schema } } } } },
+  '/jobs/{id}': { get: {}, delete: {} },
+};
+
+/** @param refuses whether the server refuses the POST of this source */
+async function settle(refuses) {
+  const connect = async ({ operations, workload, planned }) => ({
+    playRound: async () => ({
+      requests: operations
+        .filter((name) => !(refuses(workload) && planned.get(name).needs.includes('POST /jobs')))
+        .map((name) => ({
+          name,
+          durationMs: 1,
+          failure: name === 'POST /jobs' && refuses(workload) ? { code: 'HTTP_404' } : undefined,
+        })),
+    }),
+    async [Symbol.asyncDispose]() {},
+  });
+  const first = createOpenApiFlow({ openapi: '3.1.0', paths }, undefined, {});
+  return (await settleFlow(first, { connect, minRate: 0, clock: new VirtualClock(), signal: new AbortController().signal })).flow;
+}
+
+test('a refused request is tried without its optional examples', async () => {
+  expect((await settle((source) => source.includes('my-pool'))).leftOut).toEqual([]);
+});
+
+test('without its creator, an object is read from its list', async () => {
+  expect((await settle(() => true)).operations).toEqual(['GET /jobs', 'GET /jobs/{id}']);
+});
