@@ -26,6 +26,8 @@ const MACHINES = '**/*.machines.long.test.ts';
 const CLUSTER = '**/*.cluster.long.test.ts';
 /** The corpus of outages, which has packages of its own. */
 const OUTAGES = 'test/outages/**';
+/** Mature applications, which test/apps/install provides. */
+const APPS = 'test/apps/**';
 /** Some of the packages that fixtures install come with their tests. */
 const PACKAGES = '**/node_modules/**';
 /** Need registries to which no other test has added kinds of its own, or a thread without other responses in flight. */
@@ -80,7 +82,7 @@ export default defineConfig({
       // A process of its own for each file would take a fifth of the time.
       {
         extends: true,
-        test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, OUTAGES, PACKAGES, ...ALONE], isolate: false },
+        test: { ...quick, name: 'unit', include: TESTS, exclude: [LONG, APPS, OUTAGES, PACKAGES, ...ALONE], isolate: false },
       },
       { extends: true, test: { ...quick, name: 'alone', include: ALONE } },
       // Each long test starts several processes, so three keep two cores busy. More would only delay faults and responses.
@@ -91,7 +93,7 @@ export default defineConfig({
           name: 'long',
           include: [LONG],
           globalSetup: [INSTALL],
-          exclude: [...QUIET, MACHINES, CLUSTER, OUTAGES],
+          exclude: [...QUIET, MACHINES, CLUSTER, APPS, OUTAGES],
           retry,
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
@@ -117,6 +119,16 @@ export default defineConfig({
           globalSetup: [INSTALL, 'src/harness/systems/kinds/kubernetes/testing/cluster/setup.ts'],
           retry,
           sequence: { groupOrder: 4 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          ...native,
+          name: 'long-apps',
+          include: ['test/apps/*.long.test.ts'],
+          globalSetup: [INSTALL],
+          sequence: { groupOrder: 7 },
         },
       },
       // The confirmations mostly wait, so eight run at once. They must not disturb the matrices.

@@ -1,0 +1,21 @@
+services:
+  wagtail:
+    extends: { file: ../services.yaml, service: app }
+    user: app
+    working_dir: /home/app
+    command: bash /site/start
+    volumes: ['.:/site:ro', '../.installed/wagtail:/opt/wagtail:ro']
+    environment:
+      PGHOST: db
+      PGUSER: app
+      PGPASSWORD: database-password
+      PYTHONPATH: /site:/home/app
+    ports: ['127.0.0.1:18303:8000']
+    healthcheck: { test: test -e /tmp/ready }
+    depends_on: { db: { condition: service_healthy } }
+  db:
+    extends: { file: ../services.yaml, service: postgres }
+networks:
+  # Without address translation, the network has no way out. Unlike an internal one, it can publish a port.
+  default:
+    driver_opts: { com.docker.network.bridge.enable_ip_masquerade: 'false' }
