@@ -42,14 +42,14 @@ function valueOrError(value${typed('any')}, description${typed('string')}, error
   }
 }`,
     'pickItem(': `/** Prefers an item that the load did not create, because another user may delete such an item at any time. */
-function pickItem(items${typed('any')}) {
-  if (!Array.isArray(items)) return undefined;
+function pickItem(list${typed('any')}, field = '') {
+  const items = Array.isArray(list) ? list.filter((item) => field === '' || (item?.[field] ?? '') !== '') : [];
   return items.find((item) => !/\\b${DEFAULT_TEMPLATE.replace(/\?+/, ({ length }) => `[a-z]{${length}}`)}\\b/.test(JSON.stringify(item))) ?? items[0];
 }`,
     'listedId(': `/** Finds an id in a list whose fields the document does not describe. */
 function listedId(reply${typed('FlowReply')}, fields${typed('string[]')}) {
   const body = /json/.test(String(reply.headers['content-type'])) && reply.body.length > 0 ? reply.json() : undefined;
-  const item = [body, ...Object.values(body ?? {})].map(pickItem).find((each) => each !== undefined);
+  const item = [body, ...Object.values(body ?? {})].map((list) => pickItem(list)).find((each) => each !== undefined);
   const values = [item, ...fields.map((field) => item?.[field])];
   const id${typed('any')} = values.find((value) => typeof value === 'string' || typeof value === 'number');
   return id === undefined ? undefined : { id };

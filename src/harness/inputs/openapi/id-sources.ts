@@ -112,10 +112,14 @@ export class IdSources {
     for (const operation of routes.findLists(collection).slice(0, MAX_CANDIDATES)) {
       const list = findList(schemas, operation.response.schema);
       if (list === undefined) continue;
-      const keys = schemas.flatten(list.items).type === 'string' ? [] : findIdField(schemas, list.items, wanted)?.keys;
+      // An item without an id is usually addressed by its name.
+      const byName = wanted.name === 'id' && wanted.type === 'string' ? { ...wanted, name: wanted.noun } : wanted;
+      const field = findIdField(schemas, list.items, wanted) ?? findIdField(schemas, list.items, byName);
+      const keys = schemas.flatten(list.items).type === 'string' ? [] : field?.keys;
       const step = keys && plan(operation);
-      if (keys !== undefined && step !== undefined)
-        return this.#keepItem(step, `pickItem(reply.json()${list.keys.map((key) => member(key, true)).join('')})`, keys);
+      if (keys === undefined || step === undefined) continue;
+      const items = `reply.json()${list.keys.map((key) => member(key, true)).join('')}`;
+      return this.#keepItem(step, `pickItem(${[items, ...keys.slice(0, 1).map(quote)].join(', ')})`, keys);
     }
     return undefined;
   }

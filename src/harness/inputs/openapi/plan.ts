@@ -23,7 +23,7 @@ import {
   Routes,
 } from './routes.ts';
 import { LeftOutError } from './schemas.ts';
-import type { Api, FlowStep, IdBinding, PlanContext } from './steps.ts';
+import type { Api, FlowStep, IdBinding, PlanContext, RequestRepair } from './steps.ts';
 import { createValueRules } from './value-rules.ts';
 import { isIdName } from './values.ts';
 
@@ -44,8 +44,8 @@ type ProblemFinder = (operation: ApiOperation) => string | undefined;
 export interface PlanOptions {
   /** Reads that must take their ids from lists, because they fail on a new object. A new repository has no commit to read. */
   readonly readsExisting?: ReadonlySet<string>;
-  /** Operations that send no optional examples, because those may name objects that do not exist. */
-  readonly withoutExamples?: ReadonlySet<string>;
+  /** By the name of the operation. */
+  readonly repairs?: ReadonlyMap<string, RequestRepair>;
   /** Whether a trial has shown that the lists have those ids. Default false. */
   readonly isTried?: boolean;
 }
@@ -55,9 +55,9 @@ export function planFlow(
   api: Api,
   credentials: AvailableCredentials,
   findProblem: ProblemFinder,
-  { readsExisting = new Set(), withoutExamples = new Set(), isTried = false }: PlanOptions,
+  { readsExisting = new Set(), repairs = new Map(), isTried = false }: PlanOptions,
 ): FlowPlan {
-  const shared = { ...api, withoutExamples, routes: new Routes(api.operations, api.schemas), names: new VariableNames() };
+  const shared = { ...api, repairs, routes: new Routes(api.operations, api.schemas), names: new VariableNames() };
   const plan = (operations: readonly ApiOperation[], isExcluded: (operation: ApiOperation) => boolean): FlowPlan =>
     new Planner(shared, credentials, (each) => findProblem(each) ?? (isExcluded(each) ? NO_OBJECT : undefined)).plan(operations);
   const onNew = plan(api.operations, ({ name }) => readsExisting.has(name));

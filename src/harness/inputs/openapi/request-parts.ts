@@ -4,6 +4,7 @@ import type { Field } from '../source/literals.ts';
 import { quote } from '../source/scenario-source.ts';
 import { isCredentialName } from './credentials.ts';
 import { asText } from './document.ts';
+import { normalize } from './names.ts';
 import { type ApiBody, type ApiOperation, type ApiParameter, JSON_TYPE } from './operations.ts';
 import { LeftOutError } from './schemas.ts';
 import type { FlowStep } from './steps.ts';
@@ -23,7 +24,7 @@ export function writeRequestParts(
   const isSent = ({ name, place, isRequired, example, schema }: ApiParameter) => {
     if (rules.findGiven(name, '', 0) !== undefined) return true;
     if (isCredentialName(name) || (place === 'header' && /^(accept|content-type|content-length|host)$/i.test(name))) return false;
-    if (isRequired) return true;
+    if (isRequired || (place === 'query' && !rules.isWrite && rules.demanded?.has(normalize(name)) === true)) return true;
     if (place !== 'query' || rules.isWrite || rules.skipsExamples === true || POSITION.test(name) || isIdName(name)) return false;
     return (example ?? findExample(rules.schemas.flatten(schema).keywords)) !== undefined;
   };

@@ -65,10 +65,16 @@ export interface Api {
   readonly ownsAccount: boolean;
 }
 
+/** Changes to a request that the server has refused. It also loses its optional examples, which may name missing objects. */
+export interface RequestRepair {
+  /** Normalized words of the server's error messages. An optional field with such a name is sent. */
+  readonly demanded: readonly string[];
+}
+
 /** The state that the parts of the planner share. */
 export interface PlanContext extends Api {
   /** See `PlanOptions`. */
-  readonly withoutExamples: ReadonlySet<string>;
+  readonly repairs: ReadonlyMap<string, RequestRepair>;
   readonly routes: Routes;
   readonly names: VariableNames;
   /** Plans an operation once. Returns undefined if it is left out, or is being planned. */

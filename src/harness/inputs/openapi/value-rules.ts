@@ -46,6 +46,8 @@ export function createValueRules(
   const { schemas, scalars, routes, names, plan } = context;
   const { path, body, response, statuses } = operation;
   const used: UsedIds = { bindings: [] };
+  const repair = context.repairs.get(operation.name);
+  const demanded = new Set(repair?.demanded);
   const noun = nounOf(path);
   const isCreator = routes.isCreator(operation);
   const pathNames = [...path.matchAll(PARAMETER)].map(([, name = '']) => name);
@@ -88,7 +90,10 @@ export function createValueRules(
     const other = key.replace(/(uu)?id$/, '');
     // Django REST framework names a foreign key after its model, as in `site: 3`.
     const isForeignKey =
-      depth === 1 && isCreator && key !== noun && (schema.type === 'integer' || schema.keywords['format'] === 'uuid');
+      depth === 1 &&
+      isCreator &&
+      key !== noun &&
+      (repair !== undefined || schema.type === 'integer' || schema.keywords['format'] === 'uuid');
     if (!(isIdName(name) || isForeignKey) || other === '') return undefined;
     const fromList = () =>
       isCreator || isRead(operation) ? ids.fromList(`/${other}s`, { name, type: schema.type, noun: other }) : undefined;
@@ -115,7 +120,8 @@ export function createValueRules(
       isIdentifier,
       needsIdentifier,
       findKnown,
-      skipsExamples: context.withoutExamples.has(operation.name),
+      skipsExamples: repair !== undefined,
+      demanded,
       // Hashing a new password would take most of the update's time.
       skipsOptionalPassword: operation.method === 'PATCH',
       ...(context.ownsAccount &&

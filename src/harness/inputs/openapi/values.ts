@@ -38,6 +38,8 @@ export interface ValueRules {
   readonly findGiven: (name: string, type: string, depth: number) => string | undefined;
   /** Whether an example is no reason to send an optional field. */
   readonly skipsExamples?: boolean;
+  /** The normalized names of optional fields that the server has asked for. */
+  readonly demanded?: ReadonlySet<string>;
   readonly skipsOptionalPassword?: boolean;
   /** Fields of the body that are not sent. */
   readonly omitted?: ReadonlySet<string>;
@@ -139,6 +141,7 @@ export class ValueWriter {
       if (this.#rules.skipsOptionalPassword === true && isPasswordName(name)) return false;
       // An id from an example may name an object that exists, which the request would then overwrite.
       if (isIdName(name) && (isIdentifier(name, depth + 1) || (normalize(name) === 'id' && depth === 0))) return false;
+      if (this.#rules.demanded?.has(normalize(name)) === true) return true;
       if (this.#rules.skipsExamples === true)
         return USUALLY_NEEDED.test(name) || ALWAYS_UNIQUE.test(name) || isIdentifier(name, depth + 1);
       if (example !== undefined) return isInExample(name);

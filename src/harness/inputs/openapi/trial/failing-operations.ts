@@ -9,6 +9,8 @@ import type { LeftOutOperation } from '../operations.ts';
 export interface FailingOperation extends LeftOutOperation {
   /** False if the service refused the request with a status below 500, or if the request was never sent. */
   readonly isServerError: boolean;
+  /** Absent if the request was never sent. */
+  readonly failure?: RoundFailure;
 }
 
 export interface TrialOutcome {
@@ -107,6 +109,7 @@ function describeFailing(operation: string, failure: RoundFailure): FailingOpera
     reason: `it fails without any fault (${describe(failure)})`,
     group: `each fails without any fault (${failure.code ?? 'an error'})${advice}`,
     isServerError: isServerError(failure),
+    failure,
   };
 }
 

@@ -3,14 +3,17 @@ import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
 import { createOpenApiFlow } from '../openapi-flow.ts';
 import { settleFlow } from './settle-flow.ts';
 
-const schema = { type: 'object', properties: { name: { type: 'string' }, pool: { type: 'string', example: 'my-pool' } } };
+const schema = {
+  type: 'object',
+  properties: { due_at: { type: 'string' }, name: { type: 'string' }, pool: { type: 'string', example: 'my-pool' } },
+};
 const paths = {
   '/jobs': { get: {}, post: { requestBody: { content: { 'application/json': { schema } } } } },
   '/jobs/{id}': { get: {}, delete: {} },
 };
 
 /** @param refuses whether the server refuses the POST of this source */
-async function settle(refuses) {
+async function settle(refuses, message?) {
   const connect = async ({ operations, workload, planned }) => ({
     playRound: async () => ({
       requests: operations
@@ -18,7 +21,7 @@ async function settle(refuses) {
         .map((name) => ({
           name,
           durationMs: 1,
-          failure: name === 'POST /jobs' && refuses(workload) ? { code: 'HTTP_404' } : undefined,
+          failure: name === 'POST /jobs' && refuses(workload) ? { code: 'HTTP_400', message } : undefined,
         })),
     }),
     async [Symbol.asyncDispose]() {},
@@ -33,4 +36,8 @@ test('a refused request is tried without its optional examples', async () => {
 
 test('without its creator, an object is read from its list', async () => {
   expect((await settle(() => true)).operations).toEqual(['GET /jobs', 'GET /jobs/{id}']);
+});
+
+test('an optional field is sent if the server asks for it', async () => {
+  expect((await settle((source) => !source.includes('due_at'), '{"message":"[DueAt]: Required"}')).leftOut).toEqual([]);
 });

@@ -8,6 +8,8 @@ import { plural } from '../../../../runtime/numbers.ts';
 import type { OpenApiFlow } from '../openapi-flow.ts';
 import type { LeftOutOperation } from '../operations.ts';
 import { MAX_SINGLE_FLOW } from '../split.ts';
+import type { RequestRepair } from '../steps.ts';
+import { findRepairs } from './repairs.ts';
 import { findFailingOperations, LOGIN_FAILED, type TrialOutcome } from './failing-operations.ts';
 import { findTooSlow } from './flow-rate.ts';
 
@@ -38,7 +40,9 @@ export interface SettledFlow {
 }
 
 /** A new plan may take an id from another operation, which may fail too. */
-const MAX_PLANS = 12;
+const MAX_PLANS = 16;
+/** Many servers name only one missing field at a time. Later plans repair nothing, so that the trial comes to an end. */
+const MAX_REPAIRS = 7;
 
 /** @throws TrialError, or the signal's reason */
 export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Promise<SettledFlow> {
@@ -46,7 +50,7 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
   const fastestMs = new Map<string, number>();
   const leaveOut: LeftOutOperation[] = [];
   const readsExisting = new Set<string>();
-  const withoutExamples = new Set<string>();
+  const repairs = new Map<string, RequestRepair>();
   /** Each operation that has worked, together with the sources of its ids. */
   const proven = new Set<string>();
   let flow = first;
@@ -62,37 +66,22 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
     const slow = found.length > 0 ? [] : await findTooSlow(flow.operations, fastestMs, minRate, listRemaining(flow));
     if (found.length + slow.length === 0) break;
 
-    const plainer = selectWithExamples(flow, found, withoutExamples);
-    for (const { operation } of plainer) withoutExamples.add(operation);
-    const rest = found.filter((each) => !plainer.includes(each));
+    const repaired = findRepairs(flow, count < MAX_REPAIRS ? found : [], repairs);
+    for (const [operation, repair] of repaired) repairs.set(operation, repair);
+    const rest = found.filter(({ operation }) => !repaired.has(operation));
     // A read that a new object cannot answer gets a second chance on an object from a list.
     const reads = rest.filter((each) => !each.isServerError && flow.planned.get(each.operation)?.readsNewObject === true);
     for (const { operation } of reads) readsExisting.add(operation);
     leaveOut.push(...slow, ...rest.filter((each) => !reads.includes(each)));
-    const planned =
-      reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting, withoutExamples }).operations);
+    const planned = reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting, repairs }).operations);
     leaveOut.push(...reads.filter(({ operation }) => planned?.includes(operation) !== true));
     try {
-      flow = first.replan({ leaveOut, readsExisting, withoutExamples });
+      flow = first.replan({ leaveOut, readsExisting, repairs });
     } catch (error) {
       throw error instanceof UsageError ? new TrialError(`nothing was tested: ${error.message}`) : error;
     }
   }
   return { flow: flow.replan({ isTried: true }), fastestMs };
-}
-
-/** Returns the operations whose request would change without its optional examples. They get a second chance in that form. */
-function selectWithExamples(
-  flow: OpenApiFlow,
-  failing: readonly LeftOutOperation[],
-  done: ReadonlySet<string>,
-): LeftOutOperation[] {
-  const withoutExamples = new Set([...done, ...failing.map(({ operation }) => operation)]);
-  const plainer = attempt(() => flow.replan({ withoutExamples }));
-  return failing.filter(({ operation }) => {
-    const values = plainer?.planned.get(operation)?.values;
-    return !done.has(operation) && values !== undefined && values !== flow.planned.get(operation)?.values;
-  });
 }
 
 function listRemaining(flow: OpenApiFlow): (slow: readonly LeftOutOperation[]) => Promise<readonly string[]> {
