@@ -3,7 +3,8 @@
 import type { Gate } from '../../result/documents/gate.ts';
 import { plainText } from '../text/blocks/phrase.ts';
 import { changeSentence } from '../text/comparison/change.ts';
-import { gateChanges } from '../text/gate/gate-changes.ts';
+import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
+import type { CodePlace } from '../../result/parts/members.ts';
 
 /** GitHub shows no more errors for one step. */
 const MAX_ANNOTATIONS = 10;
@@ -12,12 +13,18 @@ const MAX_ANNOTATIONS = 10;
 export function renderAnnotations(gate: Gate): string {
   const byLine = new Map<string, string>();
   for (const change of gateChanges(gate).filter(({ subject }) => subject.verdict === 'slower'))
-    for (const cause of change.causes ?? []) {
-      const { file, line, inRepository } = cause.code ?? {};
+    for (const [code, sentence] of listPlaces(change)) {
+      const { file, line, inRepository } = code ?? {};
       if (inRepository !== true || file === undefined || line === undefined) continue;
       const where = `file=${file.replaceAll(/[%\r\n:,]/g, encodeURIComponent)},line=${line}`;
-      const message = plainText(changeSentence({ ...change, causes: [cause] })).replaceAll(/[%\r\n]/g, encodeURIComponent);
+      const message = sentence.replaceAll(/[%\r\n]/g, encodeURIComponent);
       if (!byLine.has(where)) byLine.set(where, `::error ${where},title=This code got slower::${message}\n`);
     }
   return [...byLine.values()].slice(0, MAX_ANNOTATIONS).join('');
+}
+
+function listPlaces(change: GateChange): (readonly [CodePlace | undefined, string])[] {
+  const { causes = [], subject } = change;
+  const describe = (shown: typeof causes): string => plainText(changeSentence({ ...change, causes: shown }));
+  return [...causes.map((cause) => [cause.code, describe([cause])] as const), [subject.withData?.place, describe([])]];
 }
