@@ -8,6 +8,7 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { lasting, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { Survey } from '../survey/survey.ts';
+import { factsOf } from '../systems/registry.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
 import { createRunCalls, createSurvey, meterServices } from './observers/links/create-survey.ts';
@@ -16,6 +17,14 @@ import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
 import { loadAndBreak } from './steps/measurement.ts';
+import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
+import { WorkWatch } from '../survey/effects/work-watch.ts';
+import { countWorkerCalls, type WorkerCalls } from '../survey/effects/worker-calls.ts';
+import { sleep } from '../../runtime/clock.ts';
+import { abortable, poll } from '../../runtime/wait.ts';
+
+/** A service counts as idle if it uses at most this CPU time. */
+const IDLE = { cpuMs: 15, withinMs: 300 };
 
 export interface PlayedTurn {
   readonly result: ScenarioResult;
@@ -23,13 +32,24 @@ export interface PlayedTurn {
   readonly selectSamples: (threshold: AnyThreshold) => SampleSet | undefined;
 }
 
+export interface CountingPass extends Pick<Survey, 'playRound' | 'endProfiles' | 'read' | 'routeNames'> {
+  /** Waits for the jobs of all rounds. Resolves with undefined after the first turn, because a turn may leave a backlog. */
+  countWorkers?(): Promise<WorkerCalls | undefined>;
+}
+
 export interface PassSettings {
   /** Whether the services are profiled. Default false. */
   readonly isProfiled?: boolean;
+  /** See `SurveyOptions`. Default true. */
+  readonly keepsThinkTime?: boolean;
 }
 
 export interface Turns extends AsyncDisposable {
-  readonly system: Pick<RunningSystem, 'network'>;
+  readonly system: Pick<RunningSystem, 'network' | 'runCommand'>;
+  /** Repeats the load's writes, and resolves with the number of rounds. @throws if they add nothing */
+  repeatWrites(rounds: number, limitMs: number): Promise<number>;
+  /** Waits until no service uses much CPU time, or the time is up. */
+  awaitIdle(timeoutMs: number): Promise<void>;
   /**
    * Runs the load once more. Users keep their state, and the numbers of iterations continue.
    * @param slices if given, the turn lasts for their period, and starts operations only in its own slices
@@ -37,7 +57,7 @@ export interface Turns extends AsyncDisposable {
    */
   play(slices?: Slices): Promise<PlayedTurn>;
   /** Begins a survey between two turns, and plays its warm-up. The caller of a profiled survey must call `endProfiles`. */
-  readonly beginPass: (options?: PassSettings) => Promise<Pick<Survey, 'playRound' | 'endProfiles' | 'read' | 'routeNames'>>;
+  readonly beginPass: (options?: PassSettings) => Promise<CountingPass>;
 }
 
 /**
@@ -53,7 +73,8 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true, isSurveyed: true }, starting);
   const { system, watch } = launched;
   const stopped = starting.adopt(new AbortController(), (each) => each.abort());
-  const serviceOf = (member: string): string => system.members.find(({ id }) => id === member)?.service || member;
+  const { members: planned } = factsOf(scenario.system);
+  const serviceOf = (member: string): string => planned.find(({ id }) => id === member)?.service || member;
   const startCpuMeter = meterServices(launched, serviceOf, stopped.signal);
   const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched);
   starting.defer(() => generators.terminate());
@@ -61,11 +82,19 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     const { problem } = await generators.hooks.tearDown();
     if (problem !== undefined) options.onNote?.(problem);
   });
+  const surveyed = { ...launched, scenario, options, generators };
+  const { drainTimeout = DRAIN_TIMEOUT_MS.healthy } = scenario.backgroundWork ?? {};
+  const firstLinks = createRunCalls(surveyed);
+  const firstWork = new WorkWatch({ ...options, links: firstLinks, onProgress: (text) => options.onStep(text, 'surveying') });
+  firstLinks.listener = firstWork;
+  if (drainTimeout > 0) await firstWork.begin(true);
   await generators.hooks.setUp();
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
+  let hasPlayed = false;
 
   async function play(slices?: Slices): Promise<PlayedTurn> {
+    hasPlayed = true;
     const played = slices === undefined ? scenario : lasting(scenario, slices.periodMs);
     await using turn = new AsyncDisposableStack();
     const members = turn.use(new RunMembers(played, options));
@@ -94,14 +123,33 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     };
   }
 
-  async function beginPass({ isProfiled = false }: PassSettings = {}): Promise<Survey> {
-    const run = { ...launched, scenario, options, generators };
+  async function beginPass({ isProfiled = false, keepsThinkTime = true }: PassSettings = {}): Promise<CountingPass> {
+    const work = hasPlayed || isProfiled || drainTimeout === 0 ? undefined : firstWork;
+    await work?.begin(false);
     const profiler = isProfiled ? launched.profiler : undefined;
+    const links = work ? firstLinks : createRunCalls(surveyed);
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
-    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true, startCpuMeter, profiler });
+    const survey = createSurvey(surveyed, { links, keepsThinkTime, startCpuMeter, profiler });
     await survey.warmUp();
-    return survey;
+    return Object.assign(survey, { countWorkers: async () => work && countWorkerCalls(work, drainTimeout) });
   }
 
-  return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
+  async function repeatWrites(rounds: number, limitMs: number): Promise<number> {
+    const writes = await abortable(generators.repeatWrites({ rounds, limitMs }), options.signal).finally(() =>
+      generators.cancelSingle(),
+    );
+    if (writes.problem !== undefined) throw new Error(writes.problem);
+    return writes.rounds;
+  }
+
+  async function awaitIdle(timeoutMs: number): Promise<void> {
+    const { clock, signal } = options;
+    await poll(clock, { intervalMs: 1, timeoutMs, signal }, async () => {
+      const readCpu = startCpuMeter();
+      await sleep(clock, IDLE.withinMs, signal);
+      return [...readCpu().values()].every((ms) => ms <= IDLE.cpuMs);
+    });
+  }
+
+  return { system, repeatWrites, awaitIdle, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
 }

@@ -45,10 +45,11 @@ import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
-import { playPassApart, playPassTogether } from './counts/play-pass.ts';
+import { playPassApart, playPassTogether, playProfiledPass } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
+import { type ComparedCpu, compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
 import { type RunningSide, startSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
@@ -56,6 +57,8 @@ import type { ScenarioSide } from './scenario-sides.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { makeId } from '../../lists/listed-ids.ts';
+import { type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
+import { compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
 export interface ScenarioExperimentOptions {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
@@ -70,6 +73,7 @@ export interface ScenarioExperimentOptions {
   readonly minChange?: number | undefined;
   /** Whether no rounds follow the counts. */
   readonly countsOnly?: boolean | undefined;
+  readonly growth?: GrowthOptions | undefined;
   /** Default: `turnLengthMs`. */
   readonly turnMs?: number | undefined;
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
@@ -112,6 +116,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #restartedBecause: string | undefined;
   #session: Session | undefined;
   #counts: JudgedCounts | undefined;
+  #dataGrowth: JudgedGrowth | undefined;
+  #profiled: readonly CountedRoute[] | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
@@ -136,7 +142,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** The answers that belong to no metric. */
   get answers(): Question[] {
-    const answers = [...(this.#counts?.questions ?? []), ...this.#leftOut];
+    const answers = [
+      ...(this.#counts?.questions ?? []),
+      ...this.#leftOut,
+      ...(this.#dataGrowth ? [this.#dataGrowth.question] : []),
+    ];
     if (this.#options.countsOnly === true)
       return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
     const { omitted } = this.#metrics;
@@ -148,7 +158,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   get isClearlyWorse(): boolean {
     const { acceptances = [], minChange = 0 } = this.#options;
-    const counts = this.#counts?.changes.map((each) => accept(each, acceptances)) ?? [];
+    const counts = [this.#counts, this.#dataGrowth]
+      .flatMap((judged) => judged?.changes ?? [])
+      .map((each) => accept(each, acceptances));
     if (counts.some(({ verdict, first: { ratio = 1 } }) => verdict === 'slower' && ratio >= 1 + minChange)) return true;
     // If the slowdown may be accepted, the other figures decide the gate.
     return acceptances.length === 0 && this.#metrics.hasClearSlowdown(Math.log1p(minChange));
@@ -160,10 +172,17 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.#options.countsOnly !== true;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
-    const counted = { name: this.id, ...(routes && { countedRoutes: routes.length }), ...(notes.length > 0 && { notes }) };
+    const counted = {
+      name: this.id,
+      ...(this.#dataGrowth && { dataGrowth: this.#dataGrowth.measured }),
+      ...(routes && { countedRoutes: routes.length }),
+      ...(notes.length > 0 && { notes }),
+    };
     if (this.#options.countsOnly === true) return { ...counted, countsOnly: true, measures };
+    const routeCpu = recordRouteCpu(this.#profiled ?? this.#counts?.routes ?? []);
     return {
       ...counted,
+      ...(routeCpu.length > 0 && { routeCpu }),
       ...(restartedBecause === undefined ? { turnMs: this.#turnMs } : { restartedBecause }),
       ...(this.#slicedRounds > 0 && { slicedRounds: this.#slicedRounds }),
       measures,
@@ -186,6 +205,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
       this.#counts = this.#judgeCounts(readings);
+      if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
       this.#expectRoutes(this.#counts.routes, readings);
       for (const { load, operation } of this.#counts.routes.filter(isMuchSlower))
         this.#metrics.suspect(`${load}: ${operation} p50`);
@@ -194,6 +214,24 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       if (error instanceof ExperimentError) this.#failure = error;
       throw error;
     }
+  }
+
+  /** Measures both sides with more data, if that was asked for. Each gets a fresh system. Resolves with the figures that changed. */
+  async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
+    const { growth, sides, thresholds = [] } = this.#options;
+    if (growth === undefined || this.#failure !== undefined) return [];
+    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, async (side, plan) => {
+      await using cleanup = createCleanup();
+      const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
+      const options = {
+        ...(await this.#optionsFor(side, surroundings, cleanup)),
+        systemId: `${this.id}-${side}-${surroundings.random.seed}`,
+        onStep,
+      };
+      return await measureGrowth({ ...this.#scenario, system: sides[side].system }, plan, options);
+    });
+    for (const note of this.#dataGrowth.notes) this.notes.add(note);
+    return this.#dataGrowth.changes;
   }
 
   /** Counts the timed routes that were too rare for the first counts. Resolves with `counted`, in which their rows are replaced. */
@@ -234,6 +272,23 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
     if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
     return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
+  }
+
+  /**
+   * Profiles single requests of both sides. Systems that do not run are started for that only if a route's CPU time has grown.
+   * Rejects like `play`.
+   */
+  async profileRoutes(surroundings: Surroundings): Promise<ComparedCpu[]> {
+    const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
+    if (countable === undefined || this.#counts === undefined) return [];
+    if (running === undefined && !compareRouteCpu(this.#counts.routes).some(({ record }) => record.grew)) return [];
+    const { readings, notes } = await playProfiledPass(
+      (side, cleanup) => running?.get(side) ?? this.#startSide(side, countable, surroundings, cleanup),
+      surroundings,
+    );
+    for (const note of notes) this.notes.add(note);
+    this.#profiled = pairRoutes(readings);
+    return compareRouteCpu(this.#profiled);
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
@@ -412,7 +467,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const memberTracing =
       factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
     const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
-    const result = await blaming(side, surroundings, run({ ...scenario, system }, options));
+    const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
     return { result, routes: counter.take() };
   }
 
