@@ -43,6 +43,7 @@ const WRITERS: Listing = {
   'writes the input of another process': `benchmarks/micro/instructions/program benchmarks/micro/runners/vitest-server
     cli/cluster/cluster-access gate/trees/packages/python-environment load/generators/agents/agent-server observe/stack/stack
     observe/stack/stack-files run/child-run runtime/shared-secret runtime/typescript systems/docker/links/link-program
+    systems/kinds/compose/app/links-program
     systems/kinds/compose/build-order systems/kinds/compose/project systems/network/switch-program systems/packaging/image-content`,
   "writes a member's own data": `faults/disks/damaged-files systems/disk/disk-program systems/disk/file-tree systems/disk/fuse-wire
     systems/disk/unsynced-data`,

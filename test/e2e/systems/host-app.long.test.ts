@@ -13,8 +13,8 @@ import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { listen } from '../../../src/runtime/listen.ts';
 
 const image = await baseImage();
-const testApp = test.skipIf((image.problem ?? whyNoCompose() ?? findNamespaceProblem()) !== undefined);
-const NIGHTLY = { tags: 'nightly', timeout: 600_000 };
+const skip = (image.problem ?? whyNoCompose() ?? findNamespaceProblem()) !== undefined;
+const NIGHTLY = { skip, tags: 'nightly', timeout: 600_000 };
 
 /** The store fails until it has been migrated. */
 const STORE = `let isMigrated = false;
@@ -56,7 +56,7 @@ async function makeProject() {
   return { run, write, own, stopOwnServers, inputs: ['compose.yaml', '--script', 'load.js', ...app] };
 }
 
-testApp("its calls are read, and nothing reaches the user's own servers", { timeout: 300_000 }, async () => {
+test("its calls are read, and nothing reaches the user's own servers", { skip, timeout: 300_000 }, async () => {
   const { run, inputs, own } = await makeProject();
   const { code, output, result } = await run('run', ...inputs, '--passes', 'combined');
   expect(code, output).toBe(0);
@@ -65,7 +65,7 @@ testApp("its calls are read, and nothing reaches the user's own servers", { time
   expect(result?.calls?.dependencies).toMatchObject([{ from: 'app', to: 'store', calls: 10 }]);
 });
 
-testApp("the scenario of init runs in a shared network only when the user's servers have stopped", NIGHTLY, async () => {
+test("the scenario of init runs in a shared network only when the user's servers have stopped", NIGHTLY, async () => {
   const { run, inputs, own, stopOwnServers } = await makeProject();
   expect((await run('init', ...inputs, '--app-network', 'shared', 'shop.scenario.ts')).code).toBe(0);
   expect((await run('run', 'shop.scenario.ts')).output).toContain("and not the run's store");
@@ -76,7 +76,7 @@ testApp("the scenario of init runs in a shared network only when the user's serv
   expect(result?.calls?.dependencies).toMatchObject([{ from: 'app', to: 'store', calls: 10 }]);
 });
 
-testApp('its port is found, and faults act on it and on both of its links', NIGHTLY, async () => {
+test('its port is found, and faults act on it and on both of its links', NIGHTLY, async () => {
   const { run, write } = await makeProject();
   write(
     'faults.ts',

@@ -51,7 +51,8 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   async execute(args: readonly string[]): Promise<CommandEnd> {
-    const handle = (this.#setup = await this.#run(args));
+    // When a program exits, all processes with its mark are killed, and the application may be running.
+    const handle = (this.#setup = await this.#run(args, `${this.#options.mark}/command`));
     const tail = new LastLines();
     const keep = (line: string): void => {
       tail.add(line);
@@ -75,10 +76,10 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { plan, profiling } = this.#options;
+    const { plan, mark, profiling } = this.#options;
     // A shell would not pass the stop signal on, so a single command replaces it.
     const isSingle = !/[;&|()\n]|^\s*(exec|exit|\.) /.test(plan.command);
-    return this.#run(['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command], profiling);
+    return this.#run(['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command], mark, profiling);
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
@@ -132,8 +133,8 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     return true;
   }
 
-  #run(args: readonly string[], profiling?: MemberProfiling): Promise<ChildHandle> {
-    const { plan, network, mark, guard } = this.#options;
+  #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
+    const { plan, network, guard } = this.#options;
     const checkout = process.env[GATED_CHECKOUT];
     const environment: NodeJS.ProcessEnv = {
       ...inheritedEnvironment(process.env, this.#options.environment),

@@ -1,18 +1,18 @@
 // Lets two processes in different network namespaces listen in each other's. A socket keeps its namespace when it is passed on, so a
 // link can accept in one network and connect in the other, without a relay between them.
 
-import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { errorMessage } from '../../../../../runtime/error-message.ts';
 import { type Listen, listen } from '../../../../../runtime/listen.ts';
+import type { Program } from '../../../../../runtime/program.ts';
 
 type PeerMessage =
   | { readonly type: 'listen'; readonly id: number; readonly host: string; readonly port: number }
   | { readonly type: 'response'; readonly id: number; readonly error?: string };
 
 /** One end of an IPC channel. */
-export type ListeningPeer = Pick<ChildProcess, 'send' | 'on'>;
+export type ListeningPeer = Pick<Program['child'], 'send' | 'on'>;
 
 /** Serves the peer's requests, and returns a function that listens in the peer's network. */
 export function listenThroughPeer(peer: ListeningPeer): Listen {
