@@ -235,9 +235,10 @@ function writeRequest(step: FlowStep, basePath: string, credentials: readonly Cr
   return `.${start}${path}, ${isLong ? `{\n  ${object.slice(2, -2)},\n}` : object})`;
 }
 
-/** Documents write application/octet-stream for a file of any type. */
+/** Documents write application/octet-stream for a file of any type, and application/text, which does not exist, for any text. */
 function writeExpectedTypes(types: readonly string[]): Field | undefined {
-  if (types.length === 0 || types.some((type) => !type.includes('/') || /^\*\/\*|octet-stream/.test(type))) return undefined;
+  if (types.length === 0 || types.some((type) => !type.includes('/') || /^\*\/\*|octet-stream|^application\/text$/.test(type)))
+    return undefined;
   const list = types.map((type) => quote(type)).join(', ');
   return ['expectType', types.length === 1 ? list : `[${list}]`];
 }

@@ -56,6 +56,14 @@ export function findIdField(schemas: Schemas, definition: unknown, wanted: Wante
   return attempt(() => search(schemas.flatten(definition), listIdNames(wanted), 0));
 }
 
+/** Like `findIdField`, for the item of a list. An {id} that is a text may stand for the item's name. */
+export function findItemField(schemas: Schemas, item: unknown, wanted: WantedId): IdField | undefined {
+  const id = findIdField(schemas, item, wanted);
+  if (wanted.name !== 'id' || wanted.type !== 'string' || id?.schema.type === 'string') return id;
+  const name = findIdField(schemas, item, { ...wanted, name: wanted.noun });
+  return id === undefined || name?.keys.join() === wanted.noun ? name : id;
+}
+
 /** Returns the keys that lead to the list in a response, and the schema of its items. */
 export function findList(schemas: Schemas, definition: unknown): { keys: string[]; items: unknown } | undefined {
   return attempt(() => {

@@ -2,7 +2,7 @@
 
 import { quote } from '../source/scenario-source.ts';
 import { asObject, asText } from './document.ts';
-import { findIdField, findList, type IdField, type WantedId } from './id-fields.ts';
+import { findIdField, findItemField, findList, type IdField, type WantedId } from './id-fields.ts';
 import { lastNoun, member, normalize, singular, splitWords } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { nounOf, routeOf } from './routes.ts';
@@ -112,9 +112,7 @@ export class IdSources {
     for (const operation of routes.findLists(collection).slice(0, MAX_CANDIDATES)) {
       const list = findList(schemas, operation.response.schema);
       if (list === undefined) continue;
-      // An item without an id is usually addressed by its name.
-      const byName = wanted.name === 'id' && wanted.type === 'string' ? { ...wanted, name: wanted.noun } : wanted;
-      const field = findIdField(schemas, list.items, wanted) ?? findIdField(schemas, list.items, byName);
+      const field = findItemField(schemas, list.items, wanted);
       const keys = schemas.flatten(list.items).type === 'string' ? [] : field?.keys;
       const step = keys && plan(operation);
       if (keys === undefined || step === undefined) continue;

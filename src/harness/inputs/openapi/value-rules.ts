@@ -95,10 +95,13 @@ export function createValueRules(
       key !== noun &&
       (repair !== undefined || schema.type === 'integer' || schema.keywords['format'] === 'uuid');
     if (!(isIdName(name) || isForeignKey) || other === '') return undefined;
+    const idName = !isIdName(name) && schema.keywords['format'] === 'uuid' ? `${name}Id` : name;
     const fromList = () =>
-      isCreator || isRead(operation) ? ids.fromList(`/${other}s`, { name, type: schema.type, noun: other }) : undefined;
+      isCreator || isRead(operation) ? ids.fromList(`/${other}s`, { name: idName, type: schema.type, noun: other }) : undefined;
     return use(
-      inPath[pathNames.findIndex((each) => normalize(each) === key)] ?? ids.fromName(name, schema.type, operation) ?? fromList(),
+      inPath[pathNames.findIndex((each) => normalize(each) === key)] ??
+        ids.fromName(idName, schema.type, operation) ??
+        fromList(),
       schema,
     );
   };
