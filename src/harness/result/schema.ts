@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { memberFailure, faultWindow, roleChange, simulatedDisks, skippedFault } from './parts/faults.ts';
 import { count, ms, outcome, phase, timestamp } from './fields.ts';
+import { dataGrowth } from './parts/data-growth.ts';
 import { diagnosis } from './parts/findings.ts';
 import { instrument } from './parts/instrument.ts';
 import { checkResult, checkedOperations, thresholdResult } from './parts/judgements.ts';
@@ -46,6 +47,7 @@ export {
 import { scenarioCalls } from './parts/calls.ts';
 import { linkResult, linkUse } from './parts/links.ts';
 import { scriptResult } from './parts/script.ts';
+import { ledgerResult } from './parts/ledger.ts';
 import { surveyResult } from './parts/survey.ts';
 import { plannedQuestion, questions } from './parts/questions.ts';
 
@@ -165,6 +167,7 @@ const scenarioResult = z.strictObject({
       'The calls that each link carried until the end of the load; absent without a fault on requests or `recordDetails`',
     ),
   calls: scenarioCalls.optional().describe('The statements and requests between the services; absent if no link has seen any'),
+  ledger: ledgerResult.optional().describe('The background work of accepted requests; absent if links saw none'),
   survey: surveyResult.optional().describe('The cost of each route alone; absent without a survey'),
   leftOut: z
     .array(plannedQuestion)
@@ -203,6 +206,7 @@ const scenarioResult = z.strictObject({
     .describe('Operations that were acknowledged and did not survive; absent when no check could tell'),
   instrument,
   traces: scenarioTraces.optional().describe('Absent when the run was not traced'),
+  dataGrowth: dataGrowth.optional().describe('How the cost of each route grows with the data. Only with --grow'),
   diagnosis: diagnosis.optional().describe('Why it was slow or failed; absent in results of older versions'),
   thresholds: z.array(thresholdResult),
   checks: z.array(checkResult).describe("Verdicts of the correctness checkers. A flow's named checks are in ownMetrics"),
