@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { external } from '../scenario/scenario.ts';
+import { validateScenario } from '../scenario/validate.ts';
 import { describeCoverage } from './coverage.ts';
-import { fitSize } from './load-size.ts';
+import { fitSize, fitToSurvey } from './load-size.ts';
 
 const flows = (count, requests, ms) => Array.from({ length: count }, () => Array(requests).fill(ms));
 
@@ -25,4 +27,16 @@ test('only an operation that succeeded counts as tested', () => {
   expect(describeCoverage(flow, requests)).toBe(
     'The load tested 1 of 5 operations, 1 of them behind the login. b never succeeded. It did not reach c and 1 more: an id was missing, or --duration was too short.',
   );
+});
+
+test.for([
+  [40, { rate: 10, startTimeMs: 0, durationMs: 10_000 }, 2_000],
+  [2_400, { rate: 0.1, startTimeMs: 5_000, durationMs: 40_000 }, 20_000],
+])('two URLs that take %i ms in the survey', ([min, second, timeoutMs]) => {
+  const workload = { kind: 'http', url: 'http://127.0.0.1/' };
+  const load = { executor: 'constant-arrival-rate', rate: 10, duration: '10s', preAllocatedVUs: 20, maxVUs: 600, workload };
+  const usual = validateScenario({ name: 'a', description: 'a', system: external(), loads: { url1: load, url2: load } }, 'a');
+  const route = { sent: 3, figures: { timeMs: { min } } };
+  const { scenario } = fitToSurvey({}).resize(usual, { rounds: 3, routes: [route, route] });
+  expect(scenario).toMatchObject({ operationTimeoutMs: timeoutMs, loads: { url2: second } });
 });

@@ -73,8 +73,18 @@ export function fitToSurvey(given: SizeInput): LoadFit {
       const keepsUp = (given.ratePerSecond ?? given.vus) !== undefined || rate * sum(timesMs) <= 1_000;
       if (keepsUp && TIMEOUT_FACTOR * largestOf(timesMs) <= scenario.operationTimeoutMs) return { scenario };
       const { size, note } = fitSize(given, [timesMs]);
-      return { scenario: withOverrides(scenario, size), note };
+      return { scenario: withOverrides(keepsUp ? scenario : staggerLoads(scenario, size.ratePerSecond ?? rate), size), note };
     },
+  };
+}
+
+/** Without this, the requests of all loads would arrive at the same instant, and wait for each other. */
+function staggerLoads(scenario: ValidScenario, ratePerSecond: number): ValidScenario {
+  const loads = Object.entries(scenario.loads);
+  const gapMs = Math.floor(1_000 / ratePerSecond / loads.length);
+  return {
+    ...scenario,
+    loads: Object.fromEntries(loads.map(([name, load], at) => [name, { ...load, startTimeMs: at * gapMs }])),
   };
 }
 

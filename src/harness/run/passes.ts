@@ -28,7 +28,7 @@ export interface PassOptions extends RunScenarioOptions {
   readonly fit?: LoadFit | undefined;
   readonly growth?: GrowthOptions | undefined;
   /** Gets the scenario that `fit` has chosen. */
-  readonly onResize?: (scenario: ValidScenario) => void;
+  readonly onResize?: (scenario: ValidScenario, note: string | undefined) => void;
   /** Gets the survey's record as soon as it is known, if the survey has a system of its own. */
   readonly onSurvey: (survey: SurveyResult) => void;
 }
@@ -77,8 +77,7 @@ async function runBothPasses(
   });
   const surveyed = { result, calls: evidence.calls };
   const { scenario: fitted = scenario, note } = (result.survey && fit?.resize(scenario, result.survey)) ?? {};
-  if (note !== undefined) options.onNote?.(note);
-  onResize?.(fitted);
+  onResize?.(fitted, note);
   const timed = toTimedScenario(fitted);
   const withoutTimes = (reason: string): ScenarioResult => ({
     ...failedResult(timed, seed, startedWallMs, reason),

@@ -55,7 +55,10 @@ export async function measureScenario(
       startedSystem: plan.startedSystem,
       fit: plan.fit,
       growth: plan.growth,
-      onResize: (fitted) => (shown = fitted),
+      onResize: (fitted, note) => {
+        shown = fitted;
+        if (note !== undefined) progress.note(note);
+      },
       onSurvey: (survey) => progress.showSurvey(survey),
       requests,
       print: (text, stream) => {
