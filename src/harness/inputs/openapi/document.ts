@@ -19,7 +19,8 @@ const MAX_DEPTH = 100;
 const MAX_VALUES = 2_000_000;
 const MAX_ALIASES = 10_000;
 const MAX_REDIRECTS = 5;
-const TIMEOUT_MS = 30_000;
+/** A large application generates its document at the first request. */
+const TIMEOUT_MS = 120_000;
 const TOO_DEEP = `it is nested more than ${MAX_DEPTH} levels deep`;
 
 export type DocumentHeaders = Readonly<Record<string, string>>;
