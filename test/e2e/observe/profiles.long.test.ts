@@ -99,13 +99,6 @@ test.for<Runtime>(['node', ...nightly<Runtime>('python', 'jvm')])(
     const { file, program, hot, loop, library } = SERVICES[runtime];
     using project = await createShop(runtime, context);
     const result = await survey(project, ...COMPOSE);
-    console.log(
-      JSON.stringify(
-        [result.notes, result.diagnosis?.findings.map((f) => [f.headline, f.sentence, ...f.evidence]), result.script?.checks],
-        null,
-        1,
-      ),
-    );
     const [ofHot, ofLoop] = result.survey?.routes.map(({ figures }) => figures?.computing?.[0]?.functions?.[0]) ?? [];
     expect(ofHot, JSON.stringify(result.notes)).toMatchObject({
       name: hot,

@@ -22,6 +22,8 @@ interface Charge {
 /** Functions that start a server, and so lie below all its work. */
 const ENTRY_POINT = /^(<module>|(.+\.)?main)$/;
 
+/** A package says more than the part of the runtime that it calls. */
+const RUNTIME = /^(node(:|$)|python$|(java|jdk|sun)\.)/;
 const MAX_LISTED = 10;
 
 /** Lists the hottest functions for a result. @param cpuMs the time that shares are of, if that is more than the samples have */
@@ -65,7 +67,7 @@ function charge(stack: readonly StackFrame[], ms: number): Charge[] {
   const nameLibrary = (each?: StackFrame): string | undefined => (each?.library === 'node' ? each.name : each?.library);
   if (frame !== undefined && !(below.length > 0 && ENTRY_POINT.test(frame.name)))
     return [{ frame, library: nameLibrary(below[0]), ms }];
-  const name = nameLibrary(below.findLast(({ library }) => library !== 'node') ?? below[0]);
+  const name = nameLibrary(below.findLast(({ library = '' }) => !RUNTIME.test(library)) ?? below[0]);
   return name === undefined || name === '(program)' ? [] : [{ frame: { name }, library: undefined, ms }];
 }
 

@@ -8,6 +8,7 @@ import { isGoProgram } from './go-program.ts';
 import { nameCallbacks } from './callbacks.ts';
 import { listOwnFunctions } from './own-functions.ts';
 import { Repository } from './repository.ts';
+import { jvm } from './runtimes/jvm/jvm.ts';
 import { node as nodeRuntime } from './runtimes/node/node.ts';
 
 test("Node's samples count within the period, without idle ones, and a recursive function once", () => {
@@ -135,4 +136,11 @@ test('a callback belongs to its caller only if it is written inside it', () => {
 test("the JVM's agent was built from its source; tools/build-jvm-agent builds it", () => {
   const read = (name: string) => readFileSync(new URL(`runtimes/jvm/${name}`, import.meta.url));
   expect(read('agent.jar').includes(read('WindtunnelAgent.java'))).toBe(true);
+});
+
+test("the drift of the Flight Recorder's clock is removed, although a mark is late", () => {
+  const marks = [0, 100, 200, 9_000, 9_100, 9_200, 9_300].map((ms) => [ms, ms < 9_000 || ms === 9_100 ? ms : ms + 20]);
+  const written = { marks, frames: [], stacks: [], waits: [], samples: [50, 9_150].map((ms) => [ms, 2, 0]) };
+  const { samples } = jvm.read(written, { repository: new Repository('.'), service: 'api', readFile: String });
+  expect(samples.map(({ atMs }) => atMs)).toEqual([50, 9_170]);
 });

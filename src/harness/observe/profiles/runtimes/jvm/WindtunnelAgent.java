@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
+import jdk.jfr.Event;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedFrame;
@@ -65,16 +66,18 @@ public final class WindtunnelAgent implements Runnable {
 
   private void recordOnce() throws IOException, InterruptedException {
     File request = new File(folder, "record");
-    await(request, true, "idle");
+    await(request, true, "idle", null);
     try (Recorder recorder = new Recorder(folder, request.length() > 0)) {
-      await(request, false, "recording");
+      await(request, false, "recording", recorder);
       save("json", recorder.finish(new File(folder, id + "jfr")));
     }
   }
 
-  private void await(File request, boolean exists, String state) throws IOException, InterruptedException {
+  private void await(File request, boolean exists, String state, Recorder recorder)
+      throws IOException, InterruptedException {
     for (int polls = 0; request.exists() != exists; polls++) {
       if (polls % POLLS_PER_HEARTBEAT == 0) save("state", state);
+      if (recorder != null) recorder.markTime();
       Thread.sleep(POLL_MS);
     }
     save("state", "busy");
@@ -85,6 +88,11 @@ public final class WindtunnelAgent implements Runnable {
     Files.write(part.toPath(), text.getBytes(StandardCharsets.UTF_8));
     part.setReadable(true, false);
     Files.move(part.toPath(), new File(folder, id + ending).toPath(), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** The recorder's clock can drift by milliseconds in a second, so these events tie it to the wall time. */
+  static final class TimeMark extends Event {
+    double wallMs;
   }
 
   /** A class of its own, so that the agent also loads in a JVM without the Flight Recorder. */
@@ -113,12 +121,19 @@ public final class WindtunnelAgent implements Runnable {
         recording = new Recording();
         recording.enable(SAMPLE).withPeriod(Duration.ofMillis(periodMs));
         if (ofRequests) recording.enable(WAIT).withoutThreshold().withStackTrace().with("throttle", "off");
+        recording.enable(TimeMark.class).withoutStackTrace();
         recording.start();
         // That folder is named after the date. The run's user must be able to remove it if this JVM is killed.
         for (File each : folder.listFiles()) if (each.getName().matches("[0-9_]+")) each.setWritable(true, false);
       } finally {
         System.setProperty("java.io.tmpdir", temporary);
       }
+    }
+
+    void markTime() {
+      TimeMark mark = new TimeMark();
+      mark.wallMs = toMs(Instant.now());
+      mark.commit();
     }
 
     /** Returns the stacks as JSON. The dump is deleted, because it also has the events of the user's own recordings. */
@@ -145,13 +160,17 @@ public final class WindtunnelAgent implements Runnable {
     private String toJson(RecordingFile events) throws IOException {
       StringJoiner samples = new StringJoiner(",", "[", "]");
       StringJoiner waits = new StringJoiner(",", "[", "]");
+      StringJoiner marks = new StringJoiner(",", "[", "]");
+      boolean isTruncated = false;
       Map<Long, Double> lastMs = new HashMap<>();
       long maxCharacters = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CHARACTER;
-      while (events.hasMoreEvents() && characters + samples.length() + waits.length() < maxCharacters) {
+      while (events.hasMoreEvents()) {
         RecordedEvent event = events.readEvent();
         String type = event.getEventType().getName();
         double atMs = toMs(event.getStartTime());
-        if (event.getStackTrace() == null) continue;
+        if (type.equals(TimeMark.class.getName())) marks.add("[" + atMs + "," + event.getDouble("wallMs") + "]");
+        isTruncated = characters + samples.length() + waits.length() > maxCharacters;
+        if (isTruncated || event.getStackTrace() == null) continue;
         if (type.equals(WAIT)) waits.add("[" + atMs + "," + toMs(event.getEndTime()) + "," + intern(event.getStackTrace()) + "]");
         RecordedThread thread = type.equals(SAMPLE) ? event.getThread("sampledThread") : null;
         if (thread == null || thread.getJavaThreadId() == Thread.currentThread().getId()) continue;
@@ -160,7 +179,7 @@ public final class WindtunnelAgent implements Runnable {
         samples.add("[" + atMs + "," + (float) ms + "," + intern(event.getStackTrace()) + "]");
       }
       return "{\"frames\":" + frames.keySet() + ",\"stacks\":" + stacks.keySet() + ",\"samples\":" + samples + ",\"waits\":" + waits
-          + ",\"isTruncated\":" + events.hasMoreEvents() + "}";
+          + ",\"marks\":" + marks + ",\"isTruncated\":" + isTruncated + "}";
     }
 
     private int intern(RecordedStackTrace trace) {
