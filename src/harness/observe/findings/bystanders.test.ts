@@ -163,7 +163,7 @@ function findingsOf(make, neighbour = {}, intervalMs = 100) {
   return results.map(({ diagnosis }) => diagnosis.findings);
 }
 
-describe.each(DETECTORS.map(({ kind }) => kind))('%s', (kind) => {
+describe.each([...new Set(DETECTORS.map(({ kind }) => kind))])('%s', (kind) => {
   test('has an example that it finds', () => {
     expect(Object.keys(EXAMPLES)).toContain(kind);
     for (const findings of findingsOf(() => EXAMPLES[kind](true))) expect(findings.map((each) => each.kind)).toContain(kind);

@@ -96,6 +96,9 @@ function isBetter(one: Found, other: Found): boolean {
 export function replaces(cause: Found, other: Found): boolean {
   if (cause.sample.links === undefined && other.sample.links === undefined) return false;
   const [{ service, subject, covers = [] }, seen] = [cause.detection, other.detection];
+  // The CPU time of each route says more than the mean of all.
+  if (cause.detector === computingRoute && other.detector === saturatedCpu)
+    return seen.service === service && seen.title === computingRoute.title;
   // A proxy waits for the service behind it, whose own finding says why.
   if (other.detector === slowDownstream && seen.peer === service && seen.service !== cause.detection.peer)
     return cause.finding.share !== undefined;

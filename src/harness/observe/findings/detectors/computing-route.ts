@@ -31,7 +31,7 @@ function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { mem
     service,
     // Routes with the same hot function have one cause. Each other route is a subject of its own.
     ...(hot !== undefined && { subject: `${hot.name} ${hot.file} ${hot.name === '(anonymous)' ? hot.line : ''}` }),
-    figure: `${time(cpuMs)} of CPU${hot === undefined ? '' : ` in ${named(hot.name).slice(1, -1)}`}`,
+    figure: `${time(cpuMs)} of CPU${hot === undefined || hot.share <= 0.5 ? '' : `, mostly in ${named(hot.name).slice(1, -1)}`}`,
     sentence: `${named(service)} computes for ${time(cpuMs)} in each request${clause ?? ''}`,
     evidence: [
       `That is the median CPU time of a request that was alone in the system. The cheapest took ${time(minCpuMs)}.`,

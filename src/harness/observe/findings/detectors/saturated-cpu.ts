@@ -10,6 +10,7 @@ import type { Step } from '../samples.ts';
 import { isStore } from '../service-names.ts';
 import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
 import { hotFunction, named, percent, profileOf, time } from '../format.ts';
+import { computingRoute } from './computing-route.ts';
 
 /** CPU time per request that a healthy service does not reach, even on a busy machine. */
 const HEAVY_REQUEST_MS = 30;
@@ -37,12 +38,14 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
   const hot = hotFunction(profile, languageOf(service, sample));
   const mayBeCollecting =
     languageOf(service, sample) === 'go' && profile === undefined && member.figures.gcCpuShare === undefined;
+  // Without spans, the CPU time is divided by the operations of the load, which may be whole flows.
+  const noun = evidence.activity.services.includes(service) ? 'request' : sample.noun;
   const others = othersShareOf(result, sample.during);
   return [
     {
-      ...(limit === undefined && { title: 'Slow code', figure: `${time(requestMs)} of CPU` }),
+      ...(limit === undefined && { title: computingRoute.title, figure: `${time(requestMs)} of CPU` }),
       service,
-      sentence: `${named(service)} ${limit === undefined ? `computes for ${time(requestMs)} in each request` : 'has no CPU left'}${hot.clause}`,
+      sentence: `${named(service)} ${limit === undefined ? `computes for ${time(requestMs)} in each ${noun}` : 'has no CPU left'}${hot.clause}`,
       evidence: [
         limit ?? `It used ${meanOf(member, 'cpu', [sample.during]).toFixed(2)} cores on average.`,
         ...(limit !== undefined && requestMs > 0 ? [`A request costs it ${time(requestMs)} of CPU.`] : []),

@@ -8,6 +8,7 @@ import type { CallAnalysis } from '../../calls/call-analysis.ts';
 import type { ReceivedSpan } from '../../traces/received-span.ts';
 import { diagnose } from '../diagnose.ts';
 import { SpanLog } from '../span-log.ts';
+import { sum } from '../../../../runtime/sum.ts';
 
 const SAMPLE = sampleRun().scenarios[0] as ScenarioResult;
 const ORIGIN_MS = Date.parse(SAMPLE.startedAt);
@@ -188,6 +189,7 @@ export function diagnosed(describe: (request: MadeRequest) => unknown, options: 
   ];
   const statistic = SAMPLE.statistics[0] as Statistic;
   const responseTime = { ...statistic.responseTime, min: Math.min(...ok.map(lengthOf)) };
+  const serviceTime = { ...statistic.serviceTime, mean: sum(requests, lengthOf) / requests.length };
   const seconds = Array.from({ length: SECONDS }, (_, second) => second);
   const members = Object.entries({ ...options.others, api: options.figures }).map(([service, given]): MemberResources => {
     const figures = Object.entries({ cpu: 0.05, busiestThread: 0.05, cpuWait: 0, ...given }).map(([figure, value]) => [
@@ -200,7 +202,7 @@ export function diagnosed(describe: (request: MadeRequest) => unknown, options: 
   const result: ScenarioResult = {
     ...SAMPLE,
     phases: [{ phase, startMs: 0, endMs: SECONDS * 1_000 }],
-    statistics: [{ ...statistic, load: 'calls', phase, count: requests.length, responseTime }],
+    statistics: [{ ...statistic, load: 'calls', phase, count: requests.length, responseTime, serviceTime }],
     timeline: seconds.map((second) => ({
       atMs: second * 1_000,
       phase,
