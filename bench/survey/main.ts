@@ -7,19 +7,21 @@ import { copyShop, POSTGRES_CLIENT } from '../gate/copy-shop.ts';
 import { refuse, wholeNumber } from '../peers/flags.ts';
 import { isInstalled, unpackPackage } from '../peers/peers.ts';
 import { measureOverhead } from './overhead.ts';
+import { measureProfiles } from './profiles.ts';
 import { measureTimes } from './time.ts';
 
 const HELP = `Measures the two passes of \`windtunnel run compose.yaml\`.
 
-Usage: npm run bench:survey -- [overhead] [time] [options]
+Usage: npm run bench:survey -- [overhead] [time] [profiles] [options]
 
   overhead           throughput and median, beside wrk and autocannon after a plain \`docker compose up\`; needs wrk
   time               the time and the memory of a survey with 10 and with 200 routes; needs GNU time
-  (default: both, one after the other)
+  profiles           the time of a survey with and without CPU profiles
+  (default: all, one after the other)
 
 Options:
   --route NAME       overhead: redis (20 calls) or postgres (5 queries); may be repeated (default: both)
-  --rounds N         overhead: number of rounds; intervals need 6 or more (default: 6)
+  --rounds N         overhead and profiles: number of rounds; intervals need 6 or more (default: 6)
   --seconds N        overhead: duration of each measurement, after a warm-up (default: 4)
   --warm-up N        overhead: seconds of load before a measurement (default: 3)
   --vus N            overhead: virtual users, or connections of a peer (default: 64)
@@ -31,7 +33,7 @@ It needs a Docker engine, and \`npm ci --prefix examples\`. Without a registry, 
 `;
 
 /** The program that each part needs. */
-const PARTS: Readonly<Record<string, string>> = { overhead: 'wrk', time: 'time' };
+const PARTS: Readonly<Record<string, string>> = { overhead: 'wrk', time: 'time', profiles: 'env' };
 const ROUTES = ['redis', 'postgres'];
 
 const { values, positionals } = parseArgs({
@@ -56,7 +58,7 @@ function printTable([heading = [], ...rows]: readonly (readonly string[])[]): vo
 
 async function measure(parts: readonly string[]): Promise<void> {
   for (const part of parts) {
-    const name = PARTS[part] ?? refuse(`there is no '${part}' to measure, only ${Object.keys(PARTS).join(' and ')}`);
+    const name = PARTS[part] ?? refuse(`there is no '${part}' to measure, only ${Object.keys(PARTS).join(', ')}`);
     if (!isInstalled({ name })) refuse(`the part '${part}' needs the program ${name} on the PATH`);
   }
   const paths = values.route.map((name) =>
@@ -73,7 +75,9 @@ async function measure(parts: readonly string[]): Promise<void> {
   cleanup.defer(() => rmSync(dirname(folder), { recursive: true, force: true }));
   const program = values.program === undefined ? await unpackPackage(dirname(folder)) : resolve(values.program);
   const load = { server: 'node', loop: 'closed', ...size, folder, program } as const;
-  for (const part of parts) printTable(await (part === 'time' ? measureTimes(load) : measureOverhead(paths, load, turns)));
+  for (const part of parts)
+    if (part === 'profiles') printTable(await measureProfiles(load, turns.rounds));
+    else printTable(await (part === 'time' ? measureTimes(load) : measureOverhead(paths, load, turns)));
 }
 
 if (values.help === true) process.stdout.write(HELP);

@@ -23,12 +23,13 @@ const SIZES: readonly Size[] = [
   { routes: 10, rate: 30, goalMs: 10_000 },
   { routes: 200, rate: 1, goalMs: 90_000 },
 ];
-const MAX_SECONDS = 600;
+export const MAX_SECONDS = 600;
 /** A slow machine may not carry the short load. The survey's record is complete nevertheless. */
-const CODES_WITH_RESULT = [EXIT.passed, EXIT.invalid, EXIT.thresholds];
+export const CODES_WITH_RESULT: number[] = [EXIT.passed, EXIT.invalid, EXIT.thresholds];
 
 /** Returns a path without digits, because paths that differ only in a number are one route. */
-const pathAt = (index: number): string => `/${String(index).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`;
+export const pathAt = (index: number): string =>
+  `/${String(index).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`;
 
 /** Returns a heading, and a row for each size. */
 export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'program'>): Promise<string[][]> {

@@ -74,7 +74,13 @@ export async function surveyRoutes(
   const open = problem === undefined ? undefined : `the survey did not finish: ${problem}`;
   const routes = states.map(({ route }) => (open === undefined ? route : { ...route, open }));
   return {
-    record: { durationMs: elapsedMs(), rounds: roundsMs.length, routes, ...(problem !== undefined && { problem }) },
+    record: {
+      durationMs: elapsedMs(),
+      rounds: roundsMs.length,
+      routes,
+      ...(survey.profiled.length > 0 && { profiled: survey.profiled }),
+      ...(problem !== undefined && { problem }),
+    },
     notes: open === undefined ? [...describeFailures(routes), ...onProfiles] : [open],
   };
 }

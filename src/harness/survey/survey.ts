@@ -92,6 +92,11 @@ export class Survey {
     return this.#options.links.routeNames;
   }
 
+  /** The services that have a profile, once `endProfiles` has resolved. */
+  get profiled(): string[] {
+    return [...new Set(this.#recordings.flatMap(({ service, processes }) => (processes.length > 0 ? service : [])))];
+  }
+
   /** The number of routes in the warm-up. */
   get routeCount(): number {
     return new Set(this.#warmUp.map(routeKey)).size;

@@ -67,6 +67,7 @@ export const surveyResult = z.strictObject({
   durationMs: ms.describe('Time for the single requests'),
   rounds: count.describe('Iterations of each load after the warm-up'),
   routes: z.array(surveyedRoute),
+  profiled: z.array(z.string()).optional().describe('The services that were profiled. Absent if there were none'),
   problem: z.string().optional().describe('Why the single requests did not end as planned. Every route is then open'),
   ownSystem: z
     .strictObject({
