@@ -17,11 +17,19 @@ import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
 import { loadAndBreak } from './steps/measurement.ts';
+import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
+import { WorkWatch } from '../survey/effects/work-watch.ts';
+import { countWorkerCalls, type WorkerCalls } from '../survey/effects/worker-calls.ts';
 
 export interface PlayedTurn {
   readonly result: ScenarioResult;
   /** Returns the samples of one of the scenario's thresholds on a distribution. */
   readonly selectSamples: (threshold: AnyThreshold) => SampleSet | undefined;
+}
+
+export interface CountingPass extends Pick<Survey, 'playRound' | 'endProfiles' | 'read' | 'routeNames'> {
+  /** Waits for the jobs of all rounds. Resolves with undefined after the first turn, because a turn may leave a backlog. */
+  countWorkers?(): Promise<WorkerCalls | undefined>;
 }
 
 export interface PassSettings {
@@ -38,7 +46,7 @@ export interface Turns extends AsyncDisposable {
    */
   play(slices?: Slices): Promise<PlayedTurn>;
   /** Begins a survey between two turns, and plays its warm-up. The caller of a profiled survey must call `endProfiles`. */
-  readonly beginPass: (options?: PassSettings) => Promise<Pick<Survey, 'playRound' | 'endProfiles' | 'read' | 'routeNames'>>;
+  readonly beginPass: (options?: PassSettings) => Promise<CountingPass>;
 }
 
 /**
@@ -63,11 +71,19 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     const { problem } = await generators.hooks.tearDown();
     if (problem !== undefined) options.onNote?.(problem);
   });
+  const surveyed = { ...launched, scenario, options, generators };
+  const { drainTimeout = DRAIN_TIMEOUT_MS.healthy } = scenario.backgroundWork ?? {};
+  const firstLinks = createRunCalls(surveyed);
+  const firstWork = new WorkWatch({ ...options, links: firstLinks, onProgress: (text) => options.onStep(text, 'surveying') });
+  firstLinks.listener = firstWork;
+  if (drainTimeout > 0) await firstWork.begin(true);
   await generators.hooks.setUp();
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
+  let hasPlayed = false;
 
   async function play(slices?: Slices): Promise<PlayedTurn> {
+    hasPlayed = true;
     const played = slices === undefined ? scenario : lasting(scenario, slices.periodMs);
     await using turn = new AsyncDisposableStack();
     const members = turn.use(new RunMembers(played, options));
@@ -96,13 +112,15 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     };
   }
 
-  async function beginPass({ isProfiled = false }: PassSettings = {}): Promise<Survey> {
-    const run = { ...launched, scenario, options, generators };
+  async function beginPass({ isProfiled = false }: PassSettings = {}): Promise<CountingPass> {
+    const work = hasPlayed || isProfiled || drainTimeout === 0 ? undefined : firstWork;
+    await work?.begin(false);
     const profiler = isProfiled ? launched.profiler : undefined;
+    const links = work ? firstLinks : createRunCalls(surveyed);
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
-    const survey = createSurvey(run, { links: createRunCalls(run), keepsThinkTime: true, startCpuMeter, profiler });
+    const survey = createSurvey(surveyed, { links, keepsThinkTime: true, startCpuMeter, profiler });
     await survey.warmUp();
-    return survey;
+    return Object.assign(survey, { countWorkers: async () => work && countWorkerCalls(work, drainTimeout) });
   }
 
   return { system, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
