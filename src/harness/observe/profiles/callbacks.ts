@@ -19,11 +19,15 @@ export function nameCallbacks<Sample extends { readonly stack: Stack }>(
 
 function nameIn(stack: Stack, repository: Repository): Stack {
   let caller: StackFrame | undefined;
-  return stack.map((frame) => {
-    if (frame.library !== undefined) return frame;
+  const named: StackFrame[] = [];
+  for (const frame of stack) {
     const isPart = caller !== undefined && NAMELESS.test(frame.name) && isWrittenIn(frame, caller, repository);
-    return (caller = isPart ? { ...frame, ...caller, runningLine: frame.runningLine ?? frame.line } : frame);
-  });
+    // Two frames with one name would look like a recursion.
+    if (isPart && named.at(-1) === caller) named.pop();
+    named.push(isPart ? { ...frame, ...caller, runningLine: frame.runningLine ?? frame.line } : frame);
+    if (frame.library === undefined) caller = named.at(-1);
+  }
+  return named;
 }
 
 /** Runtimes do not tell where a function ends, but its body is indented. */

@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { formatLatency } from '../../../../runtime/numbers.ts';
+import { describeCode } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
@@ -69,7 +70,8 @@ export async function explainSlower(
   const ofWhole = slower.some(routeOf) ? [] : [slower.find(({ measure }) => measure === 'cpu') ?? slower[0]];
   for (const [at, gain] of compared.filter(({ record }) => record.grew).entries()) {
     const explained = [...slower.filter((each) => isAbout(each, gain.route)), ...(at === 0 ? ofWhole : [])];
-    if (explained.length > 0) scenario.notes.add(describeGain(gain));
+    // The slower routes may only be waiting behind the route that has gained the time.
+    if (explained.length > 0 || (at === 0 && gain.causes.length > 0)) scenario.notes.add(describeGain(gain));
     if (gain.causes.length === 0) continue;
     for (const subject of explained) found.set(subject, { causes: [...(found.get(subject)?.causes ?? []), ...gain.causes] });
   }
@@ -90,8 +92,9 @@ export async function explainSlower(
   return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
 }
 
-function describeGain({ record: { route, service, base, head } }: ComparedCpu): string {
-  return `The CPU time of ${service} for one ${route} grew from ${formatLatency(base)} to ${formatLatency(head)}.`;
+function describeGain({ record: { route, service, base, head }, causes: [cause] }: ComparedCpu): string {
+  const where = cause?.code === undefined ? '' : `, above all in ${describeCode(cause.code)}`;
+  return `The CPU time of ${service} for one ${route} grew from ${formatLatency(base)} to ${formatLatency(head)}${where}.`;
 }
 
 /** Profiles both sides, and keeps their files for the result. */

@@ -9,7 +9,7 @@ interface Frame {
   /** Milliseconds in this function and the functions that it calls. */
   readonly value: number;
   /** The same in BASE, in a differential graph. */
-  readonly baseMs?: number | undefined;
+  baseMs?: number | undefined;
   readonly isLibrary?: boolean | undefined;
   readonly children: Frame[];
 }
@@ -76,6 +76,7 @@ function treeOf({ name, busyMs, functions, stacks }: FlameData): Frame {
     const frame = { name: own, place, value, baseMs, isLibrary, children: [] };
     (frames[caller] ?? root).children.push(frame);
     frames.push(frame);
+    if (caller === -1 && baseMs !== undefined) root.baseMs = (root.baseMs ?? 0) + baseMs;
   }
   return root;
 }

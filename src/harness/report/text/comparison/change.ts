@@ -93,10 +93,12 @@ export function byImportance<Each extends Change>(changes: readonly Each[]): Eac
   const rankOf = ({ quantity, isTotal }: Change): number => 2 * order.indexOf(quantity) + Number(isTotal === true);
   const sizeOf = ({ quantity, base, head, direction, ratio = head.value || 1 }: Change): number =>
     direction === 'open' ? ratio : Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
+  // A route that computes also slows down the routes that wait behind it, at times by a larger factor.
+  const hasCode = ({ causes = [] }: Change): number => Number(causes.some(({ code }) => code !== undefined));
   return changes.toSorted(
     (a, b) =>
       DIRECTIONS.indexOf(a.direction) - DIRECTIONS.indexOf(b.direction) ||
-      (a.direction === 'none' ? 0 : rankOf(a) - rankOf(b) || sizeOf(b) - sizeOf(a)),
+      (a.direction === 'none' ? 0 : rankOf(a) - rankOf(b) || hasCode(b) - hasCode(a) || sizeOf(b) - sizeOf(a)),
   );
 }
 
