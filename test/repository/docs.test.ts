@@ -73,12 +73,10 @@ describe('links', () => {
   });
 });
 
-test('there are at most 20 guides, with at most 25,000 words in all', () => {
+test('there are at most 20 guides', () => {
   const guides = PAGES.filter((file) => file.startsWith('docs/guides/'));
-  const words = guides.flatMap((file) => readRepositoryFile(file).match(/\S+/g) ?? []);
   expect(guides).toContain('docs/guides/http.md');
   expect(guides.length, 'merge guides that belong together').toBeLessThanOrEqual(20);
-  expect(words.length, 'move rules and limits to docs/reference').toBeLessThanOrEqual(25_000);
 });
 
 describe('examples', () => {

@@ -11,7 +11,7 @@ import { folderOf, isChecked, type ValidScenario } from '../scenario/valid-scena
 import { growData, type GrowingSystem } from '../survey/growth/grow-data.ts';
 import { listGrowthFindings } from '../survey/growth/growth-findings.ts';
 import { reduceReading, type SizeReading } from '../survey/growth/size-reading.ts';
-import type { SetupCommand } from '../systems/kinds/compose/options.ts';
+import type { ServiceCommand } from '../systems/running-system.ts';
 import { factsOf, systemKind } from '../systems/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { startTurns, type Turns } from './turns.ts';
@@ -20,7 +20,7 @@ export interface GrowthOptions {
   /** The time for adding data. */
   readonly budgetMs: number;
   /** Adds data in place of the load's writes. `{size}` stands for the new total, and `{added}` for the difference. */
-  readonly command?: SetupCommand | undefined;
+  readonly command?: ServiceCommand | undefined;
   /** See `GrowthPlan`. */
   readonly sizes?: readonly number[] | undefined;
 }
@@ -62,7 +62,10 @@ export async function measureGrowth(
   const onStep = (text: string): void => given.onStep(`growth: ${text}`, 'surveying');
   const surveyed = toSurveyScenario(scenario, Math.max(MIN_TIMEOUT_MS, scenario.operationTimeoutMs));
   try {
-    await using turns = await startTurns({ ...surveyed, backgroundWork: { drainTimeout: 0 } }, { ...given, folder: join(given.folder, 'growth'), onStep });
+    await using turns = await startTurns(
+      { ...surveyed, backgroundWork: { drainTimeout: 0 } },
+      { ...given, folder: join(given.folder, 'growth'), onStep },
+    );
     const system = command === undefined ? growByWrites(turns) : growByCommand(turns, command, given);
     return await growData(system, { ...growth, clock: given.clock, onStep });
   } catch (error) {
@@ -105,7 +108,7 @@ function growByWrites(turns: Turns): GrowingSystem {
   };
 }
 
-function growByCommand(turns: Turns, { service, command }: SetupCommand, { clock }: RunScenarioOptions): GrowingSystem {
+function growByCommand(turns: Turns, { service, command }: ServiceCommand, { clock }: RunScenarioOptions): GrowingSystem {
   const runCommand = known(turns.system.runCommand, 'a compose project runs commands');
   const runs: { readonly added: number; readonly ms: number }[] = [];
   let reached = 0;

@@ -109,7 +109,7 @@ export interface RunningSystem extends Parts {
   /** The calls that should be read, but pass no link. */
   readonly linkGaps?: readonly LinkGap[];
   /** Runs a command line in a service's first member. @throws LaunchError if it fails */
-  readonly runCommand?: ((command: { readonly service: string; readonly command: string }) => Promise<void>) | undefined;
+  readonly runCommand?: ((command: ServiceCommand) => Promise<void>) | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */
@@ -126,3 +126,8 @@ export class FailedStartError extends LaunchError {}
 
 /** The harness stopped a member before it was ready, for example because a second fault hit it during its restart. */
 export class InterruptedStartError extends LaunchError {}
+
+export interface ServiceCommand {
+  readonly service: string;
+  readonly command: string;
+}

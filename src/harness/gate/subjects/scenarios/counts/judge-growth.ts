@@ -102,7 +102,7 @@ function judgeGrowth(
       base === undefined
         ? []
         : [
-            `The growth of ${plural(compared.size, 'route')} was compared up to size ${formatCount(base.sizes.at(-1) ?? 0)}.`,
+            `The growth of ${plural(compared.size, 'route')} was compared up to size ${formatCount(base.sizes.at(-1) ?? 0)}. A cost that shows only with more data is not judged: --grow-for allows more time.`,
             ...(open.length === 0
               ? []
               : [
