@@ -34,6 +34,7 @@ export class Activity {
   readonly #log: ExecutionLog;
   readonly #originMs: number;
   readonly #executions = new Map<string, Execution[]>();
+  readonly #byName = new Map<string, Map<string, Execution[]>>();
   readonly #instants = new Map<string, Float64Array>();
   #calls: Call[] | undefined;
 
@@ -61,9 +62,11 @@ export class Activity {
   executions({ service, process, kind, name }: Which): Execution[] {
     const all = this.#executions.get(service) ?? this.#log.executionsOf(service, this.#originMs);
     this.#executions.set(service, all);
-    return all.filter(
-      ({ work }) =>
-        (process ?? work.process) === work.process && (kind ?? work.kind) === work.kind && (name ?? work.name) === work.name,
+    // Each route asks for each of its statements, so a search of all calls would take minutes in a large application.
+    const byName = this.#byName.get(service) ?? Map.groupBy(all, ({ work }) => work.name);
+    this.#byName.set(service, byName);
+    return (name === undefined ? all : (byName.get(name) ?? [])).filter(
+      ({ work }) => (process ?? work.process) === work.process && (kind ?? work.kind) === work.kind,
     );
   }
 
