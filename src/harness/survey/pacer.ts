@@ -129,7 +129,7 @@ export class Pacer {
 
   async #sleepUntil(wallMs: number): Promise<void> {
     // A timer may fire a millisecond early.
-    while (this.#clock.wallTime() < wallMs) await sleep(this.#clock, wallMs - this.#clock.wallTime(), this.#signal);
+    while (this.#clock.wallTime() < wallMs) await sleep(this.#clock, Math.max(0, wallMs - this.#clock.wallTime()), this.#signal);
   }
 
   #shadowMs(route: string): number {

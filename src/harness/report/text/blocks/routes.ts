@@ -7,15 +7,13 @@ import { isFailing, type RouteRow } from '../figures/route-rows.ts';
 import { namesInShort } from '../verdict/reasons.ts';
 import { asMarkedCell, type Column, numberColumn, type Table } from './block.ts';
 import { plainText } from './phrase.ts';
-import { listSurveyColumns, remarkOnRoute } from './survey.ts';
+import { listSurveyColumns, MAX_REMARKS, remarkOnRoute } from './survey.ts';
 
 /** The columns that a narrow terminal leaves out, in this order. */
 const OPTIONAL_HEADS = ['response', 'rows', 'p99', 'CPU', 'max', 'req/s', 'p95'];
 /** Columns give way until names of this length fit. */
 const MAX_NAME_WIDTH = 44;
 const COLUMN_GAP = 2;
-/** Each remark takes a line or more, which a full screen cannot drop. The page has them all. */
-const MAX_REMARKS = 3;
 
 /** Adds the survey's figures to a table that has one line for each of `rows`. */
 export function addSurveyColumns(table: Table, rows: readonly RouteRow[], survey: SurveyResult): Table {

@@ -18,6 +18,9 @@ export interface SurveyColumn {
   readonly minScreenWidth?: number;
 }
 
+/** Each remark takes a line or more, which a full screen cannot drop. The page has them all. */
+export const MAX_REMARKS = 3;
+
 const COLUMNS: readonly SurveyColumn[] = [
   { head: 'time', value: ({ timeMs }) => timeMs.median, format: ({ timeMs }) => formatLatency(timeMs.median) },
   { head: 'CPU', value: totalCpuMs, format: (figures) => formatLatency(totalCpuMs(figures)) },
@@ -80,6 +83,9 @@ export function surveyTable(survey: SurveyResult | undefined): Table {
   if (survey === undefined) return { kind: 'table', columns: [], rows: [] };
   const [columns, label] = [listSurveyColumns(survey), createRouteLabels(survey)];
   const hasRepeats = columns.some(({ head }) => head === 'repeats');
+  const ranked = rankRoutes(survey);
+  const remarks = ranked.map(remarkOnRoute);
+  const shown = [...new Set(remarks)].filter((text) => text !== undefined).slice(0, MAX_REMARKS);
   return {
     kind: 'table',
     indent: 4,
@@ -88,12 +94,12 @@ export function surveyTable(survey: SurveyResult | undefined): Table {
       textColumn('survey: one request alone'),
       ...columns.map(({ head, minScreenWidth = 0 }) => ({ ...numberColumn(head), minScreenWidth })),
     ],
-    rows: rankRoutes(survey).map((route) => {
+    rows: ranked.map((route, at) => {
       const name: MarkedCell = { text: quote(label(route)), tone: route.failed > 0 ? 'bad' : undefined };
       const { figures } = route;
       return {
         cells: [name, ...columns.map(({ format }) => (figures === undefined ? '–' : format(figures)))],
-        note: { name: label(route), text: remarkOnRoute(route) },
+        note: { name: label(route), text: shown.find((text) => text === remarks[at]) },
       };
     }),
     nameRows: namesInShort,
