@@ -97,6 +97,10 @@ export class Survey {
     return [...new Set(this.#recordings.flatMap(({ service, processes }) => (processes.length > 0 ? service : [])))];
   }
 
+  get sentInRound(): number {
+    return this.#pacer.sentInRound;
+  }
+
   /** The number of routes in the warm-up. */
   get routeCount(): number {
     return new Set(this.#warmUp.map(routeKey)).size;

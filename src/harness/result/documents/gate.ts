@@ -7,6 +7,7 @@ import { growth } from './growth.ts';
 import { routeCpu } from './route-cpu.ts';
 import { environment } from '../schema.ts';
 import { plannedQuestion, questions } from '../parts/questions.ts';
+import { dataGrowth, hottestFunction } from '../parts/data-growth.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const GATE_VERSION = 2;
@@ -132,6 +133,10 @@ const subject = z.strictObject({
     .describe(
       'Present for a count of single requests, which has no rounds and is listed only if it changed. A change within its limit has the verdict `same`',
     ),
+  withData: z
+    .strictObject({ size: z.int().min(0), place: hottestFunction.optional() })
+    .optional()
+    .describe('Present for a figure of --grow, which has no rounds and is listed only if it changed'),
   causes: z.array(cause).optional().describe('The statements, calls or functions that account for the change, the largest first'),
   acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
 });
@@ -155,6 +160,7 @@ const gatedScenario = z.strictObject({
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),
   measures: z.array(z.enum(MEASURES)).describe('The quantities that could be compared'),
   countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
+  dataGrowth: z.strictObject({ base: dataGrowth.optional(), head: dataGrowth }).optional().describe('Only with --grow'),
   routeCpu: z.array(routeCpu).optional().describe('The CPU time of each route in each service, the largest gain first'),
   countsOnly: z.literal(true).optional().describe('No times were measured, because of --counts-only'),
   notes: z.array(z.string()).optional().describe('Sentences on what was not counted or profiled, and on changes to the load'),

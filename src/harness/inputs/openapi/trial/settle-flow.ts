@@ -7,6 +7,9 @@ import { EXIT, ExpectedError, UsageError } from '../../../../runtime/exit-code.t
 import { plural } from '../../../../runtime/numbers.ts';
 import type { OpenApiFlow } from '../openapi-flow.ts';
 import type { LeftOutOperation } from '../operations.ts';
+import { MAX_SINGLE_FLOW } from '../split.ts';
+import type { RequestRepair } from '../steps.ts';
+import { findRepairs } from './repairs.ts';
 import { findFailingOperations, LOGIN_FAILED, type TrialOutcome } from './failing-operations.ts';
 import { findTooSlow } from './flow-rate.ts';
 
@@ -37,7 +40,9 @@ export interface SettledFlow {
 }
 
 /** A new plan may take an id from another operation, which may fail too. */
-const MAX_PLANS = 12;
+const MAX_PLANS = 16;
+/** Many servers name only one missing field at a time. Later plans repair nothing, so that the trial comes to an end. */
+const MAX_REPAIRS = 7;
 
 /** @throws TrialError, or the signal's reason */
 export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Promise<SettledFlow> {
@@ -45,10 +50,11 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
   const fastestMs = new Map<string, number>();
   const leaveOut: LeftOutOperation[] = [];
   const readsExisting = new Set<string>();
+  const repairs = new Map<string, RequestRepair>();
   /** Each operation that has worked, together with the sources of its ids. */
   const proven = new Set<string>();
   let flow = first;
-  const keyOf = (name: string): string => JSON.stringify([name, flow.idOrigins.get(name)?.needs]);
+  const keyOf = (name: string): string => JSON.stringify([name, flow.planned.get(name)?.needs]);
   for (let count = 0; count < MAX_PLANS; count++) {
     const isLarge = flow.narrow !== undefined;
     const untried = flow.operations.filter((name) => !isLarge || !proven.has(keyOf(name)));
@@ -60,14 +66,17 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
     const slow = found.length > 0 ? [] : await findTooSlow(flow.operations, fastestMs, minRate, listRemaining(flow));
     if (found.length + slow.length === 0) break;
 
+    const repaired = findRepairs(flow, count < MAX_REPAIRS ? found : [], repairs);
+    for (const [operation, repair] of repaired) repairs.set(operation, repair);
+    const rest = found.filter(({ operation }) => !repaired.has(operation));
     // A read that a new object cannot answer gets a second chance on an object from a list.
-    const reads = found.filter((each) => !each.isServerError && flow.idOrigins.get(each.operation)?.readsNewObject === true);
+    const reads = rest.filter((each) => !each.isServerError && flow.planned.get(each.operation)?.readsNewObject === true);
     for (const { operation } of reads) readsExisting.add(operation);
-    leaveOut.push(...slow, ...found.filter((each) => !reads.includes(each)));
-    const planned = reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting }).operations);
+    leaveOut.push(...slow, ...rest.filter((each) => !reads.includes(each)));
+    const planned = reads.length === 0 ? [] : attempt(() => first.replan({ leaveOut, readsExisting, repairs }).operations);
     leaveOut.push(...reads.filter(({ operation }) => planned?.includes(operation) !== true));
     try {
-      flow = first.replan({ leaveOut, readsExisting });
+      flow = first.replan({ leaveOut, readsExisting, repairs });
     } catch (error) {
       throw error instanceof UsageError ? new TrialError(`nothing was tested: ${error.message}`) : error;
     }
@@ -89,9 +98,9 @@ async function tryOperations(
   await using cleanup = new AsyncDisposableStack();
   const users = new Map<string, SingleUser>();
   const iterate = async (open: readonly string[]): Promise<PlayedRound> => {
-    if (flow.narrow !== undefined)
+    if (flow.narrow !== undefined && (users.size === 0 || open.length > MAX_SINGLE_FLOW))
       options.say(
-        `trying ${open.length} of ${plural(flow.operations.length, 'operation')}; ${fastestMs.size} have worked so far`,
+        `${fastestMs.size} of ${plural(flow.operations.length, 'operation')} have worked so far; trying ${open.length}`,
       );
     const part = { ...flow, ...flow.narrow?.(open) };
     const user = users.get(part.workload) ?? cleanup.use(await options.connect(part));
@@ -104,6 +113,6 @@ async function tryOperations(
   return await findFailingOperations(operations, iterate, {
     ...options,
     isLarge: flow.narrow !== undefined,
-    listNeeds: (name) => flow.idOrigins.get(name)?.needs ?? [],
+    listNeeds: (name) => flow.planned.get(name)?.needs ?? [],
   });
 }

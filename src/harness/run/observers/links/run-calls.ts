@@ -126,7 +126,7 @@ export class RunCalls implements Listener, SurveyLinks {
   }
 
   describeRequest(ended: EndedRequest): SentRequest {
-    const request = { ...this.#toRequest(ended, 0), service: this.#findService(ended) };
+    const request = { ...this.#toRequest(ended, 0), isEmptyList: ended.isEmptyList, service: this.#findService(ended) };
     this.listener?.addRequest(request, 0, () => request.service);
     return request;
   }

@@ -33,7 +33,7 @@ function publish(ending, write) {
   return `${ID}.${ending}`;
 }
 
-/** @type {(ending: string, content: string | Buffer) => string} */
+/** @type {(ending: string, content: string | Uint8Array) => string} */
 const save = (ending, content) => publish(ending, (path) => fs.writeFileSync(path, content));
 
 /** Returns a function that gives the wall time with fractions of a millisecond. @type {() => () => number} */
