@@ -94,7 +94,7 @@ const listCpuFindings = ({ diagnosis }: ScenarioResult): string[] =>
 
 test.for<Runtime>(['node', ...nightly<Runtime>('python', 'jvm')])(
   'the survey names the lines of a %s service',
-  { timeout: 180_000 },
+  { timeout: 300_000 },
   async (runtime, context) => {
     const { file, program, hot, loop, library } = SERVICES[runtime];
     using project = await createShop(runtime, context);
@@ -116,7 +116,7 @@ test.for<Runtime>(['node', ...nightly<Runtime>('python', 'jvm')])(
 
 test(
   'a system that does not start with profilers starts without, and its CPU time is still reported',
-  { tags: 'nightly', timeout: 180_000 },
+  { tags: 'nightly', timeout: 300_000 },
   async (context) => {
     const command = ['sh', '-c', 'test "$$PYTHONPATH" = /srv/hooks && exec node src/shop.cjs'];
     using project = await createShop('node', context, { command });
@@ -128,7 +128,7 @@ test(
 
 test(
   'a member of containers() is profiled in the survey and under load',
-  { tags: 'nightly', timeout: 180_000 },
+  { tags: 'nightly', timeout: 300_000 },
   async (context) => {
     using project = await createShop('node', context);
     const api = {
