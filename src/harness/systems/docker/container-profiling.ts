@@ -21,14 +21,17 @@ export async function attachToContainer(
   { member, image, pull, variables, memoryBytes }: ProfiledContainer,
 ): Promise<(Pick<AttachedProfiler, 'variables'> & { readonly bind: string }) | undefined> {
   const { dockerode } = engine.container;
+  const skip = (reason: string): undefined => {
+    profiling.skip(member, reason);
+  };
   // Samples are matched with requests by their time, and another kernel has another clock.
   const isHere = (await dockerode.version()).KernelVersion === release() && (await engineFiles(engine, {}).has(profiling.folder));
-  if (!isHere) return void profiling.skip(member, "the Docker engine does not share this machine's files and clock");
+  if (!isHere) return skip("the Docker engine does not share this machine's files and clock");
   const inspect = () => dockerode.getImage(image).inspect();
   const facts = await inspect()
     .catch(() => pull().then(inspect))
     .catch(() => undefined);
-  if (facts === undefined) return void profiling.skip(member, `the image ${image} could not be read`);
+  if (facts === undefined) return skip(`the image ${image} could not be read`);
   const all = { ...parseVariables(facts.Config.Env), ...variables };
   const attached = profiling.attach(member, { variables: all, memoryBytes, mountPath: MOUNT_PATH });
   // With SELinux, `z` lets the container use the folder.
