@@ -228,12 +228,12 @@ describe('memory in a long outage', () => {
 
 test.for([
   ['each waits for a timeout', 0, []],
-  ['they queue', 2, ['needs-optional: serves 29 of 110, but db is optional']],
+  ['they queue', 2, ['needs-optional: serves 35 of 110, but db is optional']],
 ] as const)('requests that succeed without a silent optional dependency, while %s', async ([, growth, expected]) => {
   const respond: Model['respond'] = ({ load, isDuring, fault, atMs }) =>
     load === 'orders' &&
     isDuring &&
-    fault && { error: undefined, tookMs: Math.min(2_500 + growth * (atMs - fault.startMs), fault.endMs - atMs) };
+    fault && { error: undefined, tookMs: Math.min(2_500 + growth * (atMs - fault.startMs), fault.endMs - atMs, 7_500) };
   expect((await judge('silent', { optional: ['db'], respond })).found).toEqual(expected);
   expect((await judge('silent', { respond })).notes.join().includes('give --optional db')).toBe(expected.length > 0);
 });

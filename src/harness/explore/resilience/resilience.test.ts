@@ -54,6 +54,7 @@ test('a sound service has a row for each failure and replica, and passes with on
       expect.stringContaining('50 users without pauses'),
       expect.stringContaining('The overload rows send 150 requests a second'),
       expect.stringContaining('`idle` has no row'),
+      expect.stringContaining('give --optional db'),
     ],
   });
   expect(exitCodeOf(matrix, false)).toBe(0);

@@ -28,7 +28,7 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     ...notesOnRepeatedWrites(shown),
     ...notesOnBackgroundWork(shown),
     ...notesOnDeadConnections(shown),
-    ...(weaknesses.length === 0 ? [...slowLinkNotes(shown), ...notesOnRequired(shown)] : []),
+    ...(weaknesses.length === 0 ? [...notesOnRequired(shown), ...slowLinkNotes(shown)] : []),
     ...unconfirmed,
   ];
 }
