@@ -45,3 +45,10 @@ test('a job that waits for its lease is late, and no weakness', async () => {
 test('a system without background work has no rows for workers', async () => {
   await expect(testModel(['worker-kill'])).rejects.toThrow('no background write');
 });
+
+test('writes that a longer healthy run lacks too are not blamed on the failure', async () => {
+  const everyResult = { ledger: createLedger({}) };
+  const onPlay = async (folder: string) => void (everyResult.ledger = createLedger({ missing: folder === 'survey' ? 0 : 5 }));
+  const { rows, notes } = await testModel(['api:db:restart'], { everyResult, onPlay });
+  expect([rows[0]?.outcome, notes.join()]).toEqual(['passed', expect.stringContaining('without any fault too')]);
+});

@@ -14,8 +14,11 @@ import type { Survey } from './survey.ts';
 const MAX_NAMED_EFFECTS = 3;
 
 /** Returns why missing writes are no weakness, as a clause that can follow 'but'. */
-export function whyLossExcused({ effect, isActive }: LedgerEntry, { row, operations }: RowEvidence): string | undefined {
+export function whyLossExcused({ effect, isActive }: LedgerEntry, { row, operations, control }: RowEvidence): string | undefined {
   if (isActive) return 'it was still working off its backlog';
+  const healthy = control?.ledger?.entries.find((each) => each.effect.id === effect.id);
+  if (healthy !== undefined && healthy.missing > 0 && !healthy.isActive)
+    return `${formatCount(healthy.missing)} of ${formatCount(healthy.expected)} were missing without any fault too, so only \`verify\` can tell whether work is lost`;
   const causes = operations.filter(({ load }) => effect.causes.some((cause) => cause.load === load));
   if (effect.to === row.to && causes.some(({ isOptional }) => isOptional)) return `\`${row.to}\` is optional`;
   const mayMerge = effect.isDistinct === false && !effect.isCumulative;

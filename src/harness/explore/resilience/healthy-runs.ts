@@ -31,8 +31,14 @@ const LOAD_MS = 4_000;
 /** Durations of the runs that wait for the operations to work, one after the other. */
 const WAITS_MS = [20_000, 75_000];
 
-export function playHealthy(session: ResilienceSession, window: LoadWindow, folder: string): Promise<PlayOutcome> {
-  return session.play({ ...surveyVariant(session.target, window), backgroundWork: { effects: [] } }, folder, window.durationMs);
+/** @param effects the background writes to count */
+export function playHealthy(
+  session: ResilienceSession,
+  window: LoadWindow,
+  folder: string,
+  effects: Survey['effects'] = [],
+): Promise<PlayOutcome> {
+  return session.play({ ...surveyVariant(session.target, window), backgroundWork: { effects } }, folder, window.durationMs);
 }
 
 /**

@@ -1,6 +1,7 @@
 // Collects what the runs so far have shown about the operations of the healthy system.
 
 import type { Call, Details, MemberExit, TrafficReading } from '../../result/documents/details.ts';
+import type { LedgerResult } from '../../result/parts/ledger.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { findJobs } from './jobs.ts';
@@ -13,6 +14,7 @@ import type { Survey } from './survey.ts';
 export interface ControlRun {
   readonly durationMs: number;
   readonly traffic: readonly TrafficReading[];
+  readonly ledger?: LedgerResult | undefined;
 }
 
 export class Knowledge {

@@ -56,3 +56,28 @@ test.for([
   });
   expect(rows[0]).toMatchObject(row);
 });
+
+test('attempts are counted during the cut, although it began only after the crash', async () => {
+  let isCounting = false;
+  const { rows } = await testModel(['api:db:restart'], {
+    onPlay: async (folder) => void (isCounting = folder.includes('counted')),
+    respond: ({ load, isDuring, atMs }) =>
+      load === 'orders' && (!isCounting ? isDuring && { refused: 25 } : atMs >= 6_000 && atMs < 8_000 && { connections: 25 }),
+    result: (_, fault) => isCounting && { faults: [fault, { ...fault, kind: 'partition', startMs: 6_000, endMs: 8_000 }] },
+  });
+  expect(rows[0]?.weaknesses).toMatchObject([{ kind: 'amplifies' }]);
+});
+
+test.for([
+  [0.6, 'untested'],
+  [0, 'passed'],
+] as const)('few counted attempts of a caller that waits for a core for %d of the time: %s', async ([share, outcome]) => {
+  const at = Array.from({ length: 30 }, (_, second) => second * 1_000);
+  let isCounting = false;
+  const { rows } = await testModel(['api:db:restart'], {
+    onPlay: async (folder) => void (isCounting = folder.includes('counted')),
+    respond: ({ load, isDuring }) => load === 'orders' && isDuring && { refused: isCounting ? 3 : 25 },
+    everyResult: { memberResources: [{ member: 'api-1', at, figures: { cpuWait: at.map(() => share) } }] },
+  });
+  expect(rows[0]?.outcome).toBe(outcome);
+});

@@ -1,6 +1,7 @@
 // Plays the runs that a row needs beside its own, to tell a weakness from what only looks like one. They add to the evidence of
 // the row's run, and cannot confirm a weakness themselves.
 
+import { amplifies, whyNotCounted } from './detectors/amplifies.ts';
 import { JOB_MARGIN_MS } from './detectors/dies.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { playHealthy } from './healthy-runs.ts';
@@ -65,8 +66,9 @@ export class SideRuns {
       unusedPart: this.#failedAlone.has(each.name) ? undefined : each.unusedPart,
     }));
     const run = judgeRun({ ...evidence, operations });
-    if (needs.includes('counted') && evidence.counted === undefined)
-      return { ...run, problem: run.problem ?? 'the run that counts connections gave no result' };
+    const isCleared = needs.includes('counted') && !run.detected.some(({ detector }) => detector === amplifies);
+    const uncounted = isCleared ? whyNotCounted(evidence.counted) : undefined;
+    if (uncounted !== undefined) return { ...run, problem: run.problem ?? uncounted };
     const mayRelapse = !evidence.isWatchedLongest && findLastingInSideRun(run).length > 0;
     return mayRelapse ? { ...run, needs: [...run.needs, 'watchesLongest'] } : run;
   }
@@ -76,10 +78,11 @@ export class SideRuns {
     if (session.signal.aborted) return;
     session.onProgress('once more: without the failure, to compare');
     const durationMs = Math.ceil(Math.max(warmupMs + CONTROL_MS, ...casualties.map(({ atMs }) => atMs + JOB_MARGIN_MS)));
-    const played = await playHealthy(session, { durationMs }, `${this.#folder}/${folder}`);
+    const played = await playHealthy(session, { durationMs }, `${this.#folder}/${folder}`, this.#context.survey.effects);
     if ('problem' in played) return;
     // Another row may have played a longer one meanwhile.
-    if (durationMs >= (knowledge.control?.durationMs ?? 0)) knowledge.control = { durationMs, traffic: played.details.traffic };
+    if (durationMs >= (knowledge.control?.durationMs ?? 0))
+      knowledge.control = { durationMs, traffic: played.details.traffic, ledger: played.result.ledger };
     knowledge.addExits(played.details.exits);
   }
 

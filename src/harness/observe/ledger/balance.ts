@@ -44,7 +44,9 @@ function balanceEffect(effect: Effect, all: readonly Effect[], ledger: Ledger, f
   const deficit = Math.max(0, expected - done);
   const hasBatches =
     write?.store === 'sql' ? rows.total > calls.total && unanswered > 0 : account.maxBytes > BATCH_FACTOR * effect.maxBytes;
-  const possible = (unanswered - confirmed) * perCall + countOtherForms(account, all, ledger);
+  // A job may also find its row there already, because an earlier request had the same values.
+  const possible =
+    (unanswered - confirmed + Math.max(0, unchanged - confirmed)) * perCall + countOtherForms(account, all, ledger);
   const unsure = hasBatches ? deficit : Math.min(deficit, possible);
   const counts = { ...none, series, done, missing: deficit - unsure, unsure, failed };
   if (write?.isCumulative !== true || (write.store === 'redis' && ledger.roles.mayBeQueue(effect.to))) return counts;

@@ -77,6 +77,7 @@ describe('the balance', () => {
     ['a commit without a response', [{ transaction: 1 }, control('COMMIT', 'closed')], { unsure: 5 }],
     ['a retry that meets the unique key', [{ error: 'closed' }, { error: '23505' }], {}],
     ['another statement on the table', [{ name: 'INSERT INTO receipts (id, late) VALUES (?)' }], { unsure: 5 }],
+    ['jobs whose rows exist already', [{ affectedRows: 0 }], { unsure: 5 }],
     ['a repeat that adds a row', [{}, {}], { twice: 5 }],
     ['a repeat that adds none', [{}, { affectedRows: 0 }], {}],
   ])('%s', ([, calls, counts]) => {

@@ -3,7 +3,7 @@
 import { largestOf } from '../../../runtime/intervals.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import { wallOffsetMs } from '../../../runtime/wall-offset.ts';
-import { isActive } from '../../observe/ledger/activity.ts';
+import { isActive, MIN_CALLS } from '../../observe/ledger/activity.ts';
 import type { CallAccount } from '../../observe/ledger/call-account.ts';
 import { learnFromSingles, listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
 import { isReadRoute, type Ledger } from '../../observe/ledger/ledger.ts';
@@ -32,7 +32,8 @@ export async function settleWork(watch: WorkWatch): Promise<CallAccount[]> {
     return open && `${open.call.from} is still writing`;
   });
   for (const { id, calls } of listWrites()) if (isActive(calls, options.clock.wallTime())) ledger.roles.timers.add(id);
-  return listWrites();
+  // A survey sends each route several times, so a rarer write is a timer's.
+  return listWrites().filter(({ rows }) => rows.total >= MIN_CALLS);
 }
 
 /**

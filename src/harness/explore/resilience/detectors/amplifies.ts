@@ -1,5 +1,7 @@
 import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { meanOf } from '../../../observe/findings/usage.ts';
+import type { FaultWindow } from '../../../result/schema.ts';
 import type { Detection, Suspicion, WeaknessDetector } from '../detector.ts';
 import { describeFailure, type RowEvidence } from '../evidence.ts';
 import { callsOn } from '../call-lists.ts';
@@ -21,6 +23,8 @@ const MIN_REQUESTS = 5;
 /** The reading at a fault's end is taken within this time. */
 const READING_DELAY_MS = 200;
 const MIN_PERIOD_MS = 500;
+/** A caller that waits for a core for this share of the time, and still makes so many attempts a request, may want to make more. */
+const STARVED = { cpuWait: 0.4, attempts: 1.5 };
 
 export const amplifies: WeaknessDetector = {
   kind: 'amplifies',
@@ -45,7 +49,34 @@ function judgeRefused(evidence: RowEvidence): (Detection | Suspicion)[] {
     return startsOf(counted)
       .flatMap((startMs) => judgeLink(row, startMs, counted))
       .slice(0, 1);
-  return judgeLink(row, fault.startMs, evidence, true).map(() => ({ service: row.from, needs: 'counted' }));
+  const isSuspect = !hasReadings(fault.startMs, evidence) || judgeLink(row, fault.startMs, evidence, true).length > 0;
+  return isSuspect ? [{ service: row.from, needs: 'counted' }] : [];
+}
+
+/** Returns why a run with counted connections cannot clear the caller, or undefined. */
+export function whyNotCounted(counted: RowEvidence | undefined): string | undefined {
+  if (counted === undefined) return 'the run that counts connections gave no result';
+  const { row, result, members } = counted;
+  const startMs = findCut(counted)?.startMs;
+  if (startMs === undefined || !hasReadings(startMs, counted))
+    return 'the machine was too busy to count the connections during the failure';
+  const [fromMs, toMs] = findCountedPeriod(startMs, counted);
+  const { opened, requests } = measure(row, fromMs, toMs, counted);
+  const starved = result.memberResources?.find(
+    (each) =>
+      membersOf(row.from, members).includes(each.member) && meanOf(each, 'cpuWait', [{ fromMs, toMs }]) >= STARVED.cpuWait,
+  );
+  if (starved === undefined || opened < STARVED.attempts * Math.max(MIN_REQUESTS, requests)) return undefined;
+  return `\`${starved.member}\` retried while it waited for a core, so this machine may have limited its attempts`;
+}
+
+function findCut({ result }: RowEvidence): FaultWindow | undefined {
+  return result.faults.find(({ kind }) => kind === 'partition');
+}
+
+function hasReadings(startMs: number, evidence: RowEvidence): boolean {
+  const [fromMs, toMs] = findCountedPeriod(startMs, evidence);
+  return (readingAt(evidence.traffic, toMs)?.atMs ?? 0) - fromMs >= MIN_PERIOD_MS;
 }
 
 /** Returns the row's own link and the links that lead to it, because every caller on the way may retry. */
@@ -59,8 +90,8 @@ function linksTo({ row, survey: { dependencies } }: RowEvidence): Dependency[] {
  * Returns the times from which to count. The refusals that end a container's row `reset` are also judged alone, because a retry
  * succeeds during the resets before them, and would lower the average.
  */
-function startsOf({ fault, result }: RowEvidence): number[] {
-  const refusal = result.faults.find(({ kind }) => kind === 'partition');
+function startsOf(evidence: RowEvidence): number[] {
+  const [{ fault }, refusal] = [evidence, findCut(evidence)];
   return refusal === undefined ? [fault.startMs] : [refusal.startMs, fault.startMs];
 }
 
@@ -68,10 +99,8 @@ function startsOf({ fault, result }: RowEvidence): number[] {
 function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atMost = false): Detection[] {
   const { row, fault, failureMs } = evidence;
   const calm = measure(link, evidence.warmupMs, fault.startMs, evidence);
-  // Begin at the first reading in the fault, so that its start and earlier requests do not count.
-  const firstMs = evidence.traffic.find(({ atMs }) => atMs >= startMs)?.atMs ?? startMs;
   const endMs = Math.min(fault.endMs, fault.startMs + failureMs);
-  const failing = measure(link, firstMs, endOfCounting(firstMs, endMs, evidence), evidence);
+  const failing = measure(link, ...findCountedPeriod(startMs, evidence), evidence);
   const calls = callsOn(link, evidence.linkCalls, evidence.members);
   const rate = calls.length === 0 ? undefined : measureCallRate(link, calls, [startMs, endMs], evidence);
   if (rate !== undefined && rate.factor >= CALL_FACTOR) return atMost ? [] : [describeCalls(link, rate, evidence)];
@@ -104,10 +133,18 @@ function judgeLink(link: Dependency, startMs: number, evidence: RowEvidence, atM
   ];
 }
 
-/** A busy machine may take no further reading before `plannedEndMs`. The next one within the fault then ends the period. */
-function endOfCounting(firstMs: number, plannedEndMs: number, { traffic, fault }: RowEvidence): number {
-  const next = traffic.find(({ atMs }) => atMs >= firstMs + MIN_PERIOD_MS && atMs <= fault.endMs + READING_DELAY_MS);
-  return Math.max(plannedEndMs + READING_DELAY_MS, next?.atMs ?? 0);
+/** The period begins at the first reading in the fault, so that its start and earlier requests do not count. */
+function findCountedPeriod(startMs: number, evidence: RowEvidence): [fromMs: number, toMs: number] {
+  const { traffic, failureMs } = evidence;
+  // On a busy machine, the cut that counts connections may begin only when the crash is over.
+  const cut = findCut(evidence);
+  const fault = cut?.startMs === startMs ? cut : evidence.fault;
+  const firstMs = traffic.find(({ atMs }) => atMs >= startMs)?.atMs ?? startMs;
+  const plannedEndMs = Math.min(fault.endMs, fault.startMs + failureMs);
+  // Such a machine may also take no further reading before the planned end. The next one within the fault then ends the period.
+  const lastMs = Math.max(fault.endMs, evidence.fault.endMs) + READING_DELAY_MS;
+  const next = traffic.find(({ atMs }) => atMs >= firstMs + MIN_PERIOD_MS && atMs <= lastMs);
+  return [firstMs, Math.max(plannedEndMs + READING_DELAY_MS, next?.atMs ?? 0)];
 }
 
 function describeCalls({ from, to }: Dependency, rate: CallRate, { row }: RowEvidence): Detection {

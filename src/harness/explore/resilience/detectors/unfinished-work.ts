@@ -25,7 +25,7 @@ export const unfinishedWork: WeaknessDetector = {
     } = evidence;
     if (ledger === undefined) return [];
     const unexcused = ledger.entries.filter((each) => whyLossExcused(each, evidence) === undefined);
-    return selectWorst(unexcused, ({ missing }) => missing).map((entry): Detection => {
+    const found = selectWorst(unexcused, ({ missing }) => missing).map((entry): Detection => {
       const { effect, missing, expected, lastMs = 0 } = entry;
       const halfDone = describeHalfDone(entry, ledger);
       const isStuck = lastMs < fault.endMs;
@@ -50,5 +50,7 @@ export const unfinishedWork: WeaknessDetector = {
         thresholds: { drain_time: [`max<${Math.max(1, Math.floor(ledger.waitedMs / 1_000))}s`] },
       };
     });
+    // A ratio that held in the short healthy run may end by itself, as when values begin to repeat.
+    return found.length > 0 && evidence.control === undefined ? [...found, { needs: 'control' }] : found;
   },
 };

@@ -7,6 +7,7 @@ import type { RunEvidence } from '../run-evidence.ts';
 import { deploy, SLOWED_MS } from './deploy.ts';
 
 const STOPPED_MS = 1_000;
+const MAX_SHIFT_MS = 50;
 /** Time for which the worker works between its return and the slowing of its queue. */
 const WORKING_MS = 1_500;
 
@@ -55,7 +56,12 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
   const jobMs = Math.min(WORKING_MS, largestOf(survey.effects.map(({ delayMs }) => delayMs)));
   const secondMs = STOPPED_MS + comebackMs + survey.workStartMs + jobMs + WORKING_MS + SLOWED_MS;
   return {
-    faults: [0, secondMs].map((offsetMs) => ({ fault: { kind, target: member }, offsetMs, durationMs: STOPPED_MS })),
+    // Arrivals and faults both fall on round times, so the first stop would otherwise come just before a job.
+    faults: [Math.round(Math.min(jobMs / 2, MAX_SHIFT_MS)), secondMs].map((offsetMs) => ({
+      fault: { kind, target: member },
+      offsetMs,
+      durationMs: STOPPED_MS,
+    })),
     helpers: survey.dependencies
       .filter((each) => each.from === service && survey.hasTraffic(each))
       .map(({ to }) => {
