@@ -1,0 +1,45 @@
+// Checks the ledger of real processes against the receipts that their store has got.
+
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { start } from '../../../src/cli/testing/windtunnel.ts';
+import { Project } from '../../../src/harness/benchmarks/micro/testing/project.ts';
+
+const CALL = `const call = (method, path) => fetch('http://' + process.env.STORE + path, { method }).then((reply) => reply.text());`;
+const FILES = {
+  'store.cjs': `let jobs = 0;
+require('node:http').createServer(({ method, url }, response) => {
+  if (url === '/receipts') require('node:fs').appendFileSync('receipts.txt', 'x');
+  else if (method === 'POST') jobs++;
+  response.end(method === 'GET' && jobs > 0 ? String(jobs--) : '');
+}).listen(process.env.PORT, '127.0.0.1');`,
+  'worker.mjs': `${CALL} await call('GET', '/jobs'); console.log('started');
+for (;;)
+  if (await call('GET', '/jobs')) await Promise.all([call('POST', '/receipts'), call('POST', '/receipts')]);
+  else await new Promise((done) => setTimeout(done, 100));`,
+  'api.cjs': `${CALL}
+require('node:http').createServer((_, response) => call('POST', '/jobs').then(() => response.end())).listen(process.env.PORT, '127.0.0.1');`,
+  'shop.ts': `import { defineScenario, processes } from '@windtunnel/harness/scenario';
+const env = ({ address }) => ({ STORE: address('store') });
+export default defineScenario({ name: 'shop', description: 'A worker stores two receipts for each order.', operationTimeout: '1m', warmup: '0s',
+  system: processes({
+    store: { command: ['node', 'store.cjs'] },
+    worker: { command: ['node', 'worker.mjs'], ready: { output: 'started' }, env },
+    api: { command: ['node', 'api.cjs'], env },
+  }),
+  loads: { orders: { executor: 'shared-iterations', vus: 1, iterations: 20, workload: { kind: 'http', method: 'POST', url: '/orders' } } },
+  thresholds: { drain_time: ['max<10m'] },
+});`,
+};
+
+test("a run waits for its worker, and counts the worker's writes but not its polls", async () => {
+  using project = new Project(FILES);
+  const running = start(['run', 'shop.ts'], { cwd: project.folder });
+  expect((await running.ended).code, running.err() + running.out()).toBe(0);
+  const read = (file: string): string => readFileSync(globSync(join(project.folder, 'results/*', file))[0] ?? '', 'utf8');
+  const { ledger } = JSON.parse(read('run.json')).scenarios[0];
+  const effect = { from: 'worker', name: 'POST /receipts', causes: [{ name: 'POST /orders', times: 2 }] };
+  expect(ledger).toMatchObject({ entries: [{ effect, expected: 40, done: project.read('receipts.txt').length }], unsteady: [] });
+  expect(read('report.html')).toContain('Writes of worker: accepted and done');
+});
