@@ -198,7 +198,7 @@ export interface Scenario<Kind extends string = never, Executor extends string =
   readonly countCalls?: boolean;
   /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */
   readonly resilience?: ResilienceOptions<Kind>;
-  /** How long a run waits for the jobs of its requests: `{ drainTimeout: '2m' }`. See docs/guides/background-work.md. */
+  /** How long a run waits for the jobs of its requests: `{ drainTimeout: '2m' }`. See docs/reference/background-work.md. */
   readonly backgroundWork?: BackgroundOptions;
   /**
    * Whether to write details.json, with every request and with the traffic between members. Containers then get the switch or

@@ -125,7 +125,7 @@ export const METRICS = {
    * open count has a value only if its whole range is on one side of the limit. See docs/reference/survey.md.
    */
   calls: { aggregations: ['max', 'min', 'avg', 'med'], tags: ['operation', 'load', 'member'] },
-  /** Milliseconds from the end of the load until its background work was done. See docs/guides/background-work.md. */
+  /** Milliseconds from the end of the load until its background work was done. See docs/reference/background-work.md. */
   drain_time: { aggregations: ['max'], tags: [] },
   /** Cores that a member uses in each second. */
   cpu: OF_RESOURCES,

@@ -54,7 +54,7 @@ export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: D
 }
 
 function createEntry(
-  { series, isCumulative: _, ...counts }: Balance,
+  { series, isCumulative: _isCumulative, ...counts }: Balance,
   ledger: Ledger,
   load: DrainedLoad,
   at: readonly number[],

@@ -39,7 +39,7 @@ export function ledgerPart({ ledger }: ScenarioResult, { charts, group }: Scenar
     ],
   }));
   // These charts outlast the load, so they do not share the time axis of the others.
-  const drawn = memberCharts({ memberMetrics }, group).map(({ group: _, ...chart }) => charts.add(chart));
+  const drawn = memberCharts({ memberMetrics }, group).map(({ group: _group, ...chart }) => charts.add(chart));
   const end =
     drainMs === undefined
       ? `Some work was not seen to be done ${formatDuration(waitedMs)} after the load.`
