@@ -80,7 +80,7 @@ const OPTIONS = {
     'drain-timeout': {
       placeholder: 'D',
       description: 'time after the load in which accepted background work must be done; 0s leaves that work unjudged',
-      defaultText: "the scenario's, or 90s",
+      defaultText: "the scenario's, or 90s, and 3m if the worker was stopped",
     },
     optional: {
       multiple: true,

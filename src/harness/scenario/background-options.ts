@@ -6,7 +6,7 @@ import { duration, options } from '../options/options.ts';
 import { type Effect, effect } from '../result/parts/ledger.ts';
 
 export interface BackgroundOptions {
-  /** Longest wait for background work after the load. '0s' turns its ledger off. Default '30s', or '90s' after a fault. */
+  /** Longest wait for background work after the load. '0s' turns its ledger off. Default '30s', and longer after a fault. */
   readonly drainTimeout?: Duration;
   /** The writes to expect, from `ledger` in the run.json of a healthy run. `resilience` sets them. Default: the run learns them. */
   readonly effects?: readonly Effect[];
@@ -18,8 +18,8 @@ export interface ValidBackground {
   readonly effects?: readonly Effect[] | undefined;
 }
 
-/** After a fault, a job may wait for its lease. BullMQ needs up to two checks, 30 s apart, after its lock of 30 s. */
-export const DRAIN_TIMEOUT_MS = { healthy: 30_000, afterFault: 90_000 };
+/** After a fault, a job may wait for its lease. The jobs of a stopped worker of asynq were seen to wait for over 90 s. */
+export const DRAIN_TIMEOUT_MS = { healthy: 30_000, afterFault: 90_000, afterStop: 180_000 };
 
 export const backgroundOptions = options({
   drainTimeout: duration({ zero: 'allowed' }).optional(),

@@ -52,3 +52,8 @@ test('writes that a longer healthy run lacks too are not blamed on the failure',
   const { rows, notes } = await testModel(['api:db:restart'], { everyResult, onPlay });
   expect([rows[0]?.outcome, notes.join()]).toEqual(['passed', expect.stringContaining('without any fault too')]);
 });
+
+test('a worker that is slow to stop gets more time between its two stops', async () => {
+  const { rows } = await testModel(['worker-stop'], { ...withLedger(createLedger({})), comebackMs: 10_000 });
+  expect([rows[0]?.outcome, rows[0]?.runs.length]).toEqual(['passed', 2]);
+});

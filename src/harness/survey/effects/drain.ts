@@ -8,6 +8,7 @@ import { listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
 import type { Ledger } from '../../observe/ledger/ledger.ts';
 import type { FindRecorded } from '../../observe/ledger/recorded-writes.ts';
 import type { Effect } from '../../result/parts/ledger.ts';
+import { DRAIN_TIMEOUT_MS } from '../../scenario/background-options.ts';
 
 /** Without a fault, no job waits for a lease, so the wait ends after this much silence. */
 const HEALTHY_SILENCE_MS = 5_000;
@@ -61,7 +62,8 @@ function isOpen(
   { nowMs, waitedMs, limitMs }: WaitState,
 ): boolean {
   const { effect, expected, done, twice, series, isCumulative } = balance;
-  if (done >= expected) return isCumulative && (isActive(series, nowMs) || (twice === 0 && stopped.has(effect.from)));
+  const mayRepeat = twice === 0 && stopped.has(effect.from) && waitedMs < DRAIN_TIMEOUT_MS.afterFault;
+  if (done >= expected) return isCumulative && (isActive(series, nowMs) || mayRepeat);
   if (waitedMs <= Math.max(minWaitMs, effect.delayMs)) return true;
   if (isActive(series, nowMs))
     return waitedMs < MIN_WATCH_MS || predictMs(series, expected - done, nowMs) < 2 * (limitMs - waitedMs);

@@ -7,6 +7,8 @@ import type { RunEvidence } from '../run-evidence.ts';
 import { deploy, SLOWED_MS } from './deploy.ts';
 
 const STOPPED_MS = 1_000;
+/** Time for a graceful stop, and further time between the stops if the worker was not back in an earlier run. */
+const SLACK_MS = { shutdown: 5_000, retry: 15_000 };
 const MAX_SHIFT_MS = 50;
 /** Time for which the worker works between its return and the slowing of its queue. */
 const WORKING_MS = 1_500;
@@ -25,6 +27,7 @@ export const workerStop: Failure = {
   name: 'worker-stop',
   summary:
     'a service with background work gets its stop signal, and starts again. That happens twice, the second time on slowed links',
+  recovery: { startSlackMs: SLACK_MS.shutdown },
   plan: (row, context) => planStops('restart', row, context),
   happenedWithoutProof: (run) => deploy.happenedWithoutProof?.(run) === true,
   whyUntested: (run) => (run.fault.proof.proven ? undefined : deploy.whyUntested?.(run)) ?? whyIdle(run),
@@ -52,9 +55,10 @@ export const workerKill: Failure = {
 
 /** The first stop meets a busy worker before the write of its job. The second meets even a quick one while it waits for a reply. */
 function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dependency, context: FailureContext): FailurePlan {
-  const { survey, comebackMs } = context;
+  const { survey, comebackMs, missedPremise } = context;
+  const awayMs = STOPPED_MS + comebackMs + (missedPremise ? SLACK_MS.retry : 0);
   const jobMs = Math.min(WORKING_MS, largestOf(survey.effects.map(({ delayMs }) => delayMs)));
-  const secondMs = STOPPED_MS + comebackMs + survey.workStartMs + jobMs + WORKING_MS + SLOWED_MS;
+  const secondMs = awayMs + survey.workStartMs + jobMs + WORKING_MS + SLOWED_MS;
   return {
     // Arrivals and faults both fall on round times, so the first stop would otherwise come just before a job.
     faults: [Math.round(Math.min(jobMs / 2, MAX_SHIFT_MS)), secondMs].map((offsetMs) => ({
@@ -76,7 +80,9 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
   };
 }
 
-function whyIdle({ row, result, fault }: RunEvidence): string | undefined {
+function whyIdle({ row, result, fault, parts: [first, second] }: RunEvidence): string | undefined {
+  if (second === undefined || (first?.endMs ?? 0) > second.startMs - SLOWED_MS)
+    return `\`${row.from}\` was not back in time for its second stop`;
   const hasWorked = result.ledger?.entries.some(
     ({ effect, firstMs = Infinity }) => effect.from === row.to && firstMs < fault.startMs,
   );

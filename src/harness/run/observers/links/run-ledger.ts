@@ -86,7 +86,8 @@ export class RunLedger implements Observer {
       minWaitMs: largestOf(limitsMs),
       findRecorded: this.#effects.length > 0 ? await readRecorded(run, ledger) : undefined,
     };
-    const usualMs = DRAIN_TIMEOUT_MS[hasFaults && this.#effects.length > 0 ? 'afterFault' : 'healthy'];
+    const wasStopped = this.#effects.some(({ from }) => plan.stopped.has(from));
+    const usualMs = DRAIN_TIMEOUT_MS[wasStopped ? 'afterStop' : hasFaults && this.#effects.length > 0 ? 'afterFault' : 'healthy'];
     this.#stage = 'reading-back';
     await watch.waitWhile(
       scenario.backgroundWork?.drainTimeout ?? Math.max(usualMs, plan.minWaitMs),
