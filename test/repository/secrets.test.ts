@@ -22,7 +22,7 @@ const CALLERS: Listing = {
     gate/trees/packages/provide-packages inputs/openapi/trial/openapi-trial scenario/hooks systems/packaging/build-image
     systems/kinds/compose/setup-commands workloads/clients/event-stream telemetry/statement-names`,
   'the text is an id, which is matched or grouped as it is shown': `gate/lists/listed-ids benchmarks/formats/figures
-    run/observers/links/link-results inputs/coverage observe/findings/headline
+    run/observers/links/link-results inputs/coverage observe/findings/headline observe/ledger/call-account observe/ledger/ledger
     observe/calls/call-totals observe/calls/route-calls survey/survey-record observe/logs/log-patterns observe/otlp/member-signals`,
   'a generated scenario gets a variable in place of a secret': 'inputs/har/values inputs/source/request-variables',
 };

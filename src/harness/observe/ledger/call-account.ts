@@ -1,6 +1,8 @@
 // Counts the outcomes of one statement, command or request between two services.
 
 import { createHash } from 'node:crypto';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { CallName, ObservedCall } from '../../links/call-report.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import { CountSeries } from './count-series.ts';
@@ -37,6 +39,11 @@ export class CallAccount {
     this.write = describeWrite(call);
   }
 
+  /** The name for results. */
+  get shownName(): string {
+    return shortenStatement(hideSecrets(this.call.name));
+  }
+
   /** @param times the number of calls that the outcome stands for. Its rows are those of all of them */
   add({ endMs, error, rows, affectedRows, requestBytes }: CallOutcome, times = 1): void {
     const countsRows = this.write === undefined || this.write.store === 'sql';
@@ -53,7 +60,7 @@ export class CallAccount {
   }
 }
 
-/** Names are shortened and lose their secrets when they are stored, so another run finds a call or a route by this id. */
+/** Names are shortened when they are stored, so another run finds a call or a route by this id. It reveals no secret. */
 export function digestOf(key: string): string {
-  return createHash('sha256').update(key).digest('hex').slice(0, 12);
+  return createHash('sha256').update(hideSecrets(key)).digest('hex').slice(0, 12);
 }

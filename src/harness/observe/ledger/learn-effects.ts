@@ -2,7 +2,6 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { sum } from '../../../runtime/sum.ts';
-import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { Effect } from '../../result/parts/ledger.ts';
 import { findBacklogProofMs, isActive } from './activity.ts';
 import type { CallAccount } from './call-account.ts';
@@ -99,7 +98,7 @@ function toCause({ id, load, name }: RouteAccount, times: number): Effect['cause
 }
 
 function createEffect(
-  { id, call, write, maxBytes }: CallAccount,
+  { id, call, write, maxBytes, shownName }: CallAccount,
   unit: Effect['unit'],
   waitsMs: readonly number[],
 ): Omit<Effect, 'causes'> {
@@ -108,7 +107,7 @@ function createEffect(
     id,
     from: call.from,
     to: call.to,
-    name: shortenStatement(call.name),
+    name: shownName,
     unit,
     delayMs,
     maxBytes,

@@ -1,7 +1,6 @@
 // Sums up a ledger for run.json.
 
 import { sum } from '../../../runtime/sum.ts';
-import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
 import { isActive, MIN_CALLS } from './activity.ts';
 import type { Balance } from './balance.ts';
@@ -32,10 +31,10 @@ export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: D
     )
     .toSorted((a, b) => b.calls.total - a.calls.total)
     .slice(0, MAX_UNSTEADY)
-    .map(({ call: { from, to, name }, calls }) => ({
+    .map(({ call: { from, to }, shownName, calls }) => ({
       from,
       to,
-      name: shortenStatement(name),
+      name: shownName,
       count: calls.total,
       isActive: isActive(calls, closedMs),
     }));

@@ -1,6 +1,7 @@
 // Counts the requests of each route and the calls between services, for one stretch of a run. All times are wall times.
 
 import type { Interval } from '../../../runtime/intervals.ts';
+import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { CallName, CallReport, ObservedCall } from '../../links/call-report.ts';
 import { callKey } from '../../result/parts/calls.ts';
@@ -76,7 +77,7 @@ export class Ledger {
     if (this.#requests.length < MAX_KEPT_REQUESTS)
       this.#requests.push({ fromMs, toMs: toMs + (outcome === 'abandoned' ? ABANDONED_MS : 0) });
     if (!this.#routes.has(key) && this.#routes.size < MAX_ACCOUNTS)
-      this.#routes.set(key, { id: digestOf(key), load, name, accepted: new CountSeries(), failed: 0 });
+      this.#routes.set(key, { id: digestOf(key), load, name: hideSecrets(name), accepted: new CountSeries(), failed: 0 });
     const route = this.#routes.get(key);
     if (outcome === 'ok' && route !== undefined) this.roles.addFront(route.id, findService);
     if (outcome === 'ok') route?.accepted.add(fromMs);

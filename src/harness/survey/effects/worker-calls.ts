@@ -49,8 +49,12 @@ export async function countWorkerCalls(watch: WorkWatch, limitMs: number): Promi
   return {
     requests,
     calls: ended
-      .map(({ call, sent }) => ({ ...call, perRequest: Math.round(sent.total / requests) }))
+      .map(({ call, shownName, sent }) => ({ ...call, name: shownName, perRequest: Math.round(sent.total / requests) }))
       .filter(({ perRequest }) => perRequest > 0),
-    ongoing: ongoing.map(({ call, write, calls }) => ({ ...call, isWrite: write !== undefined && isActive(calls, nowMs) })),
+    ongoing: ongoing.map(({ call, shownName, write, calls }) => ({
+      ...call,
+      name: shownName,
+      isWrite: write !== undefined && isActive(calls, nowMs),
+    })),
   };
 }
