@@ -58,6 +58,8 @@ export interface Detection {
   readonly metIn?: string;
   /** Whether this is a fact that costs too little to be a cause. It is listed last, and accounts for no time. */
   readonly isMinor?: boolean;
+  /** Whether it says only that the service computes. Of those, each service keeps one finding, so that they hide no others. */
+  readonly isUnspecific?: boolean;
   /** Whether the application's own code takes the time, so that its calls do not explain it. */
   readonly isInOwnCode?: boolean;
   /** Whether the evidence is of a kind that spans do not have, such as transactions. */

@@ -27,3 +27,16 @@ test('the headline names the service if the requests always overlapped', () => {
   expect(finding.headline).toMatch(/^Slow query in api: \d+% of the requests' time$/);
   expect(finding.routes).toBeUndefined();
 });
+
+test('routes that compute without a known function share one finding, which names the costliest', () => {
+  const routes = [120, 500, 200].map((ms) => ({
+    load: 'users',
+    name: `GET /${ms}`,
+    figures: { timeMs: { median: ms === 500 ? 900 : ms }, links: [], computing: [{ service: 'api', cpuMs: ms, minCpuMs: ms }] },
+  }));
+  const { findings } = new MadeTraffic().requests('GET /orders', 400, loop(30)).diagnose({ survey: { routes } }).diagnosis;
+  expect(findings.map((each) => [each.headline.split(':')[0], each.routes.length])).toEqual([
+    ['Slow code in GET /500', 3],
+    ['N+1 query in GET /orders', 1],
+  ]);
+});

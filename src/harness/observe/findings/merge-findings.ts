@@ -1,5 +1,6 @@
 // Leaves one finding for each cause, although several samples, detectors and sources may have seen it.
 
+import { plural } from '../../../runtime/numbers.ts';
 import type { Finding, RouteId } from '../../result/parts/findings.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
 import { routeKey } from '../calls/call.ts';
@@ -37,16 +38,39 @@ export function causeKey({ detector, detection: { service, subject = '' } }: Fou
 export function mergeFindings(found: readonly Found[]): Finding[] {
   const byCause = Map.groupBy(found, causeKey);
   const best = [...byCause.values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
-  const distinct = best.filter((each) => !found.some((other) => replaces(other, each))).sort(compareImportance);
+  const distinct = rankFindings(best.filter((each) => !found.some((other) => replaces(other, each))));
   const causeOf = (symptom: Found): Found => {
     const cause = distinct.find((each) => isSymptomOf(symptom, each));
     return cause === undefined ? symptom : causeOf(cause);
   };
-  return [...Map.groupBy(distinct, causeOf)].slice(0, MAX_FINDINGS).map(([cause, all]) => {
-    const symptoms = all.filter((each) => each !== cause).map(({ finding }) => `As a result, ${finding.sentence}`);
-    const routes = joinRoutes([cause, ...(byCause.get(causeKey(cause)) ?? [])]);
-    return { ...cause.finding, ...(routes.length > 0 && { routes }), evidence: [...cause.finding.evidence, ...symptoms] };
+  const byRoot = Map.groupBy(distinct, causeOf);
+  const alike = Map.groupBy(byRoot.keys(), (each) => (each.detection.isUnspecific === true ? each.detection.service : each));
+  return [...alike.values()].slice(0, MAX_FINDINGS).map((causes) => {
+    const [cause, ...others] = causes as [Found, ...Found[]];
+    const symptoms = (byRoot.get(cause) ?? [])
+      .filter((each) => each !== cause)
+      .map(({ finding }) => `As a result, ${finding.sentence}`);
+    const routes = joinRoutes([...causes, ...(byCause.get(causeKey(cause)) ?? [])]);
+    const more =
+      others.length === 0
+        ? []
+        : [
+            `The service also computes for long in ${plural(others.length, 'other route')}. The table of routes has their CPU times.`,
+          ];
+    return {
+      ...cause.finding,
+      ...(routes.length > 0 && { routes }),
+      evidence: [...cause.finding.evidence, ...symptoms, ...more],
+    };
   });
+}
+
+/** A share of one route's time says nothing about another route. So the findings of single routes swap places by their cost. */
+function rankFindings(found: readonly Found[]): Found[] {
+  const isOfRoute = (each: Found): boolean => each.sample.links?.route !== undefined && !isQuickLoop(each);
+  const ranked = found.toSorted(compareImportance);
+  const ofRoutes = ranked.filter(isOfRoute).sort((a, b) => b.costMs - a.costMs);
+  return ranked.map((each) => (isOfRoute(each) ? (ofRoutes.shift() ?? each) : each));
 }
 
 /** A route may run the same statement without the problem. So routes whose own requests show it replace those that only run it. */

@@ -44,6 +44,7 @@ function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { mem
     ],
     steps: [],
     totalMs: cpuMs,
+    isUnspecific: hot === undefined,
     isInOwnCode: hot?.file !== undefined && hot.share > 0.5 && hot.library === undefined,
     link: { to: 'chart', chart: 'cpu', member: memberResources?.find((each) => each.service === service)?.member ?? service },
   };
