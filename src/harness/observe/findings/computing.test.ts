@@ -49,3 +49,8 @@ test('without a survey, the CPU time must match the requests', () => {
   expect(findIn(70, { rate: 2, figures: { cpu: 0.5 } }), 'more than the requests last').toEqual([]);
   expect(findIn(400, { rate: 2, figures: { cpu: 0.1 } }), 'the requests mostly wait').toEqual([]);
 });
+
+test('a route that a job has met is blamed only for steady CPU time', () => {
+  const findAt = (minCpuMs: number) => findInSurvey({ ...makeRoute('POST /a', 150, { cpuMs: 117, minCpuMs }), open: 'a job' });
+  expect([findAt(70)?.length, findAt(110)?.length]).toEqual([0, 1]);
+});

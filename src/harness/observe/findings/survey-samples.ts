@@ -9,14 +9,16 @@ import type { Sample } from './samples.ts';
 
 /** A young process is slow until its code is compiled. So the load's requests must take this share of the survey's CPU time. */
 const MIN_TIMED_SHARE = 0.5;
+/** A job that has met a route adds CPU time too. So the cheapest request of an open route must take this share of the median. */
+const MIN_STEADY_SHARE = 0.75;
 
 export function listSurveySamples(result: ScenarioResult): Sample[] {
-  return (result.survey?.routes ?? []).flatMap(({ load, name, figures }): Sample[] => {
+  return (result.survey?.routes ?? []).flatMap(({ load, name, figures, open }): Sample[] => {
     if (figures?.computing === undefined) return [];
     const [meanMs, timed] = [figures.timeMs.median, timedFigures(result, { load, name })];
-    const computing = figures.computing.filter(
-      ({ cpuMs }) => (timed?.p50 ?? Infinity) >= MIN_TIMED_SHARE * Math.min(cpuMs, meanMs),
-    );
+    const computing = figures.computing
+      .filter(({ cpuMs, minCpuMs }) => open === undefined || minCpuMs >= MIN_STEADY_SHARE * cpuMs)
+      .filter(({ cpuMs }) => (timed?.p50 ?? Infinity) >= MIN_TIMED_SHARE * Math.min(cpuMs, meanMs));
     const during = { fromMs: 0, toMs: meanMs };
     const request = { ...during, load, name, operation: timed?.name ?? name, outcome: 'ok' } as const;
     const links = { route: name, minMs: 0, sent: [request], calls: [], aloneMs: () => meanMs, areRoutesKnown: true };
