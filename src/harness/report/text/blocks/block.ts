@@ -86,6 +86,8 @@ export interface List extends Placed {
   readonly tone?: Tone;
   /** The terminal cuts each item after this number of lines. Default: no limit. */
   readonly maxLines?: number;
+  /** The same for the `detail` of an item. */
+  readonly maxDetailLines?: number;
   readonly shortening?: Shortening;
 }
 

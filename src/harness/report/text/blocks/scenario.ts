@@ -12,7 +12,7 @@ import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
 import { findingList, openQuestionList } from '../causes/finding-lines.ts';
-import { clip, RANK, type ScreenPart } from '../layout/fit-screen.ts';
+import { clip, LONG_TABLE_ROWS, RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { memberScreenParts } from '../causes/member-sections.ts';
 import { ownFigureList } from '../figures/own-metric-lines.ts';
 import { describeWarnings } from '../verdict/reason-sentences.ts';
@@ -43,6 +43,7 @@ import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
+const MAX_EVIDENCE_LINES = 4;
 const MAX_QUOTED_LINES = 12;
 /** With more findings than this, all but the first are only headlines. */
 const MAX_WHOLE_FINDINGS = 2;
@@ -221,7 +222,7 @@ function failureName({ load, code, outcome }: FailureRow, { loads = [], script }
 }
 
 /** Lists the findings. Open questions are added only if a threshold on speed was missed. */
-function findings({ diagnosis, thresholds: all }: ScenarioResult): List[] {
+function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): List[] {
   if (diagnosis === undefined) return [];
   const isFastEnough = all.every((each) => each.passed || isAboutFailures(each));
   const more = (count: number): string =>
@@ -229,6 +230,7 @@ function findings({ diagnosis, thresholds: all }: ScenarioResult): List[] {
   return [
     {
       ...findingList(diagnosis.findings, diagnosis.findings.length > MAX_WHOLE_FINDINGS ? 1 : Infinity),
+      ...((survey?.routes.length ?? 0) > LONG_TABLE_ROWS && { maxDetailLines: MAX_EVIDENCE_LINES }),
       shortening: { rank: RANK.cause, keep: 1, more },
     },
     { ...openQuestionList(isFastEnough ? [] : diagnosis.notKnown), shortening: { rank: RANK.aside } },

@@ -3,6 +3,9 @@
 /** Priority of a part of the screen. Parts of a lower rank are shortened first. */
 export const RANK = { space: 0, aside: 1, detail: 2, figure: 3, cause: 4, verdict: 5, fixed: Infinity } as const;
 
+/** Notes and evidence give way to the rows of a longer table. */
+export const LONG_TABLE_ROWS = 20;
+
 export interface ScreenPart {
   readonly rank: number;
   /** Each item is a group of lines that is shown whole or not at all. The last item is dropped first. */

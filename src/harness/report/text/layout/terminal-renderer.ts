@@ -15,7 +15,7 @@ import {
   type Tone,
 } from '../blocks/block.ts';
 import { isSeries, type Phrase, plainText } from '../blocks/phrase.ts';
-import { clip, fitScreen, fixedLines, RANK, type ScreenPart } from './fit-screen.ts';
+import { clip, fitScreen, fixedLines, LONG_TABLE_ROWS, RANK, type ScreenPart } from './fit-screen.ts';
 import { nameTable } from './name-table.ts';
 import { type Cell, hang, layoutOf, type Paint, rule, type Style, table, type TextOptions } from './text.ts';
 
@@ -101,7 +101,7 @@ function itemLines(item: Item, list: List, style: Style, width: number): string[
   return [
     ...lines.map(paintMarker).map(paintWith(tone, style)),
     ...wrapAfter('      ', body, width),
-    ...wrapAfter('      ', detail, width).map(style.faint),
+    ...clip(wrapAfter('      ', detail, width), list.maxDetailLines ?? Infinity, width).map(style.faint),
   ];
 }
 
@@ -125,11 +125,13 @@ function layOutTable(block: Table, style: Style, width: number): ScreenPart[] {
   const [head = [], ...items] = block.keepsNames === true ? nameTable(all, layout) : table(all, layout).map((line) => [line]);
   const fixedRows = shortening?.fixedRows ?? rows.length;
   const margin = ' '.repeat(indent);
+  const toLines = (text: Phrase): string[] => wrapAfter(margin, text, width).map(style.faint);
   return [
     fixedLines(title === undefined ? [] : ['', rule(safeText(title), style, width)]),
     { rank: RANK.fixed, head, items: items.slice(0, fixedRows) },
     screenPart(items.slice(fixedRows), shortening, (more) => style.faint(margin + more)),
-    fixedLines([...rowNotes(block), caption].flatMap((text) => wrapAfter(margin, text, width)).map(style.faint)),
+    { rank: rows.length - fixedRows > LONG_TABLE_ROWS ? RANK.detail : RANK.fixed, keep: 1, items: rowNotes(block).map(toLines) },
+    fixedLines(toLines(caption)),
   ];
 }
 
