@@ -511,7 +511,7 @@ test.for([
   ['another path', { '/admin/notes': { get: listOf(object({ id: INTEGER })) } }, [{ id: 7 }]],
   ['a list without a schema', { '/notes': { get: {} } }, { count: 1, results: [{ id: 7 }] }],
   ['an item that the load did not create', { '/notes': { get: {} } }, [{ id: 8, title: 'wtabcdefghij' }, { id: 7 }]],
-])('a read takes its id from %s, and a deletion does not', async ([, paths, list]) => {
+] as const)('a read takes its id from %s, and a deletion does not', async ([, paths, list]) => {
   const { lines } = await run(documentOf({ ...paths, '/notes/{id}': { get: {}, delete: {} } }), () => [200, list]);
   expect(lines.slice(1)).toEqual(['GET /notes/7']);
 });
