@@ -25,8 +25,12 @@ test.for(process.env['APPS']?.split(',') ?? USUAL_APPS)('%s', { timeout: 3_600_0
   const logged = await readLoggedStatements(app);
   expect(Object.values(logged).flat()).not.toEqual([]);
   for (const [route, statements] of Object.entries(logged)) {
-    const counted = survey.routes.find((each) => each.name === route)?.figures?.statements.min;
-    process.stdout.write(`${name}: ${route}: ${counted} statements in the survey, ${statements.length} in the log\n`);
-    expect.soft(counted, [route, ...statements].join('\n')).toBe(statements.length);
+    const { figures, open } = survey.routes.find((each) => each.name === route);
+    const { min, max } = figures.statements;
+    const line = `${name}: ${route}: ${min} to ${max} statements in the survey, ${statements.length} in the log`;
+    process.stdout.write(`${line}\n`);
+    // A route that a job has met has a range, which must contain the true count.
+    const isRight = open === undefined ? min === statements.length : min <= statements.length && statements.length <= max;
+    expect.soft(isRight, [line, ...statements].join('\n')).toBe(true);
   }
 });

@@ -74,7 +74,7 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
     const output = await ask('gate', 94, '--openapi=/openapi.json', '--base=HEAD', '--counts-only', '--format=json');
     expect(output).toContain('GET /audits is left out: it fails in both commits');
     expect(output).toContain('GET /books response bytes');
-    expect(output).toContain('The load tested 2 of 3 operations');
+    expect(output).toContain('The load was planned with 2 of 3 operations');
   });
 
   test('resilience writes its reports if the system does not start for the trial', { tags: 'nightly' }, async () => {

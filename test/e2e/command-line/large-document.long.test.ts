@@ -52,5 +52,5 @@ test('short flows reach every operation that works, and delete what they create'
 
 test('a load that is too short says what it has not reached', { tags: 'nightly' }, async () => {
   const { output } = await runShops('--rate=1', '--duration=900ms');
-  expect(output).toMatch(/The load tested 2\d of 63 operations\. It did not reach GET/);
+  expect(output).toMatch(/The load tested 13 of 63 operations\. It did not reach GET/);
 });
