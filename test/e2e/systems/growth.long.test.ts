@@ -63,5 +63,5 @@ test('without growth, the screen counts the empty lists', { tags: 'nightly' }, a
 });
 
 test('a running service gets no data', async () => {
-  expect((await run(2, ['http://127.0.0.1:1/', '--grow'])).output).toContain('services that the run starts and throws away');
+  expect((await run(1, ['http://127.0.0.1:1/', '--grow'])).output).toContain('services that the run starts and throws away');
 });
