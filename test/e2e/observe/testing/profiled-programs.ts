@@ -2,7 +2,7 @@
 // makes a quick and a slow call to the service `store`. The work lasts for a fixed CPU time, so it is the same on any machine.
 
 export const STORE_PROGRAM: string = `require('http').createServer(({ url }, response) =>
-  setTimeout(() => response.end('ok'), url === '/slow' ? 150 : 0)).listen(process.env.PORT, process.env.BIND);`;
+  AbortSignal.timeout(url === '/slow' ? 150 : 0).addEventListener('abort', () => response.end('ok'))).listen(process.env.PORT, process.env.BIND);`;
 
 export const NODE_PROGRAM: string = `const { createHash } = require('crypto');
 const cpuMs = () => process.cpuUsage().user / 1000;
@@ -11,9 +11,8 @@ const block = Buffer.alloc(1 << 20);
 function signReport() { // hot
   for (const end = cpuMs() + 150; cpuMs() < end; ) createHash('sha512').update(block).digest();
 }
-function mergeRows() { // quadratic
-  for (const end = cpuMs() + 150; cpuMs() < end; ) for (let id = 0; id < 1000; id++) rows[id].twin = rows.find((other) => other.id === id);
-}
+// In one line, because the compiler decides whether the function or its callback has more samples.
+function mergeRows() { for (const end = cpuMs() + 150; cpuMs() < end; ) for (let id = 0; id < 1000; id++) rows[id].twin = rows.find((other) => other.id === id); } // quadratic
 let store;
 async function askStore() {
   const { once } = require('events');
@@ -23,7 +22,7 @@ async function askStore() {
   store.write('GET /slow HTTP/1.1\\r\\nHost: store\\r\\n\\r\\n'); // calls
   await once(store, 'data');
 }
-const routes = { '/hot': signReport, '/quadratic': mergeRows, '/calls': askStore, '/healthy': () => new Promise((done) => setTimeout(done, 60)) };
+const routes = { '/hot': signReport, '/quadratic': mergeRows, '/calls': askStore, '/healthy': () => new Promise((done) => AbortSignal.timeout(60).addEventListener('abort', done)) };
 require('http').createServer(async ({ url }, response) => {
   if (routes[url]) await routes[url]();
   response.end(String(global.own));
