@@ -92,13 +92,13 @@ export class Survey {
     return this.#options.links.routeNames;
   }
 
+  get sentInRound(): number {
+    return this.#pacer.sentInRound;
+  }
+
   /** The services that have a profile, once `endProfiles` has resolved. */
   get profiled(): string[] {
     return [...new Set(this.#recordings.flatMap(({ service, processes }) => (processes.length > 0 ? service : [])))];
-  }
-
-  get sentInRound(): number {
-    return this.#pacer.sentInRound;
   }
 
   /** The number of routes in the warm-up. */
