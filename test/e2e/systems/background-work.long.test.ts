@@ -17,7 +17,7 @@ require('node:http').createServer(({ method, url }, response) => {
   'worker.mjs': `${CALL} await call('GET', '/jobs'); console.log('started');
 for (;;)
   if (await call('GET', '/jobs')) await Promise.all([call('POST', '/receipts'), call('POST', '/receipts')]);
-  else await new Promise((done) => setTimeout(done, 100));`,
+  else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);`,
   'api.cjs': `${CALL}
 require('node:http').createServer((_, response) => call('POST', '/jobs').then(() => response.end())).listen(process.env.PORT, '127.0.0.1');`,
   'shop.ts': `import { defineScenario, processes } from '@windtunnel/harness/scenario';

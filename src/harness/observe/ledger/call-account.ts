@@ -41,7 +41,7 @@ export class CallAccount {
 
   /** The name for results. */
   get shownName(): string {
-    return shortenStatement(hideSecrets(this.call.name));
+    return shortenStatement(this.call.name);
   }
 
   /** @param times the number of calls that the outcome stands for. Its rows are those of all of them */
