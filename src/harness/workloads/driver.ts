@@ -11,7 +11,7 @@ import type { ValidClients } from './clients/options.ts';
 import type { Measures, Transcript } from './measures.ts';
 import type { Answer, PlannedOperation } from './operation.ts';
 import type { LoadUsers } from './users/load-users.ts';
-import type { SurveyResponses } from './http/survey-responses.ts';
+import type { ResponseWatcher } from './response-watcher.ts';
 
 /** The system's addresses, and everything else that the drivers of a generator share. */
 export interface SharedContext extends SystemAddresses {
@@ -38,7 +38,7 @@ export interface SharedContext extends SystemAddresses {
   /** Awaited before each request of a flow, while calls are counted. Default: requests are sent at once. */
   readonly awaitTurn?: ((isStream?: boolean) => Promise<void> | undefined) | undefined;
   /** Returns the watcher of HTTP responses while a round of the survey is under way. */
-  readonly surveyResponses?: (() => SurveyResponses | undefined) | undefined;
+  readonly surveyResponses?: (() => ResponseWatcher | undefined) | undefined;
   /** Returns the time for which a flow really pauses. Default: as long as it says. */
   readonly limitThinkTime?: ((ms: number) => number) | undefined;
 }

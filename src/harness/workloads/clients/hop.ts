@@ -16,7 +16,7 @@ import { adviseOnTimeout, type RequestTimeout } from './client-use.ts';
 import type { EventStream } from './event-stream.ts';
 import { RequestTrace } from './request-trace.ts';
 import type { SharedHttp } from './shared-http.ts';
-import type { KeptResponse } from '../http/survey-responses.ts';
+import type { KeptResponse } from '../response-watcher.ts';
 
 /** HTTP status 206. The body of such a response is not decompressed, because it is only a range of the compressed bytes. */
 const PARTIAL_CONTENT = 206;

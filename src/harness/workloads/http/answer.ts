@@ -38,7 +38,7 @@ export function answered(request: JudgedRequest, status: number, explanation?: B
   };
 }
 
-export function isExpected({ expectStatus }: JudgedRequest, status: number): boolean {
+export function isExpected({ expectStatus }: Pick<JudgedRequest, 'expectStatus'>, status: number): boolean {
   return expectStatus === undefined ? status >= 200 && status <= 299 : expectStatus.includes(status);
 }
 

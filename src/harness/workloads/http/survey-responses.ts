@@ -2,9 +2,9 @@
 // deletions and repeated reads itself, so that a flow runs as usual but only its writes reach the system.
 
 import { attempt } from '../../../runtime/attempt.ts';
+import type { KeptResponse, ResponseWatcher, WatchedRequest } from '../response-watcher.ts';
 import { isExpected } from './answer.ts';
 import { decompressed } from './decoding.ts';
-import type { Outgoing } from './outgoing.ts';
 import type { AnswerReader, Headers } from './read-exchange.ts';
 
 /** Limits for the responses that are kept to answer repeated reads. */
@@ -12,13 +12,7 @@ const MAX_KEPT = { responses: 2_000, bytes: 2 ** 25 };
 const MAX_EMPTY_LIST_BYTES = 2_048;
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
-export interface KeptResponse {
-  readonly status: number;
-  readonly headers: Headers;
-  readonly body: Buffer;
-}
-
-export class SurveyResponses {
+export class SurveyResponses implements ResponseWatcher {
   withholdsDeletions = false;
   replaysReads = false;
   /** Turned off for good if a flow needs fresh responses, as for a token that works only once. */
@@ -34,8 +28,7 @@ export class SurveyResponses {
     this.#readInRound.clear();
   }
 
-  /** Returns the response of a request that must not be sent. */
-  substitute(outgoing: Outgoing): KeptResponse | undefined {
+  substitute(outgoing: WatchedRequest): KeptResponse | undefined {
     // A redirect of a request that was sent is followed for real.
     if (this.#latest !== undefined) return undefined;
     const response = outgoing.method === 'DELETE' ? this.#answerDeletion(outgoing) : this.#answerRead(outgoing);
@@ -44,8 +37,7 @@ export class SurveyResponses {
     return response;
   }
 
-  /** Returns a reader for the response to a request that is sent. */
-  watch(outgoing: Outgoing): AnswerReader {
+  watch(outgoing: WatchedRequest): AnswerReader {
     return (this.#latest = new ResponseCopy(
       outgoing,
       this.replaysReads ? MAX_KEPT.bytes - this.#keptBytes : MAX_EMPTY_LIST_BYTES,
@@ -73,12 +65,12 @@ export class SurveyResponses {
     return { wasSent, isEmptyList: response.body.length <= MAX_EMPTY_LIST_BYTES && isEmptyList(attempt(parse)) };
   }
 
-  #answerDeletion(outgoing: Outgoing): KeptResponse | undefined {
+  #answerDeletion(outgoing: WatchedRequest): KeptResponse | undefined {
     const status = this.withholdsDeletions ? [204, 200, 202].find((each) => isExpected(outgoing, each)) : undefined;
     return status === undefined ? undefined : { status, headers: {}, body: Buffer.from('{}') };
   }
 
-  #answerRead(outgoing: Outgoing): KeptResponse | undefined {
+  #answerRead(outgoing: WatchedRequest): KeptResponse | undefined {
     const key = keyOf(outgoing);
     if (!this.replaysReads || this.#readInRound.has(key)) return undefined;
     this.#readInRound.add(key);
@@ -90,7 +82,7 @@ export function isRead(method: string): boolean {
   return READS.has(method);
 }
 
-function keyOf({ method, origin, path }: Outgoing): string {
+function keyOf({ method, origin, path }: WatchedRequest): string {
   return `${method} ${origin}${path}`;
 }
 
@@ -106,12 +98,12 @@ export function isEmptyList(value: unknown): boolean {
 }
 
 class ResponseCopy implements AnswerReader {
-  readonly outgoing: Outgoing;
+  readonly outgoing: WatchedRequest;
   readonly #pieces: Buffer[] = [];
   #head: Omit<KeptResponse, 'body'> | undefined;
   #roomBytes: number;
 
-  constructor(outgoing: Outgoing, maxBytes: number) {
+  constructor(outgoing: WatchedRequest, maxBytes: number) {
     this.outgoing = outgoing;
     this.#roomBytes = maxBytes;
   }

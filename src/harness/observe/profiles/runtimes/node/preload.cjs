@@ -46,6 +46,7 @@ function createClock() {
 
 /** @type {(below: Function) => NodeJS.CallSite[]} */
 function captureStack(below) {
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
     Error.prepareStackTrace = (_, sites) => sites;
