@@ -60,6 +60,10 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
     return {
       ...cause.finding,
       ...(routes.length > 0 && { routes }),
+      ...(routes.length > 1 &&
+        cause.sample.links?.route !== undefined && {
+          headline: `${cause.finding.headline}; also in ${plural(routes.length - 1, 'other route')}`,
+        }),
       evidence: [...cause.finding.evidence, ...symptoms, ...more],
     };
   });

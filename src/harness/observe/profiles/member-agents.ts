@@ -12,6 +12,7 @@ import type { AttachedProfiler, ProfiledProgram } from '../../systems/members/me
 import { nameCallbacks } from './callbacks.ts';
 import { RUNTIMES } from './runtimes/registry.ts';
 import type { ProcessProfile, ProfileContext, ProfiledRuntime } from './runtimes/runtime.ts';
+import { withoutMiddleware } from './middleware.ts';
 
 /** Single requests are sampled more often than a load, and with their waits for other services. */
 export type ProfiledWork = 'requests' | 'load';
@@ -85,7 +86,14 @@ export class MemberAgents {
         const written = JSON.parse(this.#read(name)) as { readonly isTruncated?: boolean };
         if (written.isTruncated === true) problems.push('one of its processes reached the limit for samples');
         const profile = runtime.read(written, context);
-        return [{ ...profile, samples: nameCallbacks(profile.samples, context.repository), runtime: runtime.name }];
+        return [
+          {
+            ...profile,
+            samples: nameCallbacks(withoutMiddleware(profile.samples), context.repository),
+            waits: withoutMiddleware(profile.waits),
+            runtime: runtime.name,
+          },
+        ];
       } catch (error) {
         problems.push(`the profile of one of its processes could not be read: ${safeLine(errorMessage(error), MAX_REASON)}`);
         return [];

@@ -174,7 +174,11 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
         `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}. ${advise(kind)}`,
         ...(isMinor ? [MINOR] : []),
         ...(besides.length > 0 && kind === 'statement' ? [`The statement alone has ${itself} of ${sample.words}.`] : []),
-        ...(first.others.length > 0 ? [`The same loop also repeats ${first.others.map(named).join(' and ')}.`] : []),
+        ...(first.others.length > 0
+          ? [
+              `The same loop also repeats ${first.others.length > 2 ? plural(first.others.length, 'other call') : first.others.map(named).join(' and ')}.`,
+            ]
+          : []),
       ],
       steps,
       including: besides.map(({ words }) => words.replace(/^own/, 'its own')).join(' and ') || undefined,
