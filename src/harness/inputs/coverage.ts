@@ -6,6 +6,8 @@ import type { RequestFigures } from '../result/parts/requests.ts';
 import { cut } from '../result/storage/text-limits.ts';
 import type { OpenApiFlow } from './openapi/openapi-flow.ts';
 
+const MAX_NAMED = 5;
+
 /** @param requests the counts of the run. Without them, the text says only what the load was meant to send */
 export function describeCoverage(
   { operations, leftOut, secured }: Pick<OpenApiFlow, 'operations' | 'leftOut' | 'secured'>,
@@ -14,7 +16,8 @@ export function describeCoverage(
   const total = plural(operations.length + leftOut.length, 'operation');
   const behindLogin = (names: readonly string[]): string =>
     secured.length === 0 ? '' : `, ${names.filter((name) => secured.includes(name)).length} of them behind the login`;
-  if (requests === undefined) return `The load was planned with ${operations.length} of ${total}${behindLogin(operations)}.`;
+  if (requests === undefined)
+    return `The load was planned with ${operations.length} of ${total}${behindLogin(operations)}.${describeServerErrors(leftOut)}`;
   const rows = Map.groupBy(requests, ({ name }) => name);
   const {
     tested = [],
@@ -31,5 +34,17 @@ export function describeCoverage(
     `The load tested ${tested.length} of ${total}${behindLogin(tested)}.`,
     ...(failing.length === 0 ? [] : [`${sample(failing)} never succeeded.`]),
     ...(unreached.length === 0 ? [] : [`It did not reach ${sample(unreached)}: an id was missing, or --duration was too short.`]),
-  ].join(' ');
+  ]
+    .join(' ')
+    .concat(describeServerErrors(leftOut));
+}
+
+/** The trial has named these long before, but they may be the first thing to fix. */
+function describeServerErrors(leftOut: OpenApiFlow['leftOut']): string {
+  const broken = leftOut.flatMap(({ operation, serverError }) =>
+    serverError === undefined ? [] : `${operation} (${serverError})`,
+  );
+  if (broken.length === 0) return '';
+  const more = broken.length > MAX_NAMED ? ` and ${broken.length - MAX_NAMED} more` : '';
+  return ` The server failed on ${plural(broken.length, 'operation')}, which the load left out: ${broken.slice(0, MAX_NAMED).join(', ')}${more}.`;
 }

@@ -125,6 +125,7 @@ export function createOpenApiFlow(
     .map(({ operation, reason, group = failing.get(operation)?.group }) => ({
       operation: oneLine(operation),
       reason: oneLine(reason),
+      serverError: failing.get(operation)?.serverError,
       ...(group !== undefined && { group: oneLine(group) }),
     }));
   const secured = listNames(plan.steps.filter(({ credentials }) => credentials.length > 0));

@@ -53,6 +53,8 @@ export interface LeftOutOperation {
   readonly reason: string;
   /** The reason without its details, for a line about several operations. Default: the reason. */
   readonly group?: string | undefined;
+  /** The error code, if the operation was left out for a status from 500 on, or for a timeout. */
+  readonly serverError?: string | undefined;
 }
 
 /** @throws UsageError if there are too many */

@@ -109,6 +109,7 @@ function describeFailing(operation: string, failure: RoundFailure): FailingOpera
     reason: `it fails without any fault (${describe(failure)})`,
     group: `each fails without any fault (${failure.code ?? 'an error'})${advice}`,
     isServerError: isServerError(failure),
+    serverError: failure.code === DEADLINE_EXCEEDED || failure.code?.startsWith('HTTP_5') === true ? failure.code : undefined,
     failure,
   };
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
+import { describeCoverage } from '../../coverage.ts';
 import { createOpenApiFlow } from '../openapi-flow.ts';
 import { settleFlow } from './settle-flow.ts';
 
@@ -13,7 +14,7 @@ const paths = {
 };
 
 /** @param refuses whether the server refuses the POST of this source */
-async function settle(refuses, message?) {
+async function settle(refuses, message?, code = 'HTTP_400') {
   const connect = async ({ operations, workload, planned }) => ({
     playRound: async () => ({
       requests: operations
@@ -21,7 +22,7 @@ async function settle(refuses, message?) {
         .map((name) => ({
           name,
           durationMs: 1,
-          failure: name === 'POST /jobs' && refuses(workload) ? { code: 'HTTP_400', message } : undefined,
+          failure: name === 'POST /jobs' && refuses(workload) ? { code, message } : undefined,
         })),
     }),
     async [Symbol.asyncDispose]() {},
@@ -40,4 +41,17 @@ test('without its creator, an object is read from its list', async () => {
 
 test('an optional field is sent if the server asks for it', async () => {
   expect((await settle((source) => !source.includes('due_at'), '{"message":"[DueAt]: Required"}')).leftOut).toEqual([]);
+});
+
+test.for([
+  ['HTTP_500', /operations\. The server failed on 1 operation, which the load left out: POST \/jobs \(HTTP_500\)\.$/],
+  ['HTTP_403', /2 of 4 operations\.$/],
+])('the last line names an operation that is left out only for a server error (%s)', async ([code, expected]) => {
+  const flow = await settle(() => true, '', code);
+  expect(
+    describeCoverage(
+      flow,
+      flow.operations.map((name) => ({ name, count: 1, failed: 0 })),
+    ),
+  ).toMatch(expected);
 });

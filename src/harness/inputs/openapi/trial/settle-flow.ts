@@ -100,7 +100,7 @@ async function tryOperations(
   const iterate = async (open: readonly string[]): Promise<PlayedRound> => {
     if (flow.narrow !== undefined && (users.size === 0 || open.length > MAX_SINGLE_FLOW))
       options.say(
-        `${fastestMs.size} of ${plural(flow.operations.length, 'operation')} have worked so far; trying ${open.length}`,
+        `trying ${plural(open.length, 'operation')}${fastestMs.size === 0 ? '' : ` again; ${fastestMs.size} work so far`}`,
       );
     const part = { ...flow, ...flow.narrow?.(open) };
     const user = users.get(part.workload) ?? cleanup.use(await options.connect(part));
