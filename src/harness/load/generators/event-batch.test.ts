@@ -155,6 +155,25 @@ test('what the trace of an operation is made of arrives as it was, each request 
   expect(arrive()).toEqual([[4, { line: order }]]);
 });
 
+test("the first request of each name in a flow brings its line, which shows the route's service", () => {
+  const lines: unknown[] = [];
+  const ignore = (): void => {};
+  const requestEnded = ({ exchange }: Ended): void => void lines.push(exchange?.line);
+  const reader = new EventBatchReader({
+    scheduled: ignore,
+    dropped: ignore,
+    started: ignore,
+    ended: ignore,
+    stepEnded: ignore,
+    requestEnded,
+  });
+  const [writer, line] = [new EventBatchWriter(), { method: 'GET', url: 'http://127.0.0.1:80/' }];
+  writer.measureFrom(new VirtualClock(), 0);
+  for (const name of ['cart', 'cart', 'order']) writer.request('shop', name, 0, 1, { outcome: 'ok', exchange: { line } });
+  reader.read(writer.take());
+  expect(lines).toEqual([line, undefined, line]);
+});
+
 test('with ever new names, codes and messages, listeners get them all, and nothing else grows', () => {
   const heard: string[] = [];
   const listener = {

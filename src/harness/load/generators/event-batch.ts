@@ -38,7 +38,7 @@ export interface EventBatch {
   readonly labels: readonly Label[];
   /** Labels that are not cached. Events of this batch refer to them by -1, -2 and so on. */
   readonly once?: readonly Label[];
-  /** Request lines of requests with a trace. Events refer to them by their index in this batch. */
+  /** Request lines of first requests, and of those with a trace. Events refer to them by their index in this batch. */
   readonly lines: readonly RequestLine[];
   /** Server-Timing headers of requests with a trace. Events refer to them by their index in this batch. */
   readonly timings?: readonly string[];
@@ -136,6 +136,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
       return;
     }
     const { exchange } = event;
+    const knownLabels = this.#labelCount;
     this.#values[this.#size++] = exchange === undefined ? ENDED : EXCHANGED;
     this.#values[this.#size++] = this.#labelOf(event);
     this.#values[this.#size++] = event.scheduledMs;
@@ -143,7 +144,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#values[this.#size++] = event.atMs;
     this.#values[this.#size++] = event.pausedMs ?? 0;
     this.#values[this.#size++] = event.trace ?? NO_TRACE;
-    if (exchange !== undefined) this.#recordExchange(exchange, event.trace !== undefined);
+    if (exchange !== undefined) this.#recordExchange(exchange, event.trace !== undefined, this.#labelCount > knownLabels);
     if (event.steps !== undefined) this.#recordSteps(event, event.steps);
   }
 
@@ -172,11 +173,12 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     const code = outcome === 'ok' ? undefined : cutIfAny(answer.code, 'code');
     const message = outcome === 'ok' ? undefined : cutIfAny(answer.message, 'message');
     this.#grow();
+    const knownLabels = this.#labelCount;
     this.#values[this.#size++] = REQUEST;
     this.#values[this.#size++] = this.#indexOf(load, cut(name, 'name'), false, outcome, code, message);
     this.#values[this.#size++] = Math.max(0, startMs - this.#originMs);
     this.#values[this.#size++] = Math.max(0, endMs - this.#originMs);
-    this.#recordExchange(exchange, false);
+    this.#recordExchange(exchange, false, this.#labelCount > knownLabels);
   }
 
   sample(load: string, kind: SampleKind, name: string, value: number, tags?: Tags): void {
@@ -201,7 +203,8 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     }
   }
 
-  #recordExchange(exchange: Exchange, isTraced: boolean): void {
+  /** @param isFirst whether no request had this name and outcome before. Its line tells the run which service gets the route */
+  #recordExchange(exchange: Exchange, isTraced: boolean, isFirst: boolean): void {
     this.#values[this.#size++] = exchange.waitMs ?? ABSENT;
     this.#values[this.#size++] = exchange.connectMs ?? ABSENT;
     this.#values[this.#size++] = exchange.tlsMs ?? ABSENT;
@@ -212,7 +215,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#values[this.#size++] = exchange.resent ?? ABSENT;
     this.#values[this.#size++] = exchange.status ?? ABSENT;
     this.#values[this.#size++] = exchange.loopMs ?? ABSENT;
-    this.#values[this.#size++] = isTraced && exchange.line !== undefined ? this.#lineOf(exchange.line) : ABSENT;
+    this.#values[this.#size++] = (isTraced || isFirst) && exchange.line !== undefined ? this.#lineOf(exchange.line) : ABSENT;
     const { serverTiming, redirected } = exchange;
     this.#values[this.#size++] = isTraced && serverTiming !== undefined ? this.#timings.push(serverTiming) - 1 : ABSENT;
     this.#values[this.#size++] = redirected === undefined ? ABSENT : this.#redirects.push(redirected) - 1;
