@@ -33,7 +33,7 @@ function publish(ending, write) {
   return `${ID}.${ending}`;
 }
 
-/** @type {(ending: string, content: string | Buffer) => string} */
+/** @type {(ending: string, content: string | Uint8Array) => string} */
 const save = (ending, content) => publish(ending, (path) => fs.writeFileSync(path, content));
 
 /** Returns a function that gives the wall time with fractions of a millisecond. @type {() => () => number} */
@@ -46,6 +46,7 @@ function createClock() {
 
 /** @type {(below: Function) => NodeJS.CallSite[]} */
 function captureStack(below) {
+  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
   const { prepareStackTrace, stackTraceLimit } = Error;
   try {
     Error.prepareStackTrace = (_, sites) => sites;
