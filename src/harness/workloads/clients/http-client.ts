@@ -161,7 +161,9 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
     const first = this.#firstTarget(method, given, options, isStream);
     const request = new ClientRequest(this.#shared, this.#use, first, options, isStream);
     const { awaitTurn } = this.#shared.context;
-    if (awaitTurn !== undefined) await awaitTurn(isStream);
+    // A turn ends when its request is recorded. The requests of a login never are, and a repeated request still has its turn.
+    if (awaitTurn !== undefined && request.name !== undefined && this.#use.load !== undefined && !isRepeated)
+      await awaitTurn(isStream);
 
     request.begin(isStream);
     let hop: Hop;

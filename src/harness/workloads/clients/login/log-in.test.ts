@@ -10,7 +10,7 @@ const JWT = `eyJhbGc.${Buffer.from('{"iat":100,"exp":160}').toString('base64url'
 const replyWith = (body, headers = {}) => ({ headers, json: () => body, text: () => '' });
 
 /** Starts a server with cookie sessions, and a flow that requests `paths` from it. */
-async function start(paths = ['/notes'], options = {}) {
+async function start(paths = ['/notes'], options = {}, context = {}) {
   const state = { log: [], session: '', logins: 0, hasAccount: true, refusal: 401 };
   const server = await httpServer(({ url, method, headers }, response) => {
     const send = (status, more = {}) => void (state.log.push(`${url} ${status}`), response.writeHead(status, more).end('page'));
@@ -31,7 +31,7 @@ async function start(paths = ['/notes'], options = {}) {
       for (const path of paths)
         await http.get(path.replace('ORIGIN', `http://${server.address}`), path === '/notes' ? { expectType: 'text/plain' } : {});
     },
-    { httpEndpoints: [server.address] },
+    { httpEndpoints: [server.address], ...context },
   );
   return { state, flow };
 }
@@ -50,6 +50,15 @@ test('a request that is always forbidden fails, and does not log in each time', 
   const { state, flow } = await start(['/admin']);
   for (const user of [0, 1, 2]) expect((await flow.as(user)).code).toBe('HTTP_403');
   expect([state.logins, flow.requests.length]).toEqual([2, 3]);
+});
+
+test('in a survey, only recorded requests take a turn, because nothing else would end it', async () => {
+  let turns = 0;
+  const { state, flow } = await start(['/notes'], {}, { awaitTurn: () => void turns++ });
+  await flow.as();
+  state.session = '';
+  await flow.as();
+  expect([state.logins, flow.requests.length, turns]).toEqual([2, 2, 2]);
 });
 
 test('wrong credentials are sent once', async () => {
