@@ -16,6 +16,7 @@ export function plural(count: number, one: string, many = `${one}s`): string {
 
 /** Formats a rate, such as '495.4' or '812,430'. Shows decimals only below 1,000. */
 export function formatRate(perSecond: number): string {
+  if (perSecond >= 0.005 && perSecond < 0.05) return perSecond.toFixed(2);
   return perSecond < 1_000 ? perSecond.toFixed(1).replace(/\.0$/, '') : formatCount(perSecond);
 }
 

@@ -91,7 +91,7 @@ export function createValueRules(
     // Django REST framework names a foreign key after its model, as in `site: 3`.
     const isForeignKey =
       depth === 1 &&
-      isCreator &&
+      (isCreator || operation.method === 'PUT') &&
       key !== noun &&
       (repair !== undefined || schema.type === 'integer' || schema.keywords['format'] === 'uuid');
     if (!(isIdName(name) || isForeignKey) || other === '') return undefined;

@@ -20,7 +20,11 @@ export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[
   return [
     ...tables.map((figures) => toTable(figures, scenario)),
     legend(has('≤') ? BOUND_LEGEND : '', { rank: RANK.figure, explains: '≤' }),
-    legend(has(FEW_MARK) ? FEW_LEGEND : '', { rank: RANK.figure, explains: tables.length === 1 ? FEW_MARK : undefined }),
+    legend(has(FEW_MARK) ? FEW_LEGEND : '', {
+      rank: RANK.figure,
+      keep: Number(scenario.survey !== undefined),
+      explains: tables.length === 1 ? FEW_MARK : undefined,
+    }),
     legend(quote(timesLegend(scenario)), { rank: RANK.figure }),
     legend(warmUpLegend(scenario), { rank: RANK.figure }),
   ];

@@ -59,7 +59,7 @@ export function growthTable(growth: DataGrowth | undefined): Table {
     indent: 4,
     isNamed: true,
     columns: ['growth with the data', ...QUANTITIES].map(textColumn),
-    rows: rankByGrowth(growth).map((route) => ({
+    rows: (growth?.sizes.length === 1 ? [] : rankByGrowth(growth)).map((route) => ({
       cells: [quote(route.name), ...QUANTITIES.map((quantity) => toCell(findSeries(route, quantity)))],
       note: { name: route.name, text: route.open },
     })),

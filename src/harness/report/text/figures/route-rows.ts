@@ -76,7 +76,8 @@ function compareRoutes(one: RouteRow, other: RouteRow): number {
   return by(({ name }) => name === OTHER_NAME) || by(isFailing) || by(({ failed, ended }) => failed / (ended || 1)) || by(costMs);
 }
 
+/** The time alone is the steadier figure, so the time under load counts only for a route that clearly waits there. */
 function costMs({ p50 = 0, timed = 0, surveyed }: RouteRow): number {
   const aloneMs = surveyed?.figures?.timeMs.median;
-  return aloneMs === undefined ? p50 : Math.max(aloneMs, timed >= MIN_TIMED ? p50 : 0);
+  return aloneMs === undefined || (timed >= MIN_TIMED && p50 >= 2 * aloneMs) ? p50 : aloneMs;
 }
