@@ -158,14 +158,13 @@ test('what the trace of an operation is made of arrives as it was, each request 
 test("the first request of each name in a flow brings its line, which shows the route's service", () => {
   const lines: unknown[] = [];
   const ignore = (): void => {};
-  const requestEnded = ({ exchange }: Ended): void => void lines.push(exchange?.line);
+  const stepEnded = ({ exchange }: Ended): void => void lines.push(exchange?.line);
   const reader = new EventBatchReader({
     scheduled: ignore,
     dropped: ignore,
     started: ignore,
     ended: ignore,
-    stepEnded: ignore,
-    requestEnded,
+    stepEnded,
   });
   const [writer, line] = [new EventBatchWriter(), { method: 'GET', url: 'http://127.0.0.1:80/' }];
   writer.measureFrom(new VirtualClock(), 0);
