@@ -10,7 +10,7 @@ test.for([
   ['a quick flow keeps the usual size', {}, flows(1, 3, 2), [10, 10, 10, 30]],
   ['an iteration of 49 s ends before the next', {}, flows(1, 7, 7_000), [0.01, 120, 40, 270]],
   ['many flows run four times each', {}, flows(15, 20, 20), [1, 60, 10, 30]],
-  ['a given rate still reaches every flow', { ratePerSecond: 0.1 }, flows(15, 20, 20), [0.1, 170, 10, 30]],
+  ['a given rate still reaches every flow', { ratePerSecond: 0.1 }, flows(15, 20, 20), [1.5, 40, 10, 30]],
   ['given values stay', { vus: 2, durationMs: 1_000, timeoutMs: 40_000 }, flows(15, 20, 20), [undefined, 1, 40, 40]],
 ])('%s', ([, given, timesMs, expected]) => {
   const { ratePerSecond, durationMs, timeoutMs, gracefulStopMs } = fitSize(given, timesMs).size;
@@ -39,4 +39,8 @@ test.for([
   const route = { sent: 3, figures: { timeMs: { min } } };
   const { scenario } = fitToSurvey({}).resize(usual, { rounds: 3, routes: [route, route] });
   expect(scenario).toMatchObject({ operationTimeoutMs: timeoutMs, loads: { url2: second } });
+});
+
+test('--rate sends each operation as often as it did before documents were split', () => {
+  expect(fitSize({ ratePerSecond: 2 }, [[1], [1], [1]]).size.ratePerSecond).toBe(6);
 });

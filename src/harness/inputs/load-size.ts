@@ -9,6 +9,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { withOverrides } from '../scenario/validate.ts';
 import { type SizeInput, USUAL_DURATION_MS, USUAL_TIMEOUT_MS } from './inputs.ts';
 import { chooseFlowRate } from './openapi/trial/flow-rate.ts';
+import { formatRate } from '../../runtime/numbers.ts';
 
 /** The timeout while the times of the requests are not known. */
 export const FIRST_TIMEOUT_MS = 20_000;
@@ -34,7 +35,9 @@ export function fitSize(given: SizeInput, flows: readonly (readonly number[])[],
   const timesMs = flows.flat();
   const [requests, totalMs] = [timesMs.length / flows.length, sum(timesMs)];
   const isClosed = given.ratePerSecond === undefined && given.vus !== undefined;
-  const rate = given.ratePerSecond ?? Math.max(minRate ?? 0, chooseFlowRate(requests, totalMs / flows.length));
+  // --rate says how often each operation is sent, whether or not the document was split.
+  const givenRate = given.ratePerSecond && given.ratePerSecond * flows.length;
+  const rate = givenRate ?? Math.max(minRate ?? 0, chooseFlowRate(requests, totalMs / flows.length));
   const cycleMs = isClosed ? totalMs : (1_000 * flows.length) / rate;
   const wantedMs = Math.max(cycleMs + Math.min(cycleMs, MAX_WARM_UP_MS), Math.min(CYCLES.usual * cycleMs, CYCLES.withinMs));
   const durationMs = given.durationMs ?? roundUp(wantedMs, USUAL_DURATION_MS);
@@ -47,16 +50,20 @@ export function fitSize(given: SizeInput, flows: readonly (readonly number[])[],
     gracefulStopMs: Math.max(timeoutMs, roundUp(TIMEOUT_FACTOR * largestOf(flows.map((flow) => sum(flow))), 30_000)),
   };
   const isUsual =
-    (isClosed || rate === (given.ratePerSecond ?? chooseFlowRate(requests))) &&
+    (isClosed || rate === (givenRate ?? chooseFlowRate(requests))) &&
     durationMs === (given.durationMs ?? USUAL_DURATION_MS) &&
     timeoutMs === (given.timeoutMs ?? USUAL_TIMEOUT_MS);
   if (totalMs === 0 || (isUsual && flows.length === 1)) return { size };
   const subject = flows.length === 1 ? 'One iteration takes' : `The operations are in ${flows.length} flows, which together take`;
-  const pace = isClosed ? 'runs' : rate < 1 ? `starts one every ${formatDuration(1_000 / rate)}` : `starts ${rate} a second`;
+  const pace = isClosed
+    ? 'runs'
+    : rate < 1
+      ? `starts one every ${formatDuration(1_000 / rate)}`
+      : `starts ${formatRate(rate)} a second`;
   const [length, flags] = minRate === undefined ? [` for ${formatDuration(durationMs)}`, '--rate, --duration'] : ['', '--rate'];
   return {
     size,
-    note: `${subject} ${formatDuration(totalMs)} on the idle system. The load ${pace}${length}, with a timeout of ${formatDuration(timeoutMs)}. ${flags} and --timeout change that.`,
+    note: `${subject} ${formatDuration(totalMs)} on the idle system. The load ${pace}${length}, with a timeout of ${formatDuration(timeoutMs)}. ${flags} and --timeout change that.${flows.length > 1 ? ' --rate counts the starts of each flow.' : ''}`,
   };
 }
 
