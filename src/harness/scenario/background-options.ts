@@ -9,7 +9,7 @@ export interface BackgroundOptions {
   /** Longest wait for background work after the load. '0s' turns its ledger off. Default '30s', and longer after a fault. */
   readonly drainTimeout?: Duration;
   /** The writes to expect, from `ledger` in the run.json of a healthy run. `resilience` sets them. Default: the run learns them. */
-  readonly effects?: readonly Effect[];
+  readonly effects?: readonly unknown[];
 }
 
 export interface ValidBackground {
@@ -23,5 +23,10 @@ export const DRAIN_TIMEOUT_MS = { healthy: 30_000, afterFault: 90_000, afterStop
 
 export const backgroundOptions = options({
   drainTimeout: duration({ zero: 'allowed' }).optional(),
-  effects: z.array(effect, 'must be a list of the effects in run.json').optional(),
+  effects: z
+    .array(
+      z.custom<Effect>((each) => effect.safeParse(each).success, 'must be an effect from run.json'),
+      'must be a list of the effects in run.json',
+    )
+    .optional(),
 });

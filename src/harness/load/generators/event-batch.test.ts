@@ -183,7 +183,7 @@ test('with ever new names, codes and messages, listeners get them all, and nothi
   const [writer, reader] = [new EventBatchWriter(), new EventBatchReader(recorder)];
   const sent: string[] = [];
   let remembered = 0;
-  for (let at = 0; at < 3_000; at++) {
+  for (let at = 0; at < 5_000; at++) {
     const [name, code, message] = at % 2 === 0 ? [`op${at}`, `E${at}`, `no ${at}`] : ['buy', 'E1', `no ${at}`];
     const operation = { load: 'a', operation: name } as const;
     writer.record({ scheduledMs: 1, sentMs: 1, atMs: 2, type: 'fail', process: 0, operation, value: undefined, code, message });
@@ -195,11 +195,11 @@ test('with ever new names, codes and messages, listeners get them all, and nothi
   }
   expect(heard).toEqual(sent);
   expect(remembered).toBe(1_000);
-  expect(recorder.measured()).toHaveLength(101);
+  expect(recorder.measured()).toHaveLength(2_001);
   expect(recorder.errors()).toHaveLength(51);
   expect(recorder.errors().slice(0, 2)).toMatchObject([
-    { code: 'E1', count: 1_500 },
-    { code: '(other)', count: 1_451 },
+    { code: 'E1', count: 2_500 },
+    { code: '(other)', count: 2_451 },
   ]);
   expect(recorder.failures().filter(({ message }) => message !== undefined)).toHaveLength(100);
 });

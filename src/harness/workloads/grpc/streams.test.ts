@@ -118,7 +118,8 @@ describe('streams', () => {
     expect(await (await caller(server.address, { method: SERVER_STREAM, check: () => true }))()).toMatchObject({
       outcome: 'info',
       code: 'RESOURCE_EXHAUSTED',
-      message: "the replies exceed 32 MiB; set the option 'replies' to end the call after fewer replies, or raise maxAnswerBytes",
+      message:
+        "the replies exceed 32 MiB; set the option 'replies' to end the call after fewer replies, or raise maxAnswerBytes in a scenario",
     });
   });
 
