@@ -43,6 +43,20 @@ test('a function of a minified bundle has its name and line from the source', as
   expect(await profileServer(project.folder, 'node dist/main.cjs')).toMatchObject({ body: 'kept', hottest: IN_NODE });
 });
 
+test('a loop that was optimised before the profile began is not charged to its caller', async () => {
+  using project = new Project({
+    'warm.cjs': `function countPairs(ids) {
+  let count = 0;
+  for (const a of ids) for (const b of ids) if ((a * b) % 7 === 3) count++;
+  return count;
+}
+const ids = Array.from({ length: 5000 }, (_, id) => id);
+for (let round = 0; round < 3; round++) countPairs(ids);
+require('node:http').createServer((_, response) => response.end(String(countPairs(ids)))).listen(process.env.PORT, process.env.BIND);`,
+  });
+  expect(await profileServer(project.folder, 'node warm.cjs')).toMatchObject({ hottest: { name: 'countPairs' } });
+});
+
 test('a service with little memory gets no profiler', { tags: 'nightly' }, async () => {
   using project = new Project(FILES);
   const expected = { body: 'kept', hottest: undefined, problem: expect.stringContaining('its memory limit is 64') };

@@ -142,6 +142,11 @@ function record(withWaits) {
   session.post('Profiler.setSamplingInterval', { interval: SAMPLE_EVERY_US });
   const now = createClock();
   session.post('Profiler.start');
+  // V8 charges a loop that was optimised before the start to its caller. Switching coverage on discards all optimised code.
+  if (!process.env.NODE_V8_COVERAGE) {
+    session.post('Profiler.startPreciseCoverage');
+    session.post('Profiler.stopPreciseCoverage');
+  }
   const endWaits = withWaits ? recordWaits(now) : () => ({ frames: [], stacks: [], waits: [] });
   return () => {
     try {
