@@ -35,6 +35,7 @@ import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
+import { describeServerErrors } from '../../harness/inputs/coverage.ts';
 
 /** The everyday flags come first in the help text. */
 const GROUPS = ['Options', 'Load', 'k6 scripts', 'Result', 'Metrics and profiles', 'Traces', 'System'];
@@ -244,6 +245,7 @@ More examples:
       startedSystem: loaded.startedSystem,
       fit: loaded.fit,
       growth,
+      notes: [describeServerErrors(loaded.flow?.leftOut ?? []).trim()].filter(Boolean),
       onResults: (all) => (results = all),
       profiles: flag(invocation, 'cpu-profile'),
       ...recording,

@@ -59,7 +59,9 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
   });
   for (const scenario of plan.scenarios) {
     if (signal.aborted) break;
-    const result = await measureScenario(scenario, { ...plan, agents }, record, surroundings);
+    const measured = await measureScenario(scenario, { ...plan, agents }, record, surroundings);
+    const notes = [...(plan.notes ?? []), ...(measured.notes ?? [])];
+    const result = { ...measured, ...(notes.length > 0 && { notes }) };
     record.scenarios.push(result);
     record.underWay = undefined;
     ui?.scenarioEnded();

@@ -44,6 +44,8 @@ export interface Plan {
   readonly traces?: TraceOptions | undefined;
   /** Present if each scenario is also measured with more data. */
   readonly growth?: GrowthOptions | undefined;
+  /** Notes on the inputs, which each scenario's result keeps. */
+  readonly notes?: readonly string[];
   /** Whether to take CPU profiles of the members. */
   readonly profiles?: boolean;
   /** The parent of all result folders. */

@@ -45,7 +45,7 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
     async play(variant, path, durationMs) {
       hasRows ||= (variant.faults ?? []).length > 0;
       const { effects = [], drainTimeout = formatDuration(DRAIN_TIMEOUT_MS.afterStop) } = variant.backgroundWork ?? {};
-      if (effects.length > 0) drain = `; jobs then get up to ${drainTimeout}`;
+      if (effects.length > 0) drain = `; the wait for jobs adds at most ${drainTimeout}`;
       // Tracing costs CPU time in every run, so rows are traced only if the survey has shown that somebody would gain from it.
       const keepsTraces = !hasRows || hasSpans || answers?.jaeger === true;
       if (running.size === 0)

@@ -1,6 +1,6 @@
 // Detects a route for which a service computes for long. The survey has measured that with each request alone.
 
-import { describeCode } from '../../../result/code-places.ts';
+import { describeCode, placeOf } from '../../../result/code-places.ts';
 import type { RouteComputing } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type Detection, type Detector, MIN_MS, MIN_SHARE } from '../detector.ts';
@@ -31,7 +31,7 @@ function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { mem
     service,
     // Routes with the same hot function have one cause. Each other route is a subject of its own.
     ...(hot !== undefined && { subject: `${hot.name} ${hot.file} ${hot.name === '(anonymous)' ? hot.line : ''}` }),
-    figure: `${time(cpuMs)} of CPU${hot === undefined || hot.share <= 0.5 ? '' : `, mostly in ${named(hot.name).slice(1, -1)}`}`,
+    figure: `${time(cpuMs)} of CPU${hot === undefined || hot.share <= 0.5 ? '' : `, mostly in ${named(hot.name === '(anonymous)' && hot.file !== undefined ? placeOf(hot) : hot.name).slice(1, -1)}`}`,
     sentence: `${named(service)} computes for ${time(cpuMs)} in each request${clause ?? ''}`,
     evidence: [
       `That is the median CPU time of a request that was alone in the system. The cheapest took ${time(minCpuMs)}.`,

@@ -78,7 +78,7 @@ export function answerGrowth(scenario: string, { problem, remedy }: Pick<DataGro
     ...asked,
     answer: 'not answered',
     summary,
-    reason: `--grow has no complete result: ${problem}`,
+    reason: `the growth test is incomplete: ${problem}`,
     ...(remedy && { remedy }),
   };
 }

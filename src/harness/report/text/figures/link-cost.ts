@@ -17,11 +17,15 @@ const FIRST_STEPS: Readonly<Record<NonNullable<LinkUse['keptFor']>, string>> = {
 };
 
 /** Returns one remark, or none if links added little. */
-export function describeLinkCost({ linkUse }: Pick<ScenarioResult, 'linkUse'>): string[] {
+export function describeLinkCost({
+  linkUse,
+  configuration,
+}: Pick<ScenarioResult, 'linkUse'> & Partial<Pick<ScenarioResult, 'configuration'>>): string[] {
   const { cost, keptFor } = linkUse ?? {};
   if (cost === undefined || !isNoticeable(cost)) return [];
   const firstStep = keptFor === undefined ? '' : FIRST_STEPS[keptFor];
-  return [`links (Windtunnel's proxies) ${describeAddedTime(cost)}. To measure without them, ${firstStep}use --read-calls off`];
+  const flag = configuration?.['passes'] === 'survey' ? '--passes both' : '--read-calls off';
+  return [`links (Windtunnel's proxies) ${describeAddedTime(cost)}. To measure without them, ${firstStep}use ${flag}`];
 }
 
 function isNoticeable({ meanMs, cores, lowMs, highMs }: LinkCost): boolean {

@@ -32,10 +32,13 @@ export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDef
 }
 
 const POLL_MS = 100;
+/** A port in the ephemeral range is usually a build tool's. It counts as the application's if no other follows in this time. */
+const HIGH_PORT_AFTER_MS = 45_000;
 const NETWORK_ERROR = /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|connect/i;
 
 export class AppMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
   readonly #options: AppMemberOptions;
+  #listensSinceMs: number | undefined;
   #setup: ChildHandle | undefined;
   /** The application's other ports, while it does not listen on the wanted one. */
   #otherPorts: readonly number[] | undefined;
@@ -119,7 +122,9 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     const listeners = await network.readListeners();
     const ports = mainFirst(listeners.map(({ port }) => port).toSorted((a, b) => a - b));
     // Debuggers and build tools listen before the application does.
-    const likely = ports.filter((port) => port < FIRST_EPHEMERAL_PORT && !isSidePort(port));
+    if (ports.length > 0) this.#listensSinceMs ??= this.clock.now();
+    const hasWaited = this.clock.now() - (this.#listensSinceMs ?? Infinity) >= HIGH_PORT_AFTER_MS;
+    const likely = ports.filter((port) => (port < FIRST_EPHEMERAL_PORT || hasWaited) && !isSidePort(port));
     const wanted = network.listener?.port ?? plan.outline.ports[0];
     const listener = listeners.find(({ port }) => port === (wanted ?? likely[0]));
     this.#otherPorts = listener === undefined ? ports : undefined;
