@@ -45,6 +45,7 @@ test('a function of a minified bundle has its name and line from the source', as
 
 test('a loop that was optimised before the profile began is not charged to its caller', async () => {
   using project = new Project({
+    ...OWN_HOOKS,
     'warm.cjs': `function countPairs(ids) {
   let count = 0;
   for (const a of ids) for (const b of ids) if ((a * b) % 7 === 3) count++;
