@@ -30,6 +30,7 @@ const routeGrowth = z.strictObject({
     .strictObject({ size: count, failure: z.string() })
     .optional()
     .describe('Present if the route worked only with less data'),
+  busy: z.literal(true).optional().describe('Present if the CPU time of a service is missing, because it had other work'),
   open: z.string().optional().describe('Why no series has a shape'),
 });
 export type RouteGrowth = z.infer<typeof routeGrowth>;

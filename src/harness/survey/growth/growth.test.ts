@@ -12,13 +12,22 @@ import { findShape } from './shape.ts';
 
 const exactly = (value) => ({ min: value, median: value, max: value });
 
-function readRoute(name, { query = 'SELECT * FROM orders', queries = 1, rows = 1, items = rows, api = 1, db = 0.3, ...more }) {
+function readRoute(
+  name,
+  { query = 'SELECT * FROM orders', queries = 1, rows = 1, items = rows, api = 1, db = 0.3, isBusy, ...more },
+) {
   const counts = { statements: exactly(queries), calls: exactly(0), rows: exactly(rows), links: [{ calls: exactly(queries) }] };
   const computing = [{ service: 'api', functions: [{ name: 'mergeRows', file: 'export.js', line: 41, share: 0.95 }] }];
-  const figures = { ...counts, timeMs: exactly(api + db), responseBytes: exactly(120 + 40 * items), computing };
+  const figures = {
+    ...counts,
+    cpuMs: { api, db },
+    timeMs: exactly(api + db),
+    responseBytes: exactly(120 + 40 * items),
+    computing,
+  };
   return {
     route: { load: 'users', name, sent: 5, failed: 0, figures, ...more },
-    cpuMs: new Map(Object.entries({ api, db })),
+    cpuMs: new Map(Object.entries(isBusy ? { api } : { api, db })),
     calls: new Map([[query, { from: 'api', to: 'db', name: query, queries, rows, time: db }]]),
   };
 }
@@ -117,6 +126,11 @@ describe('the gate', () => {
   ])('judges %s', async (_, base, head, expected) => {
     const { changes, question } = await compare({ base, head });
     expect([changes.map((each) => `${each.question.figure} ${each.verdict}`), question.answer]).toEqual([expected, 'held']);
+  });
+
+  test('has no answer if a busy database hides its CPU time', async () => {
+    const { question } = await compare({ base: byKey, head: (size) => ({ ...scan(size), isBusy: size > 1_000 }) });
+    expect(question).toMatchObject({ answer: 'not answered', reason: expect.stringContaining('was busy') });
   });
 
   test.each(['base', 'head'])('has no answer if the data of %s does not grow in time', async (side) => {

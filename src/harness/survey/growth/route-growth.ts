@@ -68,6 +68,7 @@ function summariseRoute(
     series: open === undefined ? series : plain,
     tables,
     causes: findCauses(measured),
+    ...(measured.some(({ route, cpuMs }) => cpuMs.size < Object.keys(route.figures?.cpuMs ?? {}).length) && { busy: true }),
     ...(hasFailed && { failed: { size: sizes[measured.length] ?? 0, failure: next.failure ?? '' } }),
     ...(open !== undefined && { open }),
   };

@@ -94,21 +94,40 @@ function judgeGrowth(
       ...judgeFailure(pair),
       ...pair.head.series.flatMap((series) => judgeSeries(pair, series, thresholds)),
     ]),
-    question: answerGrowth(scenario, {
-      ...broken,
-      ...(broken.problem !== undefined && { problem: `in ${side}, ${broken.problem}` }),
-    }),
+    question: answerGrowth(
+      scenario,
+      broken.problem === undefined
+        ? findMissingCpu(pairs.filter((pair) => compared.has(pair.head)))
+        : { ...broken, problem: `in ${side}, ${broken.problem}` },
+    ),
     notes:
       base === undefined
         ? []
         : [
             `The growth of ${plural(compared.size, 'route')} was compared up to size ${formatCount(base.sizes.at(-1) ?? 0)}. A cost that shows only with more data is not judged: --grow-for allows more time.`,
+            ...(head.routes.flatMap(listCpuServices).length === 0
+              ? ['The growth of CPU time was not compared, because it could not be read.']
+              : []),
             ...(open.length === 0
               ? []
               : [
                   `The growth of these routes is not known, because their data did not grow or they did not work: ${namesInShort(open)}.`,
                 ]),
           ],
+  };
+}
+
+function listCpuServices({ series }: RouteGrowth): string[] {
+  return series.flatMap(({ service }) => service ?? []);
+}
+
+/** A quadratic loop or a lost index shows only in CPU time, so a route must not pass without it. */
+function findMissingCpu(pairs: readonly RoutePair[]): Pick<DataGrowth, 'problem' | 'remedy'> {
+  const names = pairs.filter(({ base, head }) => (base.busy ?? head.busy) !== undefined).map(({ head }) => head.name);
+  if (names.length === 0) return {};
+  return {
+    problem: `the CPU time of ${namesInShort(names)} is not known, because a service was busy between the requests`,
+    remedy: 'Turn off its background work, or leave the worker out with --without.',
   };
 }
 
