@@ -144,7 +144,7 @@ class Planner {
     const isAboutTarget =
       nounOf(target?.step?.operation.path ?? '') === nounOf(operation.path.replace(/\/(delete|remove|destroy)$/, ''));
     const deletes = isDelete(operation) && isAboutTarget ? target?.step : undefined;
-    const rival = deletes && this.#deletions.get(deletes);
+    const rival = deletes === undefined ? this.#findItemDeletion(operation) : this.#deletions.get(deletes);
     if (rival !== undefined)
       throw new LeftOutError(`${rival.operation.name} deletes the same object`, 'another operation deletes the same object');
 
@@ -171,6 +171,13 @@ class Planner {
           : undefined,
       result: { fields: new Map() },
     };
+  }
+
+  /** Returns the step that deletes the only item of a collection which this operation clears, if it may then answer 404. */
+  #findItemDeletion({ method, path, statuses }: ApiOperation): FlowStep | undefined {
+    const { routes, plan } = this.#context;
+    const step = method === 'DELETE' && statuses.includes('404') ? plan(routes.find('DELETE', `${routeOf(path)}/{}`)) : undefined;
+    return step?.deletes === undefined ? undefined : step;
   }
 
   /** Repeats a deletion for the objects of the same kind that other operations create. */
