@@ -55,7 +55,9 @@ export function tlsOptionsAt(place: string, tls: ValidTls, texts: PemTexts = {})
     return { context: createSecureContext({ ...files, ...(passphrase !== undefined && { passphrase }) }), insecure, serverName };
   } catch (error) {
     // With one key in 256, a wrong passphrase yields valid padding, and OpenSSL then fails to decode the result.
-    const isGarbled = errorMessage(error).includes('DECODER routines') && String(files.key).includes('ENCRYPTED');
+    const isGarbled =
+      errorMessage(error).includes('DECODER routines') &&
+      (files.key as Buffer | string | undefined)?.includes('ENCRYPTED') === true;
     const isLocked =
       isGarbled || /bad decrypt|mac verify failure|bad password|interrupted or cancelled/.test(errorMessage(error));
     const problem = `the ${pfx === undefined ? 'key' : 'PFX file'} ${passphrase === undefined ? 'needs a' : 'has another'} passphrase`;
