@@ -55,3 +55,25 @@ test.for([
     ),
   ).toMatch(expected);
 });
+
+test('the final flows of a large document are tried again, because an operation may have lost what it needs', async () => {
+  const many = Object.fromEntries(Array.from({ length: 50 }, (_, at) => [`/things${at}`, { get: {} }]));
+  const connect = async ({ operations }) => {
+    const failing = operations.includes('GET /things0') ? 'GET /things0' : 'GET /things1';
+    const requests = operations.map((name) => ({
+      name,
+      durationMs: 1,
+      failure: name === failing ? { code: 'HTTP_422' } : undefined,
+    }));
+    return { playRound: async () => ({ requests }), async [Symbol.asyncDispose]() {} };
+  };
+  const first = createOpenApiFlow({ openapi: '3.1.0', paths: many }, undefined, { maySplit: true });
+  const { flow } = await settleFlow(first, {
+    connect,
+    say() {},
+    minRate: 0,
+    clock: new VirtualClock(),
+    signal: new AbortController().signal,
+  });
+  expect(flow.leftOut.map(({ operation }) => operation)).toEqual(['GET /things0', 'GET /things1']);
+});

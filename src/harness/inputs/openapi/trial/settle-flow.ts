@@ -64,7 +64,16 @@ export async function settleFlow(first: OpenApiFlow, options: SettleOptions): Pr
     for (const name of working) proven.add(keyOf(name));
     const found = failing.filter(({ isServerError }) => !keepsServerErrors || !isServerError);
     const slow = found.length > 0 ? [] : await findTooSlow(flow.operations, fastestMs, minRate, listRemaining(flow));
-    if (found.length + slow.length === 0) break;
+    if (found.length + slow.length === 0) {
+      // Each plan splits the operations anew, and one may need another of its flow. So the final flows are tried as they are.
+      const final = flow.replan({ isTried: true });
+      const wasTriedWhole =
+        untried.length === flow.operations.length && JSON.stringify(final.flows) === JSON.stringify(flow.flows);
+      if (final.flows.length === 1 || wasTriedWhole) break;
+      flow = final;
+      proven.clear();
+      continue;
+    }
 
     const repaired = findRepairs(flow, count < MAX_REPAIRS ? found : [], repairs);
     for (const [operation, repair] of repaired) repairs.set(operation, repair);
