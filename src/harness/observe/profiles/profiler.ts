@@ -17,7 +17,7 @@ import { describeMissing, type SystemProfiler } from './system-profiler.ts';
 import type { Taken } from './taken.ts';
 
 export interface ProfilerOptions {
-  /** Its agents must be sampling already. */
+  /** The profiling agents of the system, which must be sampling already. */
   readonly agents: SystemProfiler;
   /** Folder of run.json. */
   readonly resultFolder: string;
