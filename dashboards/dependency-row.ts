@@ -29,7 +29,7 @@ export const dependencyRow = {
       queries: [{ expr: `${rate(SECONDS, HARNESS, BY_PAIR)} / ${rate(CALLS, HARNESS, BY_PAIR)}`, legend }],
     }),
     graph({
-      title: 'Statements and routes with the most time',
+      title: 'Queries and calls with the most time',
       description: 'Mean number of these calls that are in flight, for the ten largest.',
       unit: 'short',
       width: 24,

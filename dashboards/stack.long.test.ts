@@ -190,7 +190,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
       'Calls',
       'Failed calls',
       'Mean time of a call',
-      'Statements and routes with the most time',
+      'Queries and calls with the most time',
       'CPU',
       'Memory',
       'Threads',

@@ -157,7 +157,7 @@ function thresholdsOf(invocation: Invocation<typeof LOAD_OPTIONS>): Readonly<Rec
 /** Examples of options that have no flag. The generated scenario shows them as comments. */
 const IDEAS = {
   http: [
-    'Makes each request; what it leaves out is as above.',
+    'Builds each request. Fields that it does not return keep the values above.',
     'request: ({ random }) => ({ path: `/items/${random.integer(1, 100)}` }),',
     'Checks each response; return a string to say what is wrong with it.',
     "check: (response) => response.json().id !== undefined || 'it has no id',",
@@ -201,7 +201,7 @@ export function requestSource(scenario: PlainScenario, file: string): string {
       ],
       'loads.requests.rate': ['Requests start on schedule, however long responses take.'],
       'loads.requests.vus': ['Users. Each sends its next request after the last response.'],
-      'loads.requests.preAllocatedVUs': ['Most requests at a time. One that finds no free user is counted and not sent.'],
+      'loads.requests.preAllocatedVUs': ['Maximum number of concurrent requests. Further ones are dropped and counted.'],
       'loads.requests.gracefulStop': ['How long the last responses may take after the load has ended.'],
       'loads.requests.workload.': IDEAS[workload.kind],
       thresholds: ['What must hold, or the exit code is 99. Times are milliseconds, shares go from 0 to 1.'],

@@ -135,7 +135,7 @@ export class RaftNode {
         this.#writes.set(effect.index, { term: effect.term, request: take(this.#proposals, effect.id) });
         return undefined;
       case 'proposal-rejected':
-        this.#answer(take(this.#proposals, effect.id), { error: 'temporarily-unavailable', text: 'this node does not lead' });
+        this.#answer(take(this.#proposals, effect.id), { error: 'temporarily-unavailable', text: 'this node is not the leader' });
         return undefined;
       case 'proposal-overloaded':
         this.#answer(take(this.#proposals, effect.id), { error: 'temporarily-unavailable', text: 'too many writes wait' });

@@ -63,7 +63,7 @@ export function metadataOf({ token }: ClientAccess): Metadata {
   return metadata;
 }
 
-export const NO_TOKEN = 'this node asks for a token, and the request has none or the wrong one';
+export const NO_TOKEN = 'this node requires a token, and the request has none or the wrong one';
 
 /**
  * Whether a client has sent the right token.

@@ -326,7 +326,7 @@ export class RaftConduct {
       if (message.readIndex < read.mustSee)
         fail(
           'reads see what was visible',
-          `${view.id} gives ${message.to} the read index ${message.readIndex}; ${read.mustSee} was visible before`,
+          `${view.id} gives ${message.to} the read index ${message.readIndex}, although clients had already seen index ${read.mustSee}`,
         );
     }
   }
@@ -375,7 +375,7 @@ export class RaftConduct {
     if (appliedIndex < read.mustSee)
       fail(
         'reads see what was visible',
-        `${view.id} answers a read from index ${appliedIndex}; ${read.mustSee} was visible before it began`,
+        `${view.id} answers a read from index ${appliedIndex}, although clients had seen index ${read.mustSee} before the read began`,
       );
     this.#visibleIndex = Math.max(this.#visibleIndex, appliedIndex);
   }
@@ -415,7 +415,7 @@ export class RaftConduct {
     for (const entries of view.lost) {
       for (const { index, term: had } of entries) {
         if (this.#properties.committedTerm(index) === had && !view.disk.holds(index, had))
-          earlier(`it lacks ${index}:${had}, which it had`);
+          earlier(`it lacks entry ${index}:${had}, which it had before the loss`);
       }
     }
     const leader = this.#properties.view(leaderId ?? view.id);

@@ -251,7 +251,7 @@ export class RaftProperties {
       if (seenInTerm < term && view.log[at]?.term !== committedTerm)
         fail(
           'leader completeness',
-          `${view.id} leads term ${term} without ${at + 1}:${committedTerm}, committed by term ${seenInTerm}`,
+          `${view.id} leads term ${term} but lacks entry ${at + 1}:${committedTerm}, which was committed by term ${seenInTerm}`,
         );
     });
   }
@@ -274,7 +274,7 @@ export class RaftProperties {
   #checkCommitted(view: View, index: number): void {
     const term = view.log[index - 1]?.term;
     const committed = this.committedTerm(index);
-    if (term === undefined) fail('state machine safety', `${view.id} commits ${index}, which it does not have`);
+    if (term === undefined) fail('state machine safety', `${view.id} commits entry ${index}, which is not in its log`);
     if (committed !== undefined) {
       if (committed !== term)
         fail('state machine safety', `${view.id} commits ${index}:${term}, but ${index}:${committed} was committed`);

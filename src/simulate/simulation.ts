@@ -245,7 +245,7 @@ class Simulation {
       },
       // Time to change the members, and as much again to agree.
       2 * (RECOVERY_MS + this.#lag() * RECOVERY_PER_ENTRY_MS),
-      () => `not everybody votes and agrees: ${this.#describe()}`,
+      () => `some nodes are not voters, or disagree with the others: ${this.#describe()}`,
     );
   }
 

@@ -4,7 +4,7 @@ export const INVARIANTS = {
   'election safety': 'A term has one leader at most.',
   'leader append-only': 'A leader never changes entries of its own log.',
   'log matching': 'Two logs that have an entry of the same index and term are the same up to there.',
-  'leader completeness': 'Whoever leads has every entry that was committed in earlier terms.',
+  'leader completeness': 'A leader has every entry that was committed in earlier terms.',
   'state machine safety': 'No two nodes commit different entries at the same index, and none takes back what is committed.',
   'commits its own term': 'A leader commits entries of older terms only together with one of its own.',
   'committed is durable': 'An entry is committed when a majority has it on disk, and applied when the node itself has.',
@@ -13,14 +13,15 @@ export const INVARIANTS = {
     'After a restart a node finds on its disk what had been reported as durable, and nothing that was never written.',
   'one vote per term': 'A node votes for one candidate in a term at most.',
   'votes for the complete': 'A node votes only for a candidate whose log is as complete as its own.',
-  'elected by a majority': 'A candidate stands after a majority would vote for it, and leads when a majority did.',
-  'loyal to its leader': 'A node that hears its leader does not help to replace it.',
+  'elected by a majority':
+    'A node starts an election only after winning a pre-vote, and becomes leader only with a majority of the votes.',
+  'loyal to its leader': 'A node that still gets messages from its leader votes for no other candidate.',
   'hands over':
     'A leader that is asked to hand over does so to a node that has its whole log. Normally that is immediate; otherwise the leader soon resumes.',
   'knows its cluster':
-    'The log says who belongs to the cluster, also where it was compacted. One change is committed before the next one begins. A leader that has left makes way.',
-  'leads with a majority': 'A leader that no majority answers steps down.',
-  'leads with its disk': 'A leader whose disk does not answer makes way for a node whose disk does.',
+    'The log says who belongs to the cluster, also where it was compacted. One change is committed before the next one begins. A leader that was removed steps down.',
+  'leads with a majority': 'A leader steps down if it gets no responses from a majority.',
+  'leads with its disk': 'A leader whose disk is stalled steps down, so that a healthy node can lead.',
   'hard state never regresses': 'The term never falls, and a vote that was given is never changed.',
   'forgets nothing':
     'What a node deletes from its log is in its database, durably. A node that lost its database gets another one before it leads.',
@@ -30,15 +31,16 @@ export const INVARIANTS = {
   'bounded backlog':
     'A leader takes a proposal if, and only if, the entries that it has not applied are below its limit in bytes.',
   'reads see what was visible': 'A read sees everything that was acknowledged or read before it began.',
-  'recovers from a lost disk': 'A node that lost its disk counts again when nothing that it forgot can matter any more.',
+  'recovers from a lost disk':
+    'A node that lost its disk votes again only when its lost votes and entries can no longer affect safety.',
   'histories are linearizable':
     'What clients saw could have been seen if each operation had taken effect at one moment between its call and its answer.',
   'answers are right': 'The answer to a write reports what that write did, even after a retry.',
-  'tried out before': 'A write that may take long is applied to the very state on which a leader has tried it out.',
+  'tried out before': 'A write that may take long is applied to the same database state on which the leader tested it.',
   'equal databases': 'All nodes have the same database at the same index.',
   'available again': 'When all faults have ended, the cluster serves within seconds, and every node catches up.',
   undisturbed: 'A node that was cut off and comes back does not depose the leader.',
-  'time goes on': 'No node keeps itself busy for ever while no time passes.',
+  'time goes on': 'No node loops endlessly while the simulated clock stands still.',
   'no node fails': 'No message, crash or client makes a node fail by itself.',
 } as const;
 

@@ -43,11 +43,11 @@ function adviceFor(destination: TraceDestination): string {
     case 'otlp':
       return new URL(destination.url).port === '4317'
         ? '; port 4317 is for OTLP over gRPC: use the port for OTLP over HTTP, usually 4318'
-        : '; collectors take OTLP over HTTP on port 4318 (4317 is for gRPC): does one run there?';
+        : '; collectors take OTLP over HTTP on port 4318 (4317 is for gRPC): is one running there?';
     case 'jaeger':
-      return '; Jaeger takes Thrift over HTTP on port 14268, and OTLP on 4318 (otlp=URL): does it run there?';
+      return '; Jaeger takes Thrift over HTTP on port 14268, and OTLP on 4318 (otlp=URL): is it running there?';
     case 'jaeger-udp':
-      return '; Jaeger takes Thrift over UDP on port 6832, and OTLP on 4318 (otlp=URL): does it run there?';
+      return '; Jaeger takes Thrift over UDP on port 6832, and OTLP on 4318 (otlp=URL): is it running there?';
     case 'file':
       return '';
   }

@@ -76,7 +76,7 @@ export class SpanExport {
   addOutgoing(spans: readonly OutgoingSpan[]): void {
     const room = Math.max(0, this.#mostWaiting - this.#waiting.length);
     for (const span of spans.slice(0, room)) this.#waiting.push(span);
-    if (spans.length > room) this.#drop(spans.length - room, `more than ${this.#mostWaiting} spans were waiting`);
+    if (spans.length > room) this.#drop(spans.length - room, `more than ${this.#mostWaiting} spans were waiting to be exported`);
     if (this.#waiting.length >= this.#batch) void this.flush();
     else if (this.#running === undefined)
       this.#cancel ??= this.#clock.scheduleBackground(this.#everyMs, () => {

@@ -123,7 +123,7 @@ test('--initial and --nil', async () => {
   expect(await run('--initial', '5', '--nil', 'absent', five)).toBe(95);
   const permits = file('permits.edn', operation('acquire', '1') + operation('acquire', '1'));
   expect(await run(permits)).toBe(96);
-  expect(out).toContain('the number of permits is not known: --initial N');
+  expect(out).toContain("the semaphore's number of permits is not known: give it with --initial N");
   expect(await run('--initial', '2', permits)).toBe(0);
   expect(await run('--initial', '1', permits)).toBe(95);
 });

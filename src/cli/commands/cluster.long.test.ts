@@ -189,7 +189,7 @@ test(
     rmSync(join(folder, 'n2'), { recursive: true });
     const repaired = await up();
     await repaired.printed(/^n2 has lost its data/m);
-    await repaired.printed(/^n2 has all data again/m);
+    await repaired.printed(/^n2 has copied all data/m);
     expect(await rows('select * from t')).toEqual([[1]]);
   },
 );
@@ -203,7 +203,7 @@ test('with --tls everything is encrypted, only clients with the token get in, an
   const endpoint = ['--endpoints', `127.0.0.1:${port}`, '--timeout', '2s'];
   expect((await windtunnel('query', ...endpoint, 'select * from t')).err).toContain('refused or broke');
   const ca = ['--ca', join(folder, 'tls', 'ca.pem')];
-  expect((await windtunnel('query', ...endpoint, ...ca, 'select * from t')).err).toContain('asks for a token');
+  expect((await windtunnel('query', ...endpoint, ...ca, 'select * from t')).err).toContain('requires a token');
   await expect(fetch(`http://127.0.0.1:${port + 3}/healthz`)).rejects.toThrow('fetch failed');
 
   // SQL that would differ between replicas, or that reaches outside, is refused with advice.

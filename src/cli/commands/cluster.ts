@@ -180,12 +180,13 @@ function isRunning({ events }: NodeCluster, node: string): boolean {
 }
 
 function tellOfRecovery(event: ClusterEvent, print: (line: string) => void): void {
-  if (event.type === 'recovering') print(`${event.member} has lost its data; it votes again when it has fetched everything`);
-  if (event.type === 'rejoined') print(`${event.member} has all data again, and votes`);
+  if (event.type === 'recovering')
+    print(`${event.member} has lost its data; it can vote in elections again once it has copied the data from the other nodes`);
+  if (event.type === 'rejoined') print(`${event.member} has copied all data, and can vote in elections again`);
   if (event.type === 'got-snapshot') {
     const { member: node, from, bytes, seconds } = event;
     print(
-      `${node} was too far behind for the log: it got the database of ${from}, ${formatBytes(bytes)} in ${seconds.toFixed(1)} s`,
+      `${node} was too far behind to catch up from the log, so it copied the database of ${from}, ${formatBytes(bytes)} in ${seconds.toFixed(1)} s`,
     );
   }
 }

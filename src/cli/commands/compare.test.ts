@@ -114,7 +114,7 @@ describe('a commit with several results', () => {
   });
 
   test('finds each scenario in the result that has it', async () => {
-    expect(await compare('aaaaaaa', 'latest')).toMatch(new RegExp(`BASE +${shop}[^]*✓ nothing gated got worse`));
+    expect(await compare('aaaaaaa', 'latest')).toMatch(new RegExp(`BASE +${shop}[^]*✓ no regression found`));
     expect(await compare('latest', 'aaaaaaa')).toContain(`HEAD  ${shop}`);
   });
 

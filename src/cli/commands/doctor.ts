@@ -124,7 +124,7 @@ function examineTemporaryFolder(): Finding {
   const { length } = abandonedFolders();
   if (length === 0) return finding;
   const folders = length === 1 ? 'a folder' : `${length} folders`;
-  return { ...finding, warning: `killed runs have left ${folders} in it; windtunnel doctor --clean removes what they left` };
+  return { ...finding, warning: `killed runs have left ${folders} there; windtunnel doctor --clean removes what they left` };
 }
 
 async function examine(): Promise<Finding[]> {
@@ -138,7 +138,7 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'processor',
       value: `${cpuModel}, ${cores} of ${cpus().length} cores`,
-      ...(cores < 2 && { warning: 'load generator and system need at least 2' }),
+      ...(cores < 2 && { warning: 'the load generator and your system need at least 2 cores together' }),
     },
     { what: 'kernel', value: kernel },
     { what: 'Node', value: nodeVersion },
@@ -147,7 +147,7 @@ async function examine(): Promise<Finding[]> {
       value: governor ?? 'not visible',
       ...(governor !== undefined &&
         governor !== 'performance' && {
-          warning: 'the clock rate changes with the load; the performance governor keeps it steady',
+          warning: "the CPU's clock rate changes with the load; choose the governor 'performance' to keep it steady",
         }),
     },
     { what: 'container', value: containerised ? 'yes' : 'no' },
@@ -159,17 +159,17 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'load average',
       value: load.toFixed(2),
-      ...(load > cores / 2 && { warning: 'something else is using this machine' }),
+      ...(load > cores / 2 && { warning: 'something else is using this machine; stop it before you measure' }),
     },
     {
       what: 'noise',
-      value: `equal work took ${noise.toFixed(2)} times as long at worst (p99 / median)`,
+      value: `the same test computation took up to ${noise.toFixed(2)} times as long as usual (p99 / median)`,
       ...(noise > 1.5 && { warning: 'other programs share the CPU; expect wide confidence intervals' }),
     },
     {
       what: 'fdatasync',
       value: `${formatDuration(fsync)} median`,
-      ...(fsync > 10 && { warning: 'every durable write waits for it' }),
+      ...(fsync > 10 && { warning: 'every durable write waits this long for the disk' }),
     },
     { what: 'valgrind', value: (await valgrindVersion()) ?? 'none, so no --instructions' },
     examineTemporaryFolder(),
@@ -178,7 +178,9 @@ async function examine(): Promise<Finding[]> {
     { what: 'loopback', value: port === undefined ? 'no free port' : 'ports are free' },
     {
       what: 'checkout',
-      value: git ? `${git.commit.slice(0, 7)}${git.dirty ? ', with uncommitted changes' : ''}` : 'none: results carry no commit',
+      value: git
+        ? `${git.commit.slice(0, 7)}${git.dirty ? ', with uncommitted changes' : ''}`
+        : 'none, so results are saved without a commit id',
     },
   ];
 }

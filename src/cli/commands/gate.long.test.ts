@@ -138,7 +138,7 @@ test('a validation does not count a gate that was cut short', async () => {
   const there = leftovers();
   const running = start(['gate', '--validate', '--budget', '1500ms', '--gates', '1'], { cwd: repository.folder });
   expect((await running.ended).code, running.err()).toBe(96);
-  expect(running.err()).toMatch(/gate 1 of 10: .*\n.*no gate ended within its time/s);
+  expect(running.err()).toMatch(/gate 1 of 10: .*\n.*no comparison finished in time/s);
   const [file = '', ...more] = readdirSync(join(repository.folder, 'results', 'gate-validation'));
   expect(more).toEqual([]);
   const { gates } = JSON.parse(readFileSync(join(repository.folder, 'results', 'gate-validation', file), 'utf8')) as {

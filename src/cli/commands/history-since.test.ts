@@ -48,12 +48,14 @@ test('--since fails on the slowdown, at its commit, and on nothing else', async 
 test('with a page, the outcome goes to standard error', async () => {
   const { code, err } = await history('--since', 'HEAD~2', '--html', '-m', 'actor/ask median');
   expect(code).toBe(94);
-  expect(err.replaceAll(/\s+/g, ' ')).toMatch(/1 change for the worse since HEAD~2 .* changed there too: kernel 6.1.1 to 6.1.2/);
+  expect(err.replaceAll(/\s+/g, ' ')).toMatch(
+    /1 change for the worse since HEAD~2 .* changed at the same time: kernel 6.1.1 to 6.1.2/,
+  );
 });
 
 test.each([
   ['HEAD~1', 'no change for the worse in 4 results since HEAD~1'],
-  ['HEAD', 'no result is of a commit between HEAD and HEAD'],
+  ['HEAD', 'no result was recorded for a commit between HEAD and HEAD'],
 ])('--since %s passes', async (ref, text) => {
   expect(await history('--since', ref, '-m', 'actor/ask median')).toMatchObject({ code: 0, out: expect.stringContaining(text) });
 });

@@ -94,7 +94,7 @@ Examples:
     const [resized] = Object.entries({ rate, vus, warmup, timeout }).find(([, value]) => value !== undefined) ?? [];
     if (resized !== undefined)
       throw new UsageError(
-        `a hunt varies and shrinks the load as its file has it: change the file instead of giving --${resized}`,
+        `a hunt takes the size of the load from the scenario's file: change it there instead of giving --${resized}`,
       );
     const budgetMs = durationOf(invocation, 'budget', 1) ?? DEFAULT_BUDGET_MS;
     const order = {

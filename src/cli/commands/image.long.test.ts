@@ -94,7 +94,7 @@ export default { name: 'shop', description: 'For a test.', system: { kind: 'exte
     expect(heard).toEqual([]);
     const newer = await run('newer/shop.mts', '--reporter', 'json');
     expect(newer.code, newer.all).toBe(0);
-    expect(newer.out).toContain('has version 1.0.0 of the package late, and this machine 2.0.0');
+    expect(newer.out).toContain('has version 1.0.0 of the package late, but this machine has 2.0.0');
   });
 
   test('Ctrl-C ends a build, which leaves no image', { tags: 'nightly' }, async () => {

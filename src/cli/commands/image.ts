@@ -21,7 +21,12 @@ import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 const IMAGE_NAME = /^([\w.-]+(:\d+)?\/)?[a-z0-9][a-z0-9._/-]*(:\w[\w.-]{0,127})?$/;
 
 const OPTIONS = {
-  tag: { short: 't', placeholder: 'NAME', description: 'name of the image', defaultText: 'one made from its content' },
+  tag: {
+    short: 't',
+    placeholder: 'NAME',
+    description: 'name of the image',
+    defaultText: "a name derived from the image's content",
+  },
   'base-image': {
     placeholder: 'IMAGE',
     description: 'image with Node to build on',
@@ -103,7 +108,7 @@ async function importedBy(scenarios: readonly string[]): Promise<WantedPackage[]
     // variables of a run.
     await loadScenarios([scenario], packageFolder('scenarios')).catch((error: unknown) => {
       if (!files.includes(scenario)) throw error;
-      warnings.push(`${errorMessage(error)}\n  So its imports are read from its text alone.`);
+      warnings.push(`${errorMessage(error)}\n  Its imports are therefore found by reading its source, without running it.`);
     });
   }
   const { packages, looseEnds } = userImports(files);

@@ -22,7 +22,7 @@ export const COMMANDS: readonly Entry[] = [
   ]),
   ...everyday('Break it, and check its responses', [
     listed('resilience', 'SYSTEM', 'Fail each dependency of a service in each way, and name its weaknesses', async () => (await import('./resilience.ts')).resilience),
-    listed('hunt', 'SYSTEM', 'Search for faults that break a system, and shrink what is found', async () => (await import('./hunt.ts')).hunt),
+    listed('hunt', 'SYSTEM', "Search for faults that break a system, and reduce them to a small case", async () => (await import('./hunt.ts')).hunt),
     listed('check', 'HISTORY...', 'Check recorded histories', async () => (await import('./check.ts')).check),
   ]),
   ...everyday('Compare commits', [
@@ -37,7 +37,7 @@ export const COMMANDS: readonly Entry[] = [
     listed('doctor', '', 'Say what this machine can do, and what would spoil a measurement on it', async () => (await import('./doctor.ts')).doctor),
   ]),
   ...rare('Send load from other machines', [
-    listed('agent', '', 'Issue load for runs that another machine controls', async () => (await import('./agent.ts')).agent),
+    listed('agent', '', "Send load for runs that another machine controls", async () => (await import('./agent.ts')).agent),
     listed('image', '[SCENARIO...]', 'Build a container image for agents, with the packages that scenarios import', async () => (await import('./image.ts')).image),
   ]),
   ...rare('The reference cluster', [
@@ -48,7 +48,7 @@ export const COMMANDS: readonly Entry[] = [
     listed('maelstrom', '[-- PROGRAM...]', "Test programs that speak Maelstrom's protocol", async () => (await import('./maelstrom.ts')).maelstrom),
   ]),
   internal('node', '', 'Run one node of the reference cluster', async () => (await import('./node.ts')).node),
-  internal('links', '', 'Carry the traffic of a system, and disturb it as told on standard input', async () => (await import('./links.ts')).links),
+  internal('links', '', "Proxy the traffic of a system, and inject the faults that standard input asks for", async () => (await import('./links.ts')).links),
   internal('maelstrom-node', '', "Be one node of a Maelstrom test (workload lin-kv), with Windtunnel's Raft", async () => (await import('./maelstrom-node.ts')).maelstromNode),
 ];
 

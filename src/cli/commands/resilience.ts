@@ -144,7 +144,9 @@ Examples:
       reports: reportsOf(invocation),
     };
     if (order.reports.some(({ reporter }) => reporter.name === 'openmetrics'))
-      throw new UsageError('resilience has no report in openmetrics: use windtunnel report on the run of a row');
+      throw new UsageError(
+        'resilience cannot write the format openmetrics: use windtunnel report on the result folder of one tested failure',
+      );
     await prepareFiles(order.reports);
     const { carryOutResilience } = await import('../../harness/explore/resilience/command/carry-out.ts');
     return carryOutResilience(order);

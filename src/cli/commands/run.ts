@@ -186,7 +186,7 @@ More examples:
       system: systemOf(invocation),
     };
     if (overrides.countCalls && overrides.readCalls === false)
-      throw new UsageError('--count-calls needs links that read calls: leave out --read-calls off');
+      throw new UsageError('--count-calls needs to read the traffic between services: leave out --read-calls off');
     if (overrides.countCalls && overrides.passes === 'timed')
       throw new UsageError('--count-calls needs the survey: leave out --passes timed');
     const growth = readGrowth(invocation);
@@ -204,7 +204,9 @@ More examples:
     });
     const isCompose = inputs.kind === 'described' && inputs.system.kind === 'compose';
     if (isMeasured && isCompose && usesDefaultPasses && loaded.scenarios.every(({ passes }) => passes === undefined))
-      printNote('There is no survey, because its requests may change data outside the project. --passes both adds it.');
+      printNote(
+        'The survey is skipped, because its requests may change data outside the project. To run it anyway, add --passes both.',
+      );
     const scenarios = loaded.scenarios.map((scenario) => {
       const { script } = scenario;
       if (script?.onlyThresholds !== true) return withOverrides(scenario, overrides);

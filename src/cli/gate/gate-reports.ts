@@ -30,7 +30,7 @@ export interface GateReports {
 export async function readGateReports(invocation: GateInvocation): Promise<GateReports> {
   const reports = reportsOf(invocation);
   const other = reports.find(({ reporter }) => !REPORTS.some((format) => format === reporter.name));
-  if (other !== undefined) throw new UsageError(`gate has no report in ${other.reporter.name}: use ${REPORTS.join(', ')}`);
+  if (other !== undefined) throw new UsageError(`gate cannot write the format ${other.reporter.name}: use ${REPORTS.join(', ')}`);
   const printed = reports.find(isPrinted)?.reporter.name;
   if (printed !== undefined && invocation.options['format'] !== undefined)
     throw new UsageError(`--format and --reporter ${printed} would both be printed: write --reporter ${printed}=FILE`);

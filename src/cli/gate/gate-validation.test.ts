@@ -33,7 +33,9 @@ describe('gate --validate --from', () => {
     write('c.json', { rule: { ...recorded.rule, changeLevel: 0.5 } });
     expect(await judge(join(folder, 'c.json'))).toMatchObject({
       code: 0,
-      err: expect.stringContaining('c.json was recorded under another rule; the current rule judges it') as string,
+      err: expect.stringContaining(
+        'c.json was recorded by a version of the gate with other rules; it is judged by the current rules',
+      ) as string,
     });
     const mixed = await judge(folder);
     expect([mixed.code, mixed.out]).toEqual([1, '']);

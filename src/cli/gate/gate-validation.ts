@@ -29,12 +29,14 @@ export async function runValidation(invocation: GateInvocation): Promise<number>
   if (from !== undefined) {
     const recorded = await readValidations(from);
     if (!isDeepStrictEqual(recorded.rule, RULE))
-      process.stderr.write(`windtunnel: ${from} was recorded under another rule; the current rule judges it\n`);
+      process.stderr.write(
+        `windtunnel: ${from} was recorded by a version of the gate with other rules; it is judged by the current rules\n`,
+      );
     process.stdout.write(renderValidation(summariseValidation(recorded)));
     return EXIT.passed;
   }
   const note = (line: string) => process.stderr.write(`${line}\n`);
-  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the gates that have ended'));
+  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the comparisons that have finished'));
   const folder = join(text(invocation, 'results') ?? resultsFolder(), 'gate-validation');
   await mkdir(folder, { recursive: true });
   const commit = (await git(process.cwd(), systemClock, 'rev-parse', 'HEAD')) ?? '';
@@ -53,6 +55,6 @@ export async function runValidation(invocation: GateInvocation): Promise<number>
   process.stdout.write(`${renderValidation(summariseValidation(validation))}\n${shortPath(path)}\n`);
   if (interruption.signal.aborted) return EXIT.interrupted;
   if (validation.gates.length > 0) return EXIT.passed;
-  note('no gate ended within its time, and what was cut short does not count: give it a longer --budget, or a narrower --filter');
+  note('no comparison finished in time, so the gate could not be validated: give it a longer --budget, or a narrower --filter');
   return EXIT.invalid;
 }

@@ -35,7 +35,7 @@ export async function runInstructionsValidation(invocation: GateInvocation): Pro
   if (names.length === 0)
     throw new UsageError(`no benchmark that --validate uses has '${filter}' in its name; choose from ${CORPUS_NAMES.join(', ')}`);
   const note = (line: string) => process.stderr.write(`${line}\n`);
-  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the tries that have ended'));
+  using interruption = catchInterrupts(() => note('interrupted: stopping, and keeping the comparisons that have finished'));
   const folder = join(text(invocation, 'results') ?? resultsFolder(), 'instructions-validation');
   const pathOf = ({ startedAt, environment }: InstructionsValidation) =>
     join(folder, `${resultId(Date.parse(startedAt), environment.git)}.json`);

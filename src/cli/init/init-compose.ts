@@ -45,7 +45,9 @@ export async function initFromCompose(invocation: InitInvocation): Promise<numbe
   process.stdout.write(
     [
       `wrote ${file}, for ${running.flatMap(({ members }) => members).join(', ')}`,
-      ...(override === undefined ? [] : [`${override} is left out, as with \`docker compose -f\`: a second --compose adds it`]),
+      ...(override === undefined
+        ? []
+        : [`${override} is left out, as with \`docker compose -f\`: to include it, name it with a second --compose`]),
       `its load is only a starting point: ${load}`,
       ...[describeMissingApp(model) ?? []].flat(),
       `run it: npx --no-install windtunnel run ${asArgument(file)}\n`,

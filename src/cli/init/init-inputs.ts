@@ -40,7 +40,7 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
     [
       `wrote ${file}${coverage ?? ''}`,
       ...(needed.length === 0 ? [] : [`secrets are left out: set ${needed.join(', ')} in the environment`]),
-      ...(given.length === 0 ? [] : ['the file keeps no variables: put your values in place of ***']),
+      ...(given.length === 0 ? [] : ['the values of variables were not saved in the file: put your values in place of ***']),
       `run it: npx --no-install windtunnel run ${asArgument(file)}${given.map((name) => ` -e '${name}=***'`).join('')}\n`,
     ].join('\n'),
   );

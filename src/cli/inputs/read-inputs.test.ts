@@ -157,8 +157,8 @@ test.for([
   [RUNNING, ['resilience', 'hunt', 'gate'], 'which is already running'],
   ['shop --url /a --vus 3', ['resilience'], 'write --rate, because'],
   ['shop load.js --rate 3 new2.ts', ['init'], 'cannot change the rate of a script'],
-  ['steady --rate 3', ['hunt'], 'change the file'],
-  ['steady --reporter openmetrics', ['gate'], 'gate has no report in openmetrics'],
+  ['steady --rate 3', ['hunt'], 'change it there'],
+  ['steady --reporter openmetrics', ['gate'], 'gate cannot write the format openmetrics'],
   ['shop --url /a', ['init'], 'add it to the command, such as shop-2.scenario.ts'],
   ['--har visit.har --rate 3', ['init'], '--rate requires a system and a load'],
 ] as const)('%s is refused by %s, with the reason', async ([line, names, reason]) => {

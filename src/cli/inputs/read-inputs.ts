@@ -59,7 +59,7 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
   const [system] = [...files, ...urls];
   if (scenario !== undefined && system !== undefined)
     throw new UsageError(
-      `${shownUrl(system)} cannot be combined with ${scenario}, which is no k6 script, OpenAPI document or HAR file. A scenario has its own system`,
+      `${shownUrl(system)} cannot be combined with ${scenario}, which is not a k6 script, OpenAPI document or HAR file. A scenario has its own system`,
     );
   if (scenario !== undefined) {
     const other = flagged[0] ?? loads.find(({ kind }) => kind !== 'script');
@@ -72,7 +72,8 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
     return { kind: 'scenarios', names, size };
   }
   const [load, second] = loads;
-  if (second !== undefined) throw new UsageError(`a system gets one load: give --${load?.kind} or --${second.kind}, not both`);
+  if (second !== undefined)
+    throw new UsageError(`only one kind of load is allowed: give --${load?.kind} or --${second.kind}, not both`);
   if (urls.length > 0 && urls.length + files.length > 1)
     throw new UsageError('name one system: compose files, or one URL. For several paths, repeat --url');
   // This remembers the secrets among the arguments, so that they stay out of the generated scenario.
@@ -196,13 +197,14 @@ async function readTraffic(invocation: InputInvocation, { kind, values }: NamedL
     const wrong = values.find((url) => !url.startsWith('/'));
     if (wrong !== undefined)
       throw new UsageError(
-        `--url takes a path such as /orders, not '${shownUrl(wrong)}': the system has the host. Use --service and --port, or -H 'Host: NAME'`,
+        `--url takes a path such as /orders, not '${shownUrl(wrong)}': the host comes from the system. To choose another, use --service and --port, or -H 'Host: NAME'`,
       );
     const request = await readRequest(invocation);
     return { kind, requests: [...new Set(values)].map((url) => ({ ...request, url })) };
   }
   const stray = firstGiven(invocation, kind === 'script' ? REQUEST_FLAGS : optionNames(URL_OPTIONS));
-  if (stray !== undefined) throw new UsageError(`--${stray} describes the requests of --url; --${kind} has its own`);
+  if (stray !== undefined)
+    throw new UsageError(`--${stray} applies only to --url; leave it out, because --${kind} defines its own requests`);
   const [path = ''] = values;
   const isFile = existsSync(path) && !isFolder(path);
   if (kind !== 'openapi' && !isFile) throw new UsageError(`--${kind} names ${path}, which is not a file`);

@@ -6,7 +6,7 @@ import { shownUrl } from '../../runtime/hidden-values.ts';
 import { grouped, type Invocation, type OptionSpecs, text } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 
-const IGNORED = 'changes nothing; for pasted commands';
+const IGNORED = 'is ignored, and accepted so that pasted curl commands work';
 
 export const CURL_OPTIONS = {
   ...grouped('Request', {

@@ -32,7 +32,7 @@ export const TRACE_OPTIONS = grouped('Traces', {
     placeholder: '[HOST:]PORT',
     description:
       'take OTLP from a service that already runs, over HTTP and gRPC; several ports as in 4317,4318. HOST is 127.0.0.1 by default',
-    defaultText: 'only members that the run starts send to it',
+    defaultText: 'spans are received only from services that the run starts',
   },
   'read-traces': {
     placeholder: 'URL',

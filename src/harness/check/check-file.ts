@@ -168,7 +168,7 @@ function givenUp(known: Progress & Pick<CheckedFile, 'path'>, reason: string): C
 /** Explains why reads of nil were left out. In many recordings, nil means that the result was not recorded. */
 function nilReadsWords(count: number): string {
   const which = plural(count, 'read that returned nil was', 'reads that returned nil were');
-  return `${which} left out, because nil may mean that the result was not recorded: --nil absent takes it for "there is no value"`;
+  return `${which} left out, because nil may mean that the result was not recorded: add --nil absent if it means "there is no value"`;
 }
 
 function refuseBadOptions({ model, consistency, timeLimitMs }: CheckFileOptions): void {
@@ -245,7 +245,8 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
   const notes = [
     nil === undefined && question.nilReadIsUnknown && nilReads > 0 ? nilReadsWords(nilReads) : undefined,
     history.skipped.note,
-    named && `the operations of process ${describeValue(named)} were left out, because only a number marks a client`,
+    named &&
+      `the operations of process ${describeValue(named)} were left out, because only processes with a numeric id count as clients`,
   ];
   const operations = examination.sink instanceof OperationList ? examination.sink.operations : [];
   const atTheEnd = () => [appends?.verdict(), replicas?.verdict(operations)].filter((verdict) => verdict !== undefined);

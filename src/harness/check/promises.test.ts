@@ -60,7 +60,7 @@ describe('a queue', () => {
   test('has its losses counted despite a duplicate', async () => {
     expect((await check({ model: 'queue' }, queue('+1 +2 +3 -1 -1 -'))).results).toMatchObject([
       {
-        reason: '2 lost: 2 acknowledged never came out (2, 3); 1 came out 2 times and went in 1 times',
+        reason: '2 lost: 2 acknowledged but never dequeued (2, 3); 1 came out 2 times and went in 1 times',
         counts: { lost: 2, duplicated: 1 },
       },
     ]);
@@ -68,7 +68,7 @@ describe('a queue', () => {
 
   test('gives a lower bound of its losses if dequeues were not answered', async () => {
     expect((await check({ model: 'queue' }, queue('+1 +2 +3 ? ? -'))).summary).toContain(
-      'at least 1 lost: 3 acknowledged never came out (1, 2, 3), and 2 unanswered dequeues may have taken up to 2 of them',
+      'at least 1 lost: 3 acknowledged but never dequeued (1, 2, 3), and 2 unanswered dequeues may have taken up to 2 of them',
     );
     expect(countedWords({ missing: 3, lost: 1 })).toEqual(['3 missing', 'at least 1 lost']);
     expect(countedWords({ missing: 3, lost: 3 })).toEqual(['3 missing', '3 lost']);
@@ -80,7 +80,7 @@ describe('a queue', () => {
 
   test('says how much only unanswered dequeues explain', async () => {
     expect((await check({ model: 'queue' }, queue('+1 +2 ? ? ? -'))).summary).toContain(
-      'unknown: 2 acknowledged never came out (1, 2); only the 3 unanswered dequeues can explain that',
+      'unknown: 2 acknowledged but never dequeued (1, 2); the 3 dequeues that got no response may have taken them',
     );
   });
 

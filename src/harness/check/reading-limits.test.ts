@@ -39,7 +39,7 @@ test('the time limit ends the wait for a pipe that nobody writes to', async () =
   expect(await checking).toMatchObject({
     verdict: 'unknown',
     format: 'unread',
-    reason: 'the time limit of 2.0s ended while reading the history',
+    reason: 'the time limit of 2.0s was reached while reading the history',
   });
 });
 

@@ -54,7 +54,7 @@ export async function withDoubtedFailures(
   const isCleared = ({ verdict }: CheckerResult) => verdict === 'valid' || (verdict === 'unknown' && model === 'queue');
   const codes = [...counts].toSorted(([, a], [, b]) => b - a).map(([code]) => code);
   const errors = `${plural(sum(counts.values()), 'error')} (${codes.slice(0, MAX_CODES).join(', ')})`;
-  const advice = `this rests only on counting ${errors} as certainly not applied: if such an operation may have been applied, let the client throw a new Error, without maybeApplied: false`;
+  const advice = `this is a violation only if ${errors} can be counted as certainly not applied: if such an operation may have been applied, let the client throw a new Error, without maybeApplied: false`;
   return results.map((result) =>
     result.verdict === 'violated' && again.some((each) => each.checker === result.checker && isCleared(each))
       ? { ...result, reason: `${result.reason}; ${advice}` }

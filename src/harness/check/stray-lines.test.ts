@@ -95,11 +95,11 @@ describe('in a log', () => {
   });
 
   test.each([
-    ['words after other output', withLast(words('', 2), (line) => `progress...${line}`), 'a part of one'],
+    ['words after other output', withLast(words('', 2), (line) => `progress...${line}`), 'a part of an operation'],
     ['two in words on a line', words('', 2).replace(/\n(.*\n)$/, ' $1'), 'several operations'],
     ['two maps on a line', BANNER + EDN.replace(/\n(.*\n)$/, ' $1'), 'several operations'],
-    ['a map over two lines', BANNER + withLast(EDN, (line) => line.replace(', ', ',\n ')), 'a part of one'],
-    ['only maps over two lines', BANNER + EDN.replaceAll(', :type', ',\n :type'), 'a part of one'],
+    ['a map over two lines', BANNER + withLast(EDN, (line) => line.replace(', ', ',\n ')), 'a part of an operation'],
+    ['only maps over two lines', BANNER + EDN.replaceAll(', :type', ',\n :type'), 'a part of an operation'],
     ['an end in UTF-16', withLast(words('', 2), (line) => Buffer.from(line, 'utf16le').toString()), 'zero bytes'],
   ])('%s: refused', async (_, content, reason) => {
     await expect(check(content)).rejects.toThrow(reason);

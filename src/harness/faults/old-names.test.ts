@@ -47,6 +47,6 @@ test('a fault of an earlier release reaches every part by its old name', async (
 test('an old name whose part is missing says what it needs', async () => {
   const system = withOldNames({ members: [] });
   expect([system.links, system.containers, system.leader()]).toEqual([undefined, undefined, undefined]);
-  await expect(system.wipe('n1')).rejects.toThrow('this fault needs members whose data can be deleted');
+  await expect(system.wipe('n1')).rejects.toThrow('this fault needs services whose data can be deleted');
   await expect(system.inject('n1', { inject: 'full-disk' })).rejects.toThrow('needs a program whose writes can be delayed');
 });

@@ -103,13 +103,13 @@ export class Budget {
     if (getHeapStatistics().used_heap_size > this.#mostHeapBytes * slack)
       return `its operations fill more than ${size(this.#mostHeapBytes)} of the heap; ${MORE_HEAP}`;
     if ((slack === 1 || this.#looks++ % RESIDENT_EVERY === 0) && process.memoryUsage.rss() > MAX_RESIDENT_BYTES * slack)
-      return `the process uses more than ${size(MAX_RESIDENT_BYTES)}, which is half of the memory`;
+      return `checking it takes more than ${size(MAX_RESIDENT_BYTES)}, which is half of this machine's memory; check a shorter history`;
     return undefined;
   }
 
   #expire(): void {
     this.#timeout.abort(
-      new BudgetError(`the time limit of ${formatDuration(this.#timeLimitMs)} ended while reading the history`),
+      new BudgetError(`the time limit of ${formatDuration(this.#timeLimitMs)} was reached while reading the history`),
     );
   }
 }

@@ -123,7 +123,7 @@ export function whyNotAnEvent(value: unknown): string | undefined {
   if (!TYPES.has(event.type)) return `type must be 'invoke', 'ok', 'fail' or 'info', not ${shortly(event.type)}`;
   if (typeof event.f !== 'string' || event.f === '') return 'f must be the name of a function';
   if (event.key !== undefined && !isKey(event.key)) return 'key must be text or a whole number';
-  if (event.value === undefined) return 'value is missing (null is a value)';
+  if (event.value === undefined) return 'the field value is missing; write null if there is none';
   if (event.timeNs !== undefined && !Number.isFinite(event.timeNs)) return 'timeNs must be a number';
   if (event.node !== undefined && typeof event.node !== 'string') return 'node must be text';
   if (event.error !== undefined && typeof event.error !== 'string') return 'error must be text';

@@ -44,7 +44,12 @@ export async function* readJsonObjects(source: HistorySource, last: boolean): As
   const pass = (to: number, allowed: RegExp) => {
     const between = text.slice(end, to);
     if (!allowed.test(between))
-      throw new HistoryFormatError(source.name, number, between.trim(), 'this text is not an operation');
+      throw new HistoryFormatError(
+        source.name,
+        number,
+        between.trim(),
+        'expected an operation as a JSON object, but found other text',
+      );
     number += linesIn(between);
   };
   for (const [begin, behind] of objectsIn(text)) {

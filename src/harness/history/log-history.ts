@@ -80,8 +80,8 @@ export async function* readLog(
     throw new HistoryFormatError(source.name, suspect.number, suspect.text, DAMAGED);
 }
 
-const DAMAGED = 'not an operation, but a part of one; in a log, each needs one whole line';
-const SEVERAL = 'several operations; in a log, each needs a line of its own';
+const DAMAGED = 'the line has only a part of an operation; write each operation on one line';
+const SEVERAL = 'the line has several operations; write each on a line of its own';
 
 function mayBeWords(line: string): boolean {
   return ETCD.test(line) || PART_OF_WORDS.test(line) || CUT_WORDS.test(line);

@@ -79,7 +79,7 @@ describe('the etcd logs of Jepsen', () => {
   });
 
   test.each([
-    ['INFO  jepsen.util - 0 :invoke :read nil\nINFO  jepsen.util - 0 :o', 2, 'not an operation'],
+    ['INFO  jepsen.util - 0 :invoke :read nil\nINFO  jepsen.util - 0 :o', 2, 'a part of an operation'],
     ['INFO  jepsen.util - 0 :invoke :cas [1 2', 1, "']' is missing"],
   ])('%j is refused', async (text, line, reason) => {
     await expect(open(text)).rejects.toMatchObject({ code: 'history_format', line });

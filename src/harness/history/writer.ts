@@ -107,7 +107,7 @@ export class HistoryWriter {
     const line = JSON.stringify({ index: this.#count, ...event, value: event.value ?? null });
     if (this.#buffered + line.length > 2 * this.#maxBuffered) {
       throw new HistoryWriteError(
-        `${this.path}: the disk does not keep up; ${this.#buffered} characters are waiting to be written`,
+        `${this.path}: the disk is too slow to record the operations; ${this.#buffered} characters are waiting to be written`,
       );
     }
     this.#count++;

@@ -15,7 +15,7 @@ export function describeCoverage(
 ): string {
   const total = plural(operations.length + leftOut.length, 'operation');
   const behindLogin = (names: readonly string[]): string =>
-    secured.length === 0 ? '' : `, ${names.filter((name) => secured.includes(name)).length} of them behind the login`;
+    secured.length === 0 ? '' : `, ${names.filter((name) => secured.includes(name)).length} of them with a login`;
   if (requests === undefined)
     return `The load was planned with ${operations.length} of ${total}${behindLogin(operations)}.${describeServerErrors(leftOut)}`;
   const rows = Map.groupBy(requests, ({ name }) => name);

@@ -25,7 +25,7 @@ test('only an operation that succeeded counts as tested', () => {
     { name: 'b', count: 2, failed: 2 },
   ];
   expect(describeCoverage(flow, requests)).toBe(
-    'The load tested 1 of 5 operations, 1 of them behind the login. b never succeeded. It did not reach c and 1 more: an id was missing, or --duration was too short.',
+    'The load tested 1 of 5 operations, 1 of them with a login. b never succeeded. It did not reach c and 1 more: an id was missing, or --duration was too short.',
   );
 });
 

@@ -63,7 +63,7 @@ export function fitSize(given: SizeInput, flows: readonly (readonly number[])[],
   const [length, flags] = minRate === undefined ? [` for ${formatDuration(durationMs)}`, '--rate, --duration'] : ['', '--rate'];
   return {
     size,
-    note: `${subject} ${formatDuration(totalMs)} on the idle system. The load ${pace}${length}, with a timeout of ${formatDuration(timeoutMs)}. ${flags} and --timeout change that.${flows.length > 1 ? ' --rate counts the starts of each flow.' : ''}`,
+    note: `${subject} ${formatDuration(totalMs)} on the idle system. The load ${pace}${length}, with a timeout of ${formatDuration(timeoutMs)}. ${flags} and --timeout override these values.${flows.length > 1 ? ' --rate counts the starts of each flow.' : ''}`,
   };
 }
 

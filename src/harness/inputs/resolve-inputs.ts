@@ -26,7 +26,7 @@ export async function resolveInputs(
       url.origin === recording.origin ? 'own' : 'other',
     );
     for (const origin of new Set(other.map(({ url }) => url.origin)))
-      options.say(`The requests to ${origin} are left out, because the system stands only for ${recording.origin}.`);
+      options.say(`The requests to ${origin} are left out, because the system under test replaces only ${recording.origin}.`);
     return { ...inputs, traffic: { ...traffic, recording: { ...recording, visits: own } } };
   }
   if (traffic.kind !== 'openapi') return { ...inputs, traffic };

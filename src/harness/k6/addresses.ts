@@ -61,7 +61,7 @@ export class ScriptAddresses {
       named ?? (Object.hasOwn(services, url.hostname) ? url.hostname : isLocal ? system.publishedPorts?.[port] : undefined);
     if (service === undefined && !isLocal) {
       reporter.note(
-        `the script's requests to ${url.host} do not go to the scenario's system; the option addresses of k6Script sends them there`,
+        `the script's requests to ${url.host} do not go to the scenario's system; to send them there, map that host in the option addresses of k6Script`,
       );
       return undefined;
     }
@@ -78,7 +78,7 @@ export class ScriptAddresses {
     const name = service ?? Object.keys(services).find((each) => services[each]?.includes(members[0] ?? ''));
     if (members.length === 0)
       throw reporter.refuse(
-        `the script's requests to ${address} have no service with a port to go to; there are ${Object.keys(services).join(', ')}`,
+        `the script's requests to ${address} match no service that has a port; the services are ${Object.keys(services).join(', ')}`,
       );
     if (named === undefined) reporter.note(`the script's requests to ${address} go to ${name ?? 'the system'}`);
     return members;

@@ -109,7 +109,7 @@ function readLoad(
   const defaults = typeof executor === 'string' && Object.hasOwn(EXECUTORS, executor) ? EXECUTORS[executor] : undefined;
   if (defaults === undefined)
     throw new TypeError(
-      `the executor ${JSON.stringify(executor)} is not available; there are ${Object.keys(EXECUTORS).join(', ')}`,
+      `the executor ${JSON.stringify(executor)} is not available; choose one of ${Object.keys(EXECUTORS).join(', ')}`,
     );
   if (Object.keys(more ?? {}).length > 0)
     throw new TypeError('options.browser is not available, because Windtunnel drives no browser');

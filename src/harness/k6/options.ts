@@ -95,7 +95,7 @@ const WITHOUT_EFFECT = [
 const VARIABLES_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ['K6_WEB_DASHBOARD', 'use --ui'],
   ['K6_ADDRESS', "--address serves no REST API. Use --ui for a live page, or --metrics-port for the run's metrics"],
-  ['K6_NEW_MACHINE_READABLE_SUMMARY', 'the summary has the earlier format'],
+  ['K6_NEW_MACHINE_READABLE_SUMMARY', 'the summary keeps the format of earlier k6 versions'],
 ]);
 
 const RESOLVING = "each new connection asks the system's resolver, and prefers its first address";
@@ -107,7 +107,7 @@ const MISSING: ReadonlyMap<string, string> = new Map([
   ),
   ['dns', `${RESOLVING}; remove select and policy, or name an address in the option hosts`],
   ['localIPs', '--agents sends the load from several machines'],
-  ['paused', 'a run begins at once'],
+  ['paused', 'remove it, because a run cannot start paused'],
   ['tlsAIAFetch', 'remove it, and name a file with the missing certificates in NODE_EXTRA_CA_CERTS'],
 ]);
 
@@ -158,7 +158,8 @@ export function readOptions(written: WrittenOptions, problems: string[], notes: 
     if (name === 'dns' && needsOneAddress(value)) notes.push(`options.dns has no effect here: ${RESOLVING}`);
     else if (advice !== undefined && isSet) problems.push(`options.${name} is not available; ${advice}`);
     else if (WITHOUT_EFFECT.includes(name) && isSet) notes.push(`options.${name} has no effect here`);
-    else if (!KNOWN.includes(name)) notes.push(`options.${name} is no option of k6, and has no effect${didYouMean(name, KNOWN)}`);
+    else if (!KNOWN.includes(name))
+      notes.push(`options.${name} is not an option of k6, and has no effect${didYouMean(name, KNOWN)}`);
   }
   const parsed = schema.safeParse(Object.fromEntries(given));
   problems.push(...(parsed.error?.issues ?? []).map(({ path, message }) => `options.${path.join('.')} ${message}`));

@@ -118,7 +118,7 @@ function readOtlpUrl(own: PrefixedVariables, protocol: 'grpc' | 'http', environm
   const [endpoint, base] = [own.text(name), environment['OTEL_EXPORTER_OTLP_ENDPOINT']?.replace(/\/$/, '')];
   const ofSdk = environment['OTEL_EXPORTER_OTLP_METRICS_ENDPOINT'] || (base && base + path);
   if (endpoint === undefined && ofSdk)
-    return own.url(name, ofSdk, `${usual}, because that of OTEL_EXPORTER_OTLP_ENDPOINT is no URL`);
+    return own.url(name, ofSdk, `${usual}, because that of OTEL_EXPORTER_OTLP_ENDPOINT is not a URL`);
   if (endpoint?.includes('/') === true) own.refuse(name, `takes a host and a port such as ${usual}, without a scheme or a path`);
   const isInsecure = own.switch(`${exporter}_INSECURE`) ?? parseSwitch(environment['OTEL_EXPORTER_OTLP_INSECURE']);
   return own.url(name, `${isInsecure === true ? 'http' : 'https'}://${endpoint ?? usual}${path}`, usual);

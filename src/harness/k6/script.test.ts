@@ -104,7 +104,10 @@ describe('options', () => {
       withOptions("{ scenarios: { a: { executor: 'shared-iterations', exec: 'other' } }, vu: 1 }"),
     );
     expect(loads).toEqual({ default: expect.objectContaining({ executor: 'constant-vus', vus: 7, durationMs: 3_000 }) });
-    expect(script?.notes).toEqual([expect.stringContaining('replaced'), expect.stringMatching(/options.vu is no option.*vus/)]);
+    expect(script?.notes).toEqual([
+      expect.stringContaining('replaced'),
+      expect.stringMatching(/options.vu is not an option.*vus/),
+    ]);
   });
 
   test('scenarios have their function, variables and tags, and users that run at the same time have different numbers', async () => {
@@ -149,7 +152,7 @@ describe('what is missing or wrong is refused before the load, with its place', 
       /duration and options.stages exclude each other/,
     ],
     [withOptions("{ duration: '1 minute' }"), /duration must be a duration such as/],
-    [withOptions("{ tlsAuth: [{ cert: 'client.pem', key: 'client.key' }] }"), /options.tlsAuth.0 is no certificate/],
+    [withOptions("{ tlsAuth: [{ cert: 'client.pem', key: 'client.key' }] }"), /options.tlsAuth.0 must have a certificate/],
     [withOptions('{ maxRedirects: -1 }'), /options.maxRedirects must be >= 0/],
     [
       withOptions("{ scenarios: { a: { executor: 'externally-controlled' } } }"),

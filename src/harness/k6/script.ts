@@ -104,7 +104,7 @@ export class LoadedScript extends SharedState {
 function describeMissingFunction({ exec, scenario }: ScriptLoad): string {
   return exec === 'default'
     ? `it must export a default function, for the scenario '${scenario}'`
-    : `options.scenarios.${scenario}.exec names '${exec}', which is no exported function`;
+    : `options.scenarios.${scenario}.exec names '${exec}', which is not an exported function`;
 }
 
 /** Turns the errors of reading or running a script's modules into a ScenarioError with their places. */

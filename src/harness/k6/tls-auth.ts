@@ -20,7 +20,7 @@ export const tlsAuthOption: z.ZodType<ClientCertificate[]> = z
       .object({ cert: pem, key: pem, password: z.string().nullish(), domains: z.array(z.string()).nullish() })
       .check(({ value, issues }) => {
         try {
-          tlsOptionsAt('is no certificate with its key, as PEM text', { insecure: false }, toPemTexts(value));
+          tlsOptionsAt('must have a certificate and its key, as PEM text', { insecure: false }, toPemTexts(value));
         } catch (error) {
           if (!(error instanceof ScenarioError)) throw error;
           issues.push({ code: 'custom', input: undefined, message: error.problems.join().replace('passphrase', 'password') });

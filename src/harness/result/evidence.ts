@@ -50,10 +50,10 @@ export function boundOfLosses(checks: readonly Pick<CheckResult, 'counts'>[]): s
 export function promiseWords({ promised, strongest, verdict }: CheckResult): string[] {
   if (promised === undefined) return [];
   if (strongest === undefined || (strongest === promised && verdict !== 'valid')) return [`promised ${promised}`];
-  if (strongest === promised) return [`kept ${promised}, the strongest that held`];
+  if (strongest === promised) return [`kept ${promised}, the strongest guarantee that held`];
   if (verdict === 'valid') return [`kept ${promised}, and even ${strongest}`];
   return [
-    `promised ${promised}, but ${strongest === 'none' ? 'no promise was shown to hold' : `the strongest that held is ${strongest}`}`,
+    `promised ${promised}, but ${strongest === 'none' ? 'no guarantee could be confirmed' : `the strongest guarantee that held is ${strongest}`}`,
   ];
 }
 

@@ -8,9 +8,17 @@ import { withoutSecrets } from './storage/secrets.ts';
 /** The name of the only load of a k6 script without `scenarios`. */
 const UNNAMED_LOAD = 'default';
 
-/** Returns 'the load buyers', or 'the load' if it has no name. */
-export function theLoad(load: string): string {
-  return load === UNNAMED_LOAD ? 'the load' : `the load ${load}`;
+/** The names that --openapi, --har and the first --url give their loads. Ids and stored results keep them. */
+const GENERATED_LOADS = new Set(['users', 'visitors', 'url1']);
+
+/**
+ * Returns 'the load buyers', or 'the load' if it has no name.
+ * @param scenario a scenario or its result. A generated name is left out if the scenario has no other load
+ */
+export function theLoad(load: string, scenario?: { readonly loads?: object | undefined }): string {
+  const isOnlyLoad = Object.keys(scenario?.loads ?? {}).length === 1;
+  if (load === UNNAMED_LOAD || (isOnlyLoad && GENERATED_LOADS.has(load))) return 'the load';
+  return `the load ${load.replace(/^url(\d+)$/, 'on URL $1')}`;
 }
 
 /** Returns 'buyers', or 'the load' if it has no name. */

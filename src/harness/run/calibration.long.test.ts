@@ -75,7 +75,9 @@ describe.concurrent('a sound server', { timeout: 300_000 }, () => {
     const result = await run(habit, undefined, changes, { generators });
     // A dequeue without a response may have taken an element, so the queue may stay undecided.
     const mayLose = habit === 'dropping-sessions' || habit === 'timing-out';
-    expect(sentencesOf(result).filter((text) => !(mayLose && text?.includes('unanswered dequeues can explain')))).toEqual([]);
+    expect(
+      sentencesOf(result).filter((text) => !(mayLose && text?.includes('dequeues that got no response may have taken them'))),
+    ).toEqual([]);
     expect(result.checks.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
     expect([...kindsThatAre('valid', result), ...kindsThatAre('unknown', result)].sort()).toEqual(Object.keys(changes).sort());
     expect(result.totals.info > 0).toBe(mayLose);
@@ -114,7 +116,9 @@ describe.concurrent('a planted bug', () => {
   test('that applies what it has refused is found, with the errors on which that rests', async () => {
     const { checks } = await run('plain', 'misleads', { set: { consistency: undefined } });
     expect(checks.map(({ reason }) => reason)).toEqual([
-      expect.stringMatching(/^6 phantom .*; this rests only on counting 6 errors \(HTTP_429\) as certainly not applied/),
+      expect.stringMatching(
+        /^6 phantom .*; this is a violation only if 6 errors \(HTTP_429\) can be counted as certainly not applied/,
+      ),
     ]);
   });
 });

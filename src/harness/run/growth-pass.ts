@@ -44,7 +44,7 @@ export function checkGrowable(scenario: ValidScenario, { command }: GrowthOption
   const [risk] = systemKind(system).describeRisks?.(system, folderOf(scenario.basedOn ?? scenario.module)) ?? [];
   if (risk !== undefined) throw new UsageError(`--grow is refused, because it could add data outside the project: ${risk}`);
   if (Object.values(loads).every(({ workload }) => isChecked(workload)))
-    throw new UsageError(`--grow leaves out checked loads, and ${name} has no other load`);
+    throw new UsageError(`--grow skips loads that check consistency, and ${name} has no other load`);
   if (command === undefined) return;
   if (system.kind !== 'compose-file')
     throw new UsageError('--grow-with requires a compose file, in whose service the command runs');

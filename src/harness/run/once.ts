@@ -101,7 +101,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   for (const driver of all)
     driver.watchFailures?.(({ load }, failure) => {
       isGood = false;
-      printFailure(`load ${load} failed outside its operation`, failure, print);
+      printFailure(`load ${load} threw an error outside its iteration`, failure, print);
     });
   await calls?.begin();
   for (const [at, [name, load]] of loads.entries())

@@ -102,7 +102,9 @@ test("a library's stray error costs one operation, and a replica that differs is
   const result = await runScenario(withOverrides(scenario as NonNullable<typeof scenario>, { system }), options);
   expect(result).toMatchObject({ status: 'complete', checked: { operations: 20, succeeded: 18 }, operationsLost: 0 });
   expect(result.notes).toContainEqual(
-    expect.stringMatching(/threw outside their calls 2 times.*nobody listens \(at .*careless\.scenario\.ts:\d+.*nobody waits/),
+    expect.stringMatching(
+      /threw an unhandled error between operations 2 times.*nobody listens \(at .*careless\.scenario\.ts:\d+.*nobody waits/,
+    ),
   );
   expect(result.checks.filter(({ verdict }) => verdict !== 'valid')).toMatchObject([
     {

@@ -107,7 +107,10 @@ function toSurveyOptions(options: RunScenarioOptions): RunScenarioOptions {
     ...(environment && { environment }),
     onNote,
     onProgress: () => {},
-    onStep: (text, stage) => onStep(`survey: ${stage === 'loading' ? 'a short part of the load' : text}`, 'surveying'),
+    onStep: (text, stage) => {
+      const step = stage === 'loading' ? 'running the load briefly, to find waits for locks and connections' : text;
+      onStep(stage === 'surveying' ? step : `survey: ${step}`, 'surveying');
+    },
     onScrape: (target, scrape) => {
       const ofCalls = onlyCallsScraped(scrape);
       if (ofCalls !== undefined) onScrape?.(target, ofCalls);

@@ -28,7 +28,7 @@ test.each<[string, unknown, object[]]>([
   ["checks.stock has no option 'stpe'; did you mean 'step'?", { stock: { init: 5, step, stpe: step } }, [SET]],
   ['checks.stock.workload must name the workload to check: set or queue', { stock: { init: 5, step } }, [SET, QUEUE]],
   ["checks.stock.workload must be set, not 'sets'; did you mean 'set'?", { stock: { workload: 'sets', init: 5, step } }, [SET]],
-  ["checks.stock needs a history, and only checked workloads such as 'registers' have one", { stock: step }, [HTTP]],
+  ["checks.stock needs recorded operations, which only checked workloads such as 'registers' provide", { stock: step }, [HTTP]],
   ["checks must be named with letters, digits, '-' and '_', beginning with a letter, not '../x'", { '../x': step }, [SET]],
 ])('%s', (message, checks, workloads) => {
   expect(problemOf(checks, ...workloads)).toContain(`shop: ${message}`);

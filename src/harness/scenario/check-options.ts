@@ -32,7 +32,8 @@ export function checkProblems({ checks: all, loads }: Pick<ScenarioData, 'checks
     const path = `checks.${name}`;
     if (!/^[A-Za-z][\w-]*$/.test(name))
       return [`checks must be named with letters, digits, '-' and '_', beginning with a letter, not '${name}'`];
-    if (known.length === 0) return [`${path} needs a history, and only checked workloads such as 'registers' have one`];
+    if (known.length === 0)
+      return [`${path} needs recorded operations, which only checked workloads such as 'registers' provide`];
     if (check.kind !== 'model') return [];
     if (check.workload === undefined)
       return known.length === 1 ? [] : [`${path}.workload must name the workload to check: ${known.join(' or ')}`];

@@ -150,7 +150,9 @@ function secondWipeProblems({ faults, nemesis }: ScenarioData): string[] {
     all.flatMap((fault, at) => (deletesData(fault) ? [`${name}[${at}]`] : []));
   const [first, ...others] = paths(faults, 'faults');
   const drawn = first === undefined ? [] : paths(nemesis?.mix ?? [], 'nemesis.mix');
-  return [...others, ...drawn].map((path) => `${path} must not be a second wipe: a system survives one loss at a time`);
+  return [...others, ...drawn].map(
+    (path) => `${path} must not be a second wipe: a system can be expected to survive only one loss of data at a time`,
+  );
 }
 
 /** Minimum interval between faults. With a shorter interval, the report of a day-long run would be unreadable. */
@@ -175,7 +177,7 @@ function nemesisProblems(scenario: ScenarioData): string[] {
   if (untilMs > totalDurationMs - recoveryMs) {
     const [total, recovery] = [formatDuration(totalDurationMs), formatDuration(recoveryMs)];
     problems.push(
-      `nemesis.until must leave room to recover (${recovery}) before the end of the scenario (${total}), not be ${formatDuration(untilMs)}`,
+      `nemesis.until must leave room to recover (${recovery}) before the end of the scenario (${total}), but is ${formatDuration(untilMs)}`,
     );
   }
   if (problems.length === 0 && fromMs + every.longestMs + lasts.longestMs > untilMs) {
@@ -194,8 +196,10 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
     const operations = ofLoads.flatMap(([, { workload }]) => operationNames(workload));
     const kinds = [...faults, ...(nemesis?.mix ?? [])].map(({ kind }) => kind);
     if (name === 'knee' && saturation === undefined)
-      return [`${option} needs the option saturation: { p99: '250ms' }, which defines the knee`];
-    if (isFaultMetric(name) && kinds.length === 0) return [`${option} measures faults, but the scenario has none`];
+      return [
+        `${option} needs the option saturation: { p99: '250ms' }, which says up to which response time a rate counts as sustained`,
+      ];
+    if (isFaultMetric(name) && kinds.length === 0) return [`${option} measures the effect of faults, but the scenario has none`];
     const [method = '', url] = tags.operation?.split(' ') ?? [];
     const [sender] = ofLoads.find(([, { workload }]) => url !== undefined && 'url' in workload && workload.url === url) ?? [];
     if (sender !== undefined && operations.includes(method) && !operations.includes(tags.operation ?? ''))

@@ -48,7 +48,9 @@ export async function loadScenarios(names: readonly string[], folder: string): P
   for (const name of names) {
     const scenario = await (isPath(name) ? loadScenarioFile(resolve(name), name) : loadNamed(name, folder));
     if (scenarios.some((other) => other.name === scenario.name))
-      throw new ScenarioError([`two scenarios are called '${scenario.name}'; their results could not be told apart`]);
+      throw new ScenarioError([
+        `two scenarios are called '${scenario.name}'; rename one, so that their results can be told apart`,
+      ]);
     scenarios.push(scenario);
   }
   return scenarios;

@@ -140,7 +140,7 @@ describe('an invalid load is refused by path and value', () => {
       { stages: [{ target: 5, durations: '1s', duration: 1 }] },
       "loads.a.stages[0] has no option 'durations'; did you mean 'duration'?",
     ],
-    ['ramp', { stages: [{ target: 5, duration: 0 }] }, 'executors: loads.a.stages must last longer than 0 in all, not 0'],
+    ['ramp', { stages: [{ target: 5, duration: 0 }] }, 'executors: loads.a.stages must have a total duration above 0'],
     [
       'ramp',
       {
@@ -149,7 +149,7 @@ describe('an invalid load is refused by path and value', () => {
           { target: 5, duration: 0 },
         ],
       },
-      'executors: loads.a.stages must rise above 0 for some time, not stay at 0 (startRate 0, targets 0, 5)',
+      'executors: loads.a.stages must rise above 0 for some time, but they stay at 0 (startRate 0, targets 0, 5)',
     ],
     ['ramp', { stages: [{ target: 5, duration: '25h' }] }, 'executors: loads.a must end within 24 hours, not after 1500m00s'],
     ['users', { startVUs: 0.5 }, 'executors: loads.a.startVUs must be a whole number from 0 to 100,000, not 0.5'],
@@ -158,7 +158,7 @@ describe('an invalid load is refused by path and value', () => {
       { stages: [{ target: 1.5, duration: 1 }] },
       'executors: loads.a.stages[0].target must be a whole number from 0 to 100,000, not 1.5',
     ],
-    ['users', { startVUs: 0, stages: [{ target: 0, duration: '9s' }] }, 'not stay at 0 (startVUs 0, targets 0)'],
+    ['users', { startVUs: 0, stages: [{ target: 0, duration: '9s' }] }, 'but they stay at 0 (startVUs 0, targets 0)'],
     ['users', { gracefulRampDown: 'soon' }, "executors: loads.a.gracefulRampDown must be a duration >= 0 such as '10s'"],
     ['shared', { vus: undefined }, 'executors: loads.a.vus is missing'],
     ['shared', { iterations: 0 }, 'executors: loads.a.iterations must be a whole number from 1 to 1,000,000,000, not 0'],

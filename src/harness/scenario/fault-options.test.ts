@@ -110,7 +110,7 @@ describe('a fault of the network', () => {
 
   test('needs links', () => {
     const message =
-      'faulty: faults[0] (hold) needs links: the system must not have links: false, nor the command line --links off';
+      'faulty: faults[0] (hold) needs links (proxies between the nodes): remove links: false from the system, and --links off from the command';
     expect(problemsOf({ kind: 'hold', ...onNode }, { links: false })).toBe(message);
     const valid = validateScenario(scenario([{ kind: 'hold', ...onNode }]), 'faulty');
     expect(() => withOverrides(valid, { links: false })).toThrow(message);
@@ -132,7 +132,7 @@ describe('a fault of the network', () => {
     };
     const api = { command: ['api'] };
     for (const system of [processes({ api }), containers({ api: { image: 'api', port: 80 } })])
-      expect(withoutLinks(system)).toThrow('(hold) needs links: the command line must not have --links off');
+      expect(withoutLinks(system)).toThrow('(hold) needs links (proxies between the services): leave out --links off');
     expect(withoutLinks(processes({ api }, { network: 'private' }))).not.toThrow();
   });
 

@@ -89,7 +89,7 @@ export function resizeLoad(path: string, given: ValidLoad, overrides: LoadOverri
   if (vus === undefined) return load;
   const resized = executorOf(load).withUsers?.(load, vus) as ValidLoad | undefined;
   if (resized === undefined)
-    throw new ScenarioError([`${path} has the executor ${load.executor}, whose users --vus cannot change`]);
+    throw new ScenarioError([`${path} has the executor ${load.executor}, whose number of users --vus cannot change`]);
   return resized;
 }
 

@@ -174,7 +174,7 @@ describe('a nemesis that cannot be is refused', () => {
     [{ ...good, from: '1s' }, 'nemesis.from must be after the warmup (2.0s), not at 1.0s'],
     [
       { ...good, until: '118s' },
-      'nemesis.until must leave room to recover (3.0s) before the end of the scenario (2m00s), not be 1m58s',
+      'nemesis.until must leave room to recover (3.0s) before the end of the scenario (2m00s), but is 1m58s',
     ],
     [{ ...good, until: '13s' }, 'nemesis must have room for a fault: every and lasts may take 12.0s'],
     [{ ...good, seed: -1 }, 'nemesis.seed must be a whole number from 0'],
@@ -186,7 +186,7 @@ describe('a nemesis that cannot be is refused', () => {
   test('with a wipe, when the scenario has one already', () => {
     const wipe: Fault = { kind: 'wipe', target: 'n1', at: '3s', duration: '1s' };
     expect(problemsOf(mix({ kind: 'wipe', target: 'random' }), { faults: [wipe] })).toEqual([
-      'random: nemesis.mix[1] must not be a second wipe: a system survives one loss at a time',
+      'random: nemesis.mix[1] must not be a second wipe: a system can be expected to survive only one loss of data at a time',
     ]);
   });
 

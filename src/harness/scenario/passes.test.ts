@@ -64,7 +64,7 @@ test.for([
 test('a wrong name, and a survey of nothing but checked loads, are refused', () => {
   expect(() => scenarioOf({ users }, { passes: 'timd' })).toThrow(/passes.*'timed'/);
   const checked = { loads: { keys: { ...users, workload: { kind: 'registers' } } }, system: { kind: 'reference' } };
-  expect(() => scenarioOf({}, checked)).toThrow('the survey leaves out checked loads');
+  expect(() => scenarioOf({}, checked)).toThrow('the survey skips loads that check consistency');
 });
 
 test("a threshold that names a load's only request is told the load's name", () => {

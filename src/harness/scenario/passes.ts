@@ -17,7 +17,9 @@ export function hasSurveyPass({ passes }: Pick<ScenarioData, 'passes'>): boolean
 
 export function passProblems(scenario: ScenarioData): string[] {
   return hasSurveyPass(scenario) && Object.values(scenario.loads).every(({ workload }) => isChecked(workload))
-    ? [`passes is '${scenario.passes}', but the survey leaves out checked loads, and there is no other load. Use --passes timed`]
+    ? [
+        `passes is '${scenario.passes}', but the survey skips loads that check consistency, and there is no other load. Use --passes timed`,
+      ]
     : [];
 }
 

@@ -2,8 +2,8 @@
 
 import type { MemberFigure } from '../result/parts/members.ts';
 
-const OUTSIDE = "/proc, the Docker engine, or the member's process_* metrics";
-const RUNTIME = "the metrics of the member's runtime, which it must serve or send";
+const OUTSIDE = "/proc, the Docker engine, or the service's process_* metrics";
+const RUNTIME = "the metrics of the service's runtime, which it must serve or send";
 
 /** The resource metrics by name. `from` says where a value comes from, for the message that reports a missing value. */
 export const RESOURCE_METRICS = {

@@ -61,7 +61,7 @@ describe('etcd', () => {
 
   test.each([etcd(), { ...EXTERNAL, protocol: 'etcd' }])('has no SQL: %j', (system) => {
     expect(problems(system, [], { kind: 'sql', statements: [{ sql: 'select 1' }] })).toEqual([
-      expect.stringMatching(/^aimed: loads\.a\.workload of the kind 'sql' needs Windtunnel's own nodes/),
+      expect.stringMatching(/^aimed: loads\.a\.workload of the kind 'sql' needs the reference cluster/),
     ]);
   });
 });
@@ -104,8 +104,8 @@ describe('an external target', () => {
       { kind: 'partition', ...timed, shape: 'halves' },
     ];
     expect(problems(EXTERNAL, faults)).toEqual([
-      expect.stringContaining('faults[0] (crash) needs a system that is launched, or one whose processes'),
-      expect.stringContaining('faults[1] (partition) needs a system that is launched'),
+      expect.stringContaining('faults[0] (crash) needs a system that the run starts, or one whose processes'),
+      expect.stringContaining('faults[1] (partition) needs a system that the run starts'),
     ]);
   });
 
@@ -170,7 +170,7 @@ describe('the command line names another system', () => {
       expect.stringMatching(/^aimed: --target: endpoints\[0\] must be an address .*'nowhere'/),
     ]);
     expect(problemsOf(() => aimedAt(EXTERNAL, [{ kind: 'pause', ...onNode }]))).toEqual([
-      expect.stringContaining('faults[0] (pause) needs a system that is launched'),
+      expect.stringContaining('faults[0] (pause) needs a system that the run starts'),
     ]);
   });
 });

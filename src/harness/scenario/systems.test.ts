@@ -46,7 +46,7 @@ describe('a system', () => {
 
   test('of programs has as many members as it says', () => {
     const own = validate(processes({ api: { command } }));
-    expect(() => withOverrides(own, { nodes: 5 })).toThrow('x: --nodes is for nodes of Windtunnel');
+    expect(() => withOverrides(own, { nodes: 5 })).toThrow('x: --nodes applies only to a reference cluster');
     expect(withOverrides(validate(reference()), { nodes: 5 }).system).toMatchObject({ nodes: 5 });
   });
 
@@ -75,7 +75,7 @@ describe('a system', () => {
       expect.stringContaining("not 'api-1'"),
     ]);
     expect(problems(external({ services }), crashOf('db'))).toEqual([
-      expect.stringContaining('needs a system that is launched, or one whose processes or containers are named'),
+      expect.stringContaining('needs a system that the run starts, or one whose processes or containers are named'),
     ]);
     expect(validate(external({ services })).system).toMatchObject({ httpEndpoints: services.api });
   });
@@ -100,18 +100,18 @@ describe('a system', () => {
   test.each([
     [
       external({ services: { api: ['a:1'] }, processes: { db: 5 } }),
-      'system.processes.db: there is no such member: services has api',
+      'system.processes.db: there is no such service instance: the option services defines api',
     ],
     [
       external({ services: { api: ['a:1'] }, processes: { api: 5 }, containers: { api: 'x' } }),
       'system.processes.api: is a container too',
     ],
     [external({ services: { api: ['a:1'] }, processes: { api: 1 } }), 'system.processes.api must be a process id > 1'],
-    [external({ services: { api: ['a:1'] }, start: { api: ['x'] } }), 'system.start.api: applies only to a member'],
+    [external({ services: { api: ['a:1'] }, start: { api: ['x'] } }), 'system.start.api: applies only to a service'],
     [processes({}), 'system.services: there must be at least one service'],
     [processes({ api: { command: 'node' as never } }), 'system.services.api.command must be a program with its arguments'],
     [processes({ api: { command, cout: 2 } as never }), "system.services.api has no option 'cout'; did you mean 'count'"],
-    [processes({ api: { command, count: 2, port: 80 } }), '2 members cannot share the port 80'],
+    [processes({ api: { command, count: 2, port: 80 } }), '2 instances cannot share the port 80'],
     [containers({ api: { port: 80 } }), 'system.services.api: needs either an image or a container'],
     [containers({ api: { image: 'redis:8' } }), 'system.services.api: needs the port that it listens on'],
     [processes({ client: { command } }), 'the name is reserved for faults'],

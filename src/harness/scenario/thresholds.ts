@@ -294,10 +294,10 @@ export function percentileWarning({ aggregation }: ThresholdExpression): string 
 
 /** Returns a reason if a threshold cannot have `abortOnFail` because it can be evaluated only after the run. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
-  if (name === 'operations_lost') return 'what was lost is known only when the run is over';
-  if (name === 'drain_time') return 'the time to drain is known only after the load';
+  if (name === 'operations_lost') return 'lost writes are known only when the run is over';
+  if (name === 'drain_time') return 'the time to finish background work is known only after the load';
   if (name === 'calls') return 'the calls of a request are counted only after the run';
-  if (name === 'metric' || isResourceMetric(name)) return 'the metrics of members are judged only after the run';
+  if (name === 'metric' || isResourceMetric(name)) return 'the metrics of services are judged only after the run';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;
   return `for fault metrics, only an upper limit on the maximum, such as 'max<3000', can be crossed before the run is over`;
 }

@@ -163,7 +163,7 @@ describe('an invalid scenario is refused by path and value', () => {
     [
       ['loads', 'registers', 'workload', 'mix'],
       { read: 0 },
-      'steady: loads.registers.workload.mix must have a weight > 0, not all 0',
+      'steady: loads.registers.workload.mix must have at least one weight above 0',
     ],
     [
       ['loads', 'registers', 'workload', 'mix'],
@@ -206,11 +206,15 @@ describe('an invalid scenario is refused by path and value', () => {
       { 'errors{operation:wirte}': ['count==0'] },
       "thresholds['errors{operation:wirte}'] names the operation 'wirte', but there are read, write, cas; did you mean 'write'?",
     ],
-    [['thresholds'], { first_write: ['max<3000'] }, "thresholds['first_write'] measures faults, but the scenario has none"],
+    [
+      ['thresholds'],
+      { first_write: ['max<3000'] },
+      "thresholds['first_write'] measures the effect of faults, but the scenario has none",
+    ],
     [
       ['thresholds'],
       { operations_lost: [{ threshold: 'count==0', abortOnFail: true }] },
-      "thresholds.operations_lost[0]: 'count==0' cannot have abortOnFail: what was lost is known only when the run is over",
+      "thresholds.operations_lost[0]: 'count==0' cannot have abortOnFail: lost writes are known only when the run is over",
     ],
   ])('%j = %j', (path, value, message) => {
     expect(problemsOf(having(steady, path, value)).join('\n')).toContain(message);

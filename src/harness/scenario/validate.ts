@@ -280,7 +280,7 @@ function withSystem(
   const refused = (who: string) => ({
     system: own,
     wrong: [
-      `${name}: --nodes is for nodes of Windtunnel's own and of etcd, started for the run: ${who} has a fixed number of members`,
+      `${name}: --nodes applies only to a reference cluster or etcd that the run starts: ${who} has a fixed number of members`,
     ],
   });
   if (nodes !== undefined && !takes('nodes')) return refused(kind);

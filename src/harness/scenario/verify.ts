@@ -76,6 +76,6 @@ export class Verification {
   /** A rule on an empty list always holds, so a name that no flow has used must not pass for one. */
   #withoutValues(name: string, names: readonly string[]): never {
     const advice = names.length === 0 ? `call acknowledge('${name}', value) in a flow` : `there are ${names.join(', ')}`;
-    throw new TypeError(`no flow has acknowledged any '${name}'${didYouMean(name, names) || `; ${advice}`}`);
+    throw new TypeError(`no flow has called acknowledge() with the name '${name}'${didYouMean(name, names) || `; ${advice}`}`);
   }
 }

@@ -72,17 +72,27 @@ function explainNoFigures(sent: readonly SentRequest[], failed: number, wasInWar
   if (failed > 0 && sent.length - failed < MIN_REQUESTS) return `${failed} of ${plural(sent.length, 'request')} failed`;
   if (sent.length < MIN_REQUESTS)
     return `it was sent only ${sent.length === 1 ? 'once' : 'twice'} in ${plural(reading.rounds, 'round')}`;
-  return reading.isTruncated ? 'the system made more calls than a link keeps' : 'its requests overlapped with others';
+  return reading.isTruncated ? 'the system made more calls than the survey can record' : 'its requests overlapped with others';
 }
 
 function explainDoubt(requests: readonly SingleRequest[], { links }: SurveyReading): string | undefined {
   const request = requests.find(isInDoubt);
   if (request === undefined) return undefined;
   const call = request.doubtful.find(isCounted);
-  if (call !== undefined)
-    return `a timer or a job of ${call.from} may have made some of its calls to ${call.to}, such as \`${hideSecrets(shortenStatement(call.name))}\``;
+  if (call !== undefined) return explainDoubtfulCall(call, requests);
   const link = links.find((each) => request.unread.get(linkName(each))?.doubtful !== undefined);
   return `some traffic from ${link?.from} to ${link?.to} cannot be read, and may be that of a heartbeat or a timer`;
+}
+
+/** A timer adds calls to any request, while a list that the load extends gives each request more than the one before. */
+function explainDoubtfulCall(call: Call, requests: readonly SingleRequest[]): string {
+  const name = `\`${hideSecrets(shortenStatement(call.name))}\``;
+  const counts = requests.map((each) => includeDoubtful(each).calls.filter((other) => callKey(other) === callKey(call)).length);
+  const changes = counts.slice(1).map((count, at) => count - (counts[at] ?? 0));
+  const keepsRising = changes.every((change) => change >= 0) && changes.filter((change) => change > 0).length > 1;
+  return keepsRising
+    ? `its count of ${name} rose from ${counts[0]} to ${counts.at(-1)} per request, probably because the load adds data`
+    : `its count of ${name} is not exact: it depends on the data, or a timer or a job of ${call.from} sends that to ${call.to} too`;
 }
 
 /** A call to a service without links would not even show that the request reached it, so a gap concerns every route. */

@@ -59,7 +59,9 @@ export async function surveyRoutes(
   };
   const play = async (detail: string): Promise<void> => {
     const fromMs = clock.now();
-    await showProgress(`surveying the routes, round ${roundsMs.length + 1}: ${detail}`, () => survey.playRound());
+    const number = roundsMs.length + 1;
+    const round = number > MIN_REQUESTS ? `extra round ${number - MIN_REQUESTS}` : `round ${number} of ${MIN_REQUESTS}`;
+    await showProgress(`surveying the routes, ${round}: ${detail}`, () => survey.playRound());
     roundsMs.push(clock.now() - fromMs);
   };
   try {
@@ -75,7 +77,7 @@ export async function surveyRoutes(
       if (unsettled.length === 0 || problem !== undefined) break;
       // The pauses of the rounds repeat after three.
       if (elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs) break;
-      await play(`${unsettled.length} of ${plural(states.length, 'route')} still open`);
+      await play(`${unsettled.length} of ${plural(states.length, 'route')} still without an exact count`);
       await evaluate();
     }
   } catch (error) {

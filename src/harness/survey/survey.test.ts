@@ -27,7 +27,7 @@ describe('the rounds', () => {
       routes: times(10, (at) => ({ sent: 3, figures: { repeats: at } })),
     });
     expect([record.durationMs < 3_000, notes, progress.length]).toEqual([true, [], 4]);
-    expect(progress.at(-1)).toBe('surveying the routes, round 3: 10 routes');
+    expect(progress.at(-1)).toBe('surveying the routes, round 3 of 3: 10 routes');
   });
 
   test.for([
@@ -96,6 +96,14 @@ test('the log keeps the first requests of every route, and stops growing', () =>
 });
 
 describe('the record', () => {
+  test('tells a count that keeps rising from one that a timer disturbs', async () => {
+    const explain = async (simulation: Simulation) => (await surveySimulation(simulation)).record.routes[0]?.open;
+    const growing: SimulatedRoute = { statements: 5, durationMs: 3_000, more: (round) => round };
+    expect(await explain({ routes: [growing, growing, growing] })).toMatch(/rose from 6 to \d+ .* the load adds data/);
+    const timers = [{ statements: 1, periodMs: 10 }];
+    expect(await explain({ routes: [{ statements: 5, durationMs: 12 }], timers })).toContain('a timer or a job');
+  });
+
   test('is open while a service has no link', async () => {
     expect(await count({ routes: [quick(1)], gaps: [{ reason: 'queue belongs to a cluster' }] })).toEqual(['1 open']);
   });
@@ -205,5 +213,5 @@ test('the shorter pauses among many routes still tell their jobs from them', asy
   const exact = record.routes.flatMap(({ figures, open }, at) => (open === undefined ? [[figures.statements.max, at % 4]] : []));
   expect(exact.filter(([counted, truth]) => counted !== truth)).toEqual([]);
   expect(exact.length).toBeGreaterThan(60);
-  expect(progress).toContainEqual(expect.stringMatching(/round 2: 70 routes, request \d+ of 70$/));
+  expect(progress).toContainEqual(expect.stringMatching(/round 2 of 3: 70 routes, request \d+ of 70$/));
 });

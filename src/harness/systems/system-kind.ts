@@ -248,4 +248,4 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
 }
 
 /** The beginning of the note that names a guessed front service. */
-export const GUESSED_FRONT = 'requests by path go to';
+export const GUESSED_FRONT = "the load's requests go to";

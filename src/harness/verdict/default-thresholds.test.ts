@@ -80,7 +80,7 @@ test('a threshold on one operation, code or outcome takes only these failures fr
   expect(countedScenario({ tries, thresholds: both }).thresholds.at(-1)).toMatchObject({
     passed: true,
     observed: 0,
-    note: 'without what other thresholds select',
+    note: 'excluding requests that have their own threshold',
   });
   expect(countedScenario({ tries }).thresholds.at(-1)).not.toHaveProperty('note');
 });
@@ -157,7 +157,7 @@ test.each([
   ['operations_failed', [{ ok: 1, failed: 1 }]],
 ])('the hint of the default on %s names that metric', (metric, tries) => {
   const failed = countedScenario({ tries }).thresholds.filter(({ passed }) => !passed);
-  expect(failed.map(thresholdNote)).toEqual([`a default: set ${metric} in your thresholds to allow more`]);
+  expect(failed.map(thresholdNote)).toEqual([`this is a default threshold: set your own on ${metric} to allow more`]);
 });
 
 test('a threshold on checks leaves the default for failures', () => {

@@ -129,7 +129,7 @@ function judge(metric: string, threshold: string, { periods, isRest }: Unjudged,
   const isChecks = metric === 'checks';
   const expression = parseExpression(threshold, isChecks ? 'checks' : 'operations_failed');
   const observed = expression.aggregation.kind === 'count' ? failed : (isChecks ? succeeded : failed) / tried;
-  const note = isRest && { note: 'without what other thresholds select' };
+  const note = isRest && { note: 'excluding requests that have their own threshold' };
   const passed = holds(observed, expression);
   return [{ result: { metric, threshold, observed, ...note, passed, aborted: false, isDefault: true }, isQuiet }];
 }

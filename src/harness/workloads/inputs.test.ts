@@ -101,10 +101,10 @@ test.each<[unknown, unknown]>([
 
 test.each<[unknown, string]>([
   [{ kind: 'appendd' }, "did you mean 'append'?"],
-  [{ kind: 'append', mix: { append: 0 } }, 'loads.a.workload.mix must have a weight > 0, not all 0'],
+  [{ kind: 'append', mix: { append: 0 } }, 'loads.a.workload.mix must have at least one weight above 0'],
   [{ kind: 'append', appendsPerKey: 0 }, 'loads.a.workload.appendsPerKey must be a whole number from 1 to 10,000, not 0'],
   [{ kind: 'bank', accounts: 1 }, 'loads.a.workload.accounts must be a whole number from 2 to 1,000, not 1'],
-  [{ kind: 'bank', mix: { transfer: 0, read: 0 } }, 'loads.a.workload.mix must have a weight > 0, not all 0'],
+  [{ kind: 'bank', mix: { transfer: 0, read: 0 } }, 'loads.a.workload.mix must have at least one weight above 0'],
   [{ kind: 'sql', statements: [] }, 'loads.a.workload.statements must be a list of at least one statement, not []'],
   [
     { kind: 'sql', statements: [{ sql: 'select ?', params: [{ integer: [2, 1] }] }] },
@@ -200,6 +200,8 @@ test('requests can be meant for a service that the system has', () => {
   const message = "test: loads.a.workload.service must be one of api, web, not 'apy'; did you mean 'api'?";
   expect(on({ kind: 'http', url: '/a', service: 'apy' })).toThrow(message);
   expect(on({ ...call, service: 'apy' })).toThrow(message);
-  expect(on({ ...call, service: 'api' }, reference())).toThrow('service must be left out: the system names no services');
+  expect(on({ ...call, service: 'api' }, reference())).toThrow(
+    'service must be left out, because the system has no named services',
+  );
   expect(on({ kind: 'http', url: 'http://a/', service: 'api' })).toThrow("url must be a path on the service 'api'");
 });

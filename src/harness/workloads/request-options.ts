@@ -27,6 +27,6 @@ export function codesOfFunctions({ isChecked }: { readonly isChecked?: boolean |
 /** Reports an unknown `service`. `services` are the names that the system has. */
 export function serviceProblems(path: string, given: string | undefined, services: readonly string[]): string[] {
   if (given === undefined || services.includes(given)) return [];
-  const there = services.length === 0 ? 'left out: the system names no services' : `one of ${services.join(', ')}`;
+  const there = services.length === 0 ? 'left out, because the system has no named services' : `one of ${services.join(', ')}`;
   return [`${path}.service must be ${there}, not '${given}'${didYouMean(given, services)}`];
 }

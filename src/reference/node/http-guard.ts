@@ -15,10 +15,13 @@ export interface Refusal {
  */
 export function refusalOf({ headers, method }: IncomingMessage, ownHosts: ReadonlySet<string>): Refusal | undefined {
   if (!isOwn(hostnameOf(headers.host ?? ''), ownHosts))
-    return { status: 403, message: `'${headers.host ?? ''}' is not a name of this node; there are ${[...ownHosts].join(', ')}` };
+    return {
+      status: 403,
+      message: `'${headers.host ?? ''}' is not a name of this node; its names are ${[...ownHosts].join(', ')}`,
+    };
   const { origin } = headers;
   if (origin !== undefined && (!URL.canParse(origin) || new URL(origin).host !== headers.host))
-    return { status: 403, message: `pages of ${origin} must not use this node` };
+    return { status: 403, message: `cross-origin requests from ${origin} are not allowed` };
   // Cross-origin JSON needs a CORS preflight, which this node never grants.
   if (method === 'POST' && !/^application\/json\b/i.test(headers['content-type'] ?? ''))
     return {

@@ -51,7 +51,7 @@ export class LogMark implements Marked {
       // The mark is corrupt only if both slots were written and neither is intact. A slot may be empty, because a log of an
       // earlier version has no mark, and a crash may have torn the very first write of the mark.
       if (first === undefined && second === undefined && slots.every((slot) => slot.some((byte) => byte !== 0)))
-        throw new LogDamagedError(MARK_FILE, 0, 'the file that marks the durable end of the log has no intact slot');
+        throw new LogDamagedError(MARK_FILE, 0, 'the file that marks the durable end of the log is damaged in all its copies');
       const isSecond = isNewer(second, first);
       const newest = (isSecond ? second : first) ?? { frame: 0, firstSegment: 0 };
       return new LogMark(file, newest, isSecond ? SLOT_DISTANCE : 0, clock);

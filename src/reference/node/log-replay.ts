@@ -287,7 +287,7 @@ class Replay {
     const whole = await chunks.peek(FRAME_HEADER_BYTES + length);
     if (whole === undefined) return `a frame of ${length} bytes is cut short`;
     if (!isIntact(whole, seed)) return 'the checksum of a frame is wrong';
-    if (frame !== this.#nextFrame) return `frame ${frame} is where frame ${this.#nextFrame} belongs`;
+    if (frame !== this.#nextFrame) return `found frame ${frame} where frame ${this.#nextFrame} was expected`;
     chunks.skip(whole.byteLength);
     return whole;
   }

@@ -38,7 +38,7 @@ export class DamagedDataError extends ExpectedError {
 
   constructor(problem: string, folder: string, isAlone: boolean, options?: ErrorOptions) {
     const repair = isAlone
-      ? `This node is the only one of its cluster: put a copy of ${folder} in place.`
+      ? `This node is the only one of its cluster: restore ${folder} from a backup.`
       : `To repair the node, delete ${folder} while the other nodes run: it then fetches everything from them, and votes again when it has. Repair one node at a time.`;
     super(`${problem}. ${repair}`, options);
   }
@@ -116,7 +116,7 @@ async function openOwnLog(options: DataOptions, hasFirstRules: boolean): Promise
     );
   // The log is created before the store, so a store without a log means that the log was lost, and with it the node's votes.
   if (log.isNew && existsSync(join(folder, STORE)))
-    throw new DamagedDataError(`${folder} has no log, although it has a store`, folder, nodes.length === 1);
+    throw new DamagedDataError(`${folder} has a database, but its Raft log is missing`, folder, nodes.length === 1);
   return log;
 }
 

@@ -195,7 +195,7 @@ export class NodeService implements HttpBackend, ClusterBackend {
 
   get #problem(): string | undefined {
     if (this.#stopped) return 'the node is shutting down';
-    if (this.#options.awaitsSnapshot()) return 'the node fetches the database of another node';
+    if (this.#options.awaitsSnapshot()) return 'the node is still copying the database from another node';
     const problem = this.defect ?? this.#options.progress.problem(UNREADY_MS);
     return problem ?? (this.#options.host.status.leader === undefined ? 'no leader is known' : undefined);
   }

@@ -132,7 +132,7 @@ export class SnapshotFetch {
     // A late answer must not break a transfer that is complete.
     if (transfer?.token !== message.token || transfer.from !== from || transfer.missing.size === 0) return;
     transfer.newsMs = this.#options.clock.now();
-    if (message.type === 'refused') this.#break('the sender has no such snapshot');
+    if (message.type === 'refused') this.#break('the sending node does not have the requested snapshot');
     else if (message.type === 'chunk')
       await this.#take(transfer, message).catch((error: unknown) => {
         if (this.#transfer === transfer) this.#break(errorMessage(error));

@@ -186,7 +186,9 @@ describe('a snapshot', () => {
     const { taker } = pair();
     taker.fetch.need('a', 71);
     await clock.advanceAsync(100);
-    expect(taker.progress).toEqual([{ type: 'broken', peer: 'a', problem: 'the sender has no such snapshot' }]);
+    expect(taker.progress).toEqual([
+      { type: 'broken', peer: 'a', problem: 'the sending node does not have the requested snapshot' },
+    ]);
     expect(taker.fetch.isBusy).toBe(false);
   });
 

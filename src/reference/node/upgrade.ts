@@ -50,7 +50,7 @@ export function upgradeStore(path: string, { base, entries }: Pick<RaftLog, 'bas
   if (base.index > 0)
     throw new DataFolderError(
       'other-format',
-      `${path} has format ${String(head.format)}, so it is older than the log, which begins after entry ${base.index}: put the store and the log of the same time in place`,
+      `${path} has format ${String(head.format)}, so it is older than the log, which begins after entry ${base.index}: restore the store and the log from the same backup`,
     );
   if (Number(head.appliedIndex) > entries.length) return Number(head.appliedIndex);
   // One at a time, because a batch is copied.

@@ -92,7 +92,7 @@ describe('options', () => {
     ['index 7 is where 6 belongs', { ...compacted(5, 2), entries: [entry(7, 2)] }],
     ['index 6 has 1 after 2', { ...compacted(5, 2), entries: [entry(6, 1)] }],
     ['last term 2 is above hardState.term 0', { ...compacted(5, 2), hardState: { term: 0, votedFor: undefined } }],
-    ['no other node can help', compacted(5, 2, ['a'])],
+    ['no other node can supply', compacted(5, 2, ['a'])],
   ])('%s', (message, overrides) => {
     expect(() => new RaftCore(options(overrides))).toThrow(RaftOptionsError);
     expect(() => new RaftCore(options(overrides))).toThrow(message);

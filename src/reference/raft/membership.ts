@@ -38,7 +38,7 @@ function problemOf(state: State, leader: Leader, { voters, learners = [] }: Conf
   if (leader.transfer !== undefined) return 'the leader is handing over';
   // A new voter counts at once. It could hold up every decision until it has the log.
   const unready = voters.find((id) => !isVoter(configuration, id) && leader.followers.get(id)?.isReady !== true);
-  if (unready !== undefined) return `${unready} has not caught up: only a learner that has can become a voter`;
+  if (unready !== undefined) return `${unready} has not caught up: a learner can become a voter only after it has caught up`;
   const isHeard = ({ heardTick }: Progress) => state.nowTick - heardTick <= state.settings.electionMaxTicks;
   if (!isQuorumOfLeader({ voters }, leader.followers, true, isHeard))
     return `the leader does not reach a majority of ${voters.join(', ')}`;

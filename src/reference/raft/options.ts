@@ -141,7 +141,7 @@ export function settingsOf(options: RaftOptions): Settings {
 function leaseOf({ leaseClockRatio, checkQuorum = true }: RaftOptions, promisedMs: number): number | undefined {
   if (leaseClockRatio === undefined) return undefined;
   demand(leaseClockRatio >= 1, `leaseClockRatio must be at least 1, not ${leaseClockRatio}`);
-  demand(checkQuorum, 'leaseClockRatio needs checkQuorum, which keeps voters loyal to their leader');
+  demand(checkQuorum, 'leaseClockRatio needs checkQuorum, which stops voters from electing another leader during a lease');
   return promisedMs / leaseClockRatio;
 }
 
@@ -159,7 +159,7 @@ function checkStored({ id, hardState, entries, appliedIndex }: RaftOptions, base
   let previousTerm = Math.max(1, base.term);
   entries.forEach((entry, at) => {
     const index = base.index + at + 1;
-    demand(entry.index === index, `the log must run on without a gap: index ${entry.index} is where ${index} belongs`);
+    demand(entry.index === index, `the log must have no gap: index ${entry.index} is where ${index} belongs`);
     demand(
       entry.term >= previousTerm,
       `terms must not decrease along the log: index ${entry.index} has ${entry.term} after ${previousTerm}`,
@@ -168,7 +168,7 @@ function checkStored({ id, hardState, entries, appliedIndex }: RaftOptions, base
   });
   demand(
     appliedIndex >= base.index || [...membersOf(configurations.latest.configuration)].some((member) => member !== id),
-    `the log begins after index ${base.index}, the state machine has applied only ${appliedIndex}, and no other node can help`,
+    `the log begins after index ${base.index}, the state machine has applied only ${appliedIndex}, and no other node can supply the missing entries`,
   );
   const lastTerm = entries.at(-1)?.term ?? base.term;
   demand(

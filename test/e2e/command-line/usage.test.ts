@@ -180,8 +180,8 @@ test('a history that cannot be written is no unexpected error', async () => {
 
 describe('invalid configurations: exit 104, the option named', () => {
   test.each([
-    [['steady', '--target', 'external', '--nodes', '3'], /--nodes is for .*: external has a fixed number of members/],
-    [['steady', '--target', 'compose', '--nodes', '3'], /--nodes is for .*: compose has a fixed number of members/],
+    [['steady', '--target', 'external', '--nodes', '3'], /--nodes applies only to .*: external has a fixed number of members/],
+    [['steady', '--target', 'compose', '--nodes', '3'], /--nodes applies only to .*: compose has a fixed number of members/],
     [['steady', '--target', 'docker', '--cpus', 'two'], /steady: --target: containers.cpus must be a number > 0, not NaN/],
     [
       ['steady', '--target', 'docker', '--memory', '1MB'],
@@ -224,7 +224,7 @@ describe('invalid configurations: exit 104, the option named', () => {
       /names the code 'deadline-exceded', which no error has; did you mean 'deadline-exceeded'\?/,
     ],
     ['errors{operation:ad}', /names the operation 'ad', but there are add; did you mean 'add'\?/],
-    ['recovered', /thresholds\['recovered'\] measures faults, but the scenario has none/],
+    ['recovered', /thresholds\['recovered'\] measures the effect of faults, but the scenario has none/],
   ])('a threshold on %s', async (metric, message) => {
     const expression = metric.startsWith('errors') ? 'count<1' : 'max<1';
     const more = `loads: { a: { ${LOAD}, rate: 5 } }, thresholds: { '${metric}': ['${expression}'] }`;

@@ -86,7 +86,7 @@ test('a generator that ends by itself: exit 96, what was measured is kept, nothi
   expect(exit.reasons).toContain(`${folder.scenario}: invalid: the generator ended by itself, with code 3`);
   expect(result.totals.ok).toBeGreaterThan(60);
   expect(result.timeline.reduce((sum, { ok }) => sum + ok, 0)).toBe(result.totals.ok);
-  const reason = 'a generator failed, so its history may lack operations';
+  const reason = 'a load generator failed, so some operations may not have been recorded';
   expect(result.checks.filter(({ checker }) => checker.startsWith('history'))).toMatchObject([{ verdict: 'unknown', reason }]);
   expect(existsSync(join(base, result.historyFiles[0] ?? 'missing'))).toBe(true);
 }, 120_000);

@@ -43,7 +43,7 @@ test('five nodes recover from two lost disks, and from the next two', { tags: 'n
     await stop();
     for (const id of lost) rmSync(join(folder, id), { recursive: true });
     await up();
-    for (const id of lost) await cluster.printed(new RegExp(`^${id} has all data again`, 'm'));
+    for (const id of lost) await cluster.printed(new RegExp(`^${id} has copied all data`, 'm'));
     expect(await query('select a from t')).toContain('42');
   }
 });

@@ -47,7 +47,7 @@ test.skipIf(problem !== undefined)(
 
     const { code, err, all } = await run(`${API}-1`);
     expect(code, all).toBe(0);
-    expect(err).toContain(`requests by path go to ${API}, port 8080`);
+    expect(err).toContain(`the load's requests go to ${API}, port 8080`);
     expect(err).toContain('compose.override.yaml is not used');
     const [path = ''] = globSync(join(cwd, 'results/*/run.json'));
     const stored = readFileSync(path, 'utf8');

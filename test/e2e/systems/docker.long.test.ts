@@ -133,7 +133,7 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
       const run = launch(folder.write({ duration: '5s' }), '--memory', '24MiB');
       const { code } = await run.ended;
       expect(code).toBe(1);
-      expect(run.out().replaceAll(/\s+/g, ' ')).toContain('out of memory: its limit is too low');
+      expect(run.out().replaceAll(/\s+/g, ' ')).toContain('out of memory: its memory limit is too low');
       expect(await remains(folder.scenario)).toEqual([]);
     },
   );

@@ -72,7 +72,7 @@ test.concurrent(
     expect(await windtunnel('query', '--data', data, '--timeout', '30s', 'select 1')).toMatchObject({ code: 0 });
     expect(readFileSync(join(data, 'endpoints.json'), 'utf8')).toContain(endpoints[0]);
     const faulty = await windtunnel('run', 'leader-crash', ...aim);
-    expect(faulty).toMatchObject({ code: 104, err: expect.stringContaining('(crash) needs a system that is launched') });
+    expect(faulty).toMatchObject({ code: 104, err: expect.stringContaining('(crash) needs a system that the run starts') });
   },
   TIMEOUT_MS,
 );

@@ -89,7 +89,10 @@ function figuresOf(readings: readonly RunnerReading[], source: string): Pick<Fig
     const values = group.flatMap((each) => each.reading.values.map((value) => value * each.scale.factor)).sort((a, b) => a - b);
     const better = reading.better ?? scale.better;
     if (better === undefined)
-      skipped.push({ id, reason: `print the line 'Unit ${reading.unit} better=lower', or higher, to have it judged` });
+      skipped.push({
+        id,
+        reason: `print the line 'Unit ${reading.unit} better=lower', or better=higher, so that this unit can be compared`,
+      });
     else if (!values.every((value) => value >= 0 && value < Infinity))
       throw new ResultError('invalid', `${source}: '${id}' has a value that is negative or not finite`);
     else {

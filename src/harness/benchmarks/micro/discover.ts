@@ -86,7 +86,7 @@ export async function benchmarkFiles(
     const kind = kindOf(join(project, file));
     if (kind.is === 'unsupported') skipped.push({ file, reason: kind.reason });
     else if (kind.is === 'script' || (kind.is === 'vitest' && /\bbench\s*[(.]/.test(kind.text)))
-      skipped.push({ file, reason: `it lies outside the usual places: add --benchmarks '${file}'` });
+      skipped.push({ file, reason: `it is not in bench/, and not named *.bench.*: add --benchmarks '${file}'` });
   }
   return { files, skipped };
 }

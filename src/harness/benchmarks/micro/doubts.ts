@@ -30,12 +30,13 @@ export function failed(id: string, error: unknown): Microbenchmark {
  * empty call, because a real asynchronous call is just as fast if its result is already available.
  */
 export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock): string | undefined {
-  if (median < MIN_NANOSECONDS) return `${median.toPrecision(2)} ns per operation is less than any work takes: optimised away?`;
+  if (median < MIN_NANOSECONDS)
+    return `${median.toPrecision(2)} ns per operation is too fast for real work: the compiler may have optimised it away, so return its result`;
   const isSurelyWork = median * benchmark.operationsPerCall >= SURELY_WORK_NANOSECONDS;
   if (benchmark.kind === 'async' || isSurelyWork) return undefined;
   const times = timesAnEmptyCall(benchmark, clock);
   if (times > LIKE_NOTHING) return undefined;
-  return `a call takes ${times.toFixed(2)} times as long as one that does nothing: optimised away?`;
+  return `a call takes ${times.toFixed(2)} times as long as an empty function: the compiler may have optimised it away, so return its result`;
 }
 
 /** Runs a benchmark's `count` twice and throws if the results differ, because counts are compared exactly. */

@@ -107,7 +107,7 @@ test('what cannot be supported is refused by name, and what is not run is listed
     "many/parse: failed: tinybench's option concurrency: 'task' is not supported: calls are measured one by one",
     'mock.bench.js: failed: mock.bench.js cannot be loaded: vi.mock needs vitest itself: install vitest in this project',
     expect.stringContaining('alias in web/vitest.config.js needs vitest itself'),
-    "benchmarks/far.js: skipped: it lies outside the usual places: add --benchmarks 'benchmarks/far.js'",
+    "benchmarks/far.js: skipped: it is not in bench/, and not named *.bench.*: add --benchmarks 'benchmarks/far.js'",
     'bench/old.js: skipped: it uses benchmark; only vitest, tinybench and mitata are supported',
     'empty.bench.js: skipped: it exports no suite, and runs no benchmark of vitest, tinybench or mitata',
     'page.bench.tsx: skipped: JSX needs vitest itself: install vitest in this project',

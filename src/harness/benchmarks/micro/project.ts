@@ -90,7 +90,13 @@ async function measureFile(project: string, file: string, listing: Listing, opti
   if (error !== undefined && missing.length === 0) return [...results, failed(file, error)];
   return [
     ...results,
-    ...missing.map((id) => failed(id, error ?? `${file} listed this benchmark, but did not reach it when it ran again`)),
+    ...missing.map((id) =>
+      failed(
+        id,
+        error ??
+          `${file} defined this benchmark at first, but not when it was loaded again: define the same benchmarks on every load`,
+      ),
+    ),
   ];
 }
 

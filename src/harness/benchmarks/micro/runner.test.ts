@@ -239,7 +239,9 @@ describe('failures', () => {
       const results = await runSuites([suite], { timeBudgetMs: 60 });
       verdicts.push(results.map(({ status }) => status));
       for (const { error } of results.filter(({ status }) => status === 'idle'))
-        expect(error).toMatch(/^a call takes \d\.\d\d times as long as one that does nothing: optimised away\?$/);
+        expect(error).toMatch(
+          /^a call takes \d\.\d\d times as long as an empty function: the compiler may have optimised it away/,
+        );
     }
     expect(verdicts.at(-1)).toEqual(['idle', 'idle', 'ok']);
     // Work never looks idle, however busy the machine is.

@@ -37,5 +37,5 @@ export const semaphore: Checker = {
   examine: ({ initial: [first] }) =>
     typeof first === 'number'
       ? linearizable(new OperationStore(), [semaphoreModel('semaphore', first)])
-      : undecidable('the number of permits is not known: --initial N'),
+      : undecidable("the semaphore's number of permits is not known: give it with --initial N"),
 };

@@ -6,5 +6,5 @@ import { type Checker, undecidable } from './checker.ts';
  */
 export const own: Checker = {
   model: 'own',
-  examine: () => undecidable('only the scenario that recorded these operations has their checks'),
+  examine: () => undecidable('these operations have custom checks, so only the scenario that recorded them can check them'),
 };

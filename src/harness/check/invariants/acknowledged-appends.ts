@@ -63,6 +63,6 @@ export class AcknowledgedAppends {
     }
     if (this.#counts.acknowledged === 0) return { ...examined, verdict: 'unknown', reason: 'no write was acknowledged' };
     if (this.#awaited.size === 0) return { ...examined, verdict: 'valid' };
-    return { ...examined, verdict: 'unknown', reason: `${this.#awaited.size} lists have no final read` };
+    return { ...examined, verdict: 'unknown', reason: `${this.#awaited.size} lists could not be read after the load` };
   }
 }

@@ -118,7 +118,7 @@ describe('append-only lists', () => {
     const late = Object.assign(clock, { now: () => (calls++ > 2 ? 1_000 : 0) });
     expect(await checkAppendLists(operations, { clock: late, timeLimitMs: 10 })).toMatchObject({
       verdict: 'unknown',
-      reason: 'no verdict within 10.0ms for 3 of 5 keys',
+      reason: 'the checker reached no verdict within 10.0ms for 3 of 5 keys',
     });
     const many = await pairOperations(simulateLists({ random: new Random(1), operations: 30_000, clients: 3, keys: 300 }));
     await expect(checkAppendLists(many, { signal: AbortSignal.abort(new Error('stopped')) })).rejects.toThrow('stopped');

@@ -63,7 +63,7 @@ export async function checkAppendLists(
   for (const list of lists) {
     if (clock.now() >= deadline) {
       const left = lists.length - progress.partitionsDone;
-      const reason = `no verdict within ${formatDuration(timeLimitMs)} for ${left} of ${lists.length} keys`;
+      const reason = `the checker reached no verdict within ${formatDuration(timeLimitMs)} for ${left} of ${lists.length} keys`;
       return { ...examined(), verdict: 'unknown', reason };
     }
     const contradiction = contradictionIn(list);

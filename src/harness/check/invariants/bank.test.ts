@@ -53,12 +53,12 @@ describe('a bank', () => {
     [
       'a lost transfer',
       `${done} \n 1 invoke read-all \n 1 ok [10, 10, 10]`,
-      'no choice among the 0 transfers in flight explains the balances after 1 that had succeeded',
+      'no combination of the 0 transfers in flight explains the balances, given the 1 that had succeeded',
     ],
     [
       'a failed transfer that happened',
       `0 invoke transfer ${transfer(0, 1, 4)} \n 0 fail mismatch \n 1 invoke read-all \n 1 ok [6, 14, 10]`,
-      'no choice among the 0 transfers in flight explains the balances after 0 that had succeeded',
+      'no combination of the 0 transfers in flight explains the balances, given the 0 that had succeeded',
     ],
   ])('%s is violated', async (_, text, reason) => {
     const result = await check(text);
@@ -70,7 +70,7 @@ describe('a bank', () => {
     const history = `1 invoke read-all \n 2 invoke read-all \n 2 ok [6, 14, 10] \n ${done} \n 1 ok [6, 14, 10]`;
     expect(await check(history)).toMatchObject({
       verdict: 'violated',
-      reason: 'no choice among the 0 transfers in flight explains the balances after 0 that had succeeded',
+      reason: 'no combination of the 0 transfers in flight explains the balances, given the 0 that had succeeded',
     });
   });
 

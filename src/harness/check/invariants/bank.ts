@@ -200,7 +200,7 @@ class Bank {
     let returned = 0;
     for (const [at, read] of reads.entries()) {
       if (clock.now() >= deadline) {
-        const reason = `time ran out with ${reads.length - at} of ${reads.length} reads not compared with the transfers`;
+        const reason = `the checker ran out of time before it had compared ${reads.length - at} of ${reads.length} reads with the transfers`;
         return { checker: 'bank', counts, verdict: 'unknown', reason };
       }
       while ((byReturn[returned]?.operation.returnedAt ?? Number.POSITIVE_INFINITY) < read.operation.calledAt) returned++;
@@ -232,12 +232,12 @@ class Bank {
     if (explained === undefined) this.#counts.unexplained++;
     if (explained === false) {
       const { settled, underWay } = ledger.around(read.operation);
-      const reason = `no choice among the ${underWay.length} transfers in flight explains the balances after ${settled} that had succeeded`;
+      const reason = `no combination of the ${underWay.length} transfers in flight explains the balances, given the ${settled} that had succeeded`;
       return this.#violated(reason, [...underWay.slice(0, 10), read.operation]);
     }
     if (previous === undefined || ledger.leadsTo(previous, read) !== false) return undefined;
     const between = ledger.between(previous.operation, read.operation).possible.map(({ operation }) => operation);
-    const reason = 'the balances do not follow from those of an earlier read: what it had seen is gone';
+    const reason = 'the balances do not follow from those of an earlier read: transfers that it had seen are missing';
     return this.#violated(reason, [...between.slice(0, 10), previous.operation, read.operation]);
   }
 
@@ -253,7 +253,7 @@ class Bank {
     });
     if (result.verdict !== 'violated') return undefined;
     const involved = result.explanation.witness.map(({ operation }) => operation);
-    return this.#violated('every read is possible by itself, but not all of them in one order', involved);
+    return this.#violated('each read is valid by itself, but no single order of the transfers explains them all', involved);
   }
 
   #model(): Model {

@@ -31,8 +31,8 @@ export function findImpossibleRead(operations: readonly Operation[], initial: nu
     if (seen >= least && seen <= most) continue;
     const reason =
       seen < least
-        ? `a read returned ${describeValue(seen)} when it had to be at least ${describeValue(least)}, by what was acknowledged before`
-        : `a read returned ${describeValue(seen)} when it could be ${describeValue(most)} at most, by the additions that had begun`;
+        ? `a read returned ${describeValue(seen)} when it had to be at least ${describeValue(least)}, given the additions that had been acknowledged`
+        : `a read returned ${describeValue(seen)} when it could be ${describeValue(most)} at most, given the additions that had begun`;
     const witness = seen < least ? lastBefore(read, reads, adds) : [];
     return {
       checker: 'linearizability',

@@ -31,7 +31,7 @@ export async function checkFifoQueue(
     ...contradicted(reason, involved, describeQueueOperation),
   });
   const overtaken = findOvertaken(operations);
-  if (overtaken !== undefined) return violated('a value that went in later came out first', overtaken);
+  if (overtaken !== undefined) return violated('a value was dequeued before one that had been enqueued earlier', overtaken);
   if (operations.length <= MAX_SEARCHED) {
     const result = await checkLinearizability(operations, { ...limits, model: FIFO_QUEUE, maxSteps: MAX_STEPS });
     if (result.verdict === 'violated') {

@@ -24,7 +24,7 @@ describe('a simulated lock', () => {
     ['is correct', {}, ['exclusive', 'fenced', 'leased'], undefined],
     ['has holders that stall', stalling, ['fenced', 'leased'], /^two holders at once: .* although a lease may have ended[^;]*$/],
     ['ignores tokens', { ...stalling, bug: 'unfenced' }, ['leased'], /a stale write: that of owner \d+ was accepted after/],
-    ['repeats tokens', { bug: 'repeats-tokens' }, ['leased'], /^a fencing token did not rise/],
+    ['repeats tokens', { bug: 'repeats-tokens' }, ['leased'], /^a fencing token did not increase/],
     ['forgets its holder', { bug: 'forgets' }, [], /^two holders at once: owner \d+ got the lock within the lease of owner \d+/],
     ["releases another's lock", { ...stalling, bug: 'releases-any' }, [], /got the lock within the lease/],
   ])('that %s', async (_, simulation, satisfies, reason) => {
@@ -48,7 +48,7 @@ test('the cases of a finding add up to the overlaps, and a broken `leased` has n
   expect(Number(both?.[1]) + Number(both?.[2])).toBe(overlaps);
   const check = { checker: 'lock', verdict: 'violated', operations: 1, durationMs: 1, counts: {} } as const;
   expect(promiseWords({ ...check, promised: 'leased', strongest: 'none' })).toEqual([
-    'promised leased, but no promise was shown to hold',
+    'promised leased, but no guarantee could be confirmed',
   ]);
 });
 
@@ -125,7 +125,10 @@ test.each<[string, Exclusion, string, string]>([
 });
 
 test.each([
-  [7, { verdict: 'violated', reason: 'a fencing token did not rise: that of owner 2 is not above that of owner 1' }],
+  [
+    7,
+    { verdict: 'violated', reason: 'a fencing token did not increase: the token of owner 2 is not higher than that of owner 1' },
+  ],
   [6, { verdict: 'valid' }],
   [8, { verdict: 'valid' }],
 ])('acquires that overlap may get their tokens in any order, but not the same one: 7 and %i', async (token, expected) => {
@@ -146,7 +149,7 @@ test('a token must be above the highest earlier one, not only above the last', a
     ${release(2) + turn(3, 7)}`;
   expect(await verdictOn(transcript(history), 'lock', 'exclusive')).toMatchObject({
     verdict: 'violated',
-    reason: 'a fencing token did not rise: that of owner 3 is not above that of owner 1',
+    reason: 'a fencing token did not increase: the token of owner 3 is not higher than that of owner 1',
   });
 });
 
@@ -184,6 +187,6 @@ test('one lock that stays taken long after its release leaves the verdict open, 
   expect(await verdictAt(1)).toMatchObject({ verdict: 'valid' });
   expect(await verdictAt(10)).toMatchObject({
     verdict: 'unknown',
-    reason: expect.stringMatching(/^1 of 2 locks never became free/),
+    reason: expect.stringMatching(/^1 of 2 locks were still not free/),
   });
 });

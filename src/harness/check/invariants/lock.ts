@@ -106,15 +106,20 @@ export function checkLock(store: OperationStore, promise: Exclusion): CheckerVer
       ['exclusive', 'fenced'],
       (a, b) => `a stale write: that of ${b} was accepted after that of the later holder ${a}`,
     ),
-    ...finding(tokens, ['exclusive', 'fenced'], (a, b) => `a fencing token did not rise: that of ${b} is not above that of ${a}`),
+    ...finding(
+      tokens,
+      ['exclusive', 'fenced'],
+      (a, b) => `a fencing token did not increase: the token of ${b} is not higher than that of ${a}`,
+    ),
   ];
-  if (totals.holders < 2) findings.push({ doubts: EXCLUSIONS, reason: 'the lock was granted less than twice' });
+  if (totals.holders < 2)
+    findings.push({ doubts: EXCLUSIONS, reason: 'the lock was granted less than twice, which is too little to check' });
   // If all locks are stuck, the run's statistics show that. One stuck lock among several hides behind the grants of the others.
   const stuck = locks.filter(isStuck).length;
   if (stuck > 0 && stuck < locks.length)
     findings.push({
       doubts: EXCLUSIONS,
-      reason: `${stuck} of ${locks.length} locks never became free again, long after the last lease`,
+      reason: `${stuck} of ${locks.length} locks were still not free long after their last lease had expired`,
     });
   if (totals.writes === 0)
     findings.push({ doubts: ['fenced'], reason: 'no write was accepted: the client needs the function write' });

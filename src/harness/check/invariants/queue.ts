@@ -104,13 +104,13 @@ function groupByItem(operations: readonly Operation[]): Grouped {
 function impossibleItems(items: readonly Item[]): Finding[] {
   for (const { value, enqueues, dequeues } of items) {
     if (enqueues.length === 0)
-      return [{ breaks: PROMISES, reason: `${describeValue(value)} came out and never went in`, involved: dequeues }];
+      return [{ breaks: PROMISES, reason: `${describeValue(value)} was dequeued, but never enqueued`, involved: dequeues }];
     const byReturn = dequeues.toSorted((a, b) => a.returnedAt - b.returnedAt);
     const early = byReturn.find((dequeue, at) => (enqueues[at]?.calledAt ?? -1) > dequeue.returnedAt);
     if (early === undefined) continue;
     // If this is not the value's first dequeue, it is only a duplicate, which at-least-once delivery allows.
     const breaks = PROMISES.filter((promise) => early === byReturn[0] || promise !== 'at-least-once');
-    return [{ breaks, reason: `${describeValue(value)} came out before it went in`, involved: [early, ...enqueues] }];
+    return [{ breaks, reason: `${describeValue(value)} was dequeued before it was enqueued`, involved: [early, ...enqueues] }];
   }
   return [];
 }
@@ -126,7 +126,7 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
   const excuses = unanswered.filter(({ calledAt }) => calledAt < (empty?.returnedAt ?? -1)).length;
   const lost = Math.max(0, missing.length - excuses);
   const findings: Finding[] = [];
-  const what = `${missing.length} acknowledged never came out ${sampleOf(missing.map(({ input }) => input))}`;
+  const what = `${missing.length} acknowledged but never dequeued ${sampleOf(missing.map(({ input }) => input))}`;
   if (empty !== undefined && lost > 0) {
     const unheard = plural(excuses, 'unanswered dequeue');
     const excused = `at least ${lost} lost: ${what}, and ${unheard} may have taken up to ${excuses} of them`;
@@ -140,10 +140,10 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
       culprit: missing[0],
     });
   } else if (missing.length > 0) {
-    findings.push({ doubts: KEEPING, reason: `${what}; only the ${excuses} unanswered dequeues can explain that` });
+    findings.push({ doubts: KEEPING, reason: `${what}; the ${excuses} dequeues that got no response may have taken them` });
   }
   if (left.length > (isDrained ? missing.length : 0)) {
-    const reason = `${left.length} acknowledged never came out, and the queue was not emptied at the end`;
+    const reason = `${left.length} acknowledged but never dequeued, and the queue was not emptied at the end`;
     findings.push({ doubts: ['exactly-once', 'at-least-once'], reason });
   }
   return { missing: missing.length, lost, findings };
@@ -175,7 +175,7 @@ function falseEmpty({ all, empties, unanswered }: Grouped): Finding[] {
       last = span.item;
     }
     if (last === undefined || moment <= empty.returnedAt) continue;
-    const reason = `the queue was said to be empty while ${describeValue(last.value)} was in it`;
+    const reason = `a dequeue found the queue empty while ${describeValue(last.value)} was in it`;
     return [{ breaks: ['strict-serializable'], reason, involved: [...last.enqueues, ...last.dequeues, empty] }];
   }
   return [];

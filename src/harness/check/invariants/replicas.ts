@@ -66,7 +66,7 @@ export class Replicas {
     const unread = silent.map(({ node, error = 'no response' }) => `${node} could not be read (${error})`);
     if (differences.length > 0) return { ...examined, ...this.#violation(differences, operations, unread) };
     if (unread.length === 0) return { ...examined, verdict: 'valid' };
-    const advice = 'if single members serve no reads, give the workload compareMembers: false';
+    const advice = 'if the replicas cannot be read one by one, give the workload compareMembers: false';
     return { ...examined, verdict: 'unknown', reason: `${unread.join('; ')}; ${advice}` };
   }
 

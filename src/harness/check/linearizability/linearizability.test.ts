@@ -175,12 +175,15 @@ describe('unknown', () => {
 
   test('the time is up', async () => {
     const result = await check(HARD, { clock: new TickingClock(), timeLimitMs: 20 });
-    expect(result).toMatchObject({ verdict: 'unknown', reason: 'no verdict within 20.0ms for 1 of 1 keys' });
+    expect(result).toMatchObject({ verdict: 'unknown', reason: 'the checker reached no verdict within 20.0ms for 1 of 1 keys' });
   });
 
   test('the memory is used up', async () => {
     const result = await check(HARD, { maxCacheBytes: 1_000_000 });
-    expect(result).toMatchObject({ verdict: 'unknown', reason: 'key (only one): more configurations than fit in 1 MiB' });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      reason: 'key (only one): the checker has more possible orders to try than fit in 1 MiB',
+    });
   });
 
   test('but a violation of another key is found all the same', async () => {

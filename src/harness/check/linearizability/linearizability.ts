@@ -154,7 +154,7 @@ class Check {
         if (this.#clock.now() >= this.#deadline && (at + 1 < waiting.length || next.length > 0)) {
           const left = this.#partitions.length - this.#partitionsDone;
           const limit = formatDuration(this.#timeLimitMs);
-          return this.#unknown(`no verdict within ${limit} for ${left} of ${this.#partitions.length} keys`);
+          return this.#unknown(`the checker reached no verdict within ${limit} for ${left} of ${this.#partitions.length} keys`);
         }
       }
       waiting = next;
@@ -166,7 +166,9 @@ class Check {
     if (first === undefined) return { ...this.#examined(), verdict: 'valid' };
     const limit = `${Math.round(this.#maxCacheBytes / 1024 / 1024)} MiB`;
     const others = this.#abandoned.length === 1 ? '' : ` and ${this.#abandoned.length - 1} more`;
-    return this.#unknown(`key ${first.key ?? '(only one)'}${others}: more configurations than fit in ${limit}`);
+    return this.#unknown(
+      `key ${first.key ?? '(only one)'}${others}: the checker has more possible orders to try than fit in ${limit}`,
+    );
   }
 
   #turn(partition: Partition): 'violated' | 'running' | 'done' {

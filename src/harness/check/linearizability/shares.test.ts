@@ -58,7 +58,10 @@ test('a thread that cannot read the whole history makes a valid share unknown', 
   const helpers = new Helpers(path, { timeLimitMs: Number.MIN_VALUE }, 2);
   const own = (await checkFile(path, { share: helpers.share })).results[0] as LinearizabilityResult;
   expect(own.verdict).toBe('valid');
-  expect(await helpers.join(own)).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('ended while reading') });
+  expect(await helpers.join(own)).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringContaining('was reached while reading'),
+  });
   await helpers.stop();
 });
 

@@ -69,7 +69,7 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery, mayHaveOld
       },
     ];
   });
-  if (hasEchoes) findings.push({ breaks: ['at-most-once'], reason: 'other records have the offsets of lost ones' });
+  if (hasEchoes) findings.push({ breaks: ['at-most-once'], reason: 'the offsets of lost records were reused for other records' });
   if (hasEmptyFinalRead)
     findings.push({
       doubts: BREAKS.lost,
@@ -80,7 +80,7 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery, mayHaveOld
   if (totals.unread > 0)
     findings.push({
       doubts: BREAKS.lost,
-      reason: `no poll reached ${totals.unread} acknowledged records: end with a read-all`,
+      reason: `no poll reached ${totals.unread} acknowledged records: end the history with a read-all operation`,
     });
   const counted = Object.fromEntries(ANOMALIES.map((anomaly) => [anomaly, found.get(anomaly)?.count ?? 0]));
   // A run adds up all counts named `lost` as failures. At-most-once delivery allows losses, so its losses are counted as
@@ -264,7 +264,8 @@ class LogCheck {
         lose(value, () => [`${named(offset, value)} is not in the final read`, shownBy, last?.row ?? shownBy]);
       else if (at >= gap.end) continue;
       else if (read.has(value)) this.#note('skipped', () => [`a poll left out ${named(offset, value)}`, poll, shownBy]);
-      else lose(value, () => [`polls went past ${named(offset, value)}, and none had it`, shownBy, poll]);
+      else
+        lose(value, () => [`a consumer read past the offset of ${named(offset, value)}, but no poll returned it`, shownBy, poll]);
     }
     const counts = { acknowledged: 0, unread: 0 };
     for (const [value, row] of appends) {

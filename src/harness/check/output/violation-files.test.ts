@@ -40,7 +40,7 @@ test('every violation has a file of its own beside its history, and what is no v
 violated:
   these 2
 
-Times are from the start of the scenario, as in run.json. The logs of the members are next to this file.
+Times are from the start of the scenario, as in run.json. The logs of the services are next to this file.
 To check the histories again, in the folder of run.json:
   npx --no-install windtunnel check crash/history-registers.jsonl
 `,

@@ -45,7 +45,7 @@ function renderViolationText(check: CheckResult, explanation: string, context: V
     '',
     explanation,
     '',
-    'Times are from the start of the scenario, as in run.json. The logs of the members are next to this file.',
+    'Times are from the start of the scenario, as in run.json. The logs of the services are next to this file.',
     ...(historyFiles.length === 0 ? [] : ['To check the histories again, in the folder of run.json:']),
     ...historyFiles.map((file) => `  npx --no-install windtunnel check ${file}`),
   ];

@@ -135,7 +135,7 @@ class Check {
     return {
       ...this.#examined,
       verdict: 'violated',
-      reason: `not ${adjectiveOf(this.#consistency)}: ${names.join(', ') || 'there is a cycle, but it is too long to trace'}`,
+      reason: `not ${adjectiveOf(this.#consistency)}: ${names.join(', ') || 'the transactions depend on each other in a cycle, which is too long to show'}`,
       symptoms: names,
       explanation: this.#explanationOf(first),
       contradictions: first.map((anomaly) => this.#contradictionOf(anomaly)),

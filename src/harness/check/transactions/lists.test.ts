@@ -147,13 +147,13 @@ describe('transactions over lists', () => {
       '  T2 = event 1, 1us .. 4us, process 1: read "y" -> []; append 1 to "x"',
       '  T1 < T2: T1 read "x" without 1, which T2 appended (rw)',
       '  T2 < T1: T2 read "y" without 1, which T1 appended (rw)',
-      '  each before the next, and the last before the first: a cycle',
+      '  each must come before the next, and the last before the first, which is impossible',
     ]);
     const stale = await check(history([[append('x', 1)], [append('y', 1)], [read('x', [])]], 'sequential'));
     expect(stale.verdict === 'violated' && stale.explanation.slice(3)).toEqual([
       '  T1 < T2: T1 (0 .. 1us) had returned when T2 (4us .. 5us) was called (real time)',
       '  T2 < T1: T2 read "x" without 1, which T1 appended (rw)',
-      '  each before the next, and the last before the first: a cycle',
+      '  each must come before the next, and the last before the first, which is impossible',
     ]);
   });
 

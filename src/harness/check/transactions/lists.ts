@@ -225,7 +225,7 @@ export class ListTransactions implements TransactionData {
     const fits = whole ? list.length === expected.length : list.length >= expected.length;
     if (fits && agreement(list.slice(list.length - expected.length), expected) === expected.length) return undefined;
     const shown = `${whole ? '' : 'something that ends with '}${describeList(expected)}`;
-    return `T1 read ${describeList(list)} from ${name} where its own steps before lead to ${shown}`;
+    return `T1 read ${describeList(list)} from ${name} although its own earlier steps should give ${shown}`;
   }
 
   #incompatible({ name, longest, reader }: List, step: number): Anomaly {

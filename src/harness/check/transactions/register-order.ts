@@ -58,7 +58,7 @@ export async function checkRegisterTransactions(
   }
   if (data.isAmbiguous && result?.verdict === 'unknown') {
     const reason =
-      'values were written more than once, so that reads do not say what they saw, and there are too many orders to try';
+      'values were written more than once, so the checker cannot tell which write each read saw, and there are too many orders to try';
     return { ...examined, verdict: 'unknown', reason };
   }
   return { ...examined, verdict: 'valid' };

@@ -35,7 +35,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   'lost-update': 'two transactions updated the same version',
   'G-single': 'read skew',
   'long-fork': 'two readers saw two writes in opposite orders',
-  'G-nonadjacent': 'no snapshot shows what was read',
+  'G-nonadjacent': 'the reads match no single snapshot',
   G2: 'anti-dependency cycle, such as write skew',
 };
 
@@ -219,7 +219,7 @@ export class Tangle {
       involved: dependencies.map(({ before }) => before),
       steps: [
         ...hops.map(({ from, to }, at) => `${label(from)} < ${label(to)}: ${(dependencies[at] as Dependency).text}`),
-        'each before the next, and the last before the first: a cycle',
+        'each must come before the next, and the last before the first, which is impossible',
       ],
       dependencies,
     };

@@ -49,10 +49,10 @@ test('a large slowdown opens the comparison, with the part that grew', () => {
 
 test('one that cannot be judged gets no tick either', () => {
   expect(renderAgainstBase(runOf(SLOW, { invalid: ['arrivals were dropped'] }))).toMatch(
-    /\? nothing gated got worse, but no time can be compared \(exit code 0\)/,
+    /\? no regression found, but the times cannot be compared \(exit code 0\)/,
   );
   expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain(
-    '? nothing gated got worse, but no time',
+    '? no regression found, but the times',
   );
   expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [19], 'pricing: GET /': [3] }))).toContain(
     '? up to 2.2 times slower, which two',
@@ -90,15 +90,11 @@ test('a scenario that cannot be compared is named, also beside one that can', ()
     responseTime: { ...each.responseTime, histogram: few.encode() },
   }));
   for (const [more, reason, opening] of [
-    [
-      { invalid: ['late'] },
-      'INVALID in HEAD: late',
-      'nothing gated got worse, but not every scenario can be compared (exit code 0)',
-    ],
+    [{ invalid: ['late'] }, 'INVALID in HEAD: late', 'no regression found, but not every scenario can be compared (exit code 0)'],
     [
       { statistics },
       'too few samples in HEAD',
-      'up to 200 times slower, which two recordings cannot prove (exit code 0)\n    `steady cas` p50: 10.0ms → 2.0s (x200)',
+      'up to 200 times slower, which may be noise between separate runs (exit code 0)\n    `steady cas` p50: 10.0ms → 2.0s (x200)',
     ],
   ] satisfies [Partial<ScenarioResult>, string, string][]) {
     const comparison = compareRuns(beside(BASE), beside(runOf({ 'shop: SELECT ?': [10] }, more)));
@@ -140,7 +136,7 @@ test("the machine's speed only weakens a scenario's change, and leaves a fixed r
 test('the same times and quicker ones name no part', () => {
   for (const ms of [8, 1]) {
     const text = renderAgainstBase(runOf({ 'shop: SELECT ?': [ms], 'pricing: GET /': [3] }));
-    expect(text).toContain('✓ nothing gated got worse');
+    expect(text).toContain('✓ no regression found');
     expect(text).not.toContain(' - ');
   }
 });

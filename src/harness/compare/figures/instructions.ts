@@ -48,5 +48,5 @@ export function judgeInstructions(
   if (least > leastChange && least > TIMES_THE_SCATTER * (most - least))
     return { verdict: change > 0 ? 'more' : 'fewer', ratios, change };
   const said = ratios.map((ratio) => `${ratio < 0 ? '' : '+'}${(100 * Math.expm1(ratio)).toFixed(1)} %`).join(', ');
-  return { verdict: 'undecided', ratios, change, reason: `its counts do not repeat: ${said}` };
+  return { verdict: 'undecided', ratios, change, reason: `its instruction count varies between runs: ${said}` };
 }

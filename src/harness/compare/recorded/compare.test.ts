@@ -134,7 +134,7 @@ describe('times', () => {
       better: 'higher',
       ratio: 2,
       verdict: 'inconclusive',
-      reason: 'one number a run, which has no interval',
+      reason: 'each run has only one value, so there is no confidence interval',
     });
   });
 });

@@ -41,7 +41,7 @@ import { compareScenario, moreFailuresOf } from './scenarios.ts';
 import { acceptSkipped, type ComparisonScope } from './scope.ts';
 
 export function describeNoise(factor: number): string {
-  return `Times are reported, never gated. These runs were recorded separately, so differences below a factor of ${factor} may be noise.`;
+  return `Slower times do not fail this command. These runs were recorded separately, so differences below a factor of ${factor} may be noise.`;
 }
 
 /**

@@ -14,7 +14,8 @@ export const COUNT_TOPIC = 'deterministic count';
 export const UNCHECKED_TOPIC = 'unchecked scenario';
 const FILTERED_TOPIC = 'filtered name';
 
-const RECORD_AGAIN = 'Record the missing figures, accept a gap with --skip NAME, or compare a part with --filter NAME.';
+const RECORD_AGAIN =
+  'Run the missing scenarios or benchmarks, leave them out with --skip NAME, or select others with --filter NAME.';
 const RENAME = `${RECORD_AGAIN} List renamed benchmarks in results/renamed.json.`;
 
 /** Adds the question whether anything was compared, and the exit code. */
@@ -91,7 +92,12 @@ export function askAboutScenario({ name, base, head }: Paired<ScenarioResult>, s
   if (head !== undefined && after !== 'violated' && (head.status === 'failed' || head.status === 'interrupted'))
     return open(`${name} did not run to its end in HEAD: ${head.statusReason ?? head.status}`);
   if (!isChecked)
-    return { topic: UNCHECKED_TOPIC, name, answer: 'outside the scope', reason: 'the figures of requests are only reported' };
+    return {
+      topic: UNCHECKED_TOPIC,
+      name,
+      answer: 'outside the scope',
+      reason: 'the figures of requests are shown, but cannot fail the comparison',
+    };
   if (head === undefined) return answerMissing(asked, base?.run, side, RECORD_AGAIN);
   if (after === 'valid') return { ...asked, answer: 'held' };
   const verdicts =

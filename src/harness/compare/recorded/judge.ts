@@ -38,7 +38,8 @@ export function relate(compared: Compared, reason: string | undefined): Measurem
   const interval = divide(head, base);
   if (interval === undefined && compared.row !== undefined)
     return { ...open, ratio, reason: `too few samples in ${base.interval95 === undefined ? 'BASE' : 'HEAD'}` };
-  if (interval === undefined) return { ...open, ratio, reason: 'one number a run, which has no interval' };
+  if (interval === undefined)
+    return { ...open, ratio, reason: 'each run has only one value, so there is no confidence interval' };
   return { ...open, ratio, ratioInterval: interval };
 }
 
@@ -95,7 +96,7 @@ function weakened(ratio: number, correction: number): number {
 
 export function withoutChange(measurement: Measurement): Measurement {
   if (measurement.verdict !== 'slower' && measurement.verdict !== 'faster') return measurement;
-  const reason = 'the machine was busy, which may have made the difference: record it again when it is not';
+  const reason = 'the machine was busy, which may have made the difference: record it again on an idle machine';
   return { ...measurement, verdict: 'inconclusive', reason };
 }
 

@@ -102,7 +102,7 @@ export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): strin
   const { status, invalid, thresholds, casualties } = scenario;
   if (status !== 'complete') return `${status} in ${side}`;
   const [casualty] = unexcusedMemberFailures({ casualties });
-  if (casualty !== undefined) return `a member did not survive in ${side}: ${casualty.reason}`;
+  if (casualty !== undefined) return `a service did not survive in ${side}: ${casualty.reason}`;
   if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
   if (scenario.lateness !== undefined) return `unreliable times in ${side}: ${scenario.lateness[0]}`;
   // Only successes are timed, so a system that rejects much of its load would look fast.
@@ -125,7 +125,7 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   if (differences.length === 0)
     return (
       linked &&
-      `only the times of ${linked} went through links, which slow each call; record ${linked} with --read-calls off, or both again in the same way`
+      `only the times of ${linked} went through Windtunnel's proxies, which slow each call; record ${linked} with --read-calls off, or both again in the same way`
     );
   const more = differences.length - MAX_DIFFERENCES;
   return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;

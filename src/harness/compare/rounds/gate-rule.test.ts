@@ -56,14 +56,14 @@ describe('a slowdown', () => {
   });
 
   test('that the rerun does not confirm says what the rerun said', () => {
-    const reason = '+22.1 % was not confirmed by the rerun, which said';
+    const reason = '+22.1 % in the first rounds, but a second measurement did not confirm that: its result was';
     expect(conclude(slower, judgeRerun(Array.from({ length: 10 }, (_, at) => -0.0001 * at)))).toEqual({
       verdict: 'undecided',
       reason: `${reason} -0.0 %`,
     });
     expect(conclude(slower, noise(30))).toEqual({
       verdict: 'undecided',
-      reason: expect.stringMatching(/which said [+-]\d+\.\d %$/) as string,
+      reason: expect.stringMatching(/its result was [+-]\d+\.\d %$/) as string,
     });
   });
 
@@ -80,7 +80,7 @@ describe('a slowdown', () => {
   });
 
   test('for whose rerun nothing was left says so', () => {
-    const reason = '+22.1 % in the first rounds; the budget left no time for the rerun';
+    const reason = '+22.1 % in the first rounds; the budget left no time to confirm that';
     expect(conclude(slower, undefined)).toEqual({ verdict: 'undecided', reason });
     expect(conclude(slower, of([]))).toEqual({ verdict: 'undecided', reason });
   });

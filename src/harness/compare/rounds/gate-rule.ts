@@ -226,12 +226,12 @@ export function conclude(
   if (first.verdict !== 'slower' || rerun?.verdict === 'slower') return { verdict: first.verdict };
   const seen = percent(first.estimate?.estimate ?? 0);
   if (rerun?.estimate === undefined)
-    return { verdict: 'undecided', reason: `${seen} in the first rounds; ${by} left no time for the rerun` };
+    return { verdict: 'undecided', reason: `${seen} in the first rounds; ${by} left no time to confirm that` };
   const cut = rerun.verdict === 'undecided' ? cutShort(rerun, by) : undefined;
   const said = percent(rerun.estimate.estimate);
   const reason =
     cut === undefined
-      ? `${seen} was not confirmed by the rerun, which said ${said}`
+      ? `${seen} in the first rounds, but a second measurement did not confirm that: its result was ${said}`
       : `${seen} in the first rounds, and ${said} so far in the rerun, which was ${cut}`;
   return { verdict: 'undecided', reason };
 }

@@ -92,8 +92,8 @@ function describeDoubts(series: Series, first: Judgement, isOvertaken: boolean):
 function adviseOn({ disturbed, metric }: Series): string {
   if (disturbed !== undefined) return 'Remove that cause, and run the gate again.';
   return metric.fewSamples === undefined
-    ? 'Times that vary need a larger --budget, or a quieter machine.'
-    : 'Few samples need more such requests, or a larger --budget.';
+    ? 'The times vary too much: raise --budget, or use a quieter machine.'
+    : 'There are too few samples: let the load send more of these requests, or raise --budget.';
 }
 
 /** Every time is listed. Other metrics are listed if they have changed, or seem worse. */

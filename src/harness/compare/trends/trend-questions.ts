@@ -25,8 +25,8 @@ interface RangeEvidence extends CommitRange {
 }
 
 const REMEDY =
-  'Record the latest commit again, or accept a gap with --skip NAME. List renamed benchmarks in results/renamed.json.';
-const TOO_SHORT = `a test for changes needs ${MIN_POINTS} results`;
+  'Record the latest commit again, or leave out what is missing with --skip NAME. List renamed benchmarks in results/renamed.json.';
+const TOO_SHORT = `at least ${MIN_POINTS} results are needed to detect a change`;
 
 export function askWithoutRange(trends: Trends): Question[] {
   const questions = trends.series.map((each) => leaveOut(nameSeries(each, trends), 'without --since, changes are only reported'));
@@ -47,10 +47,11 @@ export function judgeRange(trends: Trends, range: RangeEvidence): { since: Trend
       return { ...asked, answer: 'failed', exitCode: EXIT.regression, summary, reason: `${name} changed for the worse` };
     if (commits.size === 0) return leaveOut(name, `there is no commit since ${ref}`);
     if (recent.length === 0 && trend.changes !== undefined)
-      return leaveOpen(name, `no result is of a commit between ${ref} and HEAD`);
+      return leaveOpen(name, `no result was recorded for a commit between ${ref} and HEAD`);
     const gap = findGap(trend, measured, isRecent) ?? findUnplacedChange(trend, hashes, isRecent);
     if (gap !== undefined) return leaveOpen(name, `${name} ${gap}`);
-    if (!trend.points.some(({ commit }) => isRecent(commit))) return leaveOut(name, 'the series ended, or is of another branch');
+    if (!trend.points.some(({ commit }) => isRecent(commit)))
+      return leaveOut(name, 'it is no longer measured, or was measured on another branch');
     return trend.changes === undefined ? { ...leaveOut(name, TOO_SHORT), topic: 'new series' } : { ...asked, answer: 'held' };
   });
   const neverMeasured = range.isFiltered ? [] : askAboutNeverMeasured(measured, isRecent);

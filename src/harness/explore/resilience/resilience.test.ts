@@ -364,7 +364,7 @@ describe('an operation that fails without any fault', () => {
 });
 
 test('the service that gets the load is named once', async () => {
-  const notes = ['requests by path go to api, port 80'];
+  const notes = ["the load's requests go to api, port 80"];
   expect(
     (await testModel(['slow'], { onPlay: async () => ({ notes }) })).notes.filter((note) => / goe?s? to /.test(note)),
   ).toEqual(notes);

@@ -42,7 +42,7 @@ describe('disconnect', () => {
     const { context } = world({ leader: 'n1' });
     const without = { ...context, system: { ...context.system, disconnecting: undefined } };
     await expect(beginFault({ kind: 'disconnect', target: 'n1' }, without)).rejects.toThrow(
-      'this fault needs members in containers',
+      'this fault needs services in containers',
     );
   });
 });

@@ -13,7 +13,7 @@ import { writeScenario } from './standalone-source.ts';
 import { createOpenApiFlow } from './openapi-flow.ts';
 
 const MODULE = fileURLToPath(new URL('../../scenario/scenario.ts', import.meta.url));
-const NOT_OWNED = 'it could change data that the flow did not create';
+const NOT_OWNED = 'it could change data that the load did not create';
 const [STRING, INTEGER] = [{ type: 'string' }, { type: 'integer' }];
 
 const object = (properties, required = Object.keys(properties)) => ({ type: 'object', properties, required });
@@ -117,7 +117,7 @@ test('nothing that existed before is changed', async () => {
   ]);
   expect(requests.filter(({ line }) => line.endsWith('/notes')).map(({ json }) => json().id)).toEqual([undefined, 0]);
   expect(Object.values(reasons(flow))).toEqual(Array(12).fill(NOT_OWNED));
-  expect(flow.warnings).toEqual(['the flow does not delete what it creates with POST /notes, POST /orders']);
+  expect(flow.warnings).toEqual(['the load does not delete what it creates with POST /notes, POST /orders']);
 });
 
 test.for([
@@ -484,13 +484,15 @@ test.for([
   [documentOf({ '/notes': { get: {} }, '/health': { get: {} } }), 'HTTP 401'],
 ])('public operations alone are no test (%#)', ([document, reason]) => {
   const without = (operation, why) => generate(document, undefined, { leaveOut: [{ operation, reason: why }] });
-  expect(() => without('GET /notes', reason)).toThrow('no operation behind the login can be tested:\n  GET /notes');
+  expect(() => without('GET /notes', reason)).toThrow('no operation that needs a login can be tested:\n  GET /notes');
   expect(without('GET /health', 'HTTP 500').operations).toEqual(['GET /notes']);
 });
 
 test('a command is refused if the flow can call nothing behind the login', () => {
   const document = securedBy(BEARER, { '/notes': { get: {} }, '/jobs/{id}': { get: { security: [{ scheme: [] }] } } });
-  expect(() => generate(document, undefined, { isExternal: true })).toThrow('behind the login can be tested:\n  GET /jobs/{id}');
+  expect(() => generate(document, undefined, { isExternal: true })).toThrow(
+    'that needs a login can be tested:\n  GET /jobs/{id}',
+  );
   expect(generate(document, undefined, { isExternal: true, include: ['/notes'] }).operations).toEqual(['GET /notes']);
 });
 

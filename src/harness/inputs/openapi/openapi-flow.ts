@@ -176,7 +176,7 @@ function checkLoginReached(leftOut: readonly LeftOutOperation[], secured: Readon
   if (locked.length === 0 || (secured.size === 0 && locked.length < accepted)) return;
   const failedFirst = locked.toSorted((a, b) => Number(b.reason.includes('HTTP')) - Number(a.reason.includes('HTTP')));
   throw new UsageError(
-    `no operation behind the login can be tested:${listReasons(failedFirst)}\nAfter 401 or 403, check API_USER, API_PASSWORD, --login and the account's rights. To test only public operations, select them with --include`,
+    `no operation that needs a login can be tested:${listReasons(failedFirst)}\nAfter 401 or 403, check API_USER, API_PASSWORD, --login and the account's rights. To test only public operations, select them with --include`,
   );
 }
 
@@ -211,9 +211,9 @@ function listWarnings({ steps, neverDeleted }: FlowPlan): string[] {
   const kept =
     neverDeleted.slice(0, MAX_LISTED).map(oneLine).join(', ') + (neverDeleted.length > MAX_LISTED ? ' and others' : '');
   return [
-    ...(kept === '' ? [] : [`the flow does not delete what it creates with ${kept}`]),
+    ...(kept === '' ? [] : [`the load does not delete what it creates with ${kept}`]),
     ...(listNames(steps).length > MAX_OPERATIONS
-      ? [`only ${MAX_OPERATIONS} requests of a load get a row of their own; select some with --include`]
+      ? [`only ${MAX_OPERATIONS} requests of a load are listed separately in the report; select some with --include`]
       : []),
   ];
 }

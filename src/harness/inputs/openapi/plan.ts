@@ -29,7 +29,7 @@ import { isIdName } from './values.ts';
 
 /** Length of the longest chain of operations that need each other. */
 const MAX_CHAIN = 50;
-const NO_OBJECT = 'it fails on a new object, and no operation lists others; name one with --param';
+const NO_OBJECT = 'it fails on a newly created object, and no operation lists existing ones; give an id with --param';
 
 export interface FlowPlan {
   readonly steps: readonly FlowStep[];
@@ -140,7 +140,7 @@ class Planner {
     const addsObject = isCreator && (target === undefined || routes.findItemId(operation) !== undefined);
     const changesOwnProfile = rules.omitted !== undefined && isProfileUpdate(operation) && credentials.length > 0;
     if (target?.isOwned !== true && !changesOwnProfile && (isDisruptive(operation) || !(addsObject || isRead(operation))))
-      throw new LeftOutError('it could change data that the flow did not create');
+      throw new LeftOutError('it could change data that the load did not create');
     const isAboutTarget =
       nounOf(target?.step?.operation.path ?? '') === nounOf(operation.path.replace(/\/(delete|remove|destroy)$/, ''));
     const deletes = isDelete(operation) && isAboutTarget ? target?.step : undefined;
@@ -214,9 +214,9 @@ function findUnsuitable(operation: ApiOperation): string | undefined {
   if (statuses.includes('101') || response.mediaTypes.join() === 'text/event-stream')
     return 'it responds with a stream that may not end; use http.stream or openWebSocket';
   if (/^(login|signin|authenticate)$/.test(words.join(''))) return 'it needs the credentials of an account';
-  if (managesLogin(operation)) return 'it manages a login, and needs more than the document tells';
+  if (managesLogin(operation)) return 'it manages logins, and needs values that the document does not describe';
   const lastName = [...path.matchAll(PARAMETER)].at(-1)?.[1] ?? 'id';
   if (!isRead(operation) && /^(rename|move|transfer)$/.test(words.at(-1) ?? '') && !isIdName(lastName))
-    return 'it would change the name by which the flow deletes the object';
+    return 'it would rename the object, so that the load could not delete it afterwards';
   return undefined;
 }

@@ -94,7 +94,7 @@ export class Scalars {
         value !== above &&
         value !== below,
     );
-    if (found === undefined) throw new LeftOutError('no number fits the limits of a schema');
+    if (found === undefined) throw new LeftOutError('no number satisfies the minimum and maximum of its schema');
     return found;
   }
 

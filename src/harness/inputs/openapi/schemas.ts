@@ -58,7 +58,7 @@ export class Schemas {
     this.spend(1);
     let found = asObject(value);
     for (let hops = 0; typeof found['$ref'] === 'string'; hops++) {
-      if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${found['$ref']} leads in a circle`);
+      if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${found['$ref']} is circular`);
       found = this.#target(found['$ref']);
     }
     return found;
@@ -96,7 +96,7 @@ export class Schemas {
 
   #follow(reference: string, hops: number): unknown {
     if (!reference.startsWith('#')) throw new LeftOutError(`it refers to ${reference}, which was not read`);
-    if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${reference} leads in a circle`);
+    if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${reference} is circular`);
     this.spend(hops);
     const keys = parsePointer(reference);
     let found: unknown = this.#document;

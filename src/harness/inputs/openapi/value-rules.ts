@@ -74,7 +74,8 @@ export function createValueRules(
     if (lastName !== undefined) return use(inPath.at(-1), schema);
     if (isCreator) {
       const source = scalars.unique(name, schema, undefined);
-      if (source === undefined) throw new LeftOutError(`'${name}' allows too few values, so it could name an object that exists`);
+      if (source === undefined)
+        throw new LeftOutError(`'${name}' allows so few values that a generated one could match an existing object`);
       return choosesId && isInBody
         ? (used.chosenId ??= { variable: names.take(`new ${noun} ${name}`), source }).variable
         : undefined;

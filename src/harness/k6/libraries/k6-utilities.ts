@@ -31,7 +31,7 @@ function normalDistributionStages(user: ScriptUser, maxUsers: number, seconds: n
     target: Math.round((maxUsers * height) / highest),
   }));
   user.note(
-    `the curve of normalDistributionStages is not documented; here it is ${stages.map(({ duration, target }) => `${duration}:${target}`).join(' ')}`,
+    `normalDistributionStages may differ from k6's, whose curve is not documented; its targets here are ${stages.map(({ duration, target }) => `${duration}:${target}`).join(' ')}`,
   );
   return stages;
 }

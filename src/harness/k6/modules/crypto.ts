@@ -23,7 +23,7 @@ class Hasher {
 
   constructor(user: ScriptUser, algorithm: unknown, secret?: Buffer) {
     if (typeof algorithm !== 'string' || !ALGORITHMS.includes(algorithm))
-      throw user.refuse(`the hash '${String(algorithm)}' is not available; there are ${ALGORITHMS.join(', ')}`);
+      throw user.refuse(`the hash '${String(algorithm)}' is not available; choose one of ${ALGORITHMS.join(', ')}`);
     const name = algorithm.replace('_', '-');
     this.#begin = () => (secret === undefined ? createHash(name) : createHmac(name, secret));
   }

@@ -92,6 +92,6 @@ function whyMissing(specifier: string): string {
   const isOfK6 = specifier.startsWith('k6/');
   const others = isOfK6
     ? `there are ${[...MODULES.keys()].join(', ')}`
-    : 'as in k6, a script imports packages by the path of a bundle';
+    : 'as in k6, npm packages cannot be imported by name: bundle the package, and import that file by its path';
   return problem + (didYouMean(specifier, [...MODULES.keys()]) || `; ${others}`);
 }

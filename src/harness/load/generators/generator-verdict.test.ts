@@ -68,7 +68,7 @@ test('a closed loop that kept its generator busy was limited by it, unless it on
   const busy = { ...good, moments: good.moments.map((each) => ({ ...each, utilization: 0.99 })) };
   const measured = (outcome: 'ok' | 'fail') => [{ load: 'users', outcome, count: 10 }];
   expect(limitedLoads([busy], closed, measured('ok'))).toEqual([
-    expect.stringContaining('the load users was limited by the generator, not by the system') as string,
+    expect.stringContaining('the load was limited by the generator, not by the system') as string,
   ]);
   expect(limitedLoads([busy], closed, measured('fail'))).toEqual([]);
   expect(limitedLoads([good], closed, measured('ok'))).toEqual([]);
@@ -82,7 +82,7 @@ test('the generator that was latest comes first', () => {
 test('the remedy fits the cause: other work on the machine, or the functions that run in it', () => {
   const remedy = (cpu, loads) => generatorProblems([{ ...late, cpu }], loads, ['it']).map((text) => text.split('. ')[1]);
   expect(remedy(0.06, scenario)).toEqual([
-    'It was kept waiting: stop other work on its machine, or send the load from agents on other machines',
+    'The load generator was kept waiting: stop other work on its machine, or send the load from agents on other machines',
   ]);
   expect(remedy(0.06, withFunction)).toEqual([expect.stringMatching(/avoid blocking calls in the functions of sums,/)]);
   expect(remedy(0.7, withFunction)).toEqual([expect.stringMatching(/^Take slow synchronous work out of the functions of sums,/)]);

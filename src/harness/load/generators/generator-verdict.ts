@@ -57,7 +57,7 @@ export function limitedLoads(
     if (median < BUSY) return [];
     const who = generators.length === 1 ? 'the generator' : `the ${generators.length} generators`;
     return [
-      `${theLoad(name)} was limited by ${who}, not by the system: event loop busy for ${Math.round(median * 100)}% of the time; use more generators (--generators ${generators.length + 1}) where there are cores for them, or fewer users`,
+      `${theLoad(name, { loads })} was limited by ${who}, not by the system: event loop busy for ${Math.round(median * 100)}% of the time; use more generators (--generators ${generators.length + 1}) if the machine has idle cores, or fewer users`,
     ];
   });
 }
@@ -99,6 +99,6 @@ function adviseOnLateness({ cpu }: GeneratorInstrument, functions: readonly stri
       ? `Take slow synchronous work out of ${inFunctions}, lower the rate, or raise --generators`
       : 'Lower the rate, or raise --generators';
   return functions.length > 0
-    ? `It was kept waiting: avoid blocking calls in ${inFunctions}, or stop other work on its machine`
-    : 'It was kept waiting: stop other work on its machine, or send the load from agents on other machines';
+    ? `The load generator was kept waiting: avoid blocking calls in ${inFunctions}, or stop other work on its machine`
+    : 'The load generator was kept waiting: stop other work on its machine, or send the load from agents on other machines';
 }

@@ -286,7 +286,7 @@ export class Generators {
     members: readonly KnownMember[] = [],
   ): Promise<string | undefined> {
     const thread = this.#living()[0];
-    if (thread === undefined) return 'no generator is left for the final reads';
+    if (thread === undefined) return 'the data could not be read back after the load, because every load generator has failed';
     try {
       return (await thread.ask({ type: 'read-back', reads, timeoutMs, members }, 'was-read-back')).problem;
     } catch (error) {

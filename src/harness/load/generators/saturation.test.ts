@@ -178,7 +178,7 @@ describe('a generator in trouble', () => {
     const threshold = (passed: boolean): ThresholdResult => ({ metric: 'knee', threshold: '>=1', passed, aborted: false });
     expect(saturationProblems(bounded, [threshold(true)])).toEqual([]);
     expect(saturationProblems(bounded, [threshold(false)])).toEqual([
-      'the generator, not the system, was the limit at 300/s (0.99 of a core): the knee is only known to be at least 200/s; use more generators or a faster machine',
+      'the load generator, not the system, was the limit at 300/s (0.99 of a core): the highest sustainable rate is only known to be at least 200/s; use more generators or a faster machine',
     ]);
   });
 
@@ -193,7 +193,7 @@ describe('a generator in trouble', () => {
     const nothing = await saturate({ serviceMs: 20, trouble: () => ({ eventLoopDelay: { p99: 80, max: 90 } }) });
     expect(nothing.outcome).toBe('generator-limited');
     expect(saturationProblems(nothing, [])).toEqual([
-      'the generator, not the system, was the limit at 100/s (event loop late by 80.0ms): the knee is unknown; use more generators or a faster machine',
+      'the load generator, not the system, was the limit at 100/s (event loop late by 80.0ms): the knee is unknown; use more generators or a faster machine',
     ]);
   });
 

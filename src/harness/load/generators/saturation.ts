@@ -120,9 +120,10 @@ export function saturationProblems({ outcome, knee, steps }: Saturation, thresho
   const undecided = thresholds.some(({ metric, passed }) => metric.trim() === 'knee' && !passed);
   if (knee !== undefined && !undecided) return [];
   const next = steps.find(({ rate, generator }) => generator !== undefined && (knee === undefined || rate > knee));
-  const known = knee === undefined ? 'the knee is unknown' : `the knee is only known to be at least ${knee}/s`;
+  const known =
+    knee === undefined ? 'the knee is unknown' : `the highest sustainable rate is only known to be at least ${knee}/s`;
   return [
-    `the generator, not the system, was the limit at ${next?.rate ?? 0}/s (${next?.generator ?? 'late'}): ${known}; use more generators or a faster machine`,
+    `the load generator, not the system, was the limit at ${next?.rate ?? 0}/s (${next?.generator ?? 'late'}): ${known}; use more generators or a faster machine`,
   ];
 }
 

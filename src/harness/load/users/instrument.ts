@@ -194,7 +194,7 @@ export function instrumentProblems(
     );
     if (dropped > 0)
       problems.push(
-        `${dropped} iterations were dropped while ${who} was late: it is unknown whether the generator or the system caused that`,
+        `${dropped} iterations were dropped while ${who} was late: it is unknown whether the generator or the system caused that. Run again on a quieter machine, or at a lower rate`,
       );
   }
   if (eventLoopDelay.p99 > limits.latenessMs)

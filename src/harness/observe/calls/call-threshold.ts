@@ -11,7 +11,7 @@ import { includeDoubtful, type SingleRequest } from './attribution.ts';
 import { type Call, isCounted, routeKey, type SentRequest } from './call.ts';
 
 export const NO_LINKS =
-  'no link reads calls in this run: it must start the service and its dependencies, and --read-calls must not be off';
+  'queries and calls are not counted in this run: the run must start the service and its dependencies, and --read-calls must not be off';
 
 export interface CountedCalls {
   readonly single: readonly SingleRequest[];
@@ -41,7 +41,10 @@ export function observeCalls(
   const dependencies = counted.dependencies.filter(isCalled);
   if (dependencies.length === 0) {
     const called = [...new Set(counted.dependencies.map(({ to }) => to))].join(', ');
-    return { note: called === '' ? 'no link has seen a call' : `no call went to ${tags.member}, only to ${called}` };
+    return {
+      note:
+        called === '' ? 'no query or call between the services was seen' : `no call went to ${tags.member}, only to ${called}`,
+    };
   }
   const unread = dependencies.find((each) => each.unread !== undefined);
   if (unread !== undefined) return { note: `the calls from ${unread.from} to ${unread.to} were not seen` };
@@ -54,8 +57,8 @@ export function observeCalls(
   if (missing !== undefined)
     return {
       note: counted.hasPass
-        ? `${missing.name} succeeded too rarely among the single requests`
-        : `${missing.name} was too rarely alone to count its calls; add --count-calls`,
+        ? `${missing.name} succeeded too rarely in the survey to count its calls`
+        : `${missing.name} nearly always overlapped other requests, so its calls could not be counted; add --count-calls`,
     };
   if (requests.length === 0) return { note: 'no such request has succeeded' };
   const count = ({ calls }: SingleRequest): number => calls.filter((call) => isCounted(call) && isCalled(call)).length;
@@ -66,7 +69,7 @@ export function observeCalls(
   if (low === high)
     return { observed: low, ...(kind === 'max' && seen.size > 1 && { note: `in ${requests[certain.indexOf(low)]?.name}` }) };
   const route = requests.find((_, at) => certain[at] !== possible[at])?.name;
-  const note = `between ${Number(low.toFixed(2))} and ${Number(high.toFixed(2))}, because a timer or a job may have made some calls during ${route}`;
+  const note = `between ${Number(low.toFixed(2))} and ${Number(high.toFixed(2))}, because some calls could not be told from background work during ${route}`;
   if (expression === undefined) return { note };
   const answers = new Set([low, high, Math.min(high, Math.max(low, expression.limit))].map((value) => holds(value, expression)));
   return answers.size > 1 ? { note } : { observed: answers.has(true) ? high : low, note };

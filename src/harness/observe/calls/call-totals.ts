@@ -30,8 +30,8 @@ export interface UnreadLink extends Edge {
 
 const UNREAD: Readonly<Record<UnreadReason, string>> = {
   tls: 'they use TLS',
-  'unknown-protocol': 'links do not know their protocol',
-  unreadable: 'the link could not follow their bytes',
+  'unknown-protocol': 'Windtunnel cannot read their protocol',
+  unreadable: 'Windtunnel could not decode their traffic',
 };
 
 export class CallSums {
@@ -107,7 +107,12 @@ export class CallSums {
 
   unreadLinks(): UnreadLink[] {
     return [...this.#edges.values()].flatMap(({ from, to, unread }) =>
-      [...unread].map(([reason, remedy = `Spans of ${from} would show them.`]) => ({ from, to, cause: UNREAD[reason], remedy })),
+      [...unread].map(([reason, remedy = `To see them, instrument ${from} with OpenTelemetry.`]) => ({
+        from,
+        to,
+        cause: UNREAD[reason],
+        remedy,
+      })),
     );
   }
 

@@ -100,9 +100,11 @@ describe('statements', () => {
           },
         ),
       );
-    expect(loop(3)).toContain('time, including its own time between the calls.');
-    expect(loop(3)).toMatch(/One takes 2\.10ms on average, and the loop 126ms, of which 73\.\dms is own time between/);
-    expect(loop(0)).toMatch(/One takes 2\.10ms on average, and the loop [\d.]+ms\. This/);
+    expect(loop(3)).toContain('time, including work between the calls.');
+    expect(loop(3)).toMatch(
+      /Each query takes 2\.10ms on average\. The whole loop takes 126ms, of which 73\.\dms is work between/,
+    );
+    expect(loop(0)).toMatch(/Each query takes 2\.10ms on average\. The whole loop takes [\d.]+ms\. Fetch/);
   });
 
   test('the queue that an N+1 causes is its evidence', () => {
@@ -135,7 +137,7 @@ describe('queues', () => {
     const pool = places(3);
     const result = diagnosed((request) => request.span(name, pool(request.nowMs, 180)).sql('SELECT * FROM bills', 180));
     expect(kinds(result)).toEqual(['exhausted-pool']);
-    expect(said(result)).toMatch(/At most 3 statements ran at once\. 100% of that time went to `SELECT \* FROM bills`/);
+    expect(said(result)).toMatch(/At most 3 queries ran at once\. 100% of that time went to `SELECT \* FROM bills`/);
   });
 
   test('a pool without spans', () => {
@@ -223,7 +225,7 @@ describe('queues', () => {
     };
     const [one, four] = [served(1, 60), served(4, 230)];
     expect(said(one)).toMatch(/has too few workers, or a call blocks its event loop: .*\n.*If the server is asynchronous/);
-    expect(said(four)).not.toMatch(/event loop|would tell/);
+    expect(said(four)).not.toMatch(/event loop|[Tt]o find out/);
     expect([one, four].map(({ verdicts }) => verdicts.explained)).toEqual(['partial', 'complete']);
   });
 

@@ -27,7 +27,7 @@ import { listSurveySamples } from './survey-samples.ts';
 import { verdictOf } from './verdict.ts';
 
 const MAX_QUESTIONS = 3;
-const FROM_SURVEY = 'These calls and their times are from the survey, and not from the timed load.';
+const FROM_SURVEY = 'These figures are from the survey.';
 
 /**
  * Adds the diagnosis and the verdict `explained`. If the diagnosis throws, the result gets a note instead.

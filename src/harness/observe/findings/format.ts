@@ -71,7 +71,10 @@ export function hotFunction(
     };
   const [hottest] = listHottest(profile);
   if (hottest === undefined || hottest.share < HOT_SHARE)
-    return { clause: '', evidence: `No function has ${percent(HOT_SHARE)} of its CPU profile.` };
+    return {
+      clause: '',
+      evidence: `No single function stands out: each takes less than ${percent(HOT_SHARE)} of the service's CPU time.`,
+    };
   const { name, share } = hottest;
   return {
     clause: `, ${share > 0.5 ? 'mostly' : 'above all'} in ${named(name)}`,
@@ -109,5 +112,5 @@ export function routeWords(
   const shown = [...names].slice(0, MAX_LISTED).map(named).join(', ');
   const more = names.size > MAX_LISTED ? ` and ${names.size - MAX_LISTED} more` : '';
   if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
-  return mentioned === undefined && !hasSurvey(result) ? ['--count-calls shows which requests cause it.'] : [];
+  return mentioned === undefined && !hasSurvey(result) ? ['Add --count-calls to see which routes cause it.'] : [];
 }

@@ -55,7 +55,7 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
       others.length === 0
         ? []
         : [
-            `The service also computes for long in ${plural(others.length, 'other route')}. The table of routes has their CPU times.`,
+            `The service also uses much CPU time in ${plural(others.length, 'other route')}. The table of routes has their CPU times.`,
           ];
     return {
       ...cause.finding,

@@ -19,7 +19,7 @@ type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
 const MIN_STALL_MS = 250;
 
 const NEEDS_SPANS =
-  "Spans would tell: start the service with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
+  "To find out, start the service with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
 
 /**
  * Returns the open questions about one sample.
@@ -47,7 +47,7 @@ function aboutSlowness(left: Evidence, causes: readonly Finding[]): Question[] {
   const waiting = isOpen ? findWaitingRoute(result, sample.load) : undefined;
   if (waiting === undefined) return question === undefined ? [] : [question];
   const wouldTell =
-    question?.wouldTell ?? 'Spans around its waits for locks and connections would tell, or a run at a lower rate.';
+    question?.wouldTell ?? 'To find out, add spans around its waits for locks and connections, or run at a lower rate.';
   return [{ sentence: `${question?.sentence ?? 'what requests wait for'}. ${waitingWords(waiting)}`, wouldTell }];
 }
 
@@ -56,7 +56,7 @@ function aboutFailures(left: Evidence): Question[] {
   const wouldTell =
     left.activity.services.length > 0
       ? "Their spans recorded no exception. Record it on the request's span, or log it as an error."
-      : 'Spans with their exceptions would tell, or errors in the log of a member.';
+      : 'To find out, let the service log its errors, or record exceptions on its spans.';
   return [{ sentence: `why ${failureWords(left)}`, wouldTell }];
 }
 
@@ -84,7 +84,7 @@ function aboutTime(left: Evidence): Question[] {
   const hasWaited = (result.memberResources ?? []).some((member) => isStarved(member, steps));
   const machine =
     others >= 0.3 && (hasWaited || !isBeyondNoise(steps, left))
-      ? `Other programs used ${percent(others)} of the machine, which may be the only cause. A run on an idle machine would tell.`
+      ? `Other programs used ${percent(others)} of the machine, which may be the only cause. To find out, run again on an idle machine.`
       : undefined;
   return [
     {
@@ -110,8 +110,8 @@ function aboutStall(left: Evidence): Question[] {
   const { service, process, name = '' } = longest;
   return [
     {
-      sentence: `why ${named(service)} began and ended no span for ${time(left.activity.silenceMs({ service, process }, longest))}${isRemainder(longest) ? '' : `, while ${named(name)} was open`}`,
-      wouldTell: `The process may have been stalled, as by a blocking call. Its runtime metrics and a ${profileWords(service, left)} would tell.`,
+      sentence: `why ${named(service)} made no progress for ${time(left.activity.silenceMs({ service, process }, longest))}${isRemainder(longest) ? '' : `, while ${named(name)} was open`}`,
+      wouldTell: `The process may have been stalled, as by a blocking call. To find out, collect its runtime metrics and a ${profileWords(service, left)}.`,
     },
   ];
 }
@@ -134,8 +134,8 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
     return {
       sentence: `what ${named(service)} does for ${took} in ${named(name)}, outside all spans`,
       wouldTell: isIdle
-        ? 'It used little CPU, so it waits: for a timer, a lock, a file, or a client without instrumentation. Spans around its steps would tell.'
-        : `A ${profileWords(service, left)} or spans around its steps would tell.`,
+        ? 'It used little CPU, so it waits: for a timer, a lock, a file, or a client without instrumentation. To find out, add spans around its steps.'
+        : `To find out, record a ${profileWords(service, left)}, or add spans around its steps.`,
     };
   const stoodStill = totalMs(silentSteps(steps, left)) > totalMs(steps) / 2;
   return {
@@ -145,15 +145,15 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
         : `why responses of ${named(service)} take ${took} to arrive`,
     wouldTell:
       kind === 'queue' && stoodStill
-        ? `The service was stalled meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. Its runtime metrics and a ${profileWords(service, left)} would tell why.`
-        : 'The time may be in a proxy, a backlog or the network. Spans from there would tell.',
+        ? `The service was stalled meanwhile${isIdle ? ', and used little CPU, as in a blocking call' : ''}. To find out why, collect its runtime metrics and a ${profileWords(service, left)}.`
+        : 'The time may be in a proxy, a backlog or the network. If there is a proxy, let it send spans to find out.',
   };
 }
 
 /** Says what the links have ruled out, or what they could still show. */
 function callWords({ result }: Evidence): string {
   if (result.calls === undefined || result.calls.byName.length === 0) return '';
-  if (!hasSurvey(result)) return '--count-calls would show the calls of each request. ';
-  const remedy = result.survey?.ownSystem === undefined ? '' : '--passes combined reads the calls of the whole load. ';
+  if (!hasSurvey(result)) return 'Add --count-calls to see the calls of each request. ';
+  const remedy = result.survey?.ownSystem === undefined ? '' : 'Use --passes combined to see the calls of the whole load. ';
   return `The calls of a single request take too little time to account for it. ${remedy}`;
 }

@@ -44,8 +44,8 @@ describe('an N+1', () => {
   test('has figures that agree with the breakdown', () => {
     const text = said(looping((request) => request.span('pg-pool.connect', 4).sql('SELECT 1', 2)));
     expect(text).toMatch(/: 9\d% of the slowest requests' time, including waiting for a connection\./);
-    expect(text).toContain('the loop 179ms, of which 116ms is waiting for a connection');
-    expect(text).toContain("The statement alone has 33% of the slowest requests' time.");
+    expect(text).toContain('The whole loop takes 179ms, of which 116ms is waiting for a connection');
+    expect(text).toContain('Each query takes 2.10ms on average.');
   });
 });
 
@@ -103,7 +103,7 @@ test.each(['nodejs', 'ruby'])('one stall of a process in %s is no slow connectio
     { language, rate: 2 },
   );
   expect(kinds(result)).toEqual([]);
-  expect(said(result)).toContain('Not known: why `api` began and ended no span for 5.0s, while `tcp.connect` was open');
+  expect(said(result)).toContain('Not known: why `api` made no progress for 5.0s, while `tcp.connect` was open');
   expect(said(result).includes('--cpu-profile')).toBe(language === 'nodejs');
 });
 

@@ -61,7 +61,9 @@ export function verdictOf(
     );
   const by = findings.length === 0 ? 'named parts' : `${plural(findings.length, 'finding')} and named parts`;
   const summary = `${by} account for ${percent(1 - share)} of ${of}`;
-  return notKnown.length > 0 || isUndecided ? partial(`${summary}, but not all is known`) : { explained: 'complete', summary };
+  return notKnown.length > 0 || isUndecided
+    ? partial(`${summary}, but some causes are unknown`)
+    : { explained: 'complete', summary };
 }
 
 function wordsOf(sample: Sample, result: ScenarioResult): string {

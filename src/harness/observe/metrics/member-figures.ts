@@ -58,7 +58,7 @@ export function growthFigure({ members, periods, endMs, expression }: FigureQues
   if (doubts.length > 0)
     return { observed: least / unit, bound: 'at least', note: firstOf(doubts), ...(!isDecided && { undecided: true }) };
   if (isDecided) return { observed: likely / unit };
-  const note = `the metric grew by between ${least} and ${most}: the scrapes cannot tell whether the difference was counted inside or outside the phase`;
+  const note = `the metric grew by between ${least} and ${most}: it was not scraped exactly at the phase's start and end, so the exact value is unknown`;
   return { observed: least / unit, bound: 'at least', note, undecided: true };
 }
 
@@ -84,7 +84,7 @@ function piecesOfStep(member: MemberSeries, step: Step, grown: Pick<Piece, 'leas
   const doubt =
     fromMs === -Infinity
       ? `${member.member} was first scraped at ${timeText(toMs)}${because(member.scrapes[0]?.problem)}`
-      : `a series of ${member.member} was reset, or had no value, before ${timeText(toMs)}`;
+      : `a metric of ${member.member} was reset, or had no value, before ${timeText(toMs)}`;
   const own = { startMs: restart?.atMs ?? fromMs, endMs: toMs, ...grown, ...(grown.most > grown.least && { doubt }) };
   if (restart === undefined) return [own];
   const { atMs = toMs } = restart;
@@ -108,7 +108,7 @@ export function levelFigure(question: FigureQuestion): Observation | undefined {
     return { ...(Number.isFinite(level) && { observed: level }), ...(bound && { bound }), note: firstOf(gaps), undecided: true };
   if (Number.isFinite(level)) return { observed: level, ...(bound && { bound, note: firstOf(gaps) }) };
   // run.json cannot store infinity.
-  const note = `a value was infinite, so the ${kind} is ${level}`;
+  const note = `the service reported an infinite value for this metric, so the ${kind} is ${level}`;
   return holds(level, expression) && !Number.isNaN(level) ? { observed: Math.sign(level) * Number.MAX_VALUE, note } : { note };
 }
 
@@ -154,10 +154,10 @@ function isSeenToTheEnd({ scrapes }: MemberSeries, endMs: number): boolean {
 
 function silenceAfter({ member, scrapes }: MemberSeries, lastMs: number): string {
   const last = scrapes.at(-1);
-  const why = last?.problem !== undefined && last.atMs > lastMs ? last.problem : 'the record of the metrics ends there';
+  const why = last?.problem !== undefined && last.atMs > lastMs ? last.problem : 'no later metrics were recorded';
   if (lastMs === -Infinity)
-    return `there is no scrape of ${member}: ${last === undefined ? 'the record of the metrics has none' : why}`;
-  return `there is no scrape of ${member} after ${timeText(lastMs)}: ${why}`;
+    return `no metrics were read from ${member}: ${last === undefined ? 'the record of the metrics has none' : why}`;
+  return `no metrics were read from ${member} after ${timeText(lastMs)}: ${why}`;
 }
 
 function lossAt({ member }: MemberSeries, atMs: number): string {

@@ -113,7 +113,7 @@ describe('counters', () => {
     expect(await judged(run, 'errors_total,code:503', 'count==0')).toEqual({
       verdict: 'passed',
       observed: 0,
-      note: 'no series of errors_total had these labels, so it counts as 0',
+      note: 'the metric errors_total never had these labels, so it counts as 0',
     });
     expect(await judged(run, 'erors_total', 'max==0')).toEqual({
       verdict: 'passed',
@@ -124,18 +124,18 @@ describe('counters', () => {
 
   test.each([
     ['errors', 'failed', 'no member has errors: write errors_total'],
-    ['errors_total,member:apu', 'failed', "no member with metrics is called 'apu'; there are api"],
+    ['errors_total,member:apu', 'failed', "no service with metrics is called 'apu'; choose one of api"],
     ['errors_total,status:500', 'undecided', "no series of errors_total has the label 'status'; its labels: code"],
   ])('what cannot match does not pass: %s', async (tags, verdict, note) => {
     expect(await judged(api(ERRORS, 0, 0, 1, 1, 1, 1, 1), tags, 'count==0')).toEqual({ verdict, note });
   });
 
   test.each([
-    ['never answered', [_, _, _, _, _, _, _], 'there is no scrape of api: HTTP 429'],
-    ['did not answer at the end', [0, 0, 0, 0, 0, 0, _], 'there is no scrape of api after 4.5s: HTTP 429'],
+    ['never answered', [_, _, _, _, _, _, _], 'no metrics were read from api: HTTP 429'],
+    ['did not answer at the end', [0, 0, 0, 0, 0, 0, _], 'no metrics were read from api after 4.5s: HTTP 429'],
     ['did not answer at the start', [_, 3, 3, 3, 3, 3, 3], 'api was first scraped at 500ms: HTTP 429'],
-    ['has a record that is cut', [0, 0, 0], 'there is no scrape of api after 1.5s: the record of the metrics ends there'],
-    ['gave no number', [0, 0, 0, 0, 0, 0, 'NaN'], 'a series of api was reset, or had no value, before 5.0s'],
+    ['has a record that is cut', [0, 0, 0], 'no metrics were read from api after 1.5s: no later metrics were recorded'],
+    ['gave no number', [0, 0, 0, 0, 0, 0, 'NaN'], 'a metric of api was reset, or had no value, before 5.0s'],
   ])('if the member %s, only a lower bound is known', async (_name, values, note) => {
     const run = api(ERRORS, ...values);
     const bound = { observed: 0, bound: 'at least' };

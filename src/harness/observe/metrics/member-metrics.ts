@@ -108,8 +108,9 @@ function hasLabels(series: Series, { labels: wanted = {} }: ThresholdTags): bool
 }
 
 function noMemberNote(all: readonly MemberSeries[], { member }: ThresholdTags): string {
-  if (member === undefined || all.length === 0) return 'no member has metrics: give a service the option metrics';
-  return `no member with metrics is called '${member}'; there are ${all.map((each) => each.member).join(', ')}`;
+  if (member === undefined || all.length === 0)
+    return "no service has metrics: give one the option metrics, such as metrics: '/metrics'";
+  return `no service with metrics is called '${member}'; choose one of ${all.map((each) => each.member).join(', ')}`;
 }
 
 /** Returns a note if the threshold's metric name or label is probably a mistake. Its missing series must then not count as 0. */
@@ -137,7 +138,7 @@ function withoutSeries(
 ): Observation {
   const names = [...new Set(members.flatMap((member) => [...member.names.keys()]))];
   const [absent, hint] = names.includes(name)
-    ? [`no series of ${name} had these labels`, '']
+    ? [`the metric ${name} never had these labels`, '']
     : [`no member reported ${name}`, didYouMean(name, names)];
   if (figure === undefined && !name.endsWith('_total')) return { note: absent + hint };
   if (figure?.note !== undefined)

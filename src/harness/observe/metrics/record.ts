@@ -194,7 +194,8 @@ export class MetricsRecorder {
     const text = `${JSON.stringify(line)}\n`;
     this.#bytes += Buffer.byteLength(text);
     if (this.#bytes <= this.#limits.bytes) this.#stream.write(text);
-    else this.#problem = `the file has reached its size limit of ${this.#limits.bytes / 2 ** 20} MiB`;
+    else
+      this.#problem = `the metrics file has reached its size limit of ${this.#limits.bytes / 2 ** 20} MiB, so later metrics are not recorded`;
   }
 }
 

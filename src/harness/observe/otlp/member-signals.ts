@@ -65,7 +65,7 @@ export class MemberSignals {
         this.#options.onMetrics(member, {
           atMs,
           answer: isTooMuch
-            ? { problem: `the member sent more than ${MAX_SAMPLES} series, which is the limit` }
+            ? { problem: `the service sent more than ${MAX_SAMPLES} metric series, which is the limit` }
             : { families, tookMs: 0 },
         });
       }

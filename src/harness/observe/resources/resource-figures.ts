@@ -21,7 +21,7 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
     const having = meant.filter(({ figures }) => figures[figure] !== undefined);
     if (meant.length === 0 && all.length > 0)
       return {
-        note: `there are no resource figures for '${tags.member}'; there are some for ${all.map(({ member }) => member).join(', ')}`,
+        note: `there are no resource figures for '${tags.member}'; they exist for ${all.map(({ member }) => member).join(', ')}`,
       };
     if (having.length === 0) return { note: `${metric} of ${tags.member ?? 'the members'} is not known: it comes from ${from}` };
 
@@ -39,7 +39,7 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
     const sign = expression.operator.startsWith('>') ? 1 : -1;
     const worstFirst = figures.toSorted((a, b) => sign * (a.observed - b.observed));
     const worst = worstFirst.find(({ observed }) => !holds(observed, expression)) ?? worstFirst[0];
-    if (worst === undefined) return { note: 'too few readings in that time: there is one each second' };
+    if (worst === undefined) return { note: 'that period is too short, because resources are read only once a second' };
     return { observed: worst.observed, ...(meant.length > 1 && { note: `of ${worst.member}` }) };
   };
 }

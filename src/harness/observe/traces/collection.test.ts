@@ -235,7 +235,7 @@ describe('a collection', () => {
     expect(found?.missing).toEqual([
       'the parent of raft.append of n2',
       "the node's side of attempt 1",
-      'n1 was killed at 1.6s with the spans it held',
+      'n1 was killed at 1.6s before it had sent its last spans',
     ]);
     expect(traces).toMatchObject({ incomplete: 1 });
     // Others of the slowest are complete.

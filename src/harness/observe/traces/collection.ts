@@ -250,7 +250,7 @@ export class TraceCollection {
         ...trace.missing,
         // A cancelled request may never have reached the server, so its server span does not count as missing.
         ...(unserved.some((request) => !wasGivenUp(request)) ? ["the service's span of the request"] : []),
-        ...(this.#store.hasHoles(trace.traceId) ? ['spans that the receiver had no room for'] : []),
+        ...(this.#store.hasHoles(trace.traceId) ? ['spans that were dropped because too many arrived'] : []),
       ];
       return { ...operation, trace: { ...trace, missing }, isOpen: unserved.length > 0 };
     });
@@ -289,7 +289,8 @@ function explainedMissing(
   return [
     ...missing,
     ...killed.map(
-      ({ nodes, startMs: killedMs }) => `${nodes.join(', ')} was killed at ${formatDuration(killedMs)} with the spans it held`,
+      ({ nodes, startMs: killedMs }) =>
+        `${nodes.join(', ')} was killed at ${formatDuration(killedMs)} before it had sent its last spans`,
     ),
   ];
 }

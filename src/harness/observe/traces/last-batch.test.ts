@@ -63,7 +63,9 @@ test('a trace whose early spans were pushed out is incomplete, and not all own t
   collection.add([first.add(server, 'client', 'api: query', [0, 90]), last.serve(0, 100)]);
   await gather();
   collection.add([server]);
-  expect((await finish()).list.flatMap(({ missing = [] }) => missing)).toEqual(['spans that the receiver had no room for']);
+  expect((await finish()).list.flatMap(({ missing = [] }) => missing)).toEqual([
+    'spans that were dropped because too many arrived',
+  ]);
 });
 
 test('a store is read until a trace no longer grows', async () => {

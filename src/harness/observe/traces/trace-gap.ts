@@ -8,7 +8,8 @@ export function gapOf(
   traces: Pick<ScenarioTraces, 'list' | 'spansLost' | 'spansDropped' | 'lostBecause'> | undefined,
 ): string | undefined {
   const lost = traces === undefined ? 0 : traces.spansLost + traces.spansDropped;
-  if (lost > 0) return `${formatCount(lost)} spans were lost: ${traces?.lostBecause ?? 'more arrived than there was room for'}`;
+  if (lost > 0)
+    return `${formatCount(lost)} spans were lost: ${traces?.lostBecause ?? 'more spans arrived than the run can keep'}`;
   const slowest = traces?.list.filter(({ keptFor, phase }) => keptFor.includes('slowest') && phase !== 'warmup') ?? [];
   if (slowest.length === 0) return 'timeline and fault windows; no traces of the slowest requests';
   const key = ({ load, phase }: KeptTrace): string => JSON.stringify([load, phase]);

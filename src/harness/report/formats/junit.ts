@@ -71,7 +71,7 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
   const judged = [
     ...(scenario.loads ?? []).map((load, at): Case => {
       const outcome = reasons.some((each) => each.kind === 'load-without-success' && each.load === at) ? 'failure' : 'passed';
-      const words = outcome === 'failure' ? noSuccessWords(load) : `${load.ok} of ${load.ended} operations succeeded`;
+      const words = outcome === 'failure' ? noSuccessWords(load, scenario) : `${load.ok} of ${load.ended} operations succeeded`;
       return {
         name: `${nameLoad(load.load)} has successes`,
         outcome: onlyWarns && outcome === 'failure' ? 'skipped' : outcome,

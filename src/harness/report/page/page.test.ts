@@ -73,7 +73,7 @@ describe('what it says', () => {
     for (const phrase of [
       '2,478 due until 18.0s 55 failed (2.22%) unavailable for 655ms',
       'p99 back within 20% of its baseline (12.0ms or less) 3.2s after the fault ended',
-      'figures of both',
+      'effect of both',
       'operations lost 2',
       'by phase load code outcome count fault registers unavailable fail, not applied 32 32 nobody leads',
       'pause of n3 12.0s n3 was down',
@@ -92,7 +92,7 @@ describe('what it says', () => {
       for (const name of Object.keys(part)) delete (part as Record<string, unknown>)[name];
       Object.assign(part, Object.fromEntries(kept));
     }
-    for (const phrase of ['p99 back', 'figures of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'by phase'])
+    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'by phase'])
       expect(words(older)).not.toContain(phrase);
     expect(words(older)).toContain('start to new leader 412ms start to first write 655ms');
     expect(words(older)).toContain('No heat map of the response times');
@@ -170,7 +170,7 @@ describe('the data of its charts', () => {
   });
 
   test('hold every generator when there are several', () => {
-    const [late] = of(troubled, 'How late the instrument was').slice(-1);
+    const [late] = of(troubled, 'How late the load generator was').slice(-1);
     expect(late?.series.map(({ label }) => label)).toEqual([
       'started late, max, generator 1',
       'started late, max, generator 2',
@@ -195,7 +195,7 @@ describe('the data of its charts', () => {
     expect(latency?.at).toHaveLength(6_000);
     expect(new Set(latency?.series.find(({ label }) => label === 'p99')?.values)).toEqual(new Set([50]));
     expect(new Set(of(run, 'Throughput')[1]?.series[0]?.values)).toEqual(new Set([200]));
-    expect(words(run)).toContain('a point is the worst of 2 seconds');
+    expect(words(run)).toContain('each point shows the worst value in 2 seconds');
     // The heat map has as many columns as can be distinguished, and adds up their seconds.
     const map = dataOf(page(run)).heatMaps[1];
     expect(map).toMatchObject({ columnS: 20 });

@@ -95,7 +95,7 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
   const { status, statusReason, invalid } = scenario;
   const lines: string[] = [];
   for (const silent of loadsWithoutSuccess(scenario)) {
-    lines.push(`  ${style.alarm(' FAILED ')} ${style.bad(fit(noSuccessWords(silent), width - 11))}`);
+    lines.push(`  ${style.alarm(' FAILED ')} ${style.bad(fit(noSuccessWords(silent, scenario), width - 11))}`);
     lines.push(...hang('    ', mostFrequentFailure(scenario, silent.load) ?? '', width));
   }
   if (status !== 'complete') {
@@ -120,7 +120,7 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
   const unsteady = unsteadyLoads(scenario);
   if (unsteady.length > 0) {
     lines.push(
-      `  ${style.alarm(' NOT STEADY ')} ${style.doubtful('the baseline has a trend, so its numbers depend on when it was measured:')}`,
+      `  ${style.alarm(' NOT STEADY ')} ${style.doubtful('response times drifted, so the figures depend on the length of the run:')}`,
     );
     for (const sentence of unsteady) lines.push(...hang('    - ', sentence, width));
   }
@@ -251,7 +251,7 @@ function skippedLines({ kind, target, atMs, reason }: SkippedFault, style: Style
 }
 
 /** Note for a fault that overlaps another fault. */
-export const SHARED_FIGURES = "the window of another fault overlaps this one's, so these are the figures of both";
+export const SHARED_FIGURES = 'another fault overlaps this one, so these figures show the effect of both';
 
 function faultLines(fault: FaultWindow, scenario: ScenarioResult, style: Style, width: number): string[] {
   const { kind, target, nodes, startMs, endMs, proof, ...times } = fault;

@@ -208,7 +208,7 @@ describe('the screen', () => {
 
   test('says which time the table has, and which a threshold', () => {
     const screen = screenOf(httpRun({ thresholds: [{ ...onRequests, passed: false }] }));
-    expect(screen).toContain('above: response time, with waits in the client · http_req_duration: service time, without them');
+    expect(screen).toContain('the times above include waits in the client, which are left out of http_req_duration');
     expect(screen).not.toContain('did not hold');
   });
 
@@ -223,7 +223,7 @@ describe('the screen', () => {
     ['warmup', 'request_time', '', true],
     ['baseline', 'request_time', '', false],
     ['warmup', 'request_time{phase:warmup}', '', false],
-    ['warmup', 'request_time', '; measured in the warm-up, which had all of them', false],
+    ['warmup', 'request_time', '; measured in the warm-up, because there were no later samples', false],
   ] as const)('with operations in the %s, says if %s leaves them out%s', (phase, metric, more, isSaid) => {
     const statistics = (sampleRun().scenarios[0] as ScenarioResult).statistics.map((each) => ({ ...each, phase }));
     const thresholds = [{ ...onRequests, metric, passed: true, note: `maximum of 22 operations; p95 needs 200${more}` }];

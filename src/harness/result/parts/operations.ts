@@ -57,7 +57,7 @@ export const second = z.strictObject({
   serviceP99: ms.optional().describe('Only in results of older versions'),
   distribution: z
     .array(z.int())
-    .refine(isDistribution, 'must be a bucket, then counts of it and the buckets after it')
+    .refine(isDistribution, 'must be the index of a histogram bucket, followed by the counts from that bucket on')
     .optional()
     .describe(
       'How many of the operations that succeeded in this second had which response time. Bucket n reaches from 10^(n/10) to 10^((n+1)/10) microseconds, n from 0 to 95. The first number is a bucket; then come the counts of it and of the buckets after it, where -n stands for n empty ones: [30, 2, 1, -28, 1] is 2 from 1 to 1.26 ms, 1 from 1.26 to 1.58 ms and 1 from 1 to 1.26 s. Absent when none succeeded.',

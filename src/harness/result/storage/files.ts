@@ -47,7 +47,10 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
   const checked = runSchema.safeParse(run);
   const path = join(folder, RUN_FILE);
   if (!checked.success) {
-    throw new ResultError('not-written', `${path} was not written, the run does not fit its schema: ${problems(checked.error)}`);
+    throw new ResultError(
+      'not-written',
+      `${path} was not written, because the result does not fit its schema: ${problems(checked.error)}`,
+    );
   }
   // The user's configuration stays exact; measurements are rounded.
   await writeWhole(path, (file) => file.writeFile(layOut(checked.data, ['configuration'])));

@@ -299,7 +299,13 @@ export class RunTraces implements Observer {
     return [
       ...(this.#export === undefined ? [] : [this.#export.counts]),
       ...(dropped > 0
-        ? [{ exported: 0, dropped: dropped * SPANS_IN_DATAGRAM, problem: `${dropped} datagrams came faster than they were read` }]
+        ? [
+            {
+              exported: 0,
+              dropped: dropped * SPANS_IN_DATAGRAM,
+              problem: `${dropped} UDP datagrams were dropped, because they arrived faster than they could be read`,
+            },
+          ]
         : []),
     ];
   }

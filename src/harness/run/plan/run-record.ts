@@ -166,7 +166,7 @@ export class RunRecord {
    */
   async save(run: Run, warn: Warn): Promise<Saved> {
     const hasResult = await attemptWrite(`${this.path} was not written`, () => writeRun(this.folder, run), warn);
-    if (!hasResult) await attemptWrite('no copy of the result either', () => saveElsewhere(run, warn), warn);
+    if (!hasResult) await attemptWrite('a copy of the result could not be saved either', () => saveElsewhere(run, warn), warn);
     const writePage = () => makeReport({ reporter: html }, run, { resultPath: this.path });
     return { hasResult, hasPage: hasResult && (await attemptWrite('no page', writePage, warn)) };
   }

@@ -41,6 +41,6 @@ test('members share fixed ports only on a private network', () => {
 
 test('a private network has a limit, and other networks are refused', () => {
   const many = Object.fromEntries(['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((name) => [name, { command, count: 32 }]));
-  expect(() => scenario('a', PRIVATE, many)).toThrow(/room for 200 members, not 224/);
+  expect(() => scenario('a', PRIVATE, many)).toThrow(/at most 200 instances, not 224/);
   expect(() => scenario('a', { network: 'privat' as 'private' })).toThrow(/network.*'links'.*'private'/);
 });

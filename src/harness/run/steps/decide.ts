@@ -82,11 +82,11 @@ async function checkAnswers(run: ComputedRun, historyFiles: readonly string[]): 
   // Do not check an incomplete history: a missing write would make a correct read look like a violation.
   const answers = complete
     ? await checkHistories(scenario, files, { timeLimitMs, clock }).catch((error: unknown) =>
-        uncheckedHistories(files, `the histories could not be checked: ${errorMessage(error)}`),
+        uncheckedHistories(files, `the recorded operations could not be checked for correctness: ${errorMessage(error)}`),
       )
     : uncheckedHistories(
         problem === undefined ? files : checkedKinds(scenario),
-        problem ?? 'a generator failed, so its history may lack operations',
+        problem ?? 'a load generator failed, so some operations may not have been recorded',
       );
   return writeViolations(
     [...answers, ...checkInvariants(system, clock)].map((check) => withFault(check, measured.faults)),

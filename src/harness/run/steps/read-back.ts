@@ -28,7 +28,7 @@ export async function readBackAndStop(run: MeasuredRun, observers: readonly Obse
     files: [],
     complete: false,
     traces: [],
-    problem: `the histories could not be completed: ${errorMessage(error)}`,
+    problem: `the record of operations could not be completed: ${errorMessage(error)}`,
   }));
   if (factsOf(scenario.system).isLaunched) options.onStep('stopping the system', 'stopping');
   await system.stop();

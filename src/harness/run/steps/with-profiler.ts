@@ -37,7 +37,7 @@ export async function startWithProfiler(
     const failure = `the system did not start with profilers (${error.message.replace(/(?:\. |\n).*/s, '')})`;
     options.onStep(`${failure}, so it starts again without them`, 'starting');
     for (const member of attachedMembers)
-      profiler.skip(member, profiles ? failure : `${failure}. WINDTUNNEL_PROFILES=off leaves them out at once`);
+      profiler.skip(member, profiles ? failure : `${failure}. Set WINDTUNNEL_PROFILES=off to skip that attempt next time`);
     return { ...(await start()), profiler };
   }
 }

@@ -186,6 +186,9 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
   }
 
   #disk(member: string): MemberDisk {
-    return known(this.#disks.get(member), `${member} has no simulated disk: a fault must name 'simulatedDisks' in its needs`);
+    return known(
+      this.#disks.get(member),
+      `${member} has no simulated disk: add 'simulatedDisks' to \`needs\` in the fault's definition`,
+    );
   }
 }

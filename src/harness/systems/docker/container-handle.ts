@@ -263,7 +263,7 @@ export class ContainerHandle implements ProcessHandle {
           .remove({ force: true, v: true })
           .catch(() => {});
       const end = endOfExitCode(code);
-      const remark = 'out of memory: its limit is too low';
+      const remark = 'out of memory: its memory limit is too low';
       if (facts?.State.OOMKilled === true) return { ...end, remark };
       // The engine can miss the kernel's out-of-memory event if the container exits at the same moment, so infer an out-of-memory
       // kill from an unexpected SIGKILL under a memory limit.

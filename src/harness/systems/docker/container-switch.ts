@@ -143,7 +143,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       if (this.#concerns(jsonObjectIn(line) ?? {})) this.#wireSoon().catch((error: unknown) => fail(errorMessage(error)));
     })
       .catch(() => {})
-      .then(() => fail('the engine sends no more events, so members that start again would not be connected'));
+      .then(() => fail('the Docker engine stopped sending events, so restarted containers could not be reconnected'));
     void this.#ended.then(fail);
     await this.#wireSoon();
   }
@@ -247,6 +247,8 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
     await this.#lastWiring;
     for (const [member, reason] of this.#wiring?.beyond ?? [])
       if (directions.some(({ from, to }) => from === member || to === member))
-        throw new LaunchError(`the fault cannot act on the packets of ${member}: ${reason}. Name other sides with \`between\``);
+        throw new LaunchError(
+          `the fault cannot act on the packets of ${member}: ${reason}. Choose other services with \`between\``,
+        );
   }
 }

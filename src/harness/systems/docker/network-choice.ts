@@ -5,7 +5,8 @@ import type { LaunchContext } from '../system-kind.ts';
 /** 'packets or links': the switch, and links if the engine cannot run the switch. */
 export type NetworkChoice = 'direct' | 'links' | 'packets' | 'packets or links';
 
-export const SWITCH_READS_NO_CALLS = "the faults act on packets. To read them, give the system network: 'links'";
+export const SWITCH_READS_NO_CALLS =
+  "the faults act on packets, without a proxy. To read the calls, give the system network: 'links'";
 
 /** @param asked the option `network` of the system */
 export function chooseNetwork(

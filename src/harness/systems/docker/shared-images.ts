@@ -53,7 +53,9 @@ export async function shareImages(): Promise<SharedBuilds> {
         await image
           .remove()
           .catch(() =>
-            process.stderr.write(`windtunnel: the image ${image.name} is left; windtunnel doctor --clean removes it\n`),
+            process.stderr.write(
+              `windtunnel: the image ${image.name} could not be removed; windtunnel doctor --clean removes it\n`,
+            ),
           );
       await guard.close();
     },

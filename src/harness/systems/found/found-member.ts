@@ -100,7 +100,7 @@ export class FoundMember extends ServerProcess {
   protected override problem(_outputTail: string, end?: ProcessEnd): string {
     const { member, logFile } = this.#options;
     if (end)
-      return `${this.id} ended soon after it was started; see ${logFile}. A program that ends when the member runs, as systemctl does, needs the file with the member's process id in \`processes\``;
+      return `${this.id} ended soon after it was started; see ${logFile}. If the start command returns once the service is up, as systemctl does, name the service's PID file in \`processes\``;
     return `${this.id} was started again, but nothing listens on ${member.address} after ${formatDuration(START_TIMEOUT_MS)}; see ${logFile}`;
   }
 
@@ -136,10 +136,10 @@ export class FoundMember extends ServerProcess {
 
   #firstPid({ process: given }: ProcessControl): number {
     const pid = typeof given === 'number' ? given : pidIn(given);
-    if (pid === undefined) throw new LaunchError(`${this.id}: there is no process id in ${given}: is the member running?`);
+    if (pid === undefined) throw new LaunchError(`${this.id}: there is no process id in ${given}: is the service running?`);
     if (typeof given === 'string' && isNewerThan(given, pid, this.clock))
       throw new LaunchError(
-        `${this.id}: ${given} is stale: the process ${pid} started after this PID file was written. Is the member running?`,
+        `${this.id}: ${given} is stale: the process ${pid} started after this PID file was written. Is the service running?`,
       );
     return pid;
   }
@@ -157,7 +157,7 @@ export class FoundMember extends ServerProcess {
     });
     if (next !== undefined) return next;
     throw new LaunchError(
-      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: no supervisor has restarted the member`,
+      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: no supervisor has restarted the service`,
     );
   }
 }

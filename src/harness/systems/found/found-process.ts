@@ -41,7 +41,7 @@ export class FoundProcess implements ProcessHandle {
     if (!isRunning(pid, this.#startTime)) throw new LaunchError(`there is no process ${pid}`);
     if (membersOfFamily({ root: pid }).includes(process.pid))
       throw new LaunchError(
-        `process ${pid} cannot be a member: it started this run, so killing or pausing it would affect the run too`,
+        `process ${pid} cannot be the target of faults: it started this run, so killing or pausing it would affect the run too`,
       );
     this.ended = this.#end();
   }

@@ -27,7 +27,8 @@ export function alikeMembers({ nodes }: AlikeMembers, service: string): Pick<Sys
 export function offersOfAlike({ links }: AlikeMembers): Offers {
   return {
     roles: true,
-    network: links || 'needs links: the system must not have links: false, nor the command line --links off',
+    network:
+      links || 'needs links (proxies between the nodes): remove links: false from the system, and --links off from the command',
   };
 }
 

@@ -10,7 +10,7 @@ const exits = (member: string): SystemEvent => ({ type: 'exited', member, wallMs
 test('when no leader is elected, the error names the members that ended', async () => {
   const log = new EventLog<SystemEvent>();
   const roles = reportedRoles(log, systemClock, { elects: true });
-  await expect(roles.waitForLeader(1)).rejects.toThrow("no leader was elected within 1 ms; the members' logs say why");
+  await expect(roles.waitForLeader(1)).rejects.toThrow("no leader was elected within 1 ms; see the nodes' logs for the reason");
   log.add(exits('n2'));
   await expect(roles.waitForLeader(1)).rejects.toThrow('within 1 ms; n2 ended by itself (out of memory)');
 });

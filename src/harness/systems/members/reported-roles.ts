@@ -37,7 +37,7 @@ export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects
       await log.until(() => leaderOf(undefined) !== undefined, clock, timeoutMs);
       const leader = leaderOf(undefined);
       if (leader !== undefined) return leader;
-      const reason = new SystemWatch(log.all).surprises.join('; ') || "the members' logs say why";
+      const reason = new SystemWatch(log.all).surprises.join('; ') || "see the nodes' logs for the reason";
       throw new LaunchError(`no leader was elected within ${timeoutMs} ms; ${reason}`);
     },
   };

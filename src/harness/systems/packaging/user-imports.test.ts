@@ -77,7 +77,10 @@ test('what cannot be followed is named; a computed import is found once it has r
     ["imports 'maybe', which is not installed", false],
     [expect.stringContaining('cannot be read'), false],
   ]);
-  expect(importsOf('b.mjs', {})).toMatchObject({ packages: [], looseEnds: [['computes the name of an import', false]] });
+  expect(importsOf('b.mjs', {})).toMatchObject({
+    packages: [],
+    looseEnds: [['imports a module whose name is computed at run time', false]],
+  });
   await importUserModule(join(root, 'b.mjs'));
   expect(importsOf('b.mjs', {}).packages).toMatchObject([{ name: 'leaf' }]);
 });

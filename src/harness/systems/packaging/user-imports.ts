@@ -107,6 +107,6 @@ function packageOf(specifier: string, importer: string, file: string | undefined
 }
 
 function problemOf({ specifier, isComputed }: WrittenImport): string {
-  if (isComputed) return 'computes the name of an import';
+  if (isComputed) return 'imports a module whose name is computed at run time';
   return `imports '${specifier}', which ${packageNameOf(specifier) === undefined ? 'does not exist' : 'is not installed'}`;
 }

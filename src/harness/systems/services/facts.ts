@@ -24,11 +24,14 @@ export function serviceFacts({ kind, services, links, network }: ValidSystem, of
       processes: true,
       pausing: true,
       data: true,
-      network: links !== false || 'needs links: the command line must not have --links off',
+      network: links !== false || 'needs links (proxies between the services): leave out --links off',
       ...offersOfLinks(
-        (network === 'private' || network === 'packets') && `acts on links, so it needs a system without network: '${network}'`,
+        (network === 'private' || network === 'packets') &&
+          `acts on Windtunnel's proxies, so it needs a system without network: '${network}'`,
       ),
-      roles: services.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
+      roles:
+        services.some(({ hasRoles }) => hasRoles) ||
+        'needs to know which instance is the leader: give a service the function `role`',
       ...offers,
     },
   };

@@ -208,7 +208,7 @@ function problemsBetween(all: readonly (readonly [string, CommonDefinition<never
   const members = all.flatMap(([each, one]) => validService(each, one).members);
   const twice = members.find((member, at) => members.indexOf(member) !== at);
   return [
-    ...(twice === undefined ? [] : [{ path: ['services'], message: `two members would be called '${twice}'` }]),
+    ...(twice === undefined ? [] : [{ path: ['services'], message: `two service instances would be called '${twice}'` }]),
     ...members
       .filter((member) => RESERVED.includes(member))
       .map((member) => ({ path: ['services', member], message: 'the name is reserved for faults: choose another one' })),

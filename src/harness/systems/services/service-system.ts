@@ -231,7 +231,7 @@ export abstract class ServiceSystem<
     if (exact) return exact;
     const [first] = this.#membersOf(name);
     throw new LaunchError(
-      `${name} has several members: name one, such as address('${first?.name}'), or use addresses('${name}')`,
+      `${name} has several instances: name one, such as address('${first?.name}'), or use addresses('${name}')`,
     );
   }
 
@@ -239,7 +239,7 @@ export abstract class ServiceSystem<
     const found = this.#places.filter((place) => place.service === service);
     if (found.length > 0) return found;
     const services = [...new Set(this.#places.map((place) => place.service))];
-    throw new LaunchError(`there is no service '${service}': there are ${services.join(', ')}`);
+    throw new LaunchError(`there is no service '${service}'; the services are ${services.join(', ')}`);
   }
 
   /** Dependencies of each service: `after`, plus those whose addresses `command` or `env` use. */

@@ -42,14 +42,14 @@ test('other members, machines, namespaces and protocols are no bypass', () => {
 test('a link of somebody else is a bypass, unless it is blocked too', () => {
   const sockets = [tcp('a', '127.0.0.1:40000', '127.0.0.1:50000')];
   const links = [{ from: 'c', to: 'b', port: 50_000 }];
-  expect(found(sockets, links)).toEqual(['a reaches b at 127.0.0.1:50000, the link of c']);
+  expect(found(sockets, links)).toEqual(['a reaches b at 127.0.0.1:50000, which is the proxy meant for c']);
   expect(found(sockets, links, [...links, { from: 'a', to: 'b' }])).toEqual([]);
   expect(found(sockets, [{ from: 'a', to: 'b', port: 50_000 }])).toEqual([]);
 });
 
 test('unconnected UDP sockets count if one has a chosen port, so two clients of StatsD do not', () => {
   expect(found([udp('a', '0.0.0.0:40000'), udp('b', '0.0.0.0:7946')])).toEqual([
-    'a has a UDP socket that can reach b at 0.0.0.0:7946, and links carry no UDP',
+    "a has a UDP socket that can reach b at 0.0.0.0:7946, and Windtunnel's proxies carry no UDP",
   ]);
   expect(found([udp('a', '0.0.0.0:40000'), udp('b', '0.0.0.0:40001')])).toEqual([]);
 });

@@ -78,7 +78,9 @@ export function bypassesOf(
     if (remote === undefined)
       return udpServers
         .filter(reaches)
-        .map((to) => `has a UDP socket that can reach ${to.owner} at ${formatEnd(to.local)}, and links carry no UDP`);
+        .map(
+          (to) => `has a UDP socket that can reach ${to.owner} at ${formatEnd(to.local)}, and Windtunnel's proxies carry no UDP`,
+        );
     // Both ends of a connection are listed. The connection is reported only for the end that opened it.
     const direct = (byPort.get(remote.port) ?? []).find(
       (other) => reaches(other) && (listens(other) || !listens(socket)) && receives(other, socket, remote),
@@ -88,7 +90,7 @@ export function bypassesOf(
       ...(direct ? [`has a ${protocol} connection to ${direct.owner} at ${formatEnd(remote)}`] : []),
       ...borrowed
         .filter(({ to }) => areParted(owner, to))
-        .map(({ from, to }) => `reaches ${to} at ${formatEnd(remote)}, the link of ${nameOf(from)}`),
+        .map(({ from, to }) => `reaches ${to} at ${formatEnd(remote)}, which is the proxy meant for ${nameOf(from)}`),
       ...published
         .filter((each) => each.port === remote.port && each.protocol === protocol && each.hosts.includes(remote.host))
         .filter(({ to }) => areParted(owner, to))

@@ -123,7 +123,10 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
       const isIdle =
         'mix' in workload && Object.values<number>(workload['mix'] as object as never).every((weight) => weight === 0);
       const hasClient = workload.hasClient === true || (store !== undefined && definition[store.protocol] !== undefined);
-      return [...(isIdle ? [`${path}.mix must have a weight > 0, not all 0`] : []), ...(hasClient ? [] : [withoutClient(path)])];
+      return [
+        ...(isIdle ? [`${path}.mix must have at least one weight above 0`] : []),
+        ...(hasClient ? [] : [withoutClient(path)]),
+      ];
     },
     files: undefined,
     secretOptions: [],

@@ -34,7 +34,9 @@ export class ClientCrashes {
       stack === undefined ? kind : `${kind} (${stack.replaceAll('\n', ', ')})`,
     );
     const times = this.#count === 1 ? 'once' : `${this.#count} times`;
-    return [`clients of loads.${this.#load} threw outside their calls ${times}, and were replaced: ${errors.join('; ')}`];
+    return [
+      `clients of loads.${this.#load} threw an unhandled error between operations ${times}, and were replaced: ${errors.join('; ')}`,
+    ];
   }
 }
 

@@ -50,9 +50,9 @@ export function highestOf(start: number, { stages: all }: Ramp): number {
 
 /** Reports a ramp that takes no time or never rises above 0. */
 export function rampProblems(path: string, startName: string, start: number, { stages: all, durationMs }: Ramp): string[] {
-  if (durationMs === 0) return [`${path}.stages must last longer than 0 in all, not 0`];
+  if (durationMs === 0) return [`${path}.stages must have a total duration above 0`];
   const rises = all.some((stage, at) => stage.durationMs > 0 && (all[at - 1]?.target ?? start) + stage.target > 0);
   if (rises) return [];
   const targets = all.map(({ target }) => target).join(', ');
-  return [`${path}.stages must rise above 0 for some time, not stay at 0 (${startName} ${start}, targets ${targets})`];
+  return [`${path}.stages must rise above 0 for some time, but they stay at 0 (${startName} ${start}, targets ${targets})`];
 }

@@ -83,7 +83,7 @@ describe('a request that is not of its type is refused, with all that is wrong',
     [{ flag: true, ratio: 1 }, `${at} has both 'flag' and 'ratio', of which only one can be set`],
     // The literal stands for another number than the one written, 9007199254740993.
     [{ inners: [{ large: 9_007_199_254_740_992 }] }, "a number this large is not exact; write it as text ('9007199254740993')"],
-    [[{ text: 'a' }], `${at} must be one message, not a list: Unary takes no stream`],
+    [[{ text: 'a' }], `${at} must be one message, not a list: Unary does not take a stream of requests`],
   ])('%j', async (request, message) => {
     await expect(loaded(request)).rejects.toThrow(ScenarioError);
     await expect(loaded(request)).rejects.toThrow(message);

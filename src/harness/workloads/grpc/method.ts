@@ -72,7 +72,7 @@ export function encodeRequest(
   request: unknown,
 ): Buffer[] {
   if (Array.isArray(request) && !method.requestStream)
-    throw new ScenarioError([`${path} must be one message, not a list: ${method.name} takes no stream`]);
+    throw new ScenarioError([`${path} must be one message, not a list: ${method.name} does not take a stream of requests`]);
   const encoded = Array.isArray(request)
     ? request.map((each, at) => encodeMessage(each, method.request, `${path}[${at}]`))
     : [encodeMessage(request, method.request, path)];

@@ -50,7 +50,7 @@ export const sql: WorkloadKind<SqlWorkload, z.output<typeof schema>, ValidSql, S
     store?.protocol === 'sql'
       ? []
       : [
-          `${path} of the kind 'sql' needs Windtunnel's own nodes (--endpoint host:port, or external({ protocol: 'windtunnel' })): nothing else speaks its SQL`,
+          `${path} of the kind 'sql' needs the reference cluster (--endpoint host:port, or external({ protocol: 'windtunnel' })): nothing else speaks its SQL`,
         ],
   files: undefined,
   secretOptions: ['params'],

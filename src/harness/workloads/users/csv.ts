@@ -50,7 +50,8 @@ export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts:
   if (options.columns === undefined && header !== undefined) checkNames(names, header.line, filledColumns);
   const unknown = options.numbers?.find((name) => columnOf(name, names) === undefined);
   if (unknown !== undefined) throw new Error(`numbers: ${noColumn(unknown, names)}`);
-  if (last !== undefined && isTotal(last)) throw new Error(`line ${last.line} is a total, not a row: remove it`);
+  if (last !== undefined && isTotal(last))
+    throw new Error(`line ${last.line} looks like a row of totals, and not like data: remove it`);
   if (problem !== undefined) throw problem;
   return { starts, csv };
 }

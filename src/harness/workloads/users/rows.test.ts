@@ -72,7 +72,7 @@ describe('CSV', () => {
     ['a, b\n"1" 2, 3\n', 'after line 1, the quotation marks are wrong'],
     [CLEAN.slice(13), 'line 1 looks like values'],
     ['ann@shop.example,hunter2\nbo@shop.example,hunter3\n', 'line 1 looks like values'],
-    [`${CLEAN}Total,,\n`, 'line 4 is a total, not a row'],
+    [`${CLEAN}Total,,\n`, 'line 4 looks like a row of totals, and not like data'],
     ['id,id\n1,2\n', 'the same name for the columns 1 and 2'],
     ['a,b;c\nd,e;f\n', 'say which with the option delimiter'],
     ['id;price\na;1,234\n', "line 2, column price: '1,234' may be 1234 or 1.234", { numbers: ['price'] }],
@@ -125,7 +125,7 @@ describe('JSON', () => {
 
   test('an error names its line, and quotes no value', () => {
     expect(() => rows(`${lines}\n{"password":hunter2}`, { file: 'a.jsonl' })).toThrow(
-      /^line 4 is not one value of JSON: (?!.*hunter2)/,
+      /^line 4 is not a single JSON value: (?!.*hunter2)/,
     );
   });
 });

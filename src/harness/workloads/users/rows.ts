@@ -112,7 +112,7 @@ function indexJsonLines(bytes: Buffer): Uint32Array {
     try {
       JSON.parse(text);
     } catch (error) {
-      throw new Error(`line ${line} is not one value of JSON: ${withoutQuote(error)}`, { cause: error });
+      throw new Error(`line ${line} is not a single JSON value: ${withoutQuote(error)}`, { cause: error });
     }
     starts[count++] = at;
   }

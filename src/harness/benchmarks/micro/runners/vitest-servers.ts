@@ -134,7 +134,7 @@ async function converse<Result>(
   const socket = connect(path);
   const talk = { ...Promise.withResolvers<Result>(), socket };
   socket.on('error', (error) => talk.reject(new Error(`vitest cannot be reached: ${error.message}`)));
-  socket.on('close', () => talk.reject(new Error("vitest ended early; see what 'vitest bench' says")));
+  socket.on('close', () => talk.reject(new Error("vitest ended early; run 'vitest bench' to see its error")));
   receive(socket, (message) => onMessage(message, talk));
   send(socket, first);
   try {

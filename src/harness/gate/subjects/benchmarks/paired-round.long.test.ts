@@ -188,7 +188,7 @@ test('a benchmark that throws, one that does nothing, and a process that ends, a
   using working = new GatedRepository();
   working.write({ steps: 1, messages: 1, more: { empty: 'return Array.from({ length: 1_000 }, Math.random).sort().length' } });
   const improved = prepareBenchmark(benchmark('empty'), { ...projects, base: working.folder }, undefined, surroundings());
-  await expect(improved).rejects.toThrow(/in head: .*: optimised away\?/);
+  await expect(improved).rejects.toThrow(/in head: .*: the compiler may have optimised it away/);
   await expect(prepare('hung')).rejects.toThrow('the process of base ended (exit code 3)');
   await expect(prepare('nothing')).rejects.toThrow("the process of base replied 'missing' to 'prepare'");
   expect(processesNaming(both.folder)).toEqual([]);

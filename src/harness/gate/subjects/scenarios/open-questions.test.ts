@@ -29,7 +29,7 @@ test('a rare route gets rounds until it is decided', async () => {
 test('a rare route that the budget leaves open does not pass, unless the gap is accepted', async () => {
   const short = { seed: 6, base: RARE, head: RARE, budgetMs: 60_000 };
   const { exit, gate } = await simulateGate(short);
-  expect(exit).toEqual({ code: 96, reasons: [expect.stringMatching(/r0 p50 is undecided: few samples.* larger --budget/)] });
+  expect(exit).toEqual({ code: 96, reasons: [expect.stringMatching(/r0 p50 is undecided: few samples.* raise --budget/)] });
   expect(screenOf(gate)).toMatch(/"benchmark": "shop web: r0", "unanswered": true[^]*9 of 10 routes/);
   const withGap = (benchmark: string, more = {}) =>
     simulateGate({ ...short, ...more, gaps: [{ benchmark, unanswered: true, reason: 'rare' }] });

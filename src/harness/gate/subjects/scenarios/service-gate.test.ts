@@ -25,7 +25,7 @@ test('one route of ten that is 20 % slower is named, and confirmed on new system
 test('a process that is slow by chance raises no alarm', async () => {
   const { exit, subjects } = await simulateGate({ seed: 3, head: (start) => ({ slowdown: start === 0 ? 1.2 : 1 }) });
   expect(exit.code).toBe(0);
-  expect(subjects.find(({ id }) => id === 'shop web: r0 p50')?.reason).toContain('not confirmed by the rerun');
+  expect(subjects.find(({ id }) => id === 'shop web: r0 p50')?.reason).toContain('a second measurement did not confirm');
 });
 
 test.for([

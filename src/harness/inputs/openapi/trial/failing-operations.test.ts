@@ -21,7 +21,11 @@ test.for<[string, (n: number) => number[], string[]]>([
   ['one fails now and then', (n) => [n % 3 === 0 ? 200 : 500, 200, 200], []],
   ['the system needs half a minute', (n) => (n < 30 ? [502, 502, 200] : [200, 200, 200]), []],
   ['one is broken', () => [200, 200, 500], ['c: it fails without any fault (HTTP_500), a server error']],
-  ['one is never sent', () => [200, 200], ['c: it needs an id that no response had; add data, or give the id with --param']],
+  [
+    'one is never sent',
+    () => [200, 200],
+    ['c: it needs an id that no response contained; add data, or give the id with --param'],
+  ],
 ])('%s', async ([, respond, expected]) => {
   let count = 0;
   const iterate = async () => ({

@@ -117,7 +117,7 @@ function describeFailing(operation: string, failure: RoundFailure): FailingOpera
 function describeUnsent(operation: string, failure: RoundFailure | undefined): FailingOperation {
   const lacksId = failure === undefined || /^(VALUE_NOT_FOUND|HTTP_)/.test(failure.code ?? '');
   const reason = lacksId
-    ? 'it needs an id that no response had; add data, or give the id with --param'
+    ? 'it needs an id that no response contained; add data, or give the id with --param'
     : `it was never sent (${describe(failure)})`;
   return { operation, reason, isServerError: false };
 }

@@ -49,7 +49,7 @@ export async function findTooSlow(
     .filter((name) => timeOf(name) > limitMs)
     .toSorted((a, b) => timeOf(b) - timeOf(a))
     .slice(0, MAX_SLOW)) {
-    const reason = `it takes ${formatDuration(timeOf(operation))} on the idle system, so the load could overload it; --rate keeps it`;
+    const reason = `it takes ${formatDuration(timeOf(operation))} on the idle system, so the load could overload it; set --rate to include it anyway`;
     candidates.push({ operation, reason, remaining: (await planWithout([{ operation, reason }])).length });
   }
   const slow: LeftOutOperation[] = [];

@@ -150,7 +150,7 @@ async function tryOperations(
   const running = await start(scenario);
   if (flow === undefined) {
     if (running.endpoint === undefined)
-      throw new UsageError(`no service has a port at which to read ${place}: use --service and --port`);
+      throw new UsageError(`no service has a known port from which to fetch ${place}: use --service and --port`);
     const { movedPorts = {} } = running.started.addresses;
     source = `http://${findPublishedHost(movedPorts, running.endpoint) ?? running.endpoint}${place}`;
     using _ports = followMovedPorts(movedPorts);

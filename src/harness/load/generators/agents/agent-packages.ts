@@ -54,7 +54,7 @@ export function judgePackages(reports: readonly AgentReport[], scenario: string 
     const lack = `no ${names.length > 1 ? 'packages' : 'package'} ${names.join(', ')}, which the scenario imports: ${advice}`;
     if (missing.length > 0) add(isImage || missing.some(({ isEager }) => isEager) ? problems : notes, lack, agent);
     for (const { wanted, version } of differences.filter((each) => each.version !== undefined))
-      add(notes, `version ${version} of the package ${wanted.name}, and this machine ${wanted.version}`, agent);
+      add(notes, `version ${version} of the package ${wanted.name}, but this machine has ${wanted.version}`, agent);
   }
   if (problems.size > 0) throw new GeneratorError(sentences(problems).join('; '));
   return sentences(notes);

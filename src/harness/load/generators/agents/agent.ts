@@ -132,7 +132,9 @@ export class Agent {
     this.#tell({ type: 'files', files, packages });
     if (packages.length === 0) return { isImage: false, differences: [] };
     this.#report = Promise.withResolvers();
-    const cancel = this.#clock.schedule(FILES_TIMEOUT_MS, () => this.#fail("did not confirm the scenario's files in time"));
+    const cancel = this.#clock.schedule(FILES_TIMEOUT_MS, () =>
+      this.#fail("did not confirm in time that it had received the scenario's files"),
+    );
     return this.#report.promise.finally(cancel);
   }
 
@@ -144,7 +146,7 @@ export class Agent {
           if (each.type !== 'closed') return listener.message(each);
           this.#bring(each.histories, folder).then(
             (histories) => listener.message({ ...each, histories }),
-            (error: Error) => listener.ended(`could not send its histories: ${error.message}`, error),
+            (error: Error) => listener.ended(`could not send its recorded operations: ${error.message}`, error),
           );
         };
         this.#listeners.set(index, { message, ended: listener.ended });

@@ -84,7 +84,7 @@ export function agentProblems(agents: readonly Agent[]): string[] {
   return agents.flatMap(({ name, result: { clockDriftMs } }) =>
     clockDriftMs > MAX_DRIFT_MS
       ? [
-          `the clock of the agent ${name} drifted by ${formatDuration(clockDriftMs)} from the local clock: its times cannot be compared`,
+          `the clock of the agent ${name} drifted by ${formatDuration(clockDriftMs)} from the local clock: its times cannot be compared with the others. Check its clock synchronisation`,
         ]
       : [],
   );

@@ -34,7 +34,7 @@ export function droppedProblems(scenario: ValidScenario, record: ArrivalRecord):
     const timeoutMs = isFlow(load.workload) ? Number.POSITIVE_INFINITY : (ownMs ?? scenario.operationTimeoutMs);
     const enough = enoughUsers(name, users, timeoutMs, record);
     return [
-      `${dropped} of ${sent + dropped} arrivals of ${theLoad(name)} were never sent, because all ${users} virtual users were waiting: true response times are longer. ${enough} would have been enough (maxVUs, or --vus on the command line); a threshold on dropped_iterations allows drops`,
+      `${dropped} of ${sent + dropped} scheduled iterations of ${theLoad(name, scenario)} were never sent, because all ${users} virtual users were waiting: true response times are longer. ${enough} would have been enough (maxVUs, or --vus on the command line); a threshold on dropped_iterations allows drops`,
     ];
   });
 }
@@ -73,7 +73,7 @@ export function unfinishedProblems(scenario: ValidScenario, record: Pick<Arrival
     // A script cannot have that threshold.
     const advice = scenario.script ? '' : `; a threshold on the count of operations{load:${name}} allows fewer`;
     return [
-      `${made} of ${wanted} iterations of ${theLoad(name)} were made before its maxDuration of ${formatDuration(durationMs)} was over: give it more time (--duration) or more virtual users${advice}`,
+      `${made} of ${wanted} iterations of ${theLoad(name, scenario)} were made before its maxDuration of ${formatDuration(durationMs)} was over: give it more time (--duration) or more virtual users${advice}`,
     ];
   });
 }

@@ -261,7 +261,10 @@ describe('what a fault cost', () => {
     });
     expect(figures.map(({ recovery }) => recovery)).toEqual([
       { kind: 'not-recovered', atLeastMs: 2_100 },
-      { kind: 'unknown', reason: 'the load went on for 800ms until the next fault or its end, less than 2.0s' },
+      {
+        kind: 'unknown',
+        reason: 'the load continued for only 800ms before it ended or the next fault began, and the measurement needs 2.0s',
+      },
       { kind: 'recovered', afterMs: 0 },
     ]);
   });
@@ -284,7 +287,7 @@ describe('what a fault cost', () => {
     const { first } = await figuresOf({ load: arrivals(10, '15s', WRITES), server: steadily, faults: [[5_000, 6_000]] });
     expect(first.recovery).toEqual({
       kind: 'unknown',
-      reason: 'too few operations to compare with before the first fault (40)',
+      reason: 'too few operations ran before the first fault to give a baseline (40)',
     });
     expect(first.figures.recovered).toBeUndefined();
   });

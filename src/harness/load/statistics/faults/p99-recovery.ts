@@ -102,13 +102,13 @@ export class P99Recovery {
     const { count } = this.#baseline;
     const perSecond = (count * 1_000) / Math.max(1, this.#baselineToMs - this.#baselineFromMs);
     if (count < FEWEST_IN_BASELINE || perSecond < FEWEST_PER_SECOND)
-      return { kind: 'unknown', reason: `too few operations to compare with before the first fault (${count})` };
+      return { kind: 'unknown', reason: `too few operations ran before the first fault to give a baseline (${count})` };
     // Stop at the last due operation, for example after Ctrl-C, because later windows have no data.
     const endMs = Math.min(untilMs, this.#lastDueMs + SLICE_MS);
     const [first, end] = [Math.ceil(faultEndMs / SLICE_MS), Math.floor(endMs / SLICE_MS)];
     if (end - first < HOLD_SLICES) {
       const left = formatDuration(Math.max(0, endMs - faultEndMs));
-      const reason = `the load went on for ${left} until the next fault or its end, less than ${formatDuration(HOLD_SLICES * SLICE_MS)}`;
+      const reason = `the load continued for only ${left} before it ended or the next fault began, and the measurement needs ${formatDuration(HOLD_SLICES * SLICE_MS)}`;
       return { kind: 'unknown', reason };
     }
     let normal = 0;
@@ -122,7 +122,7 @@ export class P99Recovery {
       if (normal > HOLD_SLICES - WINDOW_SLICES)
         return { kind: 'recovered', afterMs: begin === first ? 0 : begin * SLICE_MS - faultEndMs };
     }
-    if (lastSlow === undefined) return { kind: 'unknown', reason: 'too few operations were due after the fault' };
+    if (lastSlow === undefined) return { kind: 'unknown', reason: 'too few operations were scheduled after the fault' };
     return { kind: 'not-recovered', atLeastMs: (lastSlow + 1) * SLICE_MS - faultEndMs };
   }
 

@@ -42,7 +42,7 @@ export class SeenTags {
   /** Says that nothing matched the filter, and which tags there were instead. */
   describeMiss(filter: TagFilter): string {
     const entries = Object.entries(filter);
-    const miss = `nothing that it measures had the ${entries.length === 1 ? 'tag' : 'tags'} ${entries.map((tag) => tag.join(':')).join(', ')}`;
+    const miss = `no sample of this metric had the ${entries.length === 1 ? 'tag' : 'tags'} ${entries.map((tag) => tag.join(':')).join(', ')}`;
     const keys = [...this.#values.keys()];
     for (const [key, value] of entries) {
       const values = [...(this.#values.get(key) ?? [])];

@@ -24,7 +24,10 @@ export function observeFaults(
   const readings = faults.flatMap((fault) => readFigure(metric, fault) ?? []);
   if (readings.length === 0)
     return {
-      note: faults.length === 0 ? 'no such fault took place' : 'no fault caused an election. Aim a longer fault at the leader',
+      note:
+        faults.length === 0
+          ? 'no such fault took place'
+          : "no fault caused an election. Use a longer fault with target: 'leader'",
     };
   const observed = combine(readings, expression.aggregation);
   const note = readings.find(({ missing }) => missing !== undefined)?.missing;
@@ -45,7 +48,8 @@ function readFigure(metric: FaultMetric, fault: FaultFigures): FaultReading | un
     const why = recovery?.kind === 'unknown' ? recovery.reason : 'the fault had not ended';
     return { ms: 0, missing: `the recovery from ${name} was not measured: ${why}. Send more load before and after the fault` };
   }
-  if (figure === undefined) return { ms: 0, missing: 'no load sent a write. Add one, or judge `unavailable` instead' };
+  if (figure === undefined)
+    return { ms: 0, missing: 'no load sent a write. Add one, or set the threshold on `unavailable` instead' };
   if (!wasFelt(fault) && (span.operations === 0 || !figure.isFinal))
     return { ms: 0, missing: `no ${metric === 'unavailable' ? 'operation' : 'write'} met ${name}. ${LONGER_LOAD}` };
   if (figure.isFinal) return figure;

@@ -86,7 +86,7 @@ function describeDifferences(series: Series, aggregation: Aggregation, measureme
   const cutOff = sum(failures, ({ code, count }) => (code === CUT_OFF ? count : 0));
   const failed = type === 'trend' ? sum(failures, ({ count }) => count) - cutOff : 0;
   const parts = [
-    ...(failed > 0 ? ['with the times of failed requests'] : []),
+    ...(failed > 0 ? ['including the times of failed requests'] : []),
     ...(outside > 0 ? [`with ${plural(outside, 'sample')} of setup or teardown`] : []),
     ...(cutOff > 0 ? [`without ${plural(cutOff, 'unfinished request')}`] : []),
     ...(isInterpolated(series, aggregation, measurements) ? ['interpolated between two samples'] : []),

@@ -86,12 +86,12 @@ test.each([
 });
 
 test.each([
-  ['http_reqs{typ:api}', "nothing that it measures had the tag typ:api; did you mean 'type'?"],
-  ['http_reqs{nmae:cart}', "nothing that it measures had the tag nmae:cart; did you mean 'name'?"],
-  ['http_reqs{region:eu}', 'nothing that it measures had the tag region:eu; the tags were type, team, id, isEven'],
-  ['http_req_failed{type:apo}', "nothing that it measures had the tag type:apo; did you mean 'api'?"],
-  ['checks{type:search}', 'nothing that it measures had the tag type:search; type was page, api, asset'],
-  ['http_reqs{type:asset}', 'nothing that it measures had the tag type:asset'],
+  ['http_reqs{typ:api}', "no sample of this metric had the tag typ:api; did you mean 'type'?"],
+  ['http_reqs{nmae:cart}', "no sample of this metric had the tag nmae:cart; did you mean 'name'?"],
+  ['http_reqs{region:eu}', 'no sample of this metric had the tag region:eu; the tags were type, team, id, isEven'],
+  ['http_req_failed{type:apo}', "no sample of this metric had the tag type:apo; did you mean 'api'?"],
+  ['checks{type:search}', 'no sample of this metric had the tag type:search; type was page, api, asset'],
+  ['http_reqs{type:asset}', 'no sample of this metric had the tag type:asset'],
 ])('%s fails, and says which tags there were', (metric, note) => {
   expect(judge({ [metric]: ['count==0'] })[0]).toMatchObject({ passed: false, note });
 });

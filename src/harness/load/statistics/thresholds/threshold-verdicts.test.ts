@@ -483,7 +483,7 @@ describe('the warm-up', () => {
   test('gives its times and rates only to operations that never came later', () => {
     const recorder = new Recorder(phaseAt);
     add(recorder, 100, 20, { times: 50 });
-    const note = 'measured in the warm-up, which had all of them';
+    const note = 'measured in the warm-up, because there were no later samples';
     expect(observed('response_time', 'max<100', recorder)).toMatchObject({ passed: true, note });
     expect(observed('response_time', 'max<10', recorder)).toMatchObject({ passed: false, note });
     expect(observed('operations', 'rate>1', recorder, lasting({ warmup: 500 }))).toMatchObject({ observed: 100, note });

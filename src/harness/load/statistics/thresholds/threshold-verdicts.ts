@@ -197,7 +197,7 @@ function leavesOutWarmup({ selector: { name, tags }, expression }: Threshold): b
   return name in TIMES || TRENDS.has(name);
 }
 
-const ONLY_IN_WARMUP = 'measured in the warm-up, which had all of them';
+const ONLY_IN_WARMUP = 'measured in the warm-up, because there were no later samples';
 
 function withNote(observation: Observation | undefined, note: string | undefined): Observation | undefined {
   return observation === undefined || note === undefined ? observation : { ...observation, note: notes(observation.note, note) };

@@ -46,8 +46,8 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
       figure: `up to ${time(longestMs)}`,
       sentence: `${named(service)} computes for up to ${time(longestMs)} at a stretch${hot.clause}, and serves no request meanwhile`,
       evidence: [
-        'It began and ended no span in that time, while one of its threads was busy.',
-        ...(isCollectorKnown ? [] : ['It reports no garbage collections, which may look the same.']),
+        'Its traces show no progress in that time, while one of its threads was busy.',
+        ...(isCollectorKnown ? [] : ['Garbage collection could also be the cause: the service sends no metrics about it.']),
         hot.evidence,
       ],
       steps,

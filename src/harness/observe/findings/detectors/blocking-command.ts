@@ -84,7 +84,7 @@ function detectionOf(own: readonly Call[], batches: readonly Call[], evidence: E
       figure: time(totalMs(own) / own.length),
       sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       evidence: [
-        `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(running)) / lengthOf(sample.during)))} of all time.`,
+        `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(running)) / lengthOf(sample.during)))} of the measured time.`,
         ...(longest === undefined ? [] : [`${named(longest.name)} waited up to ${time(lengthOf(waitOf(longest)))} behind it.`]),
         /^KEYS/i.test(name)
           ? 'Keep the wanted keys in a set, or use SCAN outside the requests.'

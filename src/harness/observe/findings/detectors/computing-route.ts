@@ -9,7 +9,7 @@ import { HOT_SHARE, named, percent, time } from '../format.ts';
 /** This much CPU time is reported even if the request spends most of its time waiting. */
 const VERY_HEAVY_MS = 100;
 const NO_PROFILE =
-  'A CPU profile would name the function. The survey takes one of Node, Python and the JVM, on a system of its own or with --cpu-profile.';
+  'To find the function, profile the service. Windtunnel can profile Node, Python and the JVM, with --passes both or --cpu-profile.';
 
 export const computingRoute: Detector = {
   kind: 'saturated-cpu',
@@ -34,7 +34,7 @@ function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { mem
     figure: `${time(cpuMs)} of CPU${hot === undefined || hot.share <= 0.5 ? '' : `, mostly in ${named(hot.name === '(anonymous)' && hot.file !== undefined ? placeOf(hot) : hot.name).slice(1, -1)}`}`,
     sentence: `${named(service)} computes for ${time(cpuMs)} in each request${clause ?? ''}`,
     evidence: [
-      `That is the median CPU time of a request that was alone in the system. The cheapest took ${time(minCpuMs)}.`,
+      `That is the median CPU time of one request without other load (minimum ${time(minCpuMs)}).`,
       ...(shares ?? [NO_PROFILE]),
       ...(functions !== undefined && hot === undefined
         ? [

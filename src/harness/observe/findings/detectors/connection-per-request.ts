@@ -41,7 +41,7 @@ function detectionOf(opened: readonly Call[], evidence: Evidence): Detection[] {
       peer: to,
       sentence: `${named(service)} opens ${perRequest >= 1.5 ? `${Math.round(perRequest)} new connections` : 'a new connection'} to ${named(to)} ${often}`,
       evidence: [
-        `It opened ${plural(opened.length, 'connection')} for ${plural(requests, 'request')}. The handshake of one takes ${time(quantileOf(opened.map(lengthOf), 0.5))} here, and longer across a network.`,
+        `It opened ${plural(opened.length, 'connection')} for ${plural(requests, 'request')}. Each handshake takes ${time(quantileOf(opened.map(lengthOf), 0.5))} here, and longer across a network.`,
         'Share one pool among the requests, and let it keep its idle connections.',
       ],
       steps,

@@ -189,7 +189,9 @@ function useOfPool(service: string, waits: readonly Interval[], { activity, resu
   if (size === 0 || waits.length === 0 || !waits.every((wait) => activity.covers(wait))) return [];
   const holder = holderWords(holderOf(activity, { service, kind: 'statement' }, waits), size);
   return [
-    reported === size ? `It reports ${plural(size, 'connection')} in use.` : `At most ${plural(size, 'statement')} ran at once.`,
+    reported === size
+      ? `It reports ${plural(size, 'connection')} in use.`
+      : `At most ${plural(size, 'query', 'queries')} ran at once.`,
     ...(meanAtOnce(statements, waits) < 0.3 * size
       ? ['The connections were mostly idle in that time: they are held during other work, or never released.']
       : holder),

@@ -60,7 +60,7 @@ function pressureOf(member: MemberResources, evidence: Evidence): Detection[] {
       service,
       sentence: `${named(service)} is slowed by garbage collection, which takes ${percent(share)} of its CPU time`,
       evidence: [
-        `A request costs it ${time(requestMs)} of CPU. The collector runs beside the requests, and makes those that allocate help.`,
+        `A request costs it ${time(requestMs)} of CPU. The collector runs concurrently, and requests that allocate memory must do some of its work.`,
         'Allocate less for each request, or let the heap grow with GOGC or GOMEMLIMIT.',
       ],
       steps,
@@ -95,8 +95,8 @@ function pausesOf(member: MemberResources, evidence: Evidence): Detection[] {
         `It spent ${percent(Math.min(1, share))} of its time collecting.`,
         reported > 0
           ? `Its runtime reports up to ${time(worstMs)} of collections in a second.`
-          : 'Its CPU profile shows the collector.',
-        ...(stillMs >= MIN_MS ? [`It began and ended no span for up to ${time(stillMs)} while requests waited.`] : []),
+          : 'Its CPU profile shows time in the garbage collector.',
+        ...(stillMs >= MIN_MS ? [`Its traces show no progress for up to ${time(stillMs)} while requests waited.`] : []),
         ...(heapBytes > 0 ? [`Its heap held up to ${formatBytes(heapBytes)}.`] : []),
       ],
       steps,

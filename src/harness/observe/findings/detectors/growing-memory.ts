@@ -73,14 +73,14 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
       figure: `${formatBytes(perSecond)} a second`,
       sentence: `The memory of ${named(member.member)} keeps growing, by ${formatBytes(perSecond)} a second: from ${formatBytes(first.value)} to ${formatBytes(last.value)} in ${time(last.toMs - first.toMs)}`,
       evidence: [
-        `It rose in every fifth of that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sum(rates))} for each request.`,
+        `It rose throughout that time, under a steady load. That is ${formatBytes((perSecond * seconds.length) / sum(rates))} for each request.`,
         ...(heap.length === 0
           ? []
           : [
               `Its heap ${(heapGrowth?.bytes ?? 0) > bytes / 3 ? 'grows with it' : 'does not: look at buffers and native code'}.`,
             ]),
         limit === undefined
-          ? 'A longer run tells a leak from a cache that fills.'
+          ? 'Run for longer to see whether this is a leak, or a cache that is still filling.'
           : `At this rate it reaches its limit of ${formatBytes(limit)} in ${time((Math.max(0, limit - last.value) * 1_000) / perSecond)}.`,
       ],
       steps: [],

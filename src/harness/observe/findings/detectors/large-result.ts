@@ -39,7 +39,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
     figure: rows > 1 ? plural(rows, 'row') : bytes,
     sentence: `${named(service)} fetches ${rows > 1 ? `${plural(rows, 'row')} (${bytes})` : bytes} with ${named(name)}`,
     evidence: [
-      `That is the median of ${plural(own.length, 'result')}. One takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,
+      `That is the median of ${plural(own.length, 'result')}. Each takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,
       `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`,
     ],
     // Links do not see the decoding, so a small share would understate the cost.

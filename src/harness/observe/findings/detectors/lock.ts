@@ -75,8 +75,8 @@ function openTransaction({ service, name, steps }: Group, { activity, sample }: 
     needsLinks: true,
     sentence: `${named(service)} waits in ${named(name)} behind another connection's open transaction`,
     evidence: [
-      `${named(lockedBy.from)} takes the lock with ${lockedBy.name === name ? 'the same statement' : named(lockedBy.name)}, and holds it for ${time(heldMs)}, ${meanwhile}.`,
-      ...(isIndirect ? ['The two statements name different tables, so a foreign key or a trigger probably connects them.'] : []),
+      `${named(lockedBy.from)} takes the lock with ${lockedBy.name === name ? 'the same query' : named(lockedBy.name)}, and holds it for ${time(heldMs)}, ${meanwhile}.`,
+      ...(isIndirect ? ['The two queries name different tables, so a foreign key or a trigger probably connects them.'] : []),
       `${holds.length} of ${plural(waits.length, 'wait')} ended together with such a transaction. The longest took ${time(quantileOf(waits.map(lengthOf), 1))}.`,
     ],
     steps,
@@ -104,10 +104,10 @@ function databaseLock(group: Group, evidence: Evidence): Detection[] {
       subject: name,
       sentence: `${named(service)} waits for a lock in the database, in ${named(name)}`,
       evidence: [
-        `The statement takes ${time(fastestMs)} at best, and up to ${time(lengthOf(worst))} with ${Math.max(1, Math.round(atOnce))} running at once.`,
+        `The query takes ${time(fastestMs)} at best, and up to ${time(lengthOf(worst))} with ${Math.max(1, Math.round(atOnce))} running at once.`,
         sign,
         ...(steps.some((step) => step.kind === 'pool' && lengthOf(step) >= MIN_MS)
-          ? ['The waiting statements hold the connections of the pool, so other requests wait for those.']
+          ? ['The waiting queries hold the connections of the pool, so other requests wait for those.']
           : []),
       ],
       steps,
@@ -131,7 +131,7 @@ function signOfLock(
   const turn = atOnce >= 1.5 && (asks || WRITES.test(name)) ? turnMs(all, steps) : undefined;
   if (turn !== undefined) return `They end one at a time, every ${time(turn)}, which is how long each holds the lock.`;
   if (!isBeyondNoise(steps, evidence)) return undefined;
-  if (asks) return 'It asks for a lock.';
+  if (asks) return 'The query takes a lock.';
   const marginMs = lengthOf(worst) / 10;
   const piled = all.filter(({ fromMs, toMs }) => fromMs < worst.toMs - marginMs && toMs > worst.toMs - marginMs);
   const released = piled.filter(({ toMs }) => toMs <= worst.toMs + marginMs);
@@ -141,7 +141,7 @@ function signOfLock(
     .filter(({ fromMs, toMs }) => fromMs > worst.fromMs + marginMs && toMs < worst.toMs - marginMs);
   // Require that other statements finished meanwhile. Otherwise the whole database may have been stalled, not just one lock held.
   return released.length >= Math.max(MIN_OBSERVATIONS, 0.8 * piled.length) && spreadMs >= 2 * marginMs && others.length > 0
-    ? `${released.length} of them piled up and ended together, while other statements completed.`
+    ? `${released.length} of them piled up and ended together, while other queries completed.`
     : undefined;
 }
 
@@ -159,7 +159,12 @@ function serialSection(group: Group, evidence: Evidence): Detection[] {
   const { holder, turnMs: turn } = queue;
   const what = holder === undefined ? `a part of ${named(name)}` : named(holder.name);
   const isCpuKnown = evidence.result.memberResources?.some((member) => member.service === service) === true;
-  const like = holder?.kind === 'statement' ? 'a lock or a pool of one' : isCpuKnown ? 'a lock' : 'a lock or in one busy thread';
+  const like =
+    holder?.kind === 'statement'
+      ? 'a lock or a pool with one connection'
+      : isCpuKnown
+        ? 'a lock'
+        : 'a lock or in one busy thread';
   return [
     {
       service,

@@ -8,10 +8,10 @@ import type { PartKind } from '../../../result/parts/path-details.ts';
 import { type Call, isCounted, waitOf } from '../../calls/call.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../../traces/received-span.ts';
 import { hasFailed, isBookkeeping, isForeign } from '../../traces/span-names.ts';
-import { type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE, shareOf, sizeOf, stepsOfCalls } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE, sizeOf, stepsOfCalls } from '../detector.ts';
 import { type Label, labelOf } from '../label.ts';
 import type { Request, Sample, Step } from '../samples.ts';
-import { named, percent, time } from '../format.ts';
+import { named, time } from '../format.ts';
 import { fillsRequests } from '../timers.ts';
 
 /** The number from which Sentry reports an N+1 query. */
@@ -25,7 +25,7 @@ const NOTABLE_SHARE = 0.05;
 const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET(?! \S*\?$))\b/i;
 /** Statements that read the next page of one result. */
 const PAGING = /^(FETCH|[HSZ]?SCAN)\b/i;
-const MINOR = 'It costs little here, and more with more items or across a network.';
+const MINOR = 'It costs little now, but will cost more with more data or a slower network.';
 
 interface Repetition extends Label {
   readonly lengthsMs: readonly number[];
@@ -153,12 +153,6 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
   const besides = besidesCalls(steps, first);
   const ofWhich = besides.map(({ ms, words }) => `${time(ms / same.length)} is ${words}`).join(' and ');
   const whose = same.length === sample.requests.length ? 'for each request' : 'in one request';
-  const itself = percent(
-    shareOf(
-      steps.filter(({ part }) => part === first.part),
-      sample,
-    ),
-  );
   return [
     {
       service,
@@ -171,23 +165,23 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
       figure: plural(calls, 'time'),
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
       evidence: [
-        `One takes ${time(eachMs)} on average, and the loop ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}. ${advise(kind)}`,
+        `Each ${kind === 'statement' ? 'query' : 'call'} takes ${time(eachMs)} on average. The whole loop takes ${time(totalMs(steps) / same.length)}${ofWhich && `, of which ${ofWhich}`}.`,
         ...(isMinor ? [MINOR] : []),
-        ...(besides.length > 0 && kind === 'statement' ? [`The statement alone has ${itself} of ${sample.words}.`] : []),
         ...(first.others.length > 0
           ? [
               `The same loop also repeats ${first.others.length > 2 ? plural(first.others.length, 'other call') : first.others.map(named).join(' and ')}.`,
             ]
           : []),
+        advise(kind),
       ],
       steps,
-      including: besides.map(({ words }) => words.replace(/^own/, 'its own')).join(' and ') || undefined,
+      including: besides.map(({ words }) => words).join(' and ') || undefined,
     },
   ];
 }
 
 function advise(kind: PartKind): string {
-  return `This is an N+1 ${kind === 'statement' ? 'query. Fetch all rows with one query' : 'call. Fetch all items with one call'}.`;
+  return kind === 'statement' ? 'Fetch all rows with one query.' : 'Fetch all items with one call.';
 }
 
 /** Finds a repetition in the average request, among requests that overlap. */
@@ -215,7 +209,7 @@ function withoutRoute({ calls, sent, areRoutesKnown }: NonNullable<Sample['links
         figure: `${plural(average, 'time')} for each request`,
         sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${average} times for each request, on average`,
         evidence: [
-          `${named(to)} got it ${plural(own.length, 'time')} during ${plural(sent.length, 'request')}. One takes ${time(totalMs(own) / own.length)} there, and the service needs time between them too. ${advise(kind)}`,
+          `${named(to)} got it ${plural(own.length, 'time')} during ${plural(sent.length, 'request')}. Each takes ${time(totalMs(own) / own.length)} there, not counting the caller's own work between them. ${advise(kind)}`,
           ...(isMinor ? [MINOR] : []),
         ],
         steps: stepsOfCalls(usual, evidence),
@@ -233,9 +227,9 @@ function countSends(calls: readonly Call[]): number {
 /** Returns the notable parts of a loop's time that the response time breakdown shows in other rows than that of the calls. */
 function besidesCalls(steps: readonly Step[], { part, service, kind }: Label): { ms: number; words: string }[] {
   const wordsOf = (step: Step): string => {
-    if (step.part === 'other') return 'own time between the calls';
+    if (step.part === 'other') return 'work between the calls';
     if (step.service !== service) return kind === 'call' ? 'time in the called service' : 'time in other spans';
-    if (step.kind === 'own') return 'own time between the calls';
+    if (step.kind === 'own') return 'work between the calls';
     return step.kind === 'pool' || step.kind === 'connect' ? 'waiting for a connection' : 'time in other spans';
   };
   return [

@@ -81,7 +81,7 @@ function ofCalled({ member, service }: MemberResources, limit: string, { activit
     sentence: `${named(service)} has no CPU left`,
     evidence: [
       limit,
-      ...(most === undefined || !isStore(service) ? [] : [`The statement with the most time is ${named(most.name)}.`]),
+      ...(most === undefined || !isStore(service) ? [] : [`The query with the highest total time is ${named(most.name)}.`]),
     ],
     steps: [],
     link: { to: 'chart', chart: 'cpu', member },

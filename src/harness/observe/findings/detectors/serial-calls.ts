@@ -66,7 +66,7 @@ function detectionOf(service: string, slow: readonly SlowCall[], { sample }: Evi
       sentence: `${named(service)} waits for ${lengths.length} slow calls in a row, which take ${time(allMs)} together`,
       evidence: [
         `${list.join('; ')}.`,
-        `If they do not depend on each other, making them at once would take ${time(longestMs)}.`,
+        `If they do not depend on each other, making them concurrently would take ${time(longestMs)}.`,
       ],
       steps,
     },

@@ -26,7 +26,7 @@ function traced(group: Group, evidence: Evidence): Detection[] {
       service,
       subject: name,
       sentence: `${named(worst.caller ?? '')} waits for ${named(service)}, which takes ${slow.takes} in ${named(name)}`,
-      evidence: [...slow.evidence, `The time is its own: no span of ${named(service)} lies below it.`],
+      evidence: [...slow.evidence, `The traces of ${named(service)} show no query or call in that time.`],
       steps,
     },
   ];
@@ -43,7 +43,7 @@ function untraced(group: Group, evidence: Evidence): Detection[] {
       subject: name,
       peer,
       sentence: `${named(service)} waits for its call ${named(name)}${peer === undefined ? '' : ` to ${named(peer)}`}, which takes ${slow.takes}`,
-      evidence: [...slow.evidence, 'The other side sends no spans, so this includes the network round trip.'],
+      evidence: [...slow.evidence, 'The called service sends no spans, so this includes the network round trip.'],
       steps,
     },
   ];

@@ -52,9 +52,9 @@ function detectionOf({ service, steps, worst }: Group, evidence: Evidence): Dete
   return [
     {
       service,
-      sentence: `${named(service)} has too few workers${orLoop}${or}: it handles ${plural(limit, 'request')} at once, and others wait ${time(waitMs)} in front of it`,
+      sentence: `${named(service)} has too few workers${orLoop}${or}: it handles ${plural(limit, 'request')} at once, and others wait ${time(waitMs)} in a queue`,
       evidence: [
-        `It never handled more, and was at that limit while requests waited. One takes ${time(quantileOf(served.map(lengthOf), 0.5))}, so it manages about ${Math.round((limit * 1_000) / eachMs)} a second.`,
+        `It never handled more, and was at that limit while requests waited. Each request takes ${time(quantileOf(served.map(lengthOf), 0.5))}, so it can serve about ${Math.round((limit * 1_000) / eachMs)} a second.`,
         ...holderWords(holder, limit),
         ...(isUndecided ? [WORKER_OR_LOOP] : []),
       ],

@@ -114,5 +114,5 @@ function writeTimes(some: (mean: number) => number) {
 function loseLeader(spans: Map<string, ReceivedSpan[]>, list: KeptTrace[]): void {
   const lost = list.find(({ phase, keptFor }) => phase === 'fault' && keptFor.includes('slowest')) as KeptTrace;
   spans.set(lost.traceId, spans.get(lost.traceId)?.filter(({ instance }) => instance !== 'n1') ?? []);
-  lost.missing = ["the node's side of retry.attempt of 1", 'n1 was killed at 10.0s with the spans it held'];
+  lost.missing = ["the node's side of retry.attempt of 1", 'n1 was killed at 10.0s before it had sent its last spans'];
 }

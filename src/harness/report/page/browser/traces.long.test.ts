@@ -39,7 +39,7 @@ describe.skipIf(!isThereChromium)('the traces of a run, in a browser', { timeout
     await figure.getByRole('application').focus();
     await page.keyboard.press('Home');
     await page.keyboard.press('Enter');
-    expect(await figure.locator('[aria-live]').textContent()).toBe('No request from this time was kept');
+    expect(await figure.locator('[aria-live]').textContent()).toBe('No trace from this time was kept');
     await page.keyboard.press('Shift+ArrowRight');
     await page.keyboard.press('Enter');
     const shown = page.locator('details.trace:target');

@@ -25,7 +25,7 @@ function numberColumn(
 
 const COLUMNS: readonly SortableColumn<CallFigures>[] = [
   {
-    head: 'statement or route',
+    head: 'query or call',
     value: ({ name }) => shortenStatement(name),
     cell: ({ name, role }) =>
       markup`<code${shortenStatement(name) !== name && markup` title="${name}"`}>${shortenStatement(name)}</code>${role === 'wait' && markup` <span class="note">waits for an event</span>`}`,
@@ -48,12 +48,10 @@ export function callsPart(scenario: ScenarioResult): Part {
   const { calls, durationMs, survey: { ownSystem } = {} } = scenario;
   if (calls === undefined || calls.dependencies.length === 0) return undefined;
   const { dependencies, byName } = calls;
-  const table = sortableTable('Statements and routes by total time', COLUMNS, [
-    { name: 'calls', rows: byName.slice(0, MAX_ROWS) },
-  ]);
+  const table = sortableTable('Queries and calls by total time', COLUMNS, [{ name: 'calls', rows: byName.slice(0, MAX_ROWS) }]);
   const source =
     ownSystem === undefined
-      ? 'as the links have read them, with the warm-up'
+      ? 'read from the traffic between services, including the warm-up'
       : `in the survey's load of ${plural(ownSystem.requests, 'request')}, and not in the timed pass`;
   return markup`<section class="part calls"><h3>Calls <span class="note">between the services, ${source}</span></h3>
 ${serviceMap(dependencies, ownSystem?.loadMs ?? durationMs)}${byName.length > 0 && table}

@@ -42,7 +42,7 @@ export function ledgerPart({ ledger }: ScenarioResult, { charts, group }: Scenar
   const drawn = memberCharts({ memberMetrics }, group).map(({ group: _group, ...chart }) => charts.add(chart));
   const end =
     drainMs === undefined
-      ? `Some work was not seen to be done ${formatDuration(waitedMs)} after the load.`
+      ? `Some background work still seemed unfinished ${formatDuration(waitedMs)} after the load.`
       : `All work was done ${formatDuration(drainMs)} after the load.`;
   return markup`<section class="part calls"><h3>Background work <span class="note">the writes that follow accepted requests</span></h3>
 ${drawn}${sortableTable('The writes that follow accepted requests', COLUMNS, [{ name: 'ledger', rows: entries }])}

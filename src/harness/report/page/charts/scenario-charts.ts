@@ -210,7 +210,7 @@ export function instrumentCharts(
 ): ChartData[] {
   const { generators = [] } = instrument;
   const common = { x: 'time', group, height: 130 } as const;
-  const late = { ...common, title: 'How late the instrument was', unit: 'ms', scale: 'log' } as const;
+  const late = { ...common, title: 'How late the load generator was', unit: 'ms', scale: 'log' } as const;
   if (generators.length === 0) {
     const lag = series('started late, max', 'a', 'line', points, (point) => worst(point, 'lagMax'));
     return points.length < 2 ? [] : [{ ...late, at: points.map(({ at }) => at), series: [lag] }];

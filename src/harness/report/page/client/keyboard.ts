@@ -42,7 +42,7 @@ export function listenToKeys(element: HTMLElement, options: KeyboardOptions): vo
       ...(moveRow !== undefined && { ArrowUp: () => turn(1), ArrowDown: () => turn(-1) }),
       Home: () => move(0),
       End: () => move(points().length - 1),
-      ...(open !== undefined && { Enter: () => open(Math.max(0, at)) || options.announce('No request from this time was kept') }),
+      ...(open !== undefined && { Enter: () => open(Math.max(0, at)) || options.announce('No trace from this time was kept') }),
       '+': () => zoom(zoomed(plot, here(), 0.5)),
       '-': () => zoom(zoomed(plot, here(), 2)),
       Escape: () => zoom(undefined),

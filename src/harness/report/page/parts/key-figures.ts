@@ -56,7 +56,7 @@ function percentileFigure(name: 'p50' | 'p95' | 'p99', note: KeyFigure['note']):
     text: (entry) => percentileText(entry, name),
     note(entry, noun) {
       if (entry.max === undefined) return 'nothing succeeded';
-      if (entry.dropped > 0) return 'dropped arrivals have no time';
+      if (entry.dropped > 0) return 'dropped requests were not timed';
       return entry[name] === undefined ? 'too few responses: this is the slowest' : note(entry, noun);
     },
     ofSecond: (second) => percentileOf(second, name) ?? second.max,

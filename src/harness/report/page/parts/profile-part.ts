@@ -34,7 +34,7 @@ function oneProfile(
       markup`<span class="note">${placeOf(each)}</span>`,
     ],
   }));
-  const legend = 'callers above, width is time, runtime and libraries in grey; a click zooms';
+  const legend = 'callers are on top, wider bars took more time, and library code is grey; click to zoom';
   const links = files.slice(0, MAX_FILES).map((file) => [' ', link(file)]);
   return markup`<section class="part" id="${id}"><h3>Profile of ${member} <span class="note">busy for ${formatDuration(busyMs)} in ${formatDuration(durationMs)}</span></h3>
 ${ownFunctionTable(member, ownFunctions)}${dataTable(`Hottest functions of ${member}`, columns, rows)}

@@ -56,7 +56,7 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
     warmUpLegend(scenario),
     rows.some(({ kind }) => kind === 'iteration') ? 'the time of an iteration leaves out its pauses' : '',
     texts.includes(FEW_MARK) ? FEW_LEGEND : '',
-    texts.includes('≥') ? '≥ is a lower bound, because dropped arrivals have no time' : '',
+    texts.includes('≥') ? '≥ is a lower bound, because dropped requests were not timed' : '',
     texts.includes('≤') ? '≤ is the slowest response, because there were too few for the percentile' : '',
   ].filter((note) => note !== '');
   return markup`<section class="${hasRouteDetails(scenario) ? 'part routes' : 'part'}"><h3>${title} <span class="note">times are those of successes; a heading sorts the table</span></h3>

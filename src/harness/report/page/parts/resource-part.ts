@@ -22,14 +22,14 @@ interface Drawing {
 const DRAWINGS: Readonly<Record<MemberFigure, Drawing>> = {
   cpu: { title: 'CPU', unit: 'cores', note: 'cores', above: -1 },
   memoryBytes: { title: 'Memory', unit: 'bytes', note: 'resident' },
-  busiestThread: { title: 'Busiest thread', unit: 'cores', note: 'a thread is saturated at 1', above: 0.25 },
+  busiestThread: { title: 'Busiest thread', unit: 'cores', note: '1 means that the thread uses a whole core', above: 0.25 },
   cpuWait: { title: 'Waiting for a core', unit: 'cores', note: 'share of the time, of the busiest thread', above: 0.1 },
-  throttled: { title: 'At the CPU limit', unit: 'cores', note: "share of the scheduler's periods" },
+  throttled: { title: 'At the CPU limit', unit: 'cores', note: 'share of the time slices in which the CPU limit was reached' },
   heapBytes: { title: 'Heap', unit: 'bytes', note: 'in use' },
   gcMsPerSecond: { title: 'Garbage collection', unit: 'ms', note: 'time in each second' },
   gcPauseMs: { title: 'Length of a collection', unit: 'ms', note: 'mean' },
-  gcCpuShare: { title: 'CPU of the garbage collector', unit: 'cores', note: "share of the member's CPU time" },
-  eventLoopDelayMs: { title: 'Event loop delay', unit: 'ms', note: 'p99, as its library reports it' },
+  gcCpuShare: { title: 'CPU of the garbage collector', unit: 'cores', note: "share of the service's CPU time" },
+  eventLoopDelayMs: { title: 'Event loop delay', unit: 'ms', note: "p99, as the service's metrics report it" },
   poolUsed: { title: 'Pool', unit: 'value', note: 'connections in use' },
   poolWaiting: { title: 'Waiting for the pool', unit: 'value', note: 'requests' },
   poolLimit: { title: 'Size of the pool', unit: 'value' },
@@ -77,7 +77,11 @@ export function resourcePart(scenario: ScenarioResult, { charts, group, number, 
     machineUse &&
     draw(
       'machine',
-      { title: 'The whole machine', unit: 'cores', note: `busy cores of ${machineUse.cores}, with the load and all else` },
+      {
+        title: 'The whole machine',
+        unit: 'cores',
+        note: `busy cores of ${machineUse.cores}, including the load generator and other programs`,
+      },
       [{ label: 'machine', colour: 'e', style: 'area', values: valuesAt(at, machineUse.at, machineUse.busyCores) }],
     );
   const sources = [...new Set(all.map(({ source }) => SOURCES[source]))].join(' and ');

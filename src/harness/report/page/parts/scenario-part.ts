@@ -168,7 +168,7 @@ function alarms(scenario: ScenarioResult): Part {
     scenario.script?.onlyThresholds !== true &&
       loadsWithoutSuccess(scenario).map((silent) => {
         const why = mostFrequentFailure(scenario, silent.load);
-        return markup`<div class="alarm" role="note"><p><strong>failed</strong> ${noSuccessWords(silent)}</p>${why !== undefined && markup`<p>${why}</p>`}</div>`;
+        return markup`<div class="alarm" role="note"><p><strong>failed</strong> ${noSuccessWords(silent, scenario)}</p>${why !== undefined && markup`<p>${why}</p>`}</div>`;
       }),
     status !== 'complete' &&
       markup`<div class="alarm" role="note"><p><strong>${status}</strong> not all of this scenario was run</p>${statusReason !== undefined && reasonParts(statusReason)}</div>`,
@@ -186,7 +186,7 @@ function alarms(scenario: ScenarioResult): Part {
       (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>redirected</strong> ${sentence}</p></div>`,
     ),
     unsteady.length > 0 &&
-      markup`<div class="alarm doubtful" role="note"><p><strong>not steady</strong> the baseline has a trend, so its numbers depend on when it was measured:</p><ul>${unsteady.map((sentence) => markup`<li>${sentence}</li>`)}</ul></div>`,
+      markup`<div class="alarm doubtful" role="note"><p><strong>not steady</strong> response times drifted, so the figures depend on the length of the run:</p><ul>${unsteady.map((sentence) => markup`<li>${sentence}</li>`)}</ul></div>`,
   ];
 }
 

@@ -62,7 +62,7 @@ function latencyNote({ timeline }: ScenarioResult, noun: string, each: number, {
     ...(['p50', 'p95', 'p99'] as const)
       .flatMap((name) => windowWords(timeline, name) ?? [])
       .filter((words) => !words.endsWith('over 1s')),
-    ...(each === 1 ? [] : [`a point is the worst of ${each} seconds`]),
-    ...(requests.length === 0 ? [] : ['a dot opens its trace']),
+    ...(each === 1 ? [] : [`each point shows the worst value in ${each} seconds`]),
+    ...(requests.length === 0 ? [] : ['click a dot to open its trace']),
   ].join(', ');
 }

@@ -35,7 +35,7 @@ describe('the traces of a page', () => {
     expect(body.match(/<details class="trace"/g)).toHaveLength(traces.kept);
     expect(words).toContain('All of them are in leader-crash/traces.jsonl');
     expect(words).toMatch(/write slowest p99\.9 baseline, at [\d.]+s \d\d% fsync , sent after/);
-    const missing = "Missing: the node's side of retry.attempt of 1; n1 was killed at 10.0s with the spans it held";
+    const missing = "Missing: the node's side of retry.attempt of 1; n1 was killed at 10.0s before it had sent its last spans";
     expect(words.includes(missing)).toBe(true);
   });
 
@@ -162,7 +162,9 @@ describe('a waterfall', () => {
     const bars = (text: string) => [...text.matchAll(/<rect class="part-[^>]*>/g)].map(([rect]) => rect);
     // Both are moved to the end of the span that waited for them.
     expect(bars(rectsOf(2))).toEqual(bars(rectsOf(900)));
-    expect(rectsOf(900)).toContain('<dt>clock</dt><dd>moved by -898ms, so that it lies within the span that waited for it</dd>');
+    expect(rectsOf(900)).toContain(
+      '<dt>clock</dt><dd>moved by -898ms, to fit inside its parent span, because clocks differ</dd>',
+    );
     expect(rectsOf(0.5)).not.toContain('<dt>clock</dt>');
   });
 

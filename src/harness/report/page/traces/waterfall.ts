@@ -114,7 +114,7 @@ function attributeList({ span, shiftMs }: Placed, { fromMs }: Stretch): Markup {
     ...Object.entries(attributes),
     ...(Math.abs(movedMs) < MOVED_MS
       ? []
-      : [['clock', `moved by ${signed(movedMs)}, so that it lies within the span that waited for it`] as [string, string]]),
+      : [['clock', `moved by ${signed(movedMs)}, to fit inside its parent span, because clocks differ`] as [string, string]]),
   ];
   return markup`<dl>${entries.map(([key, value]) => markup`<dt>${key}</dt><dd>${String(value)}</dd>`)}${events.map(({ name, timeMs, attributes: own }) => markup`<dt>${signed(timeMs + shiftMs)}</dt><dd>${name}${Object.entries(own).map(([key, value]) => ` ${key}=${value}`)}</dd>`)}${entries.length + events.length === 0 && markup`<dt>no attributes</dt>`}</dl>`;
 }

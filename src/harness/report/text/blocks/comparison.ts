@@ -59,7 +59,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
     ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
-    { ...countsTable(comparison.counts, all), caption: 'deterministic, compared exactly: one that rose is a regression' },
+    { ...countsTable(comparison.counts, all), caption: 'these counts do not vary between runs, so any increase is a regression' },
     ...allocations(comparison.allocations),
     GAP,
     namesOnlyIn('BASE', comparison.onlyInBase, all),
@@ -142,7 +142,7 @@ function largestOtherTimes(others: readonly Measurement[]): Block[] {
     ...(incomparable === 0 ? [] : [`${plural(incomparable, 'time')} that cannot be compared`]),
   ];
   return [
-    timesTable('the largest of the other differences, none of them clear', largest),
+    timesTable('the largest of the other differences, all of which may be noise', largest),
     GAP,
     paragraph(hidden.length === 0 ? '' : `${hidden.join(', and ')}: --all lists them`, { tone: 'faint' }),
   ];
@@ -181,7 +181,7 @@ function timesTable(title: Phrase, measurements: readonly Measurement[]): Table 
 /** The terminal lists only allocations that changed. Markdown lists all, in a folded table. */
 function allocations(all: readonly Allocation[]): Block[] {
   const changed = all.filter(({ base, head }) => Math.abs(head - base) > Math.max(8, ALLOCATION_NOISE * base));
-  const caption = `where it differs by more than 5 %, ${changed.length} of ${all.length}; this varies between runs of the same code, so it is never gated`;
+  const caption = `where it differs by more than 5 %, ${changed.length} of ${all.length}; this varies between runs of the same code, so it never fails the command`;
   return [
     { ...allocationsTable(changed), only: 'terminal', caption },
     { ...allocationsTable(all), only: 'markdown' },

@@ -45,7 +45,7 @@ export function explainSurveyColumns(survey: SurveyResult): string {
   const heads = listSurveyColumns(survey).map(({ head }) => head);
   if (heads.length === 0) return '';
   const repeats = heads.includes('repeats') ? " 'repeats' is how often it makes its most frequent query or call." : '';
-  return `The columns from 'alone' on describe one request that the survey sent without other load.${repeats}`;
+  return `'alone' is the time of one request without other load. Later columns describe that request.${repeats}`;
 }
 
 /** Describes the last `count` rows, for which the screen has no room. */

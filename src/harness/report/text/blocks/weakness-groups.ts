@@ -19,7 +19,7 @@ interface Sighting {
 export const HARM_TEXTS: Readonly<Record<(typeof HARMS)[number], string>> = {
   'wrong-data': 'data becomes wrong',
   'lasting-outage': 'the outage outlasts its cause',
-  'wider-outage': 'the outage is worse than it must be',
+  'wider-outage': 'the outage is worse than necessary',
   'failed-requests': 'some requests fail',
   waste: 'it costs time or resources',
 };

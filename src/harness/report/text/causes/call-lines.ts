@@ -32,8 +32,9 @@ export function callSentences(scenario: ScenarioResult): string[] {
     (name) => requests.has(name) && !routes.some((route) => route.name === name),
   );
   if (hasSurvey(scenario) && routes.length > 0) counts.push('counted in extra requests');
-  if (hasSurvey(scenario) && uncounted.length > 0) counts.push(`too few successes to count: ${namesInShort(uncounted)}`);
-  else if (uncounted.length > 0) counts.push(`--count-calls would count the calls of ${namesInShort(uncounted)}`);
+  if (hasSurvey(scenario) && uncounted.length > 0)
+    counts.push(`too few requests succeeded to count the calls of: ${namesInShort(uncounted)}`);
+  else if (uncounted.length > 0) counts.push(`add --count-calls to count the calls of ${namesInShort(uncounted)}`);
   const where = survey?.ownSystem === undefined ? '' : " in the survey's load";
   return [
     // The table of routes has the survey's counts.

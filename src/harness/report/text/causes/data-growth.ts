@@ -38,7 +38,8 @@ export function describePoints(sizes: readonly number[], series: GrowthSeries): 
 }
 
 export function describeSizes({ source, sizes }: DataGrowth): string {
-  const meaning = source === 'writes' ? "how often the load's writes were sent" : 'the number that your command got';
+  const meaning =
+    source === 'writes' ? "how often the load's writes were sent" : 'the number that was passed to the command of --grow-with';
   return `Measured at ${plural(sizes.length, 'size')} from ${formatCount(sizes[0] ?? 0)} to ${formatCount(sizes.at(-1) ?? 0)}. The size is ${meaning}.`;
 }
 
@@ -87,7 +88,7 @@ export function answerGrowth(scenario: string, { problem, remedy }: Pick<DataGro
 export function describeEmptyLists(empty: readonly string[]): string[] {
   if (empty.length === 0) return [];
   return [
-    `${plural(empty.length, 'route')} returned an empty list, which hides the cost of its items: ${namesInShort(empty)}. --grow measures with more data.`,
+    `${plural(empty.length, 'route')} returned an empty list, so the cost per item was not measured: ${namesInShort(empty)}. Add --grow to measure with more data.`,
   ];
 }
 

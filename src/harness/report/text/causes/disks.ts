@@ -35,7 +35,7 @@ export function neverSyncedWords({ simulatedDisks }: Pick<ScenarioResult, 'simul
     ? `${names} acknowledged ${writes} and never synced`
     : `${names} wrote to disk and never synced, while the system acknowledged ${writes}`;
   // The kernel does not pass these calls on to a FUSE file system, so they cannot be counted.
-  return `${finding}, unless with sync or syncfs, which the simulated disk cannot see`;
+  return `${finding}, unless it used sync or syncfs, which the simulated disk cannot see`;
 }
 
 /** Returns the table of simulated disks. Empty if the disks were real. */

@@ -16,7 +16,7 @@ export function observerSection(cost: ObserverCost | undefined, style: Style, wi
     changeText(toOff?.okPerSecond),
   ]);
   const confidence = cost.observers.find(({ toOff }) => toOff !== undefined)?.toOff?.okPerSecond.confidence ?? 0;
-  const note = `Medians of ${cost.rounds} rounds. Changes compare within a round, with ${formatShare(confidence)} intervals.`;
+  const note = `Medians of ${cost.rounds} rounds. Each change compares runs of the same round, with ${formatShare(confidence)} intervals.`;
   return [
     rule('observer cost', style, width),
     ...terminalLines([{ kind: 'table', columns, rows: rows.map((cells) => ({ cells })), caption: note }], style, width),

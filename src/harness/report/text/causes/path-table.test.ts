@@ -60,7 +60,7 @@ describe('where the time went', () => {
           api: pg-pool.connect        100%
           traces                         5
           - api: GET / recorded TypeError: no item
-          75 traces kept, 1 incomplete, each column is the mean of its traces
+          75 traces kept, 1 incomplete, each column is the mean of the traces near that percentile
         traces sent to otlp=http://jaeger:4318/v1/traces
           the slowest: http://jaeger:16686/trace/25093344a001e04d37a97316d29529b9"
     `);
@@ -142,7 +142,7 @@ test('the verdict says whether the slowest requests are explained', () => {
   const said = (of: ScenarioResult) => verdictLines(of, styleOf(false), 200).find((line) => line.includes('explained?'));
   expect(said(scenario)).toMatch(/✓ complete +timeline, fault windows and complete traces of 29 of the slowest requests$/);
   const verdicts = { ...scenario.verdicts, explained: 'partial' as const };
-  expect(said({ ...scenario, verdicts })).toMatch(/are incomplete: n1 was killed at 10\.0s with the spans it held$/);
+  expect(said({ ...scenario, verdicts })).toMatch(/are incomplete: n1 was killed at 10\.0s before it had sent its last spans$/);
   const traces = scenario.traces && {
     ...scenario.traces,
     spansLost: 1_200,

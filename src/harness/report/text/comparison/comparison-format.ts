@@ -99,11 +99,11 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
     return { symbol: '!', mood: 'bad', words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; not gated` };
   if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are not gated` };
   if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
-    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
+    return { symbol: '?', mood: 'doubtful', words: 'no regression found, but the times cannot be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))
-    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
-  if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
-  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, which two recordings cannot prove` };
+    return { symbol: '?', mood: 'doubtful', words: 'no regression found, but not every scenario can be compared' };
+  if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'no regression found' };
+  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, which may be noise between separate runs` };
 }
 
 /**

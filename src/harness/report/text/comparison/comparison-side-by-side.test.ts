@@ -38,7 +38,7 @@ test.each([
 ])('the %s of three commits has one table of measured ratios, and each caveat once', (_, render) => {
   const words = render().replaceAll(/(<[^>]*>|[|`\s])+/g, ' ');
   expect(words).toMatch(/up to 2\.2 times slower.*abcd440: GET \/orders p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/);
-  for (const once of ['GET /orders p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'never gated'])
+  for (const once of ['GET /orders p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'do not fail this command'])
     expect(words.split(once), once).toHaveLength(2);
   expect(words).toMatch(/Compared: (\d+) of \1 timings\. Judged: 1 of 1 checked scenario\. $/);
 });

@@ -56,7 +56,7 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
     base: { id: '20261122T160259Z-eb14d2c', startedAt: '2026-11-22T16:02:59.000Z', commit: 'eb14d2c0f5', dirty: false },
     head: { id: '20261123T090000Z-77aa01f-dirty', startedAt: '2026-11-23T09:00:00.000Z', commit: '77aa01f9d2', dirty: true },
     differences: [],
-    onTimes: 'Times are reported, never gated.',
+    onTimes: 'Slower times do not fail this command.',
     drift: { ratio: 1.08, measurements: 4 },
     correctness: [],
     measurements: [
@@ -66,7 +66,7 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
       time('breaker/execute', 'same', 1.01),
       failed,
       time('steady', 'same', 1, p50),
-      single('knee', 'one number a run, which has no interval', 'inconclusive'),
+      single('knee', 'each run has only one value, so there is no confidence interval', 'inconclusive'),
     ],
     counts: [
       {

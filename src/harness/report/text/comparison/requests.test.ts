@@ -69,10 +69,10 @@ function runWith({ ms = 10, failed = 0, queries = 1, bytes = 2_048, day = 10 } =
 }
 
 test.each([
-  [{}, '✓ nothing gated got worse'],
+  [{}, '✓ no regression found'],
   [{ ms: 150 }, '`GET /orders` p50: 10.0ms → 150ms (x15)'],
   [{ ms: 150, queries: 21 }, '`GET /orders`: 1 → 21 queries, of which 20 are `SELECT items`'],
-  [{ queries: 2 }, '✓ nothing gated got worse (exit code 0)\n    `GET /orders`: 1 → 2 queries'],
+  [{ queries: 2 }, '✓ no regression found (exit code 0)\n    `GET /orders`: 1 → 2 queries'],
   [{ bytes: 20_480 }, '! larger response; not gated'],
   [{ failed: 100 }, '`GET /orders` failures: 0% → 25.0%'],
 ])('compare begins with the change %j', (change, words) => {

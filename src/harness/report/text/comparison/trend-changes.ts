@@ -56,7 +56,7 @@ export function trendsOutcome(trends: Trends): Opening {
 function describePass(trends: Trends): Omit<Opening, 'exitCode'> {
   const { since, series } = trends;
   const doubt = (words: string) => ({ symbol: '?', mood: 'doubtful', words }) as const;
-  if (since?.results === 0) return doubt(`no result is of a commit between ${since.ref} and HEAD`);
+  if (since?.results === 0) return doubt(`no result was recorded for a commit between ${since.ref} and HEAD`);
   const worse = trendChanges(trends).filter(({ direction, isFolded }) => direction === 'worse' && !isFolded).length;
   const unjudged = since?.withNewSetUp ?? 0;
   const doubts = [

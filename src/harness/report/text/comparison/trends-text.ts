@@ -107,7 +107,7 @@ function changeLines(trend: Trend, index: number, width: number): string[] {
   const change = known(trend.changes?.[index], 'the series has this change');
   const { id = '', commit, machineChanges } = trend.points[change.at] ?? {};
   const where = commit === undefined ? id : `${id} (commit ${commit.slice(0, 7)})`;
-  const also = machineChanges === undefined ? '' : `; the machine changed there too: ${machineChanges.join(', ')}`;
+  const also = machineChanges === undefined ? '' : `; the machine changed at the same time: ${machineChanges.join(', ')}`;
   return hang('    ', `${trendName(trend)}: ${stepText(trend, change, where)}${also}`, width);
 }
 
@@ -133,7 +133,7 @@ function howToRead(trends: Trends, style: Style, width: number): string[] {
   const least = `${leastPoints} points or more`;
   const found =
     looked === 0
-      ? `No series has the ${least} that it takes to look for changes.`
+      ? `No figure has the ${least} that are needed to detect a change.`
       : `Changes are suspected in ${changed} of the ${looked} series with ${least}. Among series without a real change, at most ${formatPercent(falseRate)} show one (here ${Number((looked * falseRate).toFixed(2))} by chance); a machine that was busy for a while causes more false alarms.`;
   return [
     ...[orderWarning(trends), scalingNote(trends)].flatMap((note) => (note === undefined ? [] : hang('  ', note, width))),

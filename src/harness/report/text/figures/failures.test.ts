@@ -23,9 +23,9 @@ test('a row for each load and code, that with most failures first, with its most
   ];
   const rows = failureRows({ configuration: {}, faults: [], errors: [], failures });
   expect(rows.map(({ load, code, count, sample }) => [load, code, count, sample])).toEqual([
-    ['b', 'ECONNREFUSED', 22, 'often (and at least 1 other message); nothing listens there: does the service run?'],
+    ['b', 'ECONNREFUSED', 22, 'often (and at least 1 other message); nothing listens there: is the service running?'],
     ['a', 'HTTP_503', 9, 'Service Unavailable'],
-    ['a', 'ECONNREFUSED', 3, 'one; nothing listens there: does the service run?'],
+    ['a', 'ECONNREFUSED', 3, 'one; nothing listens there: is the service running?'],
   ]);
   expect(phasesOfFailures(rows)).toEqual(['baseline', 'fault']);
   expect(rows[0]?.phases.get('fault')).toBe(5);
@@ -107,7 +107,7 @@ test.for([
   ['fault', [{ kind: 'crash', target: 'db' }], [], 'nothing listened there during or after the crash of db'],
   ['after', [{ kind: 'crash' }, { kind: 'pause' }], [], 'nothing listened there during or after a fault'],
   ['baseline', [], [{ member: 'db' }], 'nothing listened there, and db had ended'],
-  ['baseline', [{ kind: 'crash', target: 'db' }], [], 'nothing listens there: does the service run?'],
+  ['baseline', [{ kind: 'crash', target: 'db' }], [], 'nothing listens there: is the service running?'],
 ])('a connection that is refused in the phase %s is explained by what the run did: %#', ([phase, faults, casualties, advice]) => {
   const failures = [failure('a', 1, { phase } as Partial<Failure>)];
   expect(failureRows({ configuration: {}, errors: [], failures, faults, casualties } as never)[0]?.sample).toBe(advice);
@@ -120,8 +120,8 @@ test.each([
   const stepFailures = 'clients' in configuration ? [failure('a', 2)] : [];
   const rows = failureRows({ configuration, errors: [], faults: [], stepFailures, failures: [failure('a', 2), failure('b', 1)] });
   expect(rows.map(({ sample }) => sample)).toEqual([
-    'nothing listens there: does the proxy run?',
-    'nothing listens there: does the service run?',
+    'nothing listens there: is the proxy running?',
+    'nothing listens there: is the service running?',
   ]);
 });
 

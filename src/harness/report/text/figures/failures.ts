@@ -58,8 +58,8 @@ const SAYS_LATE = /^no (response|answer) within/;
 
 /** Advice by error code of the operating system or OpenSSL. */
 const ADVICE: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'nothing listens there: does the service run?',
-  ENOENT: 'there is no such socket: does the service run?',
+  ECONNREFUSED: 'nothing listens there: is the service running?',
+  ENOENT: 'there is no such socket: is the service running?',
   ENOTFOUND: 'no host has this name',
   ERR_SSL_WRONG_VERSION_NUMBER: 'the server does not speak TLS there: try http://',
   'invalid-response': 'the server may speak another protocol there, such as HTTP/2 alone (http2) or TLS (https://)',
@@ -88,7 +88,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   if (code === CUT_OFF && scenario.faults.length === 0)
     return 'still running when the load ended: raise gracefulStop or --timeout if responses may take longer';
   if (code === 'ECONNREFUSED' && usesProxy(load, scenario))
-    return whyNotListening(row, scenario) ?? 'nothing listens there: does the proxy run?';
+    return whyNotListening(row, scenario) ?? 'nothing listens there: is the proxy running?';
   if (code === 'ECONNREFUSED' || code === 'ENOENT') return whyNotListening(row, scenario) ?? ADVICE[code];
   if (Object.hasOwn(ADVICE, code)) return ADVICE[code];
   const status = Number(/^HTTP_(\d{3})$/.exec(code)?.[1]);

@@ -78,11 +78,11 @@ function tableOf(title: string, rate: string, rows: readonly FigureRow[]): Omit<
  */
 export function timesLegend({ thresholds, script }: ScenarioResult): string {
   if (script !== undefined)
-    return "above: times of successes, with connecting and without sleep · the script's thresholds: as in k6";
+    return 'the table times successes, including connecting but not sleep; thresholds are computed as in k6';
   const onService = thresholds.filter(({ metric }) => /^(service|request)_time$/.test(metricNameOf(metric)));
   const names = new Set(onService.map(({ metric }) => metric.replace(/\{.*/s, '').trim()));
   if (names.size === 0) return '';
-  return `above: response time, with waits in the client · ${[...names].join(', ')}: service time, without them`;
+  return `the times above include waits in the client, which are left out of ${[...names].join(', ')}`;
 }
 
 /** A response of the warm-up is worth a remark if it took twice as long as any later one, and at least this much longer. */

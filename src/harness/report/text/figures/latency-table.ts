@@ -19,7 +19,7 @@ const SHORTEST_LABEL = 'baseline'.length;
 const INDENT = 2;
 
 const NOTE = 'times are of successes only, and exclude the warm-up unless a row says warmup';
-const LOWER_BOUND = '≥ marks a lower bound, because dropped arrivals would have waited longer';
+const LOWER_BOUND = '≥ marks a lower bound, because dropped requests would have waited longer';
 
 export function noteOf(groups: readonly Group[]): string {
   const hasFew = groups.some(({ statistics }) => restsOnFewSamples(countOf(statistics), 'p99'));
@@ -44,7 +44,8 @@ export interface Group {
 
 /** Returns the latency tables of a scenario. Empty if nothing was measured. */
 export function latencyTable(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const groups = groupsOf(scenario);
+  // The table of requests has a row for each route already, except in results of older versions.
+  const groups = groupsOf(scenario).filter(({ group }) => group !== 'request' || scenario.requests === undefined);
   if (groups.length === 0) return [];
   const note = wrap(noteOf(groups), width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
   const longestLabel = Math.max(SHORTEST_LABEL, ...groups.map(({ label }) => label.length));

@@ -25,7 +25,9 @@ export function describeLinkCost({
   if (cost === undefined || !isNoticeable(cost)) return [];
   const firstStep = keptFor === undefined ? '' : FIRST_STEPS[keptFor];
   const flag = configuration?.['passes'] === 'survey' ? '--passes both' : '--read-calls off';
-  return [`links (Windtunnel's proxies) ${describeAddedTime(cost)}. To measure without them, ${firstStep}use ${flag}`];
+  return [
+    `Windtunnel's proxies between the services ${describeAddedTime(cost)}. To measure without them, ${firstStep}use ${flag}`,
+  ];
 }
 
 function isNoticeable({ meanMs, cores, lowMs, highMs }: LinkCost): boolean {

@@ -19,8 +19,11 @@ export function loadsTable({ loads = [] }: ScenarioResult): Table {
   return plainTable('loads', ['ok', 'of', 'failed', 'dropped', 'ok/s'], rows);
 }
 
-export function noSuccessWords({ load, ended }: Pick<LoadResult, 'load' | 'ended'>): string {
+export function noSuccessWords(
+  { load, ended }: Pick<LoadResult, 'load' | 'ended'>,
+  scenario?: Pick<ScenarioResult, 'loads'>,
+): string {
   return ended === 0
-    ? `no operation of ${theLoad(load)} ever got a response`
-    : `all ${formatCount(ended)} operations of ${theLoad(load)} failed`;
+    ? `no operation of ${theLoad(load, scenario)} ever got a response`
+    : `all ${formatCount(ended)} operations of ${theLoad(load, scenario)} failed`;
 }

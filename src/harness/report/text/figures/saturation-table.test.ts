@@ -81,8 +81,11 @@ describe('the knee in words', () => {
       { outcome: 'not-reached', steps: [step(500), step(1_000)] },
       'not reached: the highest step, 1,000/s, still held; let the steps go higher',
     ],
-    [{ outcome: 'generator-limited' }, 'at least 1,000/s: above it the generator could not keep up'],
-    [{ outcome: 'generator-limited', knee: undefined }, 'unknown: the generator could not keep up before any step held'],
+    [{ outcome: 'generator-limited' }, 'at least 1,000/s: at higher rates the load generator could not keep up'],
+    [
+      { outcome: 'generator-limited', knee: undefined },
+      'unknown: the load generator could not keep up, before any step had passed',
+    ],
     [
       { outcome: 'below-first-step', knee: undefined, steps: [overloaded] },
       'below 1,500/s: no step held; begin with lower rates',

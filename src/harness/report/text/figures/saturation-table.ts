@@ -51,8 +51,8 @@ export function kneeWords({ outcome, knee = 0, steps }: Saturation): string {
     'not-reached': `not reached: the highest step, ${rate}, still held; let the steps go higher`,
     'generator-limited':
       knee === 0
-        ? 'unknown: the generator could not keep up before any step held'
-        : `at least ${rate}: above it the generator could not keep up`,
+        ? 'unknown: the load generator could not keep up, before any step had passed'
+        : `at least ${rate}: at higher rates the load generator could not keep up`,
     'below-first-step': `below ${first}/s: no step held; begin with lower rates`,
     'not-measured': 'unknown: no step was run to its end',
   };

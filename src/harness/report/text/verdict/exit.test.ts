@@ -120,8 +120,8 @@ test('a lost generator decides the exit code, even beside failures', () => {
 });
 
 test.each([
-  [{ observations: ['it ended by SIGKILL'], cutShort: true }, 'was cut short before it could be proven'],
-  [{ observations: [] }, 'was cut short before it could be proven'],
+  [{ observations: ['it ended by SIGKILL'], cutShort: true }, 'was cut short before its effect could be seen'],
+  [{ observations: [] }, 'was cut short before its effect could be seen'],
   [{ observations: ['not one byte passed'] }, 'had no observed effect'],
 ])('in an interrupted run, an unproven fault with %j %s', (proof, words) => {
   const seen: Change = ({ faults }) => Object.assign(faults[0]?.proof as object, proof);

@@ -66,6 +66,6 @@ function answerMicrobenchmark({ id, status, error = 'no reason given' }: Microbe
 function answerObserverCost({ rounds, observers, invalidRuns }: ObserverCost): Question {
   const asked = { topic: 'measurement', name: 'observer cost' };
   if (invalidRuns === 0) return { ...asked, answer: 'held' };
-  const reason = `observer cost: ${invalidRuns} of ${rounds * observers.length} runs had failures, lost spans or no valid history`;
+  const reason = `observer cost: ${invalidRuns} of ${rounds * observers.length} runs had failures, lost spans or did not pass the check of correctness`;
   return { ...asked, answer: 'not answered', summary: summariseExitCode(EXIT.invalid), reason, spoilsOthers: true };
 }

@@ -41,7 +41,7 @@ function stepsAfter(run: Run): NextStep[] {
     const needsTime = undecided.thresholds.every(
       (each) => each.undecided !== true || /_time$|^first_byte$/.test(metricNameOf(each.metric)),
     );
-    again(undecided, needsTime ? 'with a longer duration, for more evidence' : 'after fixing what the thresholds note');
+    again(undecided, needsTime ? 'with a longer duration, for more evidence' : 'after following the notes under the thresholds');
   }
   const slow = find(({ verdicts }) => verdicts.fast === 'failed');
   if (slow !== undefined) again(slow, 'the same load again');

@@ -35,7 +35,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'unproven-fault':
     case 'unfinished-fault': {
       const { kind, target } = known(scenario.faults[reason.fault], 'the fault of a reason');
-      const why = reason.kind === 'unfinished-fault' ? 'was cut short before it could be proven' : 'had no observed effect';
+      const why = reason.kind === 'unfinished-fault' ? 'was cut short before its effect could be seen' : 'had no observed effect';
       return `invalid: the fault ${kind} of ${target} ${why}`;
     }
     case 'threshold':
@@ -52,7 +52,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'ambiguous-threshold': {
       const { metric } = known(scenario.thresholds[reason.threshold], 'the threshold of a reason');
       const { kind, load, name } = known(scenario.ownMetrics?.[reason.ownMetric], 'the metric of a reason');
-      return `the threshold on ${metric} is ambiguous: it selects the built-in metric, but ${theLoad(load)} has its own ${kind} '${name}'. Write '${kind}{name:${name}}' to judge that one, or rename it`;
+      return `the threshold on ${metric} is ambiguous: it selects the built-in metric, but ${theLoad(load, scenario)} has its own ${kind} '${name}'. Write '${kind}{name:${name}}' to judge that one, or rename it`;
     }
     case 'load-without-success':
     case 'cut-off':
@@ -72,7 +72,7 @@ export function describeReason(reason: Reason, scenario: ScenarioResult): string
     case 'still-slow':
       return describeStillSlow(reason, scenario);
     case 'redirected':
-      return `${formatCount(reason.count)} of ${formatCount(reason.requests)} requests of ${theLoad(reason.load)} were redirected to ${reason.place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`;
+      return `${formatCount(reason.count)} of ${formatCount(reason.requests)} requests of ${theLoad(reason.load, scenario)} were redirected to ${reason.place}, and counted as successes. If that is a login page, the session is not accepted. If the redirects are right, give the requests expectRedirect`;
     case 'script-stopped':
       return known(scenario.script?.stops[reason.stop], 'the stop of a reason').message;
     case 'empty-threshold': {
@@ -117,11 +117,11 @@ function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): st
   const result = known(scenario.loads?.[reason.load], 'the load of a reason');
   const { load, ended, cutOffInPause = 0, rowsRanOutAtMs = 0 } = result;
   if (reason.kind === 'cut-off')
-    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of ${theLoad(load)} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop or --timeout to let them finish`;
+    return `${formatCount(cutOffInPause)} of ${formatCount(ended)} iterations of ${theLoad(load, scenario)} were cut off in a pause. They count as successes, but what follows the pause never ran: raise gracefulStop or --timeout to let them finish`;
   if (reason.kind === 'out-of-rows')
-    return `${theLoad(load)} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
+    return `${theLoad(load, scenario)} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
   const why = mostFrequentFailure(scenario, load);
-  return `${noSuccessWords(result)}${why === undefined ? '' : `: ${why}`}`;
+  return `${noSuccessWords(result, scenario)}${why === undefined ? '' : `: ${why}`}`;
 }
 
 function describeBreakdown({ statusReason = 'no reason given', invalid }: ScenarioResult): string | undefined {

@@ -116,7 +116,7 @@ function listOutsideScope({ name, faults, skippedFaults = [], casualties = [] }:
     .slice(faults.length)
     .map((asked, at) => ({ ...asked, reason: skippedFaults[at]?.reason ?? '' }));
   const mayStop = casualties.length > 0 && casualties.every(({ excused }) => excused);
-  const recovery = mayStop ? [{ ...topics.recovery(), reason: 'a member has stopped, which the scenario allows' }] : [];
+  const recovery = mayStop ? [{ ...topics.recovery(), reason: 'a service has stopped, which the scenario allows' }] : [];
   return [...skipped, ...recovery].map((each) => ({ ...each, answer: 'outside the scope' }));
 }
 

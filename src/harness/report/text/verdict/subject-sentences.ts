@@ -33,7 +33,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
     if (scenario.script?.onlyThresholds === true) return never;
     return reason.isCaught === true
       ? `${never}, and the flow caught the errors. To fail the run, set a threshold on ${subject.kind === 'request' ? 'requests_failed' : `operations_failed{operation:${subject.name}}`}`
-      : `${never}, which is too few to fail the run`;
+      : `${never}, which is too few attempts to fail the run`;
   }
   if (reason.kind === 'too-many-failures') {
     const often = `${name} failed too often: ${countFailures(reason, scenario)}, and the default allows ${formatShare(reason.allowed)}`;
@@ -67,7 +67,7 @@ export function describeNoProgress({ subject, period: at, exitCode }: ReasonOf<'
 
 export function describeOutage(reason: ReasonOf<'outage'>, scenario: ScenarioResult): string {
   const { kind, load, subject, silence, exitCode } = reason;
-  const name = subject === undefined ? theLoad(load) : nameSubject(subject, scenario);
+  const name = subject === undefined ? theLoad(load, scenario) : nameSubject(subject, scenario);
   const [mostFrequent] = silence.failures.toSorted((a, b) => b.count - a.count);
   const code = subject?.kind === 'check' ? '' : ` (${mostFrequent?.code})`;
   const failures = `${plural(countFailed(silence.failures), 'failure')}${code}`;
@@ -78,7 +78,7 @@ export function describeOutage(reason: ReasonOf<'outage'>, scenario: ScenarioRes
   const problem = kind === 'outage' ? 'had an outage' : exitCode === EXIT.passed ? 'ended with failures only' : stopped;
   if (exitCode === EXIT.passed) return `${name} ${problem}: ${facts}`;
   const allowed = subject === undefined ? `'operations_failed{load:${load}}': ['rate<=1']` : allowance(subject, scenario);
-  const why = kind === 'outage' ? '. Users who wait send little, so the share of failures understates that' : '';
+  const why = kind === 'outage' ? '. Waiting users send few requests, so the failure rate understates the outage' : '';
   return `${name} ${problem}: ${facts}${why}. To allow it, set ${allowed}`;
 }
 
@@ -93,13 +93,13 @@ export function describeStillSlow(
 }
 
 /** Names a subject, such as "`GET /orders`", "the check `paid` of the load buyers" or "the load readers". */
-export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<ScenarioResult, 'subjects'>): string {
-  if (kind === 'connection') return `the connections of ${theLoad(load)}`;
-  if (isWholeLoad({ kind, load, name }, scenario)) return theLoad(load);
+export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<ScenarioResult, 'subjects' | 'loads'>): string {
+  if (kind === 'connection') return `the connections of ${theLoad(load, scenario)}`;
+  if (isWholeLoad({ kind, load, name }, scenario)) return theLoad(load, scenario);
   const what = kind === 'check' || kind === 'step' ? `the ${kind} ` : '';
   const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
   // Replace backticks in the name, because a backtick would end the quoted name early.
-  return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of ${theLoad(load)}` : ''}`;
+  return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of ${theLoad(load, scenario)}` : ''}`;
 }
 
 /** Joins names, and shortens a long list: 'a, b, c and 4 more'. */

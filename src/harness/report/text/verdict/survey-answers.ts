@@ -9,7 +9,7 @@ import { answerGrowth } from '../causes/data-growth.ts';
 
 export function answerPasses(scenario: ScenarioResult): Question[] {
   const { leftOut = [], configuration } = scenario;
-  const reason = `--passes ${String(configuration['passes'])} leaves out the pass that would answer it`;
+  const reason = `--passes ${String(configuration['passes'])} leaves out the pass that would measure this`;
   return [
     ...answerSurvey(scenario),
     ...(scenario.dataGrowth ? [answerGrowth(scenario.name, scenario.dataGrowth)] : []),
@@ -35,7 +35,7 @@ function answerSurvey(scenario: ScenarioResult): Question[] {
         problem === undefined
           ? `${namesInShort(failing.map((route) => route.name))} worked under load, but always failed in the survey${failure}`
           : `the survey did not end as planned: ${problem.split('\n')[0]}`,
-      remedy: `${logs}--passes timed runs without the survey.`,
+      remedy: `${logs}To run without the survey, add --passes timed.`,
     },
   ];
 }

@@ -15,7 +15,7 @@ test.each([
 const HELD = { metric: 'http_req_duration', threshold: 'p(95)<600', observed: 349, passed: true, aborted: false };
 
 test('a percentile of few samples gets a note', () => {
-  expect(thresholdNote({ ...HELD, fewSamples: 120 })).toBe('rests on only 120 samples, so another run may differ');
+  expect(thresholdNote({ ...HELD, fewSamples: 120 })).toBe('is based on only 120 samples, so another run may differ');
   expect(thresholdNote(HELD)).toBeUndefined();
 });
 

@@ -101,7 +101,7 @@ export function thresholdNote(result: ThresholdResult): string | undefined {
 }
 
 function fewSamplesNote({ fewSamples }: ThresholdResult): string | undefined {
-  return fewSamples === undefined ? undefined : `rests on only ${plural(fewSamples, 'sample')}, so another run may differ`;
+  return fewSamples === undefined ? undefined : `is based on only ${plural(fewSamples, 'sample')}, so another run may differ`;
 }
 
 /** Says that a threshold has held only because its value leaves out the warm-up. */
@@ -123,8 +123,8 @@ function untimedNote({ metric, untimed }: ThresholdResult): string | undefined {
 
 function defaultNote({ metric, threshold, isDefault, passed, onlyWarns }: ThresholdResult): string | undefined {
   if (isDefault !== true || passed || onlyWarns === true) return undefined;
-  if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, whatever else holds';
+  if (threshold === NO_SUCCESS) return 'a load without any success after its warm-up fails the run, even if its thresholds hold';
   if (metric.includes('phase:warmup'))
-    return 'a default: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
-  return `a default: set ${metricNameOf(metric)} in your thresholds to allow more`;
+    return 'this is a default threshold: failures in the warm-up count; set operations_failed{phase:warmup} to allow more';
+  return `this is a default threshold: set your own on ${metricNameOf(metric)} to allow more`;
 }

@@ -143,7 +143,7 @@ function correctWords(scenario: ScenarioResult): string {
       : [checkedWords(checked, scenario.subjects) + historyWords(scenario, checked)];
   const words = {
     valid: checked === undefined ? `${names} of ${formatCount(most)} operations` : names,
-    violated: `the system broke its promise: ${names}`,
+    violated: `the system failed a check of correctness: ${names}`,
     unknown: `could not be decided: ${reasons || names || 'too few operations succeeded'}`,
   };
   return [words[verdicts.correct], ...decisive.flatMap(promiseWords), ...evidence].join('; ');
@@ -195,7 +195,7 @@ function nodesWords({ checks, verdicts: { nodes } }: ScenarioResult): string {
   const reasons = own.flatMap(({ reason }) => reason ?? []).join('; ');
   return nodes === 'violated'
     ? `they broke Raft's invariants${reasons && `: ${reasons}`}`
-    : reasons || 'they reported too few events';
+    : reasons || 'the nodes reported too few events to check';
 }
 
 /** Says how many of the nodes' databases were compared. Empty for a single node, and for results of older versions. */
@@ -211,7 +211,8 @@ function explainedWords({ verdicts, traces, diagnosis }: ScenarioResult): string
   if (verdicts.explained === 'complete')
     return `timeline, fault windows and complete traces of ${formatCount(slowest.filter(({ missing }) => missing === undefined).length)} of the slowest requests`;
   const lost = traces === undefined ? 0 : traces.spansLost + traces.spansDropped;
-  if (lost > 0) return `${formatCount(lost)} spans were lost: ${traces?.lostBecause ?? 'more arrived than there was room for'}`;
+  if (lost > 0)
+    return `${formatCount(lost)} spans were lost: ${traces?.lostBecause ?? 'more spans arrived than the run can keep'}`;
   const [unexplained] = traces === undefined ? [] : unexplainedPaths(traces);
   if (unexplained !== undefined) {
     const { load, phase, bucket, shares } = unexplained;
@@ -230,6 +231,6 @@ const CHANGED: Record<Verdicts['changed'], string> = {
   same: 'no slower and no faster than the commit it was compared with',
   faster: 'faster than the commit it was compared with',
   slower: 'slower than the commit it was compared with',
-  inconclusive: 'the measurement was too noisy to say',
-  incomparable: 'the other result comes from another machine or another schema',
+  inconclusive: 'the measurement was too noisy to tell whether the speed changed',
+  incomparable: 'the other result comes from another machine or has another file format',
 };

@@ -74,7 +74,7 @@ test('lets no threshold on all calls pass while a service has no link', async ()
 test('warns if the links were the limit for more than a moment, or have failed', async () => {
   const busy = { busyShare: 0.9 };
   expect((await collect(busy, busy)).notes).toEqual([]);
-  expect((await collect({}, busy, busy)).notes).toEqual([expect.stringContaining('were the limit')]);
+  expect((await collect({}, busy, busy)).notes).toEqual([expect.stringContaining('limited the throughput')]);
   expect((await collect({}, new Error('the links have ended'))).notes).toEqual([expect.stringContaining('incomplete')]);
 });
 

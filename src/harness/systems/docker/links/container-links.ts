@@ -85,7 +85,9 @@ export class ContainerLinks implements NetworkControl, CallWitness {
       return links;
     } catch (error) {
       await links.stop();
-      throw new LaunchError(`the links between the containers could not be started: ${errorMessage(error)}`, { cause: error });
+      throw new LaunchError(`Windtunnel's proxies between the containers could not be started: ${errorMessage(error)}`, {
+        cause: error,
+      });
     }
   }
 
@@ -155,7 +157,7 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   async #open(): Promise<void> {
     const { engine, owner, members, signal, clock, observation, onlyTo } = this.#options;
     const { dockerode } = engine.container;
-    if (await isPodman(engine)) throw new LaunchError('Podman cannot lead a name to another container for only some callers');
+    if (await isPodman(engine)) throw new LaunchError("Podman cannot resolve a service's name to a proxy for only some callers");
     const setting = await prepareLinkSetting(engine, owner, clock, (line) => this.#log.write(line));
     signal?.throwIfAborted();
     const linkable = members.filter(({ networks }) => networks.length > 0);
@@ -186,7 +188,9 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     };
     void readLines(this.#events, onEvent)
       .catch(() => {})
-      .then(() => this.#fail('the engine sends no more events, so the links would not find members that start again'));
+      .then(() =>
+        this.#fail("the Docker engine stopped sending events, so Windtunnel's proxies could not find restarted containers"),
+      );
   }
 
   async #link(member: LinkedMember, setting: LinkSetting): Promise<void> {
@@ -202,7 +206,7 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     const host = Object.values(networks).some(({ GlobalIPv6Address: address }) => address) ? '::' : '0.0.0.0';
     const callers = members.filter(({ id, networks: own }) => id !== member.id && own.length > 0).map(({ id }) => id);
     await container.send('start', { member: member.id, callers, entrances, host, seed }).catch(async (error: unknown) => {
-      throw new LaunchError(`the link container of ${member.id} ended with ${await container.ended}`, { cause: error });
+      throw new LaunchError(`the proxy container of ${member.id} ended with ${await container.ended}`, { cause: error });
     });
     if (callReading !== undefined) await container.send('readCalls', callReading);
     if (observation !== undefined) await container.send('observeCalls', observation);
@@ -244,7 +248,7 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     const unlinked = directions.flatMap(({ from, to }) => [from, to]).find((end) => end !== CLIENT && !this.#linked.has(end));
     if (unlinked !== undefined)
       throw new LaunchError(
-        `the fault cannot act on the connections of ${unlinked}: its network_mode gives it no network of its own. Name other sides with \`between\``,
+        `the fault cannot act on the connections of ${unlinked}: its network_mode gives it no network of its own. Choose other services with \`between\``,
       );
     return [...this.#linked].flatMap(([id, { container }]) => {
       const own = directions.filter(({ from, to }) => from === id || to === id);

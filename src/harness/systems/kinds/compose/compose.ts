@@ -66,10 +66,15 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
         processes: true,
         pausing: true,
         data: true,
-        disconnecting: system.app === undefined || 'needs a system whose members are all containers. With `app`, use a partition',
+        disconnecting:
+          system.app === undefined || 'needs a system whose services are all containers. With `app`, use a partition',
         network: true,
-        ...offersOfLinks(system.network === 'packets' && "acts on links, so it needs a system without network: 'packets'"),
-        roles: members.some(({ hasRoles }) => hasRoles) || 'needs to know who leads: give a service the function `role`',
+        ...offersOfLinks(
+          system.network === 'packets' && "acts on Windtunnel's proxies, so it needs a system without network: 'packets'",
+        ),
+        roles:
+          members.some(({ hasRoles }) => hasRoles) ||
+          'needs to know which instance is the leader: give a service the function `role`',
       },
       comesFrom: 'folder',
       needs: ['Docker Compose'],

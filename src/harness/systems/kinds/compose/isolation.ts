@@ -81,7 +81,7 @@ function serviceProblems(name: string, service: ModelService): string[] {
     ...shared.map((option) => `services.${name}.${option} joins ${service[option]}: use 'service:NAME'`),
     ...(service.provider === undefined
       ? []
-      : [`services.${name}.provider makes something outside the Docker engine: leave it out`]),
+      : [`services.${name}.provider creates resources outside the Docker engine: leave it out`]),
   ];
 }
 

@@ -323,7 +323,7 @@ describe.skipIf(problem !== undefined)('with any version', () => {
       expect(await system.roles?.waitForLeader(60_000)).toBe('db-2');
       await expect(system.data.wipe('db-1')).rejects.toThrow('its data in /data would stay');
       expect(eventsOf('db-1')).toEqual(['started']);
-      expect(system.processes.seenOfReturn?.('db-1')).toBe('came back without what it had in /fast (tmpfs)');
+      expect(system.processes.seenOfReturn?.('db-1')).toBe('came back without its files in /fast (tmpfs)');
       await system.stop();
       expect(Object.fromEntries(statusesAtStop)).toEqual({ 0: 200, 1: 200 });
     },

@@ -99,7 +99,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     own.pre_stop === undefined ? [] : service,
   );
   if (hooked.length > 0 && options.faults?.some(({ needs }) => needs.includes('processes')) === true)
-    onNote(`faults stop ${hooked.join(', ')} without running the commands of pre_stop`);
+    onNote(`when a fault stops ${hooked.join(', ')}, its pre_stop commands are not run`);
   const engine = await dockerEngine();
   const asked = system.app === undefined ? system.network : 'links';
   const choice = chooseNetwork(asked, { ...options, ...(mayConnectByAddress(read.model) && { prefersLinks: false }) });
@@ -127,13 +127,17 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const obstacle = choice === 'direct' ? await findObstacleToLinks(engine, options) : undefined;
   const running = await launchWith(choice, obstacle).catch((error: unknown) => {
     if (error instanceof StartWithLinksError) {
-      const reason = `the system did not start with links (${error.message.replace(/(?:\. |\n).*/s, '')})`;
-      onNote(`${reason}, so it starts again without them. \`readCalls: false\` in the scenario leaves them out at once`);
+      const reason = `the system did not start with proxies between its services (${error.message.replace(/(?:\. |\n).*/s, '')})`;
+      onNote(
+        `${reason}, so it starts again without them. Set \`readCalls: false\` in the scenario to skip that attempt next time`,
+      );
       return launchWith('direct', reason, true);
     }
     if (!(error instanceof SwitchError) || choice !== 'packets or links') throw error;
     onNote(error.message);
-    onNote("so faults act on links. `network: 'links'` in the third argument of compose() chooses them at once");
+    onNote(
+      "so faults act on TCP proxies instead. To use those from the start, set `network: 'links'` in the third argument of compose()",
+    );
     return launchWith('links');
   });
   return { ...known(launched, 'it was launched'), running };
@@ -151,8 +155,8 @@ async function findObstacleToLinks(
   { faults = [] }: ComposeFileOptions,
 ): Promise<string | undefined> {
   if (faults.some(({ needs }) => needs.includes('disconnecting')))
-    return 'links would change what a disconnected member looks like to its callers';
-  return (await isPodman(engine)) ? 'links between containers do not work with Podman' : undefined;
+    return 'proxies would change what a disconnected service looks like to its callers';
+  return (await isPodman(engine)) ? "Windtunnel's proxies between containers do not work with Podman" : undefined;
 }
 
 const printedNotes = new Set<string>();

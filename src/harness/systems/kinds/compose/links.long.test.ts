@@ -175,7 +175,7 @@ describe.skipIf(problem !== undefined)('a run without faults', { timeout: 240_00
     onTestFinished(() => void vi.unstubAllEnvs());
     const { system, ask } = await launch({ services }, {}, { observesCalls: true });
     expect([await ask('api', 'legacy:81'), system.calls]).toEqual(['store', undefined]);
-    expect(system.notes).toEqual([expect.stringMatching(/were not read.*links between the containers could not be started/)]);
+    expect(system.notes).toEqual([expect.stringMatching(/were not read.*proxies between the containers could not be started/)]);
     expect(system.linkGaps).toMatchObject([{ isFailure: true }]);
   });
 
@@ -190,7 +190,9 @@ describe.skipIf(problem !== undefined)('a run without faults', { timeout: 240_00
       api: { ...services.api, command: ['node', '-e', check] },
     };
     const { system } = await launch({ services: checking }, {}, { observesCalls: true });
-    expect(system.notes).toEqual([expect.stringMatching(/were not read, because the system did not start with links \(api /)]);
+    expect(system.notes).toEqual([
+      expect.stringMatching(/were not read, because the system did not start with proxies between its services \(api /),
+    ]);
   });
 });
 
@@ -218,7 +220,7 @@ describe.skipIf(problem !== undefined)('with any version', { tags: 'nightly', ti
     await expect(launch({ services }, { network: 'packets' }, { packetFaults })).rejects.toThrow('works only on links');
     const { ask, notes } = await launch({ services }, {}, { packetFaults });
     await expect.poll(() => ask('api', 'store:81'), PATIENT).toBe('store');
-    expect(notes.at(-1)).toContain('so faults act on links');
+    expect(notes.at(-1)).toContain('so faults act on TCP proxies');
   });
 
   test('runs that share images build once, and the owner removes the images', async () => {

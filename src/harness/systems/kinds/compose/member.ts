@@ -240,7 +240,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   /** Rejects with the reason why the member is not ready. */
   async #askReady(): Promise<void> {
     if (this.#handle?.isDown === true)
-      throw new Error("the member's container keeps exiting, and the Docker engine keeps restarting it");
+      throw new Error("the service's container keeps exiting, and the Docker engine keeps restarting it");
     if (hasHealthCheck(this.#container.created)) {
       const { status, last } = await this.#health.read();
       // After a fault, an unhealthy member may still recover, for example when a dependency comes back.
@@ -306,7 +306,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     const looksLikeJob = outline.settings.job === undefined && !isFront && !isServer;
     const staysDown = ['', 'no', 'on-failure'].includes(this.#container.created.HostConfig.RestartPolicy?.Name ?? '');
     if (looksLikeJob && staysDown && how === 'exit code 0')
-      return 'It counts as a job. If the load must wait for it, give it `job: true` in a scenario';
+      return 'It is treated as a one-off job, such as a migration. If the load must wait for it, give it `job: true` in a scenario';
     const failsToReturn = failedStart !== undefined && this.#isLaunched && this.#comeback === undefined;
     return this.#isBystander && !failsToReturn
       ? `${NOT_NAMED}, so that fails the run only if it happened after a fault had begun`

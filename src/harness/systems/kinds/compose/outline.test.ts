@@ -59,7 +59,7 @@ test.for<[string, string, ComposeFiles?]>([
   ['api:3000', SHOP, compose('.', { db: { port: 5432, ready: 'tcp' } })],
   ['ui:8080', SHOP, compose('.', { db: 5432 }, { requestsTo: 'ui' })],
   ['undefined:undefined', 'worker: {}'],
-])('requests by path go to %s: %#', ([front, services, written]) => {
+])("the load's requests go to %s: %#", ([front, services, written]) => {
   expect(outlined(services, written).front).toBe(front);
 });
 
@@ -67,7 +67,7 @@ test.for<[string, string, ComposeFiles?]>([
   ["services.stor: the compose file has no service 'stor'", 'store: {}', compose('.', { stor: 80 })],
   ["requestsTo: 'seed' is a job", 'api: {}, seed: {}', compose('.', { seed: { job: true } }, { requestsTo: 'seed' })],
   ["metrics.db: the compose file has no service 'db'", 'api: {}', compose('.', {}, { metrics: { db: '/metrics' } })],
-  ["two members would be called 'api-1'", 'api: { scale: 2 }, api-1: {}'],
+  ["two service instances would be called 'api-1'", 'api: { scale: 2 }, api-1: {}'],
   ['more than 32 replicas', 'api: { scale: 1000000000 }'],
   ['starts no service', ''],
 ])('a problem says: %s', ([problem, services, written]) => {

@@ -110,7 +110,7 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
   const stranger = (path: string, name: string, among: readonly string[]): string[] => {
     if (among.includes(name)) return [];
     if (system.without?.includes(name) === true) return [`${path}: '${name}' is left out by \`without\``];
-    if (all.includes(name)) return [`${path}: '${name}' is a job, or has no replicas`];
+    if (all.includes(name)) return [`${path}: '${name}' is a one-off job, or has no replicas`];
     return [
       `${path}: the compose file has no service '${name}', or only in a profile that is not among \`profiles\`. It starts ${all.join(', ') || 'none'}${didYouMean(name, all)}`,
     ];
@@ -123,10 +123,10 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
     ...(system.setup ?? []).flatMap(({ service }) => stranger('setup', service, running)),
     ...strangersIn(system.metrics, {}).flatMap((name) => stranger(`metrics.${name}`, name, running)),
     ...(running.length === 0 ? ['file: it starts no service that keeps running. Its services may need `profiles`'] : []),
-    ...(twice === undefined ? [] : [`file: two members would be called '${twice}': rename that service`]),
+    ...(twice === undefined ? [] : [`file: two service instances would be called '${twice}': rename that service`]),
     ...outline
       .filter((service) => service.members.length > MAX_MEMBERS)
-      .map(({ name }) => `services.${name}: it has more than ${MAX_MEMBERS} replicas: give it a \`count\``),
+      .map(({ name }) => `services.${name}: it has more than ${MAX_MEMBERS} replicas: set a lower \`count\` for it`),
   ];
 }
 

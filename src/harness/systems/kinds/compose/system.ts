@@ -457,7 +457,7 @@ function seenOfReturn(container: ServiceContainer | undefined): string {
   const { HostConfig: config, Mounts: mounts } = container.created;
   const mounted = mounts.filter(({ Type: type }) => type === 'tmpfs').map(({ Destination: place }) => place);
   const lost = [...new Set([...Object.keys(config.Tmpfs ?? {}), ...mounted])];
-  return lost.length === 0 ? 'came back on its data' : `came back without what it had in ${lost.join(', ')} (tmpfs)`;
+  return lost.length === 0 ? 'came back on its data' : `came back without its files in ${lost.join(', ')} (tmpfs)`;
 }
 
 /** Returns the ports inside a service's containers that the harness must reach, by name. */

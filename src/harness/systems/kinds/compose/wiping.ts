@@ -26,7 +26,8 @@ export async function ownVolumes(engine: ContainerRuntimeClient, { member, creat
     const users = all.filter(({ Mounts: mounts }) => mounts.some((mount) => mount.Name === name));
     if (users.length > 1) refuse(place, 'another container has that volume too');
     const { Options: options } = await dockerode.getVolume(name).inspect();
-    if (options?.['device'] !== undefined && options['type'] !== 'tmpfs') refuse(place, 'that volume stands for a folder');
+    if (options?.['device'] !== undefined && options['type'] !== 'tmpfs')
+      refuse(place, 'that volume is bound to a folder of the host');
     volumes.push(name);
   }
   return volumes;

@@ -11,7 +11,7 @@ export function removeServices({ services = {} }: ComposeModel, names: readonly 
   const unknown = names.find((name) => !all.includes(name));
   if (unknown !== undefined)
     throw new LaunchError(
-      `without: the compose file starts no service '${unknown}', but ${all.join(', ')}${didYouMean(unknown, all)}`,
+      `without: the compose file starts no service '${unknown}'; it starts ${all.join(', ')}${didYouMean(unknown, all)}`,
     );
   for (const name of names) delete services[name];
   for (const [name, service] of Object.entries(services)) {

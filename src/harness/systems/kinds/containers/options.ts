@@ -86,7 +86,7 @@ const service = options(
   if ((image === undefined) === (container === undefined))
     refuse("needs either an image or a container, such as { image: 'redis:8' }");
   if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
-    refuse("needs the port that it listens on, such as { port: 6379 }; for one that listens nowhere there is ready: 'started'");
+    refuse("needs the port that it listens on, such as { port: 6379 }; if it listens on no port, set ready: 'started'");
 });
 
 export type ContainerServiceDefinition = z.output<typeof service>;

@@ -127,7 +127,7 @@ describe.skipIf(problem !== undefined)('containers', () => {
     const counters = await system.network?.counters();
     await system.stop();
     expect(counters?.map(({ packets }) => packets)).toEqual([undefined, undefined]);
-    expect(said.mock.calls.join('')).toContain('so faults act on links');
+    expect(said.mock.calls.join('')).toContain('so faults act on TCP proxies');
   });
 
   test('members write to copies of folders and to new volumes', async () => {

@@ -234,7 +234,7 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
 
 function noteFallback(error: unknown): undefined {
   process.stderr.write(
-    `windtunnel: ${errorMessage(error)}\nwindtunnel: so faults act on links, which carry only connections to address()\n`,
+    `windtunnel: ${errorMessage(error)}\nwindtunnel: so faults act on TCP proxies instead, which carry only connections to address()\n`,
   );
   return undefined;
 }

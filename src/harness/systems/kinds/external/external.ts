@@ -11,9 +11,9 @@ import {
 } from '../../system-kind.ts';
 import { externalSchema, says, type ValidExternal } from './options.ts';
 
-const NOT_LAUNCHED = 'needs a system that is launched: one that runs already can only be killed and paused';
+const NOT_LAUNCHED = 'needs a system that the run starts: one that is already running can only be killed and paused';
 const NOT_NAMED =
-  'needs a system that is launched, or one whose processes or containers are named: external({ services, processes })';
+  'needs a system that the run starts, or one whose processes or containers are named: external({ services, processes })';
 
 /**
  * Returns the system kind `external`.
@@ -25,7 +25,7 @@ export const externalKind = (
   describes: 'system',
   kind: 'external',
   summary:
-    'a system that already runs, and is left running; faults can kill and pause members whose processes or containers you name',
+    'a system that already runs, and is left running; faults can kill and pause services whose processes or containers you name',
   schema: externalSchema,
   facts(system) {
     const { members, services, endpoints, httpEndpoints } = system;

@@ -123,11 +123,11 @@ export const externalSchema = options({
   const refuse = (path: string[], message: string) => context.issues.push({ code: 'custom', path, message, input: undefined });
   for (const [option, given] of Object.entries({ processes, containers, start }))
     for (const name of Object.keys(given).filter((each) => !names.includes(each)))
-      refuse([option, name], `there is no such member: services has ${names.join(', ') || 'none'}`);
+      refuse([option, name], `there is no such service instance: the option services defines ${names.join(', ') || 'none'}`);
   for (const name of Object.keys(processes).filter((each) => Object.hasOwn(containers, each)))
     refuse(['processes', name], 'is a container too: list it in either processes or containers');
   for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
-    refuse(['start', name], 'applies only to a member that is named in processes');
+    refuse(['start', name], 'applies only to a service that is listed in the option processes');
   for (const name of strangersIn(same.metrics, same.services)) refuse(['metrics', name], 'is not among the services');
   const last = Object.values(same.services).at(-1) ?? [];
   const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);

@@ -126,5 +126,7 @@ test.for([...new Set([process.platform, 'darwin'] as const)])(
 test('what cannot be found, or had started the run, is refused', async () => {
   await expect(attach({ processes: { api: pidFile } })).rejects.toThrow(`there is no process id in ${pidFile}`);
   await expect(attach({ processes: { api: 2 ** 22 + 1 } })).rejects.toThrow(/there is no process \d+/);
-  await expect(attach({ processes: { api: process.pid } })).rejects.toThrow('cannot be a member: it started this run');
+  await expect(attach({ processes: { api: process.pid } })).rejects.toThrow(
+    'cannot be the target of faults: it started this run',
+  );
 });

@@ -28,9 +28,10 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
         clocks: NOT_IN_PODS,
         disks: NOT_IN_PODS,
         network:
-          'is not available with kubernetes: its pods reach one another directly. With Chaos Mesh there are disconnect and delay-packets',
+          'is not available with kubernetes: its pods reach one another directly. With Chaos Mesh, use the fault disconnect or delay-packets',
         roles: 'is not available with kubernetes: the leader is unknown',
-        packetFilter: 'is not available with kubernetes: nothing counts the packets. With Chaos Mesh there is disconnect',
+        packetFilter:
+          'is not available with kubernetes: the run could not confirm that packets were dropped. With Chaos Mesh, use the fault disconnect',
       },
       needs: ['a Kubernetes cluster'],
       endpoints: address === undefined ? [] : [address],

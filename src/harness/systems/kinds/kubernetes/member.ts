@@ -200,7 +200,7 @@ export class PodMember implements SeenMember {
   #noteSidecars(before: Home, pod: V1Pod): void {
     for (const { name } of lastingContainers(pod))
       if (this.#hasServed && name !== before.container && stateOf(pod, name).life > stateOf(before.pod, name).life)
-        this.#options.onNote(`the container ${name} beside ${this.id} restarted, in the pod ${nameOf(pod)}`);
+        this.#options.onNote(`the sidecar ${name} of ${this.id} restarted, in the pod ${nameOf(pod)}`);
   }
 
   #tell(what: () => Happening): void {
@@ -210,7 +210,7 @@ export class PodMember implements SeenMember {
 }
 
 const REMARKS: Readonly<Record<string, string>> = {
-  OOMKilled: 'out of memory: its limit is too low',
+  OOMKilled: 'out of memory: its memory limit is too low',
   Evicted: 'its pod was evicted',
   Gone: 'its pod is gone, and the cluster did not report an exit code',
 };

@@ -50,7 +50,7 @@ export class PodService {
       labelSelector: this.#labels,
       clock,
       onChange: (pod, isGone) => this.#changed(pod, isGone),
-      onProblem: (problem) => onNote(`ends and restarts of ${name} may have been missed: ${problem}`),
+      onProblem: (problem) => onNote(`exits and restarts of ${name} may have been missed: ${problem}`),
     });
   }
 
@@ -69,7 +69,10 @@ export class PodService {
     const pods = this.#freePods();
     // If there are no pods, the namespace may not exist. The harness cannot check that, because a Role gives no permission to
     // read namespaces.
-    const advice = pods.length === 0 ? 'see `labels`, and `namespace`: it may not exist' : 'see `count` and `labels`';
+    const advice =
+      pods.length === 0
+        ? 'check the options `labels` and `namespace`, and that the namespace exists'
+        : 'see `count` and `labels`';
     if (pods.length !== members.length)
       throw new LaunchError(
         `${name} has ${pods.length} pods with the labels ${this.#labels} in the namespace ${access.namespace}, not ${members.length}: ${advice}`,
@@ -128,7 +131,9 @@ export class PodService {
     const pod = member.running?.pod;
     const port = pod && metricsPortOf(pod, this.#containerOf(pod), settings.metricsPort);
     if (pod === undefined || port === undefined)
-      throw new Error(pod ? "the member's pod has no port for metrics" : 'the member is not running');
+      throw new Error(
+        pod ? "the pod has no port for metrics: set the service's option `metricsPort`" : 'the container is not running',
+      );
     return getFromPod(access, { pod, port, path: settings.metrics ?? '' }, headers, signal);
   }
 
@@ -139,7 +144,7 @@ export class PodService {
     if (this.#isFound)
       await this.#watch
         .refresh()
-        .catch(() => onNote(`ends and restarts of ${name} may have been missed: the API server did not respond at the end`));
+        .catch(() => onNote(`exits and restarts of ${name} may have been missed: the API server did not respond at the end`));
     cancel();
     this.#watch.stop();
     await Promise.all(members.map((member) => member.close()));

@@ -76,7 +76,7 @@ test('a watch that ends is resumed; one that is forgotten or silent misses no re
 
   api.change(restarted(2, 137, 'OOMKilled'));
   api.tell('ERROR', { code: 410, reason: 'Expired' });
-  story.push('SIGKILL, out of memory: its limit is too low', 'started');
+  story.push('SIGKILL, out of memory: its memory limit is too low', 'started');
   await told(...story);
   await watchedFrom('3');
 
@@ -100,7 +100,7 @@ test.each([
   [
     'shopp',
     1,
-    'api has 0 pods with the labels app=api in the namespace shopp, not 1: see `labels`, and `namespace`: it may not exist',
+    'api has 0 pods with the labels app=api in the namespace shopp, not 1: check the options `labels` and `namespace`, and that the namespace exists',
   ],
   ['default', 2, 'not 2: see `count` and `labels`'],
 ])('another number of pods in %s than %i is refused with its likely cause', async (namespace, count, words) => {

@@ -122,7 +122,7 @@ export class KubernetesSystem implements RunningSystem {
       for (const member of namedVictims(fault, all) ?? []) this.#control(member).refuseBarePod();
     const victims = new Set(faults.filter(mayCrash).flatMap((fault) => namedVictims(fault, all) ?? all.map(({ id }) => id)));
     if (victims.size > 0 && this.#killers !== undefined)
-      onStep?.('starting a pod with hostPID on the node of each member that may be crashed');
+      onStep?.('starting a pod with hostPID on the node of each pod that a fault may crash');
     const warnings = await Promise.all([...victims].map((member) => this.#control(member).prepareCrash()));
     if (signal?.aborted === true) throw new LaunchError('the run was interrupted before its load began');
     for (const warning of warnings) if (warning !== undefined) this.#warn(warning);

@@ -200,7 +200,7 @@ describe('a system of programs', () => {
       { command, prepare: () => ['sh', '-c', 'echo disk is full; exit 1'] },
       /could not be prepared: sh ended with exit code 1.*disk is full/s,
     ],
-    [{ command: ['true'], ready: { output: 'x' } }, 'A member stays in the foreground'],
+    [{ command: ['true'], ready: { output: 'x' } }, 'The program must stay in the foreground'],
   ] satisfies [Service, string | RegExp][])('what is wrong with %o is said', async (service, message) => {
     expect(await problem(service)).toMatch(message);
   });

@@ -25,7 +25,7 @@ export function membershipOf({ places, absent, server }: MembershipOptions): Mem
       if (!server(member).isRunning) throw new LaunchError(`${member} does not run, so it cannot leave`);
       const service = places.find(({ name }) => name === member)?.service;
       if (!places.some((other) => other.service === service && other.name !== member && !absent.has(other.name)))
-        throw new LaunchError(`${member} cannot leave, because it is the last member of ${service}`);
+        throw new LaunchError(`${member} cannot leave, because it is the last instance of ${service}`);
       const departure = await server(member).leave();
       absent.add(member);
       return departure;

@@ -119,7 +119,7 @@ const service = options(
     context.addIssue({
       code: 'custom',
       path: ['spare'],
-      message: `must be less than count (${count}), which includes the spare members`,
+      message: `must be less than count (${count}), which includes the spare instances`,
     });
 });
 
@@ -141,7 +141,7 @@ export const processesSchema = servicesSchema('processes', service, {
   for (const problem of problemsOfPorts(system)) context.addIssue({ code: 'custom', ...problem });
   const count = system.services.flatMap(({ members }) => members).length;
   if (system.network === 'private' && count > MAX_MEMBERS)
-    context.addIssue({ code: 'custom', path: ['network'], message: `has room for ${MAX_MEMBERS} members, not ${count}` });
+    context.addIssue({ code: 'custom', path: ['network'], message: `can have at most ${MAX_MEMBERS} instances, not ${count}` });
 });
 
 function problemsOfPorts({ services, network }: ValidProcesses): { path: string[]; message: string }[] {
@@ -156,7 +156,7 @@ function problemsOfPorts({ services, network }: ValidProcesses): { path: string[
         return [{ path, message: `the port ${number} is given twice` }];
       if (count === 1 || network === 'private') return [];
       const advice = "leave it out, or give each an address with processes({ ... }, { network: 'private' })";
-      return [{ path, message: `${count} members cannot share the port ${number}: ${advice}` }];
+      return [{ path, message: `${count} instances cannot share the port ${number}: ${advice}` }];
     });
   });
 }

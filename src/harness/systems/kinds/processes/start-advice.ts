@@ -16,11 +16,11 @@ export function adviceFor({ end, outputTail, port, host, service }: FailedStart)
     if (host !== '127.0.0.1' && service.ready !== 'started')
       return ` On a private network it must listen on its own address (${host}:${port}, from \`host\` and \`port\`) or on 0.0.0.0, not only on 127.0.0.1.`;
     return service.ready === 'tcp'
-      ? ` It must listen on the port that it is given (${port}), which is in PORT and in what its functions get; for a program that listens nowhere there is ready: 'started'.`
+      ? ` It must listen on the port that it is given (${port}), which is in the variable PORT and in the argument \`port\` of its functions; if it listens on no port, set ready: 'started'.`
       : '';
   }
   if (/\broot\b/.test(outputTail) && process.getuid?.() === 0 && service.user === undefined)
     return " If it refuses to run as root, name another user: { user: 'nobody' }.";
-  if (end.code === 0) return ' A member stays in the foreground: if it went into the background by itself, tell it not to.';
+  if (end.code === 0) return ' The program must stay in the foreground: turn off its daemon mode, if it has one.';
   return '';
 }

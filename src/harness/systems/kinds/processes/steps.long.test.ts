@@ -58,7 +58,9 @@ test('a spare member joins, another leaves, and faults choose among those that a
   };
   expect([addresses.names, addresses.services?.['db']?.length]).toEqual([['db-1'], 1]);
   await expect(run({ kind: 'crash', target: 'db-2' })).rejects.toThrow('db-2 has not joined, or has left');
-  await expect(run({ kind: 'leave', target: 'db-1' })).rejects.toThrow('db-1 cannot leave, because it is the last member of db');
+  await expect(run({ kind: 'leave', target: 'db-1' })).rejects.toThrow(
+    'db-1 cannot leave, because it is the last instance of db',
+  );
   expect(await run({ kind: 'join', target: 'db' })).toEqual(['db-2']);
   await expect(run({ kind: 'join', target: 'db' })).rejects.toThrow('db has no member that could join');
   await expect(run({ kind: 'leave', target: 'db-2' })).rejects.toThrow('db-2: leave failed: false ended with exit code 1');

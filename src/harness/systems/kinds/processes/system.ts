@@ -63,7 +63,8 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
     for (const { name, index, definition } of places) if (index >= definition.count - definition.spare) this.absent.add(name);
     this.membership = membershipOf({ places, absent: this.absent, server: (member) => this.server(member) });
     const { privateNetwork } = options;
-    if (privateNetwork !== undefined) this.noteUnreadCalls("a system with network: 'private' has no links");
+    if (privateNetwork !== undefined)
+      this.noteUnreadCalls("a system with network: 'private' has no proxies between its services");
     this.disconnecting = privateNetwork && {
       disconnect: (member) => privateNetwork.disconnect(member),
       reconnect: async (member) => {

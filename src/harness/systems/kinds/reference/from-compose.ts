@@ -107,7 +107,7 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
     );
   const own = nodes.filter((node) => node.project === project);
   if (own.length !== options.nodes)
-    throw new LaunchError(`the scenario is for ${options.nodes} nodes, and the compose project '${project}' has ${own.length}`);
+    throw new LaunchError(`the scenario is for ${options.nodes} nodes, but the compose project '${project}' has ${own.length}`);
   const place = await enginePlace(engine);
   return own.map((node) => {
     if (node.State === 'paused')

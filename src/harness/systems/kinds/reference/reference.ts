@@ -84,7 +84,7 @@ const schema = options({
   containers: containers.optional(),
   compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
 }).superRefine((system, context) => {
-  const message = 'needs nodes that the run launches: docker-compose.yml says how compose starts its nodes';
+  const message = 'needs nodes that the run launches: with compose, docker-compose.yml decides how they start';
   for (const name of ['keptLog', 'leaseClockRatio'] as const)
     if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
 });

@@ -62,7 +62,7 @@ export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: numbe
     const isDirect = !isPrivate && sealPlan.kept.includes(published) && place.host === '127.0.0.1';
     if (isDirect && needsLinks)
       throw new LaunchError(
-        `no link can stand between ${APP} and ${to}, because a container may use the port ${port} by an address of this machine. Let the containers connect to ${published.service}:${published.target}`,
+        `Windtunnel cannot put a proxy between ${APP} and ${to}, because a container may use the port ${port} by an address of this machine. Let the containers connect to ${published.service}:${published.target}`,
       );
     const upstream = `${place.host}:${publish(model, to, published.target, place, freePorts)}`;
     if (!isDirect) routes.set(`${host}:${port}`, { host, port, to, upstream });

@@ -111,7 +111,7 @@ export function planPorts(
 export function findKeptPort(model: ComposeModel, settings: ProjectSettings): string | undefined {
   const around = { ports: listProjectPorts(model, settings), isHost: createHostTest(), hasBuiltInNames: false, canRelay: true };
   const [port] = planPorts(model, settings, true, around).kept;
-  return port && `a service may connect to the published port ${port.published} by an address of this machine`;
+  return port && `a service may connect through the host's published port ${port.published}, and not through the compose network`;
 }
 
 function listHostNames(service: ModelService, builtIn: readonly string[], isHost: HostTest): string[] {

@@ -95,7 +95,7 @@ export class ChaosMesh {
       lift: async () => {
         await answered(this.#access, `undo what disturbs ${pod}`, this.#api.deleteNamespacedCustomObject(object));
         // The Chaos Mesh resource disappears when Chaos Mesh has removed the network fault.
-        await this.#until(`the disturbance of ${pod} was not undone`, () =>
+        await this.#until(`the Chaos Mesh fault on ${pod} was not removed`, () =>
           read().then(
             () => false,
             (error: Error) => {
