@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../runtime/clock.ts';
 import type { Random } from '../../runtime/random.ts';
+import type { AnyContext } from '../../telemetry/current-context.ts';
 import type { DistributedMetrics } from '../../telemetry/metrics.ts';
 import type { Tracer } from '../../telemetry/tracer.ts';
 import type { AnyLoad } from './executors/registry.ts';
@@ -78,6 +79,9 @@ export type Invoke<Operation = PlannedOperation> = (
   timeoutMs?: number,
 ) => Promise<Answer>;
 
+/** Receives the result of an operation, or its promise if there is still something to wait for. */
+export type ResolveAnswer = (answer: Answer | Promise<Answer>) => void;
+
 export interface Caller {
   /** Aborted when the caller no longer waits for the result. */
   readonly signal: AbortSignal;
@@ -129,6 +133,11 @@ export interface Driver<Operation = PlannedOperation> extends Partial<Closable> 
    * exactly once, and never synchronously.
    */
   send?(operation: Operation, caller: Caller): void;
+  /**
+   * Like `invoke`, for a driver that runs a user's function, and enters the operation's trace context itself. Calls `resolve`
+   * exactly once, and never synchronously.
+   */
+  iterate?(operation: Operation, signal: AbortSignal, resolve: ResolveAnswer, trace: AnyContext | undefined): void;
   /**
    * Like `invoke`, for a driver that may wait or connect before it calls the system. The driver calls `calling` just before it
    * calls the system, and the history records the operation from then on.

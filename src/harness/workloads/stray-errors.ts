@@ -1,8 +1,9 @@
 // Catches stray errors: what a user's code throws outside any call, as from a timer or an 'error'
 // event, and its rejections that nothing handles. Such an error would end the generator's thread.
 
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { currentScope, runInScope } from '../../runtime/async-scope.ts';
 import { SOURCE_FOLDER, SOURCE_URL } from '../../runtime/package-files.ts';
+import { currentAnyContext } from '../../telemetry/current-context.ts';
 
 /** Receives a stray error. `promise` is the promise without a handler, or undefined for an uncaught exception. */
 export type StrayErrorListener = (error: unknown, promise?: Promise<unknown>) => void;
@@ -22,7 +23,6 @@ export interface StrayErrorOwner {
 /** The abort reason with which the harness cancels a user's work. A rejection with this reason is not a stray error. */
 export class Abandoned extends Error {}
 
-const owners = new AsyncLocalStorage<StrayErrorOwner>();
 const ownersOfRejections = new WeakMap<Promise<unknown>, StrayErrorOwner>();
 /**
  * Listeners for errors without an owner, such as those of a connection that a module has opened. Only the last listener is
@@ -30,13 +30,16 @@ const ownersOfRejections = new WeakMap<Promise<unknown>, StrayErrorOwner>();
  */
 const fallbacks: StrayErrorListener[] = [];
 
-/** Runs `work`. Errors that its sockets, timers and promises throw later go to `owner`. */
-export function ownedBy<T>(owner: StrayErrorOwner, work: () => T): T {
-  return owners.run(owner, work);
+/**
+ * Runs `work`. Errors that its sockets, timers and promises throw later go to `owner`.
+ * @param trace the trace context of the work. Default: the current one
+ */
+export function ownedBy<T>(owner: StrayErrorOwner, work: () => T, trace = currentAnyContext()): T {
+  return runInScope({ trace, owner }, work);
 }
 
 export function currentOwner(): StrayErrorOwner | undefined {
-  return owners.getStore();
+  return currentScope().owner as StrayErrorOwner | undefined;
 }
 
 /**
@@ -68,7 +71,7 @@ function onException(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): vo
 function dispatch(error: unknown, promise: Promise<unknown> | undefined): void {
   if (error instanceof Abandoned || (error instanceof Error && error.cause instanceof Abandoned)) return;
   if (isOurBug(error)) throw error;
-  const owner = owners.getStore();
+  const owner = currentOwner();
   if (owner === undefined) return fallbacks.at(-1)?.(error, promise);
   if (promise !== undefined) ownersOfRejections.set(promise, owner);
   owner.caught(error, promise);
@@ -112,7 +115,7 @@ export function handOver<T>(promise: Promise<T>, onError?: (error: unknown) => v
     Error.captureStackTrace((callSite = new Error()), handOver);
   }
   return promise.catch((error: unknown) => {
-    owners.getStore()?.rejecting?.();
+    currentOwner()?.rejecting?.();
     onError?.(error);
     throw markHandedOver(error, callSite);
   });

@@ -1,5 +1,6 @@
 // One call of a user's function, such as an iteration, and the stray errors of the code that it starts.
 
+import type { AnyContext } from '../../telemetry/current-context.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { inheritSources } from './error-sources.ts';
 import { failureOf, stackOf } from './function-errors.ts';
@@ -59,8 +60,8 @@ export class UserCall implements StrayErrorOwner {
     this.#onLate = onLate;
   }
 
-  run<T>(work: () => T): T {
-    return ownedBy(this, work);
+  run<T>(work: () => T, trace?: AnyContext): T {
+    return ownedBy(this, work, trace);
   }
 
   caught(error: unknown, promise: Promise<unknown> | undefined): void {

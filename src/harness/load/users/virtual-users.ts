@@ -14,7 +14,7 @@ import {
   type Step,
 } from '../../workloads/operation.ts';
 import type { OperationIds } from './operation-ids.ts';
-import type { Caller, Driver } from '../../workloads/driver.ts';
+import type { Caller, Driver, ResolveAnswer } from '../../workloads/driver.ts';
 import { CUT_OFF } from '../../result/parts/subjects.ts';
 import { cut, cutIfAny } from '../../result/storage/text-limits.ts';
 import type { OperationPlan } from './plan.ts';
@@ -133,17 +133,19 @@ export class VirtualUsers implements Users {
       return;
     }
     let answer: Promise<Answer>;
+    // If the operation is a single request, the trace context is that request's span. Otherwise it is the operation's span, and
+    // each call makes a child span.
+    const context = trace === undefined ? undefined : ids?.contextOf(trace, this.#isRequest);
     try {
+      if (driver.iterate !== undefined) return driver.iterate(operation, this.#signal, user.resolve, context);
       const call = () =>
         driver.invokeWhenReady?.(operation, this.#signal, () => this.#enterHistory(user, operation)) ??
         driver.invoke(operation, this.#signal);
-      // If the operation is a single request, the trace context is that request's span. Otherwise it is the operation's span, and
-      // each call makes a child span.
-      answer = trace === undefined || ids === undefined ? call() : withContext(ids.contextOf(trace, this.#isRequest), call);
+      answer = context === undefined ? call() : withContext(context, call);
     } catch (error) {
       answer = Promise.reject(error);
     }
-    answer.then(user.onAnswer, user.onRejection);
+    user.resolve(answer);
   }
 
   /** Ends every operation in flight, as `info` unless the operation is in think time. Later results are ignored. */
@@ -272,6 +274,9 @@ export class VirtualUser implements User, Caller {
   // The promise callbacks are created once for each user, because every operation needs them.
 
   readonly onAnswer = (answer: Answer): void => this.answered(answer);
+
+  readonly resolve: ResolveAnswer = (answer) =>
+    answer instanceof Promise ? void answer.then(this.onAnswer, this.onRejection) : this.answered(answer);
 
   /** Records a rejection as `info`, because its outcome is unknown, and a bug must not stop the run that reveals it. */
   readonly onRejection = (error: unknown): void =>

@@ -1,5 +1,6 @@
 // One request of the HTTP client and its response. A redirect leads to another hop.
 
+import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { sentTraceparent } from '../../../telemetry/sent-context.ts';
@@ -38,6 +39,9 @@ export interface HopOptions {
 }
 
 export class Hop implements Caller, AnswerReader {
+  /** Hops that got their response in this turn of the event loop. */
+  static readonly #responded: Hop[] = [];
+
   readonly signal: AbortSignal = NEVER;
   readonly traceparent: string | undefined;
   readonly outgoing: Outgoing;
@@ -61,6 +65,8 @@ export class Hop implements Caller, AnswerReader {
   #resolve!: (answer: Answer) => void;
   #kept: KeptBody | undefined = undefined;
   #stream: EventStream | undefined = undefined;
+  /** Undefined until the request has ended. */
+  #result: Answer | undefined = undefined;
   #isOver = false;
 
   /** Sends the request. */
@@ -120,7 +126,17 @@ export class Hop implements Caller, AnswerReader {
     this.#kept?.release();
     this.#trace?.end(answer.outcome === 'ok' ? undefined : answer.code, given.exchange);
     this.#shown?.ended(answer);
-    this.#resolve(answer === given || given.exchange === undefined ? answer : { ...answer, exchange: given.exchange });
+    this.#result = answer === given || given.exchange === undefined ? answer : { ...answer, exchange: given.exchange };
+    if (given.outcome !== 'ok' || given.exchange === undefined) this.#resolve(this.#result);
+    else if (Hop.#responded.push(this) === 1) systemClock.scheduleImmediate(Hop.#resumeUsers);
+  }
+
+  /**
+   * Resumes the users' code after all waiting responses are read. So that code adds nothing to their times, and it runs faster,
+   * because no system call between two users empties the CPU's caches.
+   */
+  static #resumeUsers(this: void): void {
+    for (const hop of Hop.#responded.splice(0)) hop.#resolve(hop.#result as Answer);
   }
 
   #explainTimeout(answer: Answer): Answer {

@@ -1,12 +1,13 @@
 // Calls the user's functions as operations.
 
+import type { AnyContext } from '../../../telemetry/current-context.ts';
 import { asParentOfUserSpans, belowUserSpan } from '../../../telemetry/user-spans.ts';
 import type { NumberedAction } from '../action.ts';
 import { addressBook, servicesOf } from '../addresses.ts';
 import type { UserClients } from '../clients/client-use.ts';
 import type { ClientSource } from '../clients/clients.ts';
 import { connectionOwnerOf } from '../clients/options.ts';
-import type { Driver, DriverContext, FailureListener } from '../driver.ts';
+import type { Driver, DriverContext, FailureListener, ResolveAnswer } from '../driver.ts';
 import type { IterationContext } from '../inputs.ts';
 import type { Answer } from '../operation.ts';
 import type { connectSql } from '../sql/driver.ts';
@@ -118,8 +119,12 @@ export class FunctionDriver implements Driver<NumberedAction> {
     this.#stopCatching();
   }
 
-  /** Runs one iteration. An async function would cost two more promises and their turns for each. */
   invoke(operation: NumberedAction, signal: AbortSignal): Promise<Answer> {
+    return new Promise((resolve) => this.iterate(operation, signal, resolve));
+  }
+
+  /** Runs one iteration. An async function would cost two more promises and their turns for each. */
+  iterate(operation: NumberedAction, signal: AbortSignal, resolve: ResolveAnswer, trace?: AnyContext): void {
     const { clock, users, tracer, limitThinkTime } = this.#context;
     const { run, maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = this.#workload;
     const onStream = (response: Response) => this.#streams.add(operation, response);
@@ -133,12 +138,11 @@ export class FunctionDriver implements Driver<NumberedAction> {
     use.hasRetryableRequest = false;
     this.#late.began(operation);
     this.#flows[operation.user] = iteration;
-    return new Promise((resolve) => {
       const onError = (error: unknown): void => {
         if (takeReturn(iteration)) resolve(this.#fail(iteration, error));
       };
       try {
-        const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context))));
+        const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context)), trace));
         result.then((value) => takeReturn(iteration) && resolve(this.#finish(iteration, value)), onError);
         // V8 would allocate a function literal that is assigned to a property in the old generation (docs/internals.md).
         const onException = (): void => this.#limitAfterException(iteration, result, onError);
@@ -146,7 +150,6 @@ export class FunctionDriver implements Driver<NumberedAction> {
       } catch (error) {
         queueMicrotask(() => onError(error));
       }
-    });
   }
 
   /** An uncaught exception may keep the function's promise from ever settling. So the function then gets a time limit. */

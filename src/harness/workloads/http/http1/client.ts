@@ -223,8 +223,9 @@ export class Http1Client implements Controller, AnswerListener {
     else this.#usableUntilMs = keepsMs === Infinity ? Infinity : this.#options.clock.now() + keepsMs;
     this.#finish();
     this.#hasJustAnswered = true;
-    if (Http1Client.#answered.push(this) === 1) setImmediate(Http1Client.#goOn);
+    // The handler comes first, so that a flow which it resumes in this turn has made its next request before `#goOn`.
     handler?.onResponseEnd();
+    if (Http1Client.#answered.push(this) === 1) setImmediate(Http1Client.#goOn);
   }
 
   #finish(): void {
