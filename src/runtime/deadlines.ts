@@ -28,8 +28,9 @@ export class Deadlines {
     this.#timeoutMs = timeoutMs;
   }
 
-  add(member: Timed): void {
-    member.dueMs = this.#clock.now() + this.#timeoutMs;
+  /** @param nowMs the clock's reading, if the caller has just taken it */
+  add(member: Timed, nowMs = this.#clock.now()): void {
+    member.dueMs = nowMs + this.#timeoutMs;
     member.before = this.#last;
     member.behind = undefined;
     if (this.#last === undefined) this.#first = member;

@@ -124,7 +124,9 @@ export class MessageParser {
 /** Finds one CRLF (`length` 2) or two (4). For short texts this is faster than a call into Node. */
 function indexOfEnding(length: number, bytes: Buffer, from: number, end: number): number {
   for (let at = from + length - 1; at < end; at++)
-    if (bytes[at] === LF && bytes[at - 1] === CR && (length === 2 || (bytes[at - 2] === LF && bytes[at - 3] === CR)))
+    // No ending contains an ordinary byte, so the search can skip a whole ending after one.
+    if ((bytes[at] as number) > CR) at += length - 1;
+    else if (bytes[at] === LF && bytes[at - 1] === CR && (length === 2 || (bytes[at - 2] === LF && bytes[at - 3] === CR)))
       return at + 1 - length;
   return -1;
 }

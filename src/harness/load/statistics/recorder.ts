@@ -56,6 +56,7 @@ export interface Listener {
   sampledForScript?(metric: string, value: number, tags: Tags): void;
 }
 
+type FrequentEvent = 'scheduled' | 'started' | 'ended' | 'stepEnded' | 'requestEnded';
 type Errors = ScenarioResult['errors'];
 type Totals = ScenarioResult['totals'];
 
@@ -96,6 +97,8 @@ export class Recorder {
   #hasWrites = false;
   #failedScriptRequests = 0;
   readonly #listeners: readonly Listener[];
+  /** The listeners' methods for the events of every request. They are looked up once, because most listeners have few of them. */
+  readonly #on: { readonly [Name in FrequentEvent]: readonly NonNullable<Listener[Name]>[] };
   readonly #scriptLoads: readonly string[];
   readonly #script: ValidScript | undefined;
 
@@ -120,6 +123,13 @@ export class Recorder {
     this.#phaseAt = phaseAt;
     this.#times = times;
     this.#listeners = listeners;
+    this.#on = {
+      scheduled: listeners.flatMap((each) => each.scheduled?.bind(each) ?? []),
+      started: listeners.flatMap((each) => each.started?.bind(each) ?? []),
+      ended: listeners.flatMap((each) => each.ended?.bind(each) ?? []),
+      stepEnded: listeners.flatMap((each) => each.stepEnded?.bind(each) ?? []),
+      requestEnded: listeners.flatMap((each) => each.requestEnded?.bind(each) ?? []),
+    };
     this.#timeline = new Timeline(phaseAt);
     this.#createTally = (load) => new Tally(phaseAt, times?.spanOf(load));
     this.#flow = new FlowRecorder(phaseAt, judged, this.#createTally);
@@ -131,7 +141,7 @@ export class Recorder {
 
   scheduled(atMs: number): void {
     this.#scheduled++;
-    for (const listener of this.#listeners) listener.scheduled?.(atMs);
+    for (const call of this.#on.scheduled) call(atMs);
     this.#timeline.scheduled(atMs);
     this.availability.due(atMs);
     this.recovery.due(atMs);
@@ -166,9 +176,9 @@ export class Recorder {
     const named = operation === step.operation ? step : { ...step, operation, ownOperation: step.operation };
     this.tagged?.stepEnded(named);
     this.operations.stepEnded(named);
-    for (const listener of this.#listeners) listener.stepEnded?.(named);
+    for (const call of this.#on.stepEnded) call(named);
     if (step.exchange === undefined) return;
-    for (const listener of this.#listeners) listener.requestEnded?.(named);
+    for (const call of this.#on.requestEnded) call(named);
     if (!this.#scriptLoads.includes(step.load)) return;
     if (step.outcome !== 'ok') this.#failedScriptRequests++;
     this.availability.due(step.scheduledMs);
@@ -221,7 +231,7 @@ export class Recorder {
   started(scheduledMs: number, sentMs: number): void {
     const lagMs = sentMs - scheduledMs;
     this.#started++;
-    for (const listener of this.#listeners) listener.started?.(scheduledMs, sentMs);
+    for (const call of this.#on.started) call(scheduledMs, sentMs);
     if (this.#phaseAt(scheduledMs) !== 'warmup') this.lag.record(lagMs * 1_000);
     this.#timeline.started(sentMs, lagMs);
   }
@@ -231,7 +241,7 @@ export class Recorder {
     const event = known === undefined ? this.#withLimitedName(given) : given;
     const { load, outcome, code, scheduledMs, sentMs, atMs, pausedMs = 0 } = event;
     const phase = phaseOfOperation(this.#phaseAt, scheduledMs, atMs);
-    for (const listener of this.#listeners) listener.ended?.(event, phase);
+    for (const call of this.#on.ended) call(event, phase);
     const group = (known ?? this.#groupsOf(event))[OUTCOMES.indexOf(outcome)] as Group;
     const cell = (group[PHASES.indexOf(phase)] ??= this.#createCell(event, phase));
     this.arrivals.due(load, scheduledMs);

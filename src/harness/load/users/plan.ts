@@ -53,7 +53,7 @@ export function planOf(
     iterationInLoad,
   });
   return {
-    next: plan.every === undefined ? (user = 0) => ({ load, ...plan.next(user) }) : always({ load, ...plan.every }),
+    next: plan.every === undefined ? (user = 0) => ({ ...plan.next(user), load }) : always({ load, ...plan.every }),
     learn: (operation, answer) => plan.learn?.(operation, answer.outcome, answer.outcome === 'ok' ? answer.value : undefined),
     finalReads: () => (plan.finalReads?.() ?? []).map((action) => ({ load, ...action })),
   };

@@ -13,8 +13,8 @@ const OUTCOMES = ['ok', 'fail', 'info'] as const;
  */
 export class FlowMetrics {
   readonly #registry: SeriesReaders;
-  readonly #requests = new Map<string, (request: Ended) => void>();
-  readonly #samples = new Map<string, (value: number) => void>();
+  readonly #requests = new Map<string, Map<string, (request: Ended) => void>>();
+  readonly #samples = new Map<string, Map<string, Map<string, (value: number) => void>>>();
   readonly #histograms;
 
   constructor(registry: SeriesReaders) {
@@ -27,16 +27,17 @@ export class FlowMetrics {
   }
 
   requestEnded(request: Ended): void {
-    const key = `${request.load} ${request.operation}`;
-    let count = this.#requests.get(key);
-    if (count === undefined) this.#requests.set(key, (count = this.#requestMeter(request)));
+    const { load, operation } = request;
+    const ofLoad = innerMap(this.#requests, load);
+    let count = ofLoad.get(operation);
+    if (count === undefined) ofLoad.set(operation, (count = this.#requestMeter(request)));
     count(request);
   }
 
   sampled(sample: Sample): void {
-    const key = `${sample.load} ${sample.kind} ${sample.name}`;
-    let count = this.#samples.get(key);
-    if (count === undefined) this.#samples.set(key, (count = this.#sampleMeter(sample)));
+    const ofKind = innerMap(innerMap(this.#samples, sample.load), sample.kind);
+    let count = ofKind.get(sample.name);
+    if (count === undefined) ofKind.set(sample.name, (count = this.#sampleMeter(sample)));
     count(sample.value);
   }
 
@@ -73,4 +74,11 @@ export class FlowMetrics {
       sum += value;
     };
   }
+}
+
+/** Returns the map under a key, which is created at its first use. Nested maps save building and hashing a key for each event. */
+function innerMap<Value>(maps: Map<string, Map<string, Value>>, key: string): Map<string, Value> {
+  let inner = maps.get(key);
+  if (inner === undefined) maps.set(key, (inner = new Map<string, Value>()));
+  return inner;
 }

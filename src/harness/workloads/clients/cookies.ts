@@ -58,6 +58,8 @@ export class UserCookies {
 
   /** Forgets the cookies that a request to `url` would send, or only those with this name. */
   remove(url: string, name?: string): void {
+    // A login calls this for each request, and a lookup in the jar is slow.
+    if (name !== undefined && ![...this.#cookies.values()].some(({ key }) => key === name)) return;
     for (const { domain, path, key } of this.sentTo(url)) if ((name ?? key) === key) this.#remove(`${domain};${path};${key}`);
     this.#changed();
   }

@@ -231,7 +231,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   #isForeign(url: URL, options: RequestOptions): boolean {
     const named = this.#namedOrigins;
     if (IS_FORM_ACTION in options) return ![...named.values()].some((own) => this.#shared.isSameSite(own, url));
-    if (named.size < MAX_NAMED_ORIGINS) named.set(url.origin, url);
+    if (!named.has(url.origin) && named.size < MAX_NAMED_ORIGINS) named.set(url.origin, url);
     return false;
   }
 
@@ -265,7 +265,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
     // Set the length if it is known. Otherwise a stream is sent with chunked encoding, which WSGI servers and others do not read.
     if (body?.length !== undefined) headers['content-length'] ??= String(body.length);
     addCookies(headers, cookies);
-    if (body === undefined && expect === undefined) return this.#shared.plainRequest(method, url, headers);
+    if (body === undefined && expect === undefined) return this.#shared.plainRequest(this, method, url, headers);
     return new Outgoing({
       method,
       expectStatus: expect === undefined ? undefined : ([expect].flat().flatMap(statusesOf) as number[]),

@@ -10,6 +10,7 @@ import { HttpTransport } from '../http/transport.ts';
 import type { LoginSession } from './login/session.ts';
 import { unsendable } from './request-error.ts';
 import { defaultName } from './request-parts.ts';
+import { RequestCache } from './request-cache.ts';
 
 /** Size of each cache of parsed URLs and of names. */
 const MAX_URLS = 1_000;
@@ -31,10 +32,7 @@ export class SharedHttp {
   /** The same URLs by base and path, which saves joining the two for each request. */
   readonly #urlsByBase = new Map<string, Map<string, URL>>();
   readonly #lastNames = new Map<string, { readonly method: string; readonly name: string }>();
-  readonly #lastRequests = new WeakMap<
-    URL,
-    { readonly outgoing: Outgoing; readonly headers: Readonly<Record<string, string>> }
-  >();
+  readonly #requests = new RequestCache();
 
   constructor(context: SharedContext) {
     const baseUrl = context.clients?.http?.baseUrl;
@@ -90,11 +88,16 @@ export class SharedHttp {
     return name;
   }
 
-  /** Returns a request without a body. The last request to this URL is reused if it is equal. */
-  plainRequest(method: string, url: URL, headers: Readonly<Record<string, string>>, expectStatus?: readonly number[]): Outgoing {
-    const last = this.#lastRequests.get(url);
-    if (last?.outgoing.method === method && last.outgoing.expectStatus === expectStatus && areEqual(last.headers, headers))
-      return last.outgoing;
+  /** Returns a request without a body. The user's last request to this URL is reused if it is equal. */
+  plainRequest(
+    user: object,
+    method: string,
+    url: URL,
+    headers: Readonly<Record<string, string>>,
+    expectStatus?: readonly number[],
+  ): Outgoing {
+    const kept = this.#requests.find(user, method, url, headers, expectStatus);
+    if (kept !== undefined) return kept;
     const { origin, pathname, search } = url;
     const outgoing = new Outgoing({
       method,
@@ -105,7 +108,7 @@ export class SharedHttp {
       headers,
       body: null,
     });
-    this.#lastRequests.set(url, { outgoing, headers });
+    this.#requests.keep(user, url, headers, outgoing);
     return outgoing;
   }
 
@@ -138,10 +141,4 @@ export class SharedHttp {
   close(): void {
     this.transport.close();
   }
-}
-
-function areEqual(one: Readonly<Record<string, string>>, other: Readonly<Record<string, string>>): boolean {
-  for (const name in one) if (one[name] !== other[name]) return false;
-  for (const name in other) if (!Object.hasOwn(one, name)) return false;
-  return true;
 }

@@ -138,18 +138,18 @@ export class FunctionDriver implements Driver<NumberedAction> {
     use.hasRetryableRequest = false;
     this.#late.began(operation);
     this.#flows[operation.user] = iteration;
-      const onError = (error: unknown): void => {
-        if (takeReturn(iteration)) resolve(this.#fail(iteration, error));
-      };
-      try {
-        const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context)), trace));
-        result.then((value) => takeReturn(iteration) && resolve(this.#finish(iteration, value)), onError);
-        // V8 would allocate a function literal that is assigned to a property in the old generation (docs/internals.md).
-        const onException = (): void => this.#limitAfterException(iteration, result, onError);
-        call.onException = onException;
-      } catch (error) {
-        queueMicrotask(() => onError(error));
-      }
+    const onError = (error: unknown): void => {
+      if (takeReturn(iteration)) resolve(this.#fail(iteration, error));
+    };
+    try {
+      const result = Promise.resolve(call.run(() => asParentOfUserSpans(() => run(context)), trace));
+      result.then((value) => takeReturn(iteration) && resolve(this.#finish(iteration, value)), onError);
+      // V8 would allocate a function literal that is assigned to a property in the old generation (docs/internals.md).
+      const onException = (): void => this.#limitAfterException(iteration, result, onError);
+      call.onException = onException;
+    } catch (error) {
+      queueMicrotask(() => onError(error));
+    }
   }
 
   /** An uncaught exception may keep the function's promise from ever settling. So the function then gets a time limit. */

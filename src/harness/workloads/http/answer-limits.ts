@@ -80,7 +80,9 @@ export class KeptBody {
   /** Keeps a copy, because connections reuse their read buffer. @throws AnswerTooLarge */
   add(piece: Buffer): void {
     this.#room.take(piece.length);
-    if (this.#pieces.push(Buffer.from(piece)) - this.#groups === GROUP)
+    // Most bodies have one piece, and `push` would allocate room for 17.
+    if (this.#pieces.length === 0) this.#pieces = [Buffer.from(piece)];
+    else if (this.#pieces.push(Buffer.from(piece)) - this.#groups === GROUP)
       this.#pieces.push(Buffer.concat(this.#pieces.splice(this.#groups++)));
   }
 

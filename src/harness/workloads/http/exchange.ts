@@ -107,7 +107,7 @@ export class HttpExchange extends Timed implements Waiting, RequestHandler {
 
   /** Sends the request. Never calls `caller.answered` synchronously. */
   start(): void {
-    this.#deadlines.add(this);
+    this.#deadlines.add(this, this.#beganMs);
     this.#connections.take(this);
   }
 

@@ -111,7 +111,7 @@ function toOutgoing(user: ScriptUser, host: UserHost, request: ScriptRequest, ur
   const expectStatus = (expected ?? ANY_STATUS).statuses;
   const path = writtenPath(request.url, url);
   if (body === null && origin === url.origin && path === url.pathname)
-    return shared.plainRequest(method, url, headers, expectStatus);
+    return shared.plainRequest(user, method, url, headers, expectStatus);
   return new Outgoing({
     method,
     expectStatus,

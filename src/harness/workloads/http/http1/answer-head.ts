@@ -12,17 +12,26 @@ export interface AnswerHead {
   readonly keepsMs: number;
 }
 
-const STATUS_LINE = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: [^\r\n]*)?$/;
+const STATUS_LINE = /^HTTP\/1\.[01] [1-9]\d\d(?: [^\r\n]*)?$/;
 export const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 export const FIELD_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
 /** A line break inside a header's value. A client must read it as a space (RFC 9112, section 5.2). */
 const FOLD = /\r\n[\t ]+/g;
-const PADDING = /^[\t ]+|[\t ]+$/g;
 
 export function notHttp(reason: string): Error {
   return new errors.HTTPParserError(`the response is not HTTP/1.1: ${reason}`);
 }
 
+interface Field {
+  readonly line: string;
+  readonly name: string;
+  /** The name in lower case. */
+  readonly key: string;
+  readonly value: string;
+}
+
+/** The fields of the previous heads, by position. Where heads differ, such as by a request id, most of their lines are equal. */
+const lastFields: Field[] = [];
 let lastText = '';
 let lastHead: AnswerHead | undefined;
 
@@ -33,31 +42,52 @@ let lastHead: AnswerHead | undefined;
  */
 export function answerHeadOf(text: string): AnswerHead {
   if (lastHead !== undefined && text === lastText) return lastHead;
-  const [statusLine = '', ...lines] = text.replace(FOLD, ' ').split('\r\n');
-  const [, minor, status] = STATUS_LINE.exec(statusLine) ?? [];
-  if (status === undefined) throw notHttp('the status line is missing');
-  const headers = headersOf(lines);
-  const head = { status: Number(status), headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, minor === '1') };
-  // Do not cache a head with repeated headers. Their values are arrays, and a change to such an array would affect all responses
-  // that share the head.
-  if (Object.keys(headers).length === lines.length) [lastText, lastHead] = [text, head];
-  return head;
-}
-
-function headersOf(lines: readonly string[]): AnswerHead['headers'] {
+  // Checking for a fold is faster than replacing none.
+  const unfolded = text.search(FOLD) < 0 ? text : text.replace(FOLD, ' ');
+  let end = findLineEnd(unfolded, 0);
+  if (!STATUS_LINE.test(unfolded.slice(0, end))) throw notHttp('the status line is missing');
   const headers: Record<string, string | string[]> = {};
-  for (const line of lines) {
-    const colon = line.indexOf(':');
-    const name = line.slice(0, Math.max(0, colon));
-    const value = line.slice(colon + 1).replace(PADDING, '');
-    if (!TOKEN.test(name)) throw notHttp('a header has an invalid name');
-    if (!FIELD_VALUE.test(value)) throw notHttp(`the header ${name} has a control character`);
-    const key = name.toLowerCase();
+  let hasRepeats = false;
+  for (let at = 0; end < unfolded.length; at++) {
+    const start = end + 2;
+    end = findLineEnd(unfolded, start);
+    const line = unfolded.slice(start, end);
+    const last = lastFields[at];
+    const { key, value } = last?.line === line ? last : (lastFields[at] = parseField(line, last));
     const earlier = Object.hasOwn(headers, key) ? headers[key] : undefined;
+    hasRepeats ||= earlier !== undefined;
     if (typeof earlier === 'object') earlier.push(value);
     else if (key !== '__proto__') headers[key] = earlier === undefined ? value : [earlier, value];
   }
-  return headers;
+  const status = Number(unfolded.slice('HTTP/1.1 '.length, 'HTTP/1.1 200'.length));
+  const head = { status, headers, length: lengthOf(headers), keepsMs: keepsMsOf(headers, unfolded.startsWith('HTTP/1.1')) };
+  // Do not cache a head with repeated headers. Their values are arrays, and a change to such an array would affect all responses
+  // that share the head.
+  if (!hasRepeats) [lastText, lastHead] = [text, head];
+  return head;
+}
+
+function findLineEnd(text: string, start: number): number {
+  const end = text.indexOf('\r\n', start);
+  return end < 0 ? text.length : end;
+}
+
+/** @param last the field in the same place of the previous head, which mostly has the same name */
+function parseField(line: string, last: Field | undefined): Field {
+  const colon = line.indexOf(':');
+  const name = line.slice(0, Math.max(0, colon));
+  const isKnown = last?.name === name;
+  if (!isKnown && !TOKEN.test(name)) throw notHttp('a header has an invalid name');
+  let [start, end] = [colon + 1, line.length];
+  while (start < end && isPadding(line[start])) start++;
+  while (start < end && isPadding(line[end - 1])) end--;
+  const value = line.slice(start, end);
+  if (!FIELD_VALUE.test(value)) throw notHttp(`the header ${name} has a control character`);
+  return { line, name, key: isKnown ? last.key : name.toLowerCase(), value };
+}
+
+function isPadding(character: string | undefined): boolean {
+  return character === ' ' || character === '\t';
 }
 
 function lengthOf({ 'content-length': length, 'transfer-encoding': coding }: AnswerHead['headers']): AnswerHead['length'] {

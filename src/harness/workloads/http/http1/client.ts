@@ -111,9 +111,9 @@ export class Http1Client implements Controller, AnswerListener {
     if (isStale || (this.#secureHost !== undefined && this.#secureHost !== request.host)) this.#hangUp();
     this.#request = request;
     this.#handler = handler;
-    const head = traceparent === undefined ? request.head : `${request.head}traceparent: ${traceparent}\r\n`;
-    if (this.#socket === undefined) this.#open(request, head, handler);
-    else this.#write(this.#socket, request, head, handler);
+    const text = traceparent === undefined ? request.whole : `${request.head}traceparent: ${traceparent}\r\n${request.tail}`;
+    if (this.#socket === undefined) this.#open(request, text, handler);
+    else this.#write(this.#socket, request, text, handler);
   }
 
   abort(reason: Error): void {
@@ -142,7 +142,7 @@ export class Http1Client implements Controller, AnswerListener {
     this.#handler?.onResponseData(this, piece);
   }
 
-  #open(request: RequestText, head: string, handler: RequestHandler): void {
+  #open(request: RequestText, text: string, handler: RequestHandler): void {
     const { host, hostname, protocol, port } = new URL(this.#options.origin);
     this.#secureHost = protocol === 'https:' ? request.host : undefined;
     const name = unbracketed(this.#secureHost?.replace(/:\d+$/, '') ?? '');
@@ -157,7 +157,7 @@ export class Http1Client implements Controller, AnswerListener {
       if (this.#handler !== handler) return void socket?.destroy();
       this.#connecting = undefined;
       if (error !== null) this.abort(error);
-      else this.#write(this.#use(socket), request, head, handler);
+      else this.#write(this.#use(socket), request, text, handler);
       this.#options.onMade();
     };
     try {
@@ -179,16 +179,16 @@ export class Http1Client implements Controller, AnswerListener {
     return (this.#socket = socket.on('error', broke).on('end', closed).on('close', closed));
   }
 
-  #write(socket: Socket, request: RequestText, head: string, handler: RequestHandler): void {
+  #write(socket: Socket, request: RequestText, text: string, handler: RequestHandler): void {
     if (this.#isIdle) socket.ref();
     this.#isIdle = false;
     this.#isAnswering = false;
     this.#reader.expect(request.wantsBody);
     handler.onRequestStart(this);
     if (this.#handler !== handler) return;
-    if (request.body === undefined) return void socket.write(head + request.tail, 'latin1');
+    if (request.body === undefined) return void socket.write(text, 'latin1');
     this.#isUploading = true;
-    upload(socket, head + request.tail, request.body, request.length).then(
+    upload(socket, text, request.body, request.length).then(
       () => {
         if (this.#handler !== handler) return;
         this.#isUploading = false;

@@ -18,6 +18,8 @@ export interface RequestText {
   readonly head: string;
   /** The empty line that ends the headers, followed by the body if it is small. */
   readonly tail: string;
+  /** `head` and `tail` together. V8 copies joined strings when they are first written, and only then. */
+  readonly whole: string;
   /** The body, if it is too large for `tail` or is a stream. */
   readonly body: Buffer | Readable | undefined;
   /** Bytes that the body must have. Undefined if it is sent in chunks. */
@@ -70,9 +72,12 @@ export function requestTextOf({ method, path, host, headers, body }: RequestPart
   if (length === undefined) lines += 'transfer-encoding: chunked\r\n';
   else if (length > 0 || WITH_BODY.has(method)) lines += `content-length: ${length}\r\n`;
   const isSmall = bytes !== undefined && length !== undefined && length <= SMALL_BODY_BYTES;
+  const head = `${method} ${path} HTTP/1.1\r\nhost: ${host}\r\nconnection: ${connection}\r\n${lines}`;
+  const tail = isSmall ? `\r\n${bytes.toString('latin1')}` : '\r\n';
   return {
-    head: `${method} ${path} HTTP/1.1\r\nhost: ${host}\r\nconnection: ${connection}\r\n${lines}`,
-    tail: isSmall ? `\r\n${bytes.toString('latin1')}` : '\r\n',
+    head,
+    tail,
+    whole: head + tail,
     body: isSmall ? undefined : (bytes ?? body ?? undefined),
     length,
     host,
