@@ -11,6 +11,8 @@ import { processorTimeOf } from './processor-time.ts';
 import { addRound, type Contest, loadOf } from './result.ts';
 import { startGoServer, startServers } from './servers.ts';
 import { measureProcess, ONE_REQUEST } from './start.ts';
+import { bareLoop, measurePart } from './measure-parts.ts';
+import { PARTS } from './parts.ts';
 
 export interface GeneratorOptions {
   readonly rounds: number;
@@ -38,6 +40,7 @@ export async function compareGenerators(options: GeneratorOptions): Promise<Cont
   const go = await startGoServer(folder, cleanup);
   const [urls, pids] = [{ ...servers.urls, go: go?.url }, [...servers.pids, ...(go === undefined ? [] : [go.pid])]];
   const start: Contest = { loop: 'once', n: 1, peers: [] };
+  const parts: Contest = { server: 'nginx', loop: 'parts', n: connections, peers: [] };
   const contests: Contest[] = [
     { loop: 'closed', n: connections, peers: [] },
     ...rates.map((rate): Contest => ({ loop: 'open', n: rate, peers: [] })),
@@ -48,8 +51,8 @@ export async function compareGenerators(options: GeneratorOptions): Promise<Cont
   for (let round = 0; round < rounds; round++) {
     for (const contest of contests) {
       const { server = 'node', loop, n } = contest;
-      const [url, peers] = [urls[server], server === 'grpc' || server === 'go' ? GRPC_PEERS : PEERS];
-      if (url === undefined || loop === 'once') continue;
+      const [url, peers] = [urls[server], server === 'grpc' || server === 'go' ? GRPC_PEERS : [...PEERS, bareLoop]];
+      if (url === undefined || loop === 'once' || loop === 'parts') continue;
       for (let turn = 0; turn < peers.length; turn++) {
         const peer = peers[(turn + round) % peers.length] as Peer;
         const load: Load = { url, server, loop, n, warmUpSeconds, seconds, folder, program };
@@ -58,19 +61,21 @@ export async function compareGenerators(options: GeneratorOptions): Promise<Cont
         const [measured, cores] = await Promise.all([measuring, coresOfGenerator(load, pids)]);
         const { perSecond, problem } = measured;
         addRound(contest, peer.name, {
-          ...measured,
           ...(cores > 0 && perSecond > 0 && { processorUs: (1e6 * cores) / perSecond }),
+          ...measured,
         });
         process.stderr.write(
           `round ${round + 1} of ${rounds}  ${loadOf(contest)}  ${peer.name}: ${Math.round(perSecond)}/s${problem === undefined ? '' : `, INVALID: ${problem}`}\n`,
         );
       }
     }
+    if (urls.nginx !== undefined)
+      for (const name of Object.keys(PARTS)) addRound(parts, name, await measurePart(name, urls.nginx, connections));
     // The start comes last, so that the runs before it have filled Node's cache of compiled code, as a user's first run does.
     for (const [name, argsOf] of isInstalled({ name: 'time' }) ? Object.entries(ONE_REQUEST) : [])
       addRound(start, name, await measureProcess(argsOf({ url: urls.node, folder, program }), folder));
   }
-  return [...contests, start].filter(({ peers }) => peers.length > 0);
+  return [...contests, parts, start].filter(({ peers }) => peers.length > 0);
 }
 
 /** Cores that all our descendants but the servers use in the measured seconds, less the first half. */

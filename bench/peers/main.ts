@@ -19,7 +19,8 @@ Usage: npm run bench:peers -- [generators] [stores] [options]
 
   generators         load generators: autocannon, undici and grpc-js, and wrk, vegeta, ghz and h2load when they are
                      on the PATH; on a Node server, and on nginx and grpc-go when nginx and Go are installed.
-                     With GNU time, also the CPU time and memory of a run with one request
+                     With GNU time, also the CPU time and memory of a run with one request.
+                     With nginx, also a bare loop, and the cost of each part that a flow adds to it
   stores             the reference cluster, and etcd when it is on the PATH; three nodes each
   (default: both, one after the other)
 

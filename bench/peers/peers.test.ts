@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ofGhz, ofH2load } from './grpc-peers.ts';
 import { ofAutocannon, ofVegeta, ofWrk } from './peers.ts';
 import { estimateRatio, goalRows } from './ratios.ts';
-import { lowerMedianOf, peersSchema, type PeersResult, peersText } from './result.ts';
+import { lowerMedianOf, peersSchema, type PeersResult, peersText, partRows } from './result.ts';
 import { limitOf, withResult } from './speed-page.ts';
 import { speedPlot } from './speed-plot.ts';
 import { readTimeOutput } from './start.ts';
@@ -57,6 +57,16 @@ test("a start's CPU time is that of the user and of the system", () => {
   expect(readTimeOutput('2.00 0.25 0.50 1024\n')).toEqual({ perSecond: 0.5, processorUs: 750_000, memoryBytes: 2 ** 20 });
 });
 
+test('the cost of a part is what it adds to the part before it', () => {
+  const rounds = (allocatedBytes: number, ...times: number[]) =>
+    times.map((processorUs) => ({ perSecond: 1, processorUs, allocatedBytes }));
+  const peers = [
+    { peer: 'bare loop', rounds: rounds(100, 30, 12) },
+    { peer: 'parsing', rounds: rounds(250, 14.5, 19) },
+  ];
+  expect(partRows({ loop: 'parts', n: 1, peers }).at(-1)).toEqual(['parsing', '2.5us', '14.5us', '150', '250']);
+});
+
 test('people read medians and spreads, and whose numbers must not be used', () => {
   const result: PeersResult = {
     schema: 'windtunnel-peers',
@@ -104,10 +114,10 @@ test.each(['generators', 'stores'])('the part on %s in docs/performance.md is ma
 });
 
 test.each([
-  [0.9, 12, /^x0.90 \(0.8\d – 0.9\d\) at least 0.8 reached$/],
+  [1.2, 12, /^x1.20 \(1.1\d – 1.2\d\) at least 0.9 reached$/],
   [0.7, 12, /^x0.70 .* missed$/],
-  [0.8, 12, /undecided$/],
-  [0.9, 5, /^x0.9\d at least 0.8 undecided$/],
+  [0.9, 12, /undecided$/],
+  [0.9, 5, /^x0.9\d at least 0.9 undecided$/],
 ])('a ratio of %d in %i rounds is judged although the machine drifts by a factor of two', (ratio, rounds, expected) => {
   const speeds = Array.from({ length: rounds }, (_, round) => 50_000 * (1 + round / 11));
   const peers = [

@@ -21,7 +21,7 @@ type Figure = readonly [peer: string, field: keyof Measurement];
 /** The rounds of several generators with the same load. */
 interface Contest {
   readonly server?: string | undefined;
-  readonly loop: 'closed' | 'open' | 'once';
+  readonly loop: 'closed' | 'open' | 'once' | 'parts';
   readonly n: number;
   readonly peers: readonly { readonly peer: string; readonly rounds: readonly Measurement[] }[];
 }
@@ -66,11 +66,11 @@ const GOALS: readonly Goal[] = [
   p99Goal('', 'windtunnel'),
   p99Goal("a flow's ", 'windtunnel, a flow'),
   rateGoal('plain HTTP, Node server', 'node', 'windtunnel', 'autocannon', 1),
-  rateGoal('plain HTTP, nginx', 'nginx', 'windtunnel', 'wrk', 0.8),
-  rateGoal('a flow', 'nginx', 'windtunnel, a flow', 'windtunnel', 0.7),
+  rateGoal('plain HTTP, nginx', 'nginx', 'windtunnel', 'wrk', 0.9),
+  rateGoal('a flow', 'nginx', 'windtunnel, a flow', 'windtunnel', 0.75),
   rateGoal('gRPC, grpc-go', 'go', 'windtunnel', 'ghz', 1.5),
   startGoal('CPU time', 'processorUs', 2.5),
-  startGoal('memory', 'memoryBytes', 2),
+  startGoal('memory', 'memoryBytes', 1.8),
 ];
 
 /** Returns the ratio of two figures, from the rounds in which both were measured. Undefined without any. */

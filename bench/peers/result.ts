@@ -20,6 +20,7 @@ const measurement = z.strictObject({
     .optional()
     .describe('CPU time for one operation, microseconds: of the generator, or of all nodes of a store'),
   memoryBytes: z.number().min(0).optional().describe('Peak resident memory of a run with one request'),
+  allocatedBytes: z.number().min(0).optional().describe('Bytes that one request allocates on the heap; of the parts of a flow'),
   cores: z
     .strictObject({ nodes: z.number(), generator: z.number(), nodeThread: z.number(), generatorThread: z.number() })
     .optional()
@@ -40,7 +41,9 @@ const SERVER_NAMES: Readonly<Record<Server, string>> = {
 
 const contest = z.strictObject({
   server: server.optional().describe('What load generators were compared on; absent for the Node server and for stores'),
-  loop: z.enum(['closed', 'open', 'once']).describe("'once' is a whole process that sends one request"),
+  loop: z
+    .enum(['closed', 'open', 'once', 'parts'])
+    .describe("'once' is a whole process that sends one request, and 'parts' builds a flow up from a bare loop"),
   operation: z
     .enum(['write', 'read'])
     .optional()
@@ -112,7 +115,22 @@ export function startRows(each: Contest): string[][] {
   return [[loadOf(each), 'CPU time', 'peak memory'], ...rows];
 }
 
+/** Returns a heading, and a row for each part of a flow. Other work only adds CPU time, so the lowest round is nearest to the cost. */
+export function partRows(each: Contest): string[][] {
+  const totals = each.peers.map(({ peer, rounds }) => ({
+    peer,
+    us: Math.min(...rounds.flatMap(({ processorUs }) => processorUs ?? [])),
+    bytes: medianIn(each, peer, ({ allocatedBytes }) => allocatedBytes),
+  }));
+  const rows = totals.map(({ peer, us, bytes }, at) => {
+    const before = totals[at - 1] ?? { us: 0, bytes: 0 };
+    return [peer, `${(us - before.us).toFixed(1)}us`, `${us.toFixed(1)}us`, (bytes - before.bytes).toFixed(0), bytes.toFixed(0)];
+  });
+  return [['part of a flow', 'CPU time (best round)', 'in all', 'allocated bytes', 'in all'], ...rows];
+}
+
 function generatorLines(each: Contest): string[] {
+  if (each.loop === 'parts') return lines(partRows(each), 'lrrrr');
   if (each.loop === 'once') return lines(startRows(each), 'lrr');
   const rows = each.peers.map(({ peer, rounds }) => [
     peer,

@@ -70,7 +70,11 @@ function configurationOf(http: number, grpc: number): string {
 events {}
 http {
   access_log off; keepalive_requests 1000000000; ${folders.join(' ')}
-  server { listen 127.0.0.1:${http}; return 200 ok; }
+  server {
+    listen 127.0.0.1:${http};
+    location / { return 200 ok; }
+    location = /request-id { add_header x-request-id $connection-$connection_requests; return 200 ok; }
+  }
   server {
     listen 127.0.0.1:${grpc} http2;
     default_type application/grpc;
