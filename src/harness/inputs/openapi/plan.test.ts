@@ -16,3 +16,15 @@ test('a collection that may answer 404 is cleared only if the flow has not delet
     'DELETE /issues/{issueId}/times/{id}',
   ]);
 });
+
+test.each([
+  [{ version: { type: 'string', default: 'none' } }, '{ size: 3, version: unique() }'],
+  [{ version: { type: 'string', enum: ['a'] } }, '{ size: 3 }'],
+  [{ name: { type: 'string' }, version: { type: 'string' } }, '{ size: 3, name: unique() }'],
+])('two users do not send equal new objects, which a server may store only once (%#)', (more, expected) => {
+  const body = { type: 'object', required: ['size'], properties: { size: { type: 'integer', example: 3 }, ...more } };
+  const requestBody = { content: { 'application/json': { schema: body } } };
+  const paths = { '/schemas': { post: { ...post, requestBody } }, '/schemas/{id}': { delete: remove } };
+  const { workload } = createOpenApiFlow({ openapi: '3.0.0', paths }, undefined, { isTypeScript: false, writes: true });
+  expect(workload).toContain(`json: ${expected}`);
+});

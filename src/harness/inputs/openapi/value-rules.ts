@@ -122,6 +122,7 @@ export function createValueRules(
       mayConflict: statuses.includes('409'),
       isIdentifier,
       needsIdentifier,
+      needsDistinctBody: isCreator && !choosesId && used.lookup === undefined && repair === undefined,
       findKnown,
       skipsExamples: repair !== undefined,
       demanded,

@@ -19,6 +19,8 @@ const ALWAYS_UNIQUE = /^(username|login|handle|slug|sku|isbn|.*email(address)?)$
 const OFTEN_UNIQUE = /(name|title|key|code|identifier|label)$/;
 /** Optional fields that are sent, because servers often require them without saying so. */
 const USUALLY_NEEDED = /^(name|title|body|content|text|password|data)$/;
+/** Optional fields that take any text, so that they can tell two new objects apart. */
+const FREE_TEXT = /^(label|version|description|note|comment)$/;
 
 export interface ValueRules {
   readonly schemas: Schemas;
@@ -32,6 +34,8 @@ export interface ValueRules {
   readonly isIdentifier: (name: string, depth: number) => boolean;
   /** Whether an identifier must be sent although it is optional. */
   readonly needsIdentifier: boolean;
+  /** Whether the body must differ from that of every other user. Default false. */
+  readonly needsDistinctBody?: boolean;
   /** Returns the source of a value that the flow already has, such as the id of an object that it created. */
   readonly findKnown: (name: string, schema: FlatSchema, depth: number) => string | undefined;
   /** Returns the source of a value that the user has given. Such a field is sent even if it is optional. */
@@ -66,7 +70,10 @@ export class ValueWriter {
     // Some documents give the example of an object as a text with JSON.
     const example = typeof found === 'string' && /object|array/.test(type) ? (jsonObjectIn(found) ?? found) : found;
     if (example === null) return 'null';
-    if (isObject(example) || (example === undefined && type === 'object')) return objectOf(this.#fields(schema, example, depth));
+    if (isObject(example) || (example === undefined && type === 'object')) {
+      const fields = this.#fields(schema, example, depth);
+      return objectOf(depth === 0 && this.#rules.needsDistinctBody === true ? this.#makeDistinct(schema, fields) : fields);
+    }
     if (Array.isArray(example) || (example === undefined && type === 'array')) {
       const { items, prefixItems, minItems, maxItems, uniqueItems } = keywords;
       const length = Math.min(
@@ -87,6 +94,22 @@ export class ValueWriter {
     const source = this.#scalar(name, schema, example, depth);
     this.#rules.schemas.spend(source.length / 4);
     return source;
+  }
+
+  /**
+   * Adds a unique text to a body that has none. Some servers return the existing object for an equal body, and one user would then
+   * delete it while another still needs it.
+   */
+  #makeDistinct({ properties }: FlatSchema, fields: readonly Field[]): readonly Field[] {
+    if (fields.some(([, source]) => /\b(unique|randomUUID)\(/.test(source))) return fields;
+    for (const [name, definition] of properties) {
+      if (!FREE_TEXT.test(name) || fields.some(([sent]) => sent === name)) continue;
+      const schema = this.#rules.schemas.flatten(definition);
+      if (schema.type !== 'string' || ['enum', 'const', 'readOnly'].some((keyword) => schema.keywords[keyword])) continue;
+      const source = this.#rules.scalars.unique(name, schema, undefined);
+      if (source !== undefined) return [...fields, [name, source]];
+    }
+    return fields;
   }
 
   /** Returns a value for a list whose items must differ, or undefined for the usual one. */
