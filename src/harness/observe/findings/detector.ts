@@ -166,6 +166,10 @@ export function noiseMs({ result, sample }: Evidence): number {
   return Math.max(MIN_MS, 3 * (result.instrument.eventLoopDelay.p99 ?? 0), 1_000 * largestOf(waits.map(({ value }) => value)));
 }
 
+export function hadFreeCore({ result, sample }: Evidence): boolean {
+  return busyShareOf(result, sample.during) < 0.8;
+}
+
 export function isBeyondNoise(steps: readonly Step[], evidence: Evidence): boolean {
   return costOf(steps, evidence.sample) > noiseMs(evidence);
 }
@@ -188,7 +192,7 @@ export function silentSteps(steps: readonly Step[], { activity }: Evidence): Ste
  */
 export function isTrusted({ service, worst, steps }: Group, evidence: Evidence): boolean {
   // A link measures outside the service. Its times hold if the machine had a free core.
-  if (worst.call !== undefined) return busyShareOf(evidence.result, evidence.sample.during) < 0.8;
+  if (worst.call !== undefined) return hadFreeCore(evidence);
   if (membersOf(evidence.result, service).some((member) => isStrained(member, steps))) return false;
   const language = worst.span.resource['telemetry.sdk.language'] ?? 'nodejs';
   return language !== 'nodejs' || totalMs(silentSteps(steps, evidence)) < totalMs(steps) / 2;

@@ -226,3 +226,13 @@ describe('the calls of a route', () => {
     expect([text.match(/<img|<b>/), text.match(/&lt;img/g).length]).toEqual([null, 3]);
   });
 });
+
+test.each([
+  [0.5, 200, true],
+  [2, 200, false],
+  [2, 5, true],
+])('with %d of 2 cores busy and %i ms of other work, an idle time of 100 ms is named: %s', (busy, otherMs, isNamed) => {
+  const traffic = every(400, (r) => r.own(otherMs).transaction(() => r.call(UPDATE, 1).own(100)));
+  const machineUse = { cores: 2, at: [2_000, 4_000], busyCores: [busy, busy] };
+  expect(sentences(traffic, { machineUse }).some((each) => each.startsWith('idle-transaction'))).toBe(isNamed);
+});

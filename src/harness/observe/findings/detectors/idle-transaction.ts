@@ -3,7 +3,7 @@
 import { lengthOf, overlapWith, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { callKey } from '../../../result/parts/calls.ts';
-import { type Detection, type Detector, type Evidence, MIN_MS, MIN_OBSERVATIONS, noiseMs } from '../detector.ts';
+import { type Detection, type Detector, type Evidence, hadFreeCore, MIN_MS, MIN_OBSERVATIONS, noiseMs } from '../detector.ts';
 import { named, time } from '../format.ts';
 import { fillsRequests } from '../timers.ts';
 import { type IdleTime, idleTimesOf, transactionsOf } from '../transactions.ts';
@@ -34,7 +34,12 @@ function detectionOf(own: readonly IdleTime[], all: readonly IdleTime[], evidenc
   // of how busy the service is.
   const others = all.filter(({ after }) => after.from === service && after.name !== name).map(lengthOf);
   if (shortestMs < (others.length > 0 ? MIN_MS + quantileOf(others, 0.5) : noiseMs(evidence))) return [];
-  if (!fillsRequests(own, evidence.sample.links?.sent ?? [])) return [];
+  const sent = evidence.sample.links?.sent ?? [];
+  if (!fillsRequests(own, sent)) return [];
+  // Without a free core, a short computation between two statements looks like a wait. The other parts of its request are then
+  // slow too, so the idle time must be most of the request.
+  const requestMs = quantileOf(sent.filter(overlapWith(own)).map(lengthOf), 0);
+  if (!hadFreeCore(evidence) && shortestMs < requestMs / 2) return [];
   return [
     {
       service,
