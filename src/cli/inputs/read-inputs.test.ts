@@ -145,7 +145,7 @@ test('the scenario has the port and the set-up commands, but no secret', async (
 
 test.for([
   ['shop --url /a --har visit.har', NAMES, 'give --url or --har, not both'],
-  ['shop load.js -H A:b', NAMES, '--script has its own'],
+  ['shop load.js -H A:b', NAMES, '--script defines its own'],
   ['shop --url /a --exclude b', NAMES, '--exclude requires --openapi'],
   ['shop --url /a --setup migrate', NAMES, '--setup takes a service, a colon and a command'],
   [`shop ${RUNNING} --url /a`, NAMES, 'name one system'],

@@ -61,9 +61,14 @@ export function showFixedRequests({ configuration }: Pick<ScenarioResult, 'confi
   return new Map(names.map(({ load, name }) => [load, isShared(name) ? `${load}: ${name}` : name]));
 }
 
-/** Names the row of a load. The loads of --url are numbered, so their requests name them better. */
+/** Returns the route of a load that --url made. Those loads are only numbered, so their routes name them better. */
+export function findUrlRoute(load: string, scenario: Pick<ScenarioResult, 'configuration'>): string | undefined {
+  return /^url\d+$/.test(load) ? showFixedRequests(scenario).get(load) : undefined;
+}
+
+/** Names the row of a load. */
 export function showLoadRow(load: string, scenario: Pick<ScenarioResult, 'configuration'>): string {
-  return (/^url\d+$/.test(load) ? showFixedRequests(scenario).get(load) : undefined) ?? `load ${load}`;
+  return findUrlRoute(load, scenario) ?? `load ${load}`;
 }
 
 /** Returns the word for a figure of a request. Ids keep the word 'statements' of earlier releases. */

@@ -92,7 +92,7 @@ function explainDoubtfulCall(call: Call, requests: readonly SingleRequest[]): st
   const keepsRising = changes.every((change) => change >= 0) && changes.filter((change) => change > 0).length > 1;
   return keepsRising
     ? `its count of ${name} rose from ${counts[0]} to ${counts.at(-1)} per request, probably because the load adds data`
-    : `its count of ${name} is not exact: it depends on the data, or a timer or a job of ${call.from} sends that to ${call.to} too`;
+    : `its count of ${name} is not exact. The cause may be a cache, changing data, or a timer or a job of ${call.from}`;
 }
 
 /** A call to a service without links would not even show that the request reached it, so a gap concerns every route. */

@@ -59,7 +59,7 @@ test('a load without writes has no answer', { tags: 'nightly' }, async () => {
 });
 
 test('without growth, the screen counts the empty lists', { tags: 'nightly' }, async () => {
-  expect((await run(0, ['notes.ts'], { ONLY_READS: '1' })).output).toMatch(/3 routes returned an empty list.*--grow/);
+  expect((await run(0, ['notes.ts'], { ONLY_READS: '1' })).output).toMatch(/3 routes returned an empty list[^]*--grow/);
 });
 
 test('a running service gets no data', async () => {

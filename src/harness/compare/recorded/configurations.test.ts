@@ -15,7 +15,7 @@ const DIRECT = composed('direct', { linkUse: { used: false }, configuration: { r
 
 test('compare tells set-ups apart by their links, and not by their flags', () => {
   expect(compareRuns(OLDER, LINKED).measurements).toMatchObject([
-    { verdict: 'incomparable', reason: expect.stringContaining('only the times of HEAD went through links') },
+    { verdict: 'incomparable', reason: expect.stringContaining("only the times of HEAD went through Windtunnel's proxies") },
   ]);
   expect(compareRuns(OLDER, DIRECT).measurements).toMatchObject([{ verdict: 'inconclusive' }]);
 });

@@ -7,6 +7,7 @@ import { describeCode, listHottest } from '../../result/code-places.ts';
 import { listProfiles, type MemberProfile } from '../../result/parts/members.ts';
 import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { findUrlRoute } from '../../result/shown-names.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { Detection, Evidence } from './detector.ts';
@@ -83,9 +84,12 @@ export function hotFunction(
 }
 
 /** Names a sample's load and phase, such as ' (load `orders`, phase recovery)'. Empty for the baseline of a run with one load. */
-export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
+export function whereWords({ load, phase, links }: Sample, result: ScenarioResult): string {
+  const route = findUrlRoute(load, result);
+  // The sentence about a route's own sample has named that route already.
+  const needsName = (result.loads?.length ?? 0) > 1 && load !== '' && (route === undefined || links?.route === undefined);
   const words = [
-    ...(loads.length > 1 && load !== '' ? [`load ${named(load)}`] : []),
+    ...(needsName ? [route === undefined ? `load ${named(load)}` : named(route)] : []),
     ...(phase === 'baseline' ? [] : [`phase ${phase}`]),
   ];
   return words.length === 0 ? '' : ` (${words.join(', ')})`;

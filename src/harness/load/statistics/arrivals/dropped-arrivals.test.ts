@@ -55,7 +55,9 @@ test('names what was dropped after the warm-up, unless a threshold judges it', a
   const slow = (clock: Clock) => fakeServer(clock, 1_000);
   const load = arrivals(10, '3s', few);
   expect(await problemsOf(load, slow)).toEqual([
-    expect.stringMatching(/^15 of 30 arrivals of the load a were never sent, because all 5 virtual users were waiting/),
+    expect.stringMatching(
+      /^15 of 30 scheduled iterations of the load a were never sent, because all 5 virtual users were waiting/,
+    ),
   ]);
   expect(await problemsOf(load, slow, { warmup: '2s' })).toEqual([expect.stringMatching(/^15 of 30 arrivals/)]);
   const ofWarmup = { 'dropped_iterations{phase:warmup}': ['count<100'] };

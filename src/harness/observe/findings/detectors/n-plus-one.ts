@@ -25,7 +25,7 @@ const NOTABLE_SHARE = 0.05;
 const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET(?! \S*\?$))\b/i;
 /** Statements that read the next page of one result. */
 const PAGING = /^(FETCH|[HSZ]?SCAN)\b/i;
-const MINOR = 'It costs little now, but will cost more with more data or a slower network.';
+const MINOR = 'The loop will cost more with more data or a slower network.';
 
 interface Repetition extends Label {
   readonly lengthsMs: readonly number[];

@@ -8,6 +8,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import { findUrlRoute } from '../../../result/shown-names.ts';
 import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
@@ -216,9 +217,10 @@ function shownFailures(scenario: ScenarioResult): FailureRow[] {
 }
 
 /** Names an error, such as 'HTTP_500 in buyers, maybe applied'. */
-function failureName({ load, code, outcome }: FailureRow, { loads = [], script }: ScenarioResult): string {
+function failureName({ load, code, outcome }: FailureRow, scenario: ScenarioResult): string {
+  const { loads = [], script } = scenario;
   const isUncertain = outcome === 'info' && script === undefined;
-  return `${code}${loads.length > 1 && load !== undefined ? ` in ${load}` : ''}${isUncertain ? ', maybe applied' : ''}`;
+  return `${code}${loads.length > 1 && load !== undefined ? ` in ${findUrlRoute(load, scenario) ?? load}` : ''}${isUncertain ? ', maybe applied' : ''}`;
 }
 
 /** Lists the findings. Open questions are added only if a threshold on speed was missed. */

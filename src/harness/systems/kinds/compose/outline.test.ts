@@ -65,7 +65,7 @@ test.for<[string, string, ComposeFiles?]>([
 
 test.for<[string, string, ComposeFiles?]>([
   ["services.stor: the compose file has no service 'stor'", 'store: {}', compose('.', { stor: 80 })],
-  ["requestsTo: 'seed' is a job", 'api: {}, seed: {}', compose('.', { seed: { job: true } }, { requestsTo: 'seed' })],
+  ["requestsTo: 'seed' is a one-off job", 'api: {}, seed: {}', compose('.', { seed: { job: true } }, { requestsTo: 'seed' })],
   ["metrics.db: the compose file has no service 'db'", 'api: {}', compose('.', {}, { metrics: { db: '/metrics' } })],
   ["two service instances would be called 'api-1'", 'api: { scale: 2 }, api-1: {}'],
   ['more than 32 replicas', 'api: { scale: 1000000000 }'],
