@@ -55,7 +55,7 @@ test('one that cannot be judged gets no tick either', () => {
     '? no regression found, but the times',
   );
   expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [19], 'pricing: GET /': [3] }))).toContain(
-    '? up to 2.2 times slower, which two',
+    '? up to 2.2 times slower, which may be noise',
   );
 });
 

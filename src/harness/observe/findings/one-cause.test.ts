@@ -45,7 +45,7 @@ describe('an N+1', () => {
     const text = said(looping((request) => request.span('pg-pool.connect', 4).sql('SELECT 1', 2)));
     expect(text).toMatch(/: 9\d% of the slowest requests' time, including waiting for a connection\./);
     expect(text).toContain('The whole loop takes 179ms, of which 116ms is waiting for a connection');
-    expect(text).toContain('Each query takes 2.10ms on average.');
+    expect(text).toContain('Each query takes 2.00ms on average.');
   });
 });
 

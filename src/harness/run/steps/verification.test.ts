@@ -60,7 +60,7 @@ function verification() {
 test('verify sees what all generators acknowledged, and a wrong name is an error', () => {
   const { acknowledged, succeeded } = verification().functions;
   expect([acknowledged('orders'), succeeded('POST /orders')]).toEqual([[1, { id: 2 }], 2]);
-  expect(() => acknowledged('order')).toThrow(/no flow has called acknowledge() with the name 'order'.*orders/);
+  expect(() => acknowledged('order')).toThrow(/no flow has called acknowledge\(\) with the name 'order'.*orders/);
   expect(() => succeeded('POST /order')).toThrow(/POST \/orders/);
 });
 

@@ -59,7 +59,7 @@ test('names what was dropped after the warm-up, unless a threshold judges it', a
       /^15 of 30 scheduled iterations of the load a were never sent, because all 5 virtual users were waiting/,
     ),
   ]);
-  expect(await problemsOf(load, slow, { warmup: '2s' })).toEqual([expect.stringMatching(/^15 of 30 arrivals/)]);
+  expect(await problemsOf(load, slow, { warmup: '2s' })).toEqual([expect.stringMatching(/^15 of 30 scheduled iterations/)]);
   const ofWarmup = { 'dropped_iterations{phase:warmup}': ['count<100'] };
   expect(await problemsOf(load, slow, { warmup: '2s', thresholds: ofWarmup })).toHaveLength(1);
   expect(await problemsOf(load, slow, { warmup: '2950ms' })).toEqual([]);

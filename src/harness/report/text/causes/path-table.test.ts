@@ -60,7 +60,7 @@ describe('where the time went', () => {
           api: pg-pool.connect        100%
           traces                         5
           - api: GET / recorded TypeError: no item
-          75 traces kept, 1 incomplete, each column is the mean of the traces near that percentile
+          75 traces kept, 1 incomplete, each column is the mean of its traces
         traces sent to otlp=http://jaeger:4318/v1/traces
           the slowest: http://jaeger:16686/trace/25093344a001e04d37a97316d29529b9"
     `);

@@ -40,10 +40,7 @@ export function pathTable({ traces }: ScenarioResult, style: Style, width: numbe
   if (all.length > 0 && !all.some(isNamed)) return where;
   const loads = [...new Set(all.map(({ load }) => load))];
   const title = `  ${style.strong('where the time went')}`;
-  const facts = [
-    ...traceFacts(traces),
-    ...(loads.length > 0 ? ['each column is the mean of the traces near that percentile'] : []),
-  ];
+  const facts = [...traceFacts(traces), ...(loads.length > 0 ? ['each column is the mean of its traces'] : [])];
   const note = wrapFacts(facts, ',', width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
   const tables = loads.flatMap((load) => {
     const ok = shownPhases(criticalPaths.filter((path) => path.load === load && BUCKETS_SHOWN.includes(path.bucket))).map(
