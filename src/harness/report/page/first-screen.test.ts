@@ -48,7 +48,7 @@ describe('the first screen', () => {
 
   test('says when a percentile is only a bound', () => {
     expect(shown({ headline: [{ ...entry, p99: undefined }] }).first).toContain('p99 ≤120ms too few responses');
-    expect(shown({ headline: [{ ...entry, dropped: 3 }] }).first).toContain('p99 ≥80.0ms dropped arrivals');
+    expect(shown({ headline: [{ ...entry, dropped: 3 }] }).first).toContain('p99 ≥80.0ms dropped requests');
   });
 
   test('draws a violation before the chart, and marks it there', () => {
