@@ -18,7 +18,8 @@ const GENERATED_LOADS = new Set(['users', 'visitors', 'url1']);
 export function theLoad(load: string, scenario?: { readonly loads?: object | undefined }): string {
   const isOnlyLoad = Object.keys(scenario?.loads ?? {}).length === 1;
   if (load === UNNAMED_LOAD || (isOnlyLoad && GENERATED_LOADS.has(load))) return 'the load';
-  return `the load ${load.replace(/^url(\d+)$/, 'on URL $1')}`;
+  const [, urlNumber] = /^url(\d+)$/.exec(load) ?? [];
+  return urlNumber === undefined ? `the load ${load}` : `the load on URL ${urlNumber}`;
 }
 
 /** Returns 'buyers', or 'the load' if it has no name. */
