@@ -1,7 +1,7 @@
-// Writes HdrHistogram's compressed V2 encoding. The library builds and scans an array of all buckets for each histogram, which is
-// too slow for a run with thousands of routes.
+// Writes and reads HdrHistogram's compressed V2 encoding. The library builds and scans an array of all buckets for each histogram,
+// which is too slow for a run with thousands of routes. It also loads its own zlib and a WebAssembly module.
 
-import { deflateSync } from 'node:zlib';
+import { deflateSync, inflateSync } from 'node:zlib';
 
 const COOKIE = 0x1c849313;
 const COMPRESSED_COOKIE = 0x1c849314;
@@ -45,4 +45,36 @@ function appendZigZag(bytes: number[], value: number): void {
   let rest = value < 0 ? -2 * value - 1 : 2 * value;
   for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push(128 + (rest % 128));
   bytes.push(rest);
+}
+
+/**
+ * Reverses `encodeHistogram`, and returns the buckets that have samples.
+ * @throws Error if the text is damaged, or if its buckets have another size
+ */
+export function decodeHistogram(text: string): [bucket: number, count: number][] {
+  const frame = Buffer.from(text, 'base64');
+  if (frame.readInt32BE(0) !== COMPRESSED_COOKIE) throw new Error('the compressed header is missing');
+  const plain = inflateSync(frame.subarray(8));
+  if (plain.readInt32BE(0) !== COOKIE) throw new Error('the header is missing');
+  if (plain.readInt32BE(12) !== SIGNIFICANT_DIGITS || plain.readBigInt64BE(16) !== 1n)
+    throw new Error(`the histogram must have ${SIGNIFICANT_DIGITS} significant digits, and 1 as its lowest value`);
+  const counts: [number, number][] = [];
+  let bucket = 0;
+  for (const value of readZigZags(plain, HEADER_BYTES, HEADER_BYTES + plain.readInt32BE(4))) {
+    if (value > 0) counts.push([bucket, value]);
+    bucket += value < 0 ? -value : 1;
+  }
+  return counts;
+}
+
+/** Reverses `appendZigZag`. Throws RangeError if the bytes end too early. */
+function* readZigZags(bytes: Buffer, start: number, end: number): Generator<number> {
+  for (let at = start; at < end;) {
+    let value = 0;
+    for (let weight = 1, byte = 128; byte >= 128; weight *= 128) {
+      byte = bytes.readUInt8(at++);
+      value += (byte % 128) * weight;
+    }
+    yield value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+  }
 }

@@ -59,6 +59,7 @@ describe('latency histogram', () => {
     expect([ours.count, ours.mean, ours.max]).toEqual([theirs.totalCount, theirs.mean, theirs.maxValue]);
     expect(contentOf(ours.encode())).toBe(contentOf(hdr.encodeIntoCompressedBase64(theirs)));
     expect(hdr.decodeFromCompressedBase64(ours.encode()).mean).toBe(theirs.mean);
+    expect(LatencyHistogram.decode(hdr.encodeIntoCompressedBase64(theirs)).encode()).toBe(ours.encode());
     expect(LatencyHistogram.decode(ours.encode()).encode()).toBe(ours.encode());
   });
 
@@ -100,6 +101,16 @@ describe('latency histogram', () => {
     expect([merged.count, merged.min]).toEqual([whole.count, whole.min]);
     // The text keeps the bucket, not the sample.
     expect(Math.abs(merged.max / whole.max - 1)).toBeLessThan(0.001);
+  });
+
+  test('a histogram that is cut off, has other buckets or exceeds an hour is refused', () => {
+    const [coarse, long] = [hdr.build({ numberOfSignificantValueDigits: 2 }), hdr.build()];
+    long.recordValue(2 ** 33);
+    const texts = [
+      histogramOf(1, 900).encode().slice(0, -8),
+      ...[coarse, long].map((each) => hdr.encodeIntoCompressedBase64(each)),
+    ];
+    for (const text of texts) expect(() => LatencyHistogram.decode(text)).toThrow('not a histogram');
   });
 
   test('text that is no histogram is refused', () => {

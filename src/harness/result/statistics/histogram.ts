@@ -1,14 +1,10 @@
 // Latencies in fixed memory, which can be merged: HdrHistogram (Gil Tene). Results store them as base64 of its V2 encoding, which
-// every HDR tool reads. The HdrHistogram library is used only to decode, because it is slow otherwise: it computes a
+// every HDR tool reads. The HdrHistogram library is used only in tests, because it is slow: it computes a
 // logarithm and two powers for each sample, and visits every bucket to merge.
 
-import type * as Hdr from 'hdr-histogram-js';
 import { AssertionError } from '../../../runtime/assert.ts';
-import { onDemand } from '../../../runtime/on-demand.ts';
-import { encodeHistogram } from './histogram-encoding.ts';
+import { decodeHistogram, encodeHistogram } from './histogram-encoding.ts';
 import { quantileRanks95, rankOf } from './quantile-ranks.ts';
-
-const hdr = onDemand<typeof Hdr>('hdr-histogram-js');
 
 /** Longest latency that can be recorded, an hour. Longer latencies are recorded as an hour, and counted in `clipped`. */
 const HIGHEST_US = 3_600_000_000;
@@ -191,11 +187,10 @@ export class LatencyHistogram {
   /** Reverses `encode`; the maximum is exact to three digits only. @throws Error for other text */
   static decode(text: string): LatencyHistogram {
     try {
-      const decoded = hdr().decodeFromCompressedBase64(text, 64) as Hdr.JsHistogram;
       const histogram = new LatencyHistogram();
-      for (let bucket = 0; bucket < decoded.countsArrayLength; bucket++) {
-        const count = decoded.getCountAtIndex(bucket);
-        if (count > 0) histogram.#add(decoded.highestEquivalentValue(decoded.valueFromIndex(bucket)), count);
+      for (const [bucket, count] of decodeHistogram(text)) {
+        if (bucket > bucketOf(HIGHEST_US)) throw new RangeError('a latency is longer than an hour');
+        histogram.#add(startOf(bucket + 1) - 1, count);
       }
       return histogram;
     } catch (error) {
