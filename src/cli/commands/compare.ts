@@ -51,7 +51,7 @@ in the formats of gate --command.
 
 Each request has the row of the run's page: its times, failures, response bytes and calls. None of these changes the exit code.
 Times of two recordings are reported, never gated. Each ratio is that of the two measured figures, and its interval has at least 90 %
-confidence. Every run also measures the speed of the machine, which can put a change in doubt. The verdicts:
+confidence. A run with microbenchmarks also measures the speed of the machine, which can put a change in doubt. The verdicts:
   slower, faster  the whole interval lies beyond a factor of 2.5, also after allowing for that speed; the factor is 3 if it is unknown, or on another CPU
   same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for that speed
   inconclusive    neither

@@ -270,7 +270,7 @@ export const runSchema = z.strictObject({
   environment,
   yardstick: yardstick
     .optional()
-    .describe('Speed of the machine: nanoseconds that fixed pieces of work took. Absent in results from before December 2026'),
+    .describe('Speed of the machine: nanoseconds that fixed pieces of work took. Measured only in a run with microbenchmarks'),
   microbenchmarks: z.array(microbenchmark),
   scenarios: z.array(scenarioResult),
   observerCost: observerCost.optional().describe('What tracing costs; only when it was asked for'),

@@ -1,8 +1,6 @@
 // Measures the parts of a plan: microbenchmarks, the cost of tracing, and scenarios.
 
 import { systemClock } from '../../../runtime/clock.ts';
-import { OwnTime } from '../../benchmarks/micro/own-time.ts';
-import { MachineSpeed } from '../../benchmarks/micro/yardstick.ts';
 import { measureScenario, type Surroundings } from './measure-scenario.ts';
 import type { Plan } from './plan.ts';
 import type { RunRecord } from './run-record.ts';
@@ -13,11 +11,13 @@ import type { RunRecord } from './run-record.ts';
  */
 export async function measureParts(plan: Plan, record: RunRecord, surroundings: Surroundings): Promise<void> {
   const { signal, progress, ui } = surroundings;
-  using ownTime = new OwnTime(systemClock);
-  using machine = new MachineSpeed(ownTime.now);
-  record.yardstick = await machine.summary();
   if (plan.micro) {
     const { measureMicrobenchmarks } = await import('./measure-microbenchmarks.ts');
+    const { OwnTime } = await import('../../benchmarks/micro/own-time.ts');
+    const { MachineSpeed } = await import('../../benchmarks/micro/yardstick.ts');
+    using ownTime = new OwnTime(systemClock);
+    using machine = new MachineSpeed(ownTime.now);
+    record.yardstick = await machine.summary();
     record.microbenchmarks = await measureMicrobenchmarks(
       plan.micro,
       plan.scenarios.length === 0,
