@@ -1,6 +1,7 @@
 // Defines kinds of systems that expand to another kind, as `procfile` expands to `processes`.
 
 import { z } from 'zod';
+import { deferred } from '../../runtime/deferred.ts';
 import { type Descriptor, options, type OptionsInput } from '../options/options.ts';
 import type { SystemData } from './system-kind.ts';
 
@@ -47,7 +48,7 @@ export function defineSystem<const Kind extends string, Shape extends z.ZodRawSh
   made,
 }: SystemDefinition<Kind, Shape>) {
   const call = (system: OptionsInput<Shape>) => ({ ...system, kind });
-  const schema = options({ kind: z.literal(kind), ...shape });
+  const schema = deferred(() => options({ kind: z.literal(kind), ...shape }));
   return Object.assign(call, { describes: 'system', kind, summary, schema, made } as unknown as MadeKind & {
     readonly kind: Kind;
   });

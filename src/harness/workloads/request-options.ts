@@ -1,5 +1,6 @@
 // Options and error codes of workloads that send requests.
 
+import { deferred } from '../../runtime/deferred.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { aFunction, duration, integer, text } from '../options/options.ts';
 import { CHECK_FAILED } from '../result/evidence.ts';
@@ -9,12 +10,12 @@ const MAX_CONNECTIONS = 10_000;
 /** Schema of the size limit for a response, an option of the http, grpc and function workloads. */
 export const maxAnswerBytes = integer(1, 2 ** 32).optional();
 
-export const requestOptions = {
+export const requestOptions = deferred(() => ({
   service: text('the name of a service').optional(),
   check: aFunction().optional(),
   timeout: duration({ zero: 'refused' }).optional(),
   connections: integer(1, MAX_CONNECTIONS).optional(),
-};
+}));
 
 /** Error code if the scenario's function returned no valid request. */
 export const REQUEST_FAILED = 'REQUEST_FAILED';

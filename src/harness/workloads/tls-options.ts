@@ -1,20 +1,23 @@
 import { z } from 'zod';
+import { deferred } from '../../runtime/deferred.ts';
 import { options, text, trueOrFalse } from '../options/options.ts';
 
 const pemFile = text('the path of a PEM file').optional();
 
-export const tlsOptions = options(
-  {
-    ca: pemFile,
-    cert: pemFile,
-    key: pemFile,
-    pfx: text('the path of a PFX file').optional(),
-    // Validation quotes the value in messages that begin with 'must'.
-    passphrase: z.string('has to be text').optional(),
-    insecure: trueOrFalse().default(false),
-    serverName: text('a name').optional(),
-  },
-  "an object such as { ca: 'ca.pem' }",
+export const tlsOptions = deferred(() =>
+  options(
+    {
+      ca: pemFile,
+      cert: pemFile,
+      key: pemFile,
+      pfx: text('the path of a PFX file').optional(),
+      // Validation quotes the value in messages that begin with 'must'.
+      passphrase: z.string('has to be text').optional(),
+      insecure: trueOrFalse().default(false),
+      serverName: text('a name').optional(),
+    },
+    "an object such as { ca: 'ca.pem' }",
+  ),
 );
 
 /**

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { directionKey } from '../../links/rule.ts';
 import { positive } from '../../options/options.ts';
@@ -13,10 +14,10 @@ export const bandwidth = defineNetworkFault({
   provenBy: 'the throughput, and the traffic that had to wait',
   befalls: 'links',
   impact: 'slower',
-  options: {
+  options: deferred(() => ({
     /** Bytes per second that pass in each direction, between the target and each other end, > 0. */
     bytesPerSecond: positive(),
-  },
+  })),
   onPackets: { mechanisms: () => [PACKET_QUEUES] },
   hunted: { weight: 0.25, options: () => [{ bytesPerSecond: 2_000 }] },
   async begin({ options: { bytesPerSecond }, system, directions }) {

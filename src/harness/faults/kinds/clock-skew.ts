@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { between, signedDuration } from '../../options/options.ts';
 import type { ClockState } from '../../systems/parts.ts';
@@ -27,12 +28,12 @@ export const clockSkew = defineFault({
   provenBy: "the member's clock compared with the harness's, during the fault and afterwards",
   befalls: 'members',
   needs: ['clocks'],
-  options: {
+  options: deferred(() => ({
     /** How far the clock jumps: '+500ms', '-2s'. Give this, `drift` or both. Default 0. */
     offset: signedDuration(MAX_OFFSET_MS).default(0),
     /** Speed of the clock, as a multiple of real time, 0.01 to 2. Default 1. */
     drift: between(0.01, 2).default(1),
-  },
+  })),
   problems: (path, { offset, drift }) =>
     offset === 0 && drift === 1
       ? [`${path} must have an offset other than 0 or a drift other than 1, or it changes nothing`]

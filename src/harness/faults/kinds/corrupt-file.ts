@@ -1,4 +1,5 @@
 import { isAbsolute } from 'node:path';
+import { deferred } from '../../../runtime/deferred.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { integer, oneOf, text } from '../../options/options.ts';
 import { MemberRestarts } from '../members/member-restarts.ts';
@@ -18,7 +19,7 @@ export const corruptFile = defineFault({
   befalls: 'members',
   needs: ['processes', 'files'],
   impact: 'out',
-  options: {
+  options: deferred(() => ({
     /**
      * Pattern of paths in the data folder, such as 'wal/*.log'. A pattern without '/' matches names in every folder. Default '*'.
      */
@@ -33,7 +34,7 @@ export const corruptFile = defineFault({
      * Whether a member may refuse to start, or end by itself, as many programs do when they find a corrupt file. Default false.
      */
     mayStop: mayStop(),
-  },
+  })),
   problems: (path, { files }) =>
     isAbsolute(files) || files.split('/').includes('..')
       ? [`${path}.files must be a pattern inside the member's data folder, such as 'wal/*.log', not '${files}'`]

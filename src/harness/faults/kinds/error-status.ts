@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, integer, oneOf } from '../../options/options.ts';
 import { GRPC_STATUSES } from '../../workloads/grpc/status-names.ts';
 import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
@@ -25,7 +26,7 @@ export const errorStatus = defineFault({
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],
-  options: {
+  options: deferred(() => ({
     /** The HTTP status, or a list of them that take turns. Over HTTP/1.1 its body is an HTML page, and over HTTP/2 it has none. Default 503. */
     status: oneOrList(integer(400, 599), 'a status from 400 to 599').default(503),
     /**
@@ -39,7 +40,7 @@ export const errorStatus = defineFault({
      */
     retryAfter: duration({ zero: 'allowed' }).optional(),
     ...REQUEST_OPTIONS,
-  },
+  })),
   hunted: {
     weight: 0.5,
     minSeed: MIN_HUNT_SEED,

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { beginRefusal, mayStop } from '../disks/disturbed-disks.ts';
 import { defineFault } from '../fault-kind.ts';
@@ -10,13 +11,13 @@ export const failingFsync = defineFault({
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],
   impact: 'out',
-  options: {
+  options: deferred(() => ({
     /**
      * Whether a member may exit, provided that it can be restarted. Many databases exit on purpose when an fsync fails. Default
      * false.
      */
     mayStop: mayStop(),
-  },
+  })),
   excuses: (options) => (options.mayStop ? ['ended'] : []),
   hunted: { isHarsh: true, options: () => [{ mayStop: true }] },
   begin: (context) =>

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { MemberRestarts } from '../members/member-restarts.ts';
 import { beginRefusal, mayStop } from '../disks/disturbed-disks.ts';
@@ -17,10 +18,10 @@ export const fullDisk = defineFault({
   befalls: 'members',
   needs: ['processes', 'disks'],
   impact: 'out',
-  options: {
+  options: deferred(() => ({
     /** Whether a member may exit, provided that it can be restarted. Windtunnel nodes always may. Default false. */
     mayStop: mayStop(),
-  },
+  })),
   excuses: (options) => (options.mayStop ? ['ended'] : []),
   hunted: { isHarsh: true, options: () => [{ mayStop: true }] },
   async begin(context) {

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Membership } from '../../systems/parts.ts';
 import { defineFault } from '../fault-kind.ts';
@@ -9,10 +10,10 @@ export const join = defineFault({
   summary: "a `spare` member, or one that has left, starts with no data, and its service's `join` runs. It stays",
   provenBy: 'the member being stopped before, becoming ready, and `join` succeeding',
   needs: ['membership'],
-  options: {
+  options: deferred(() => ({
     /** The member to add. A service name means the first of its members that is not running. */
     target: memberSelector<string>(),
-  },
+  })),
   selectors: () => [],
   problems(path, { target }, everybody) {
     const names = [...new Set([...servicesOf(everybody), ...everybody.map(({ id }) => id)])];

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { type Direction, directionKey } from '../../links/rule.ts';
@@ -24,12 +25,12 @@ export const latency = defineNetworkFault({
   provenBy: 'probe messages on the same path before and during the fault',
   befalls: 'links',
   impact: 'slower',
-  options: {
+  options: deferred(() => ({
     /** Time that is added in each direction, > 0. */
     delay: duration({ zero: 'refused' }),
     /** Maximum random time that is added to `delay`, uniformly distributed. Default 0. */
     jitter: duration({ zero: 'allowed' }).default(0),
-  },
+  })),
   onPackets: { mechanisms: () => [PACKET_DELAY] },
   hunted: { options: () => [{ delay: '50ms', jitter: '50ms' }, { delay: '200ms' }] },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, system, directions }) {
@@ -67,12 +68,12 @@ export const delayPackets = defineAlias(latency, {
   provenBy: 'the state that Chaos Mesh reports at the start and the end of the fault',
   needs: ['packetDelay'],
   impact: 'slower',
-  options: {
+  options: deferred(() => ({
     /** Time that is added to each packet. */
     delay: latency.options.delay,
     /** Random variation of `delay`, passed to Chaos Mesh as its `jitter`. Default 0. */
     jitter: latency.options.jitter,
-  },
+  })),
   hunted: { options: () => [{ delay: '100ms', jitter: '50ms' }] },
   async begin({ options: { delay: delayMs, jitter: jitterMs }, members, system }) {
     const { end, observed: lasted } = await applyInMembers(

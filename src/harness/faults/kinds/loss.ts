@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { duration, fraction, share } from '../../options/options.ts';
@@ -16,7 +17,7 @@ export const loss = defineNetworkFault({
   provenBy: 'how many were lost, by the links or the kernel',
   befalls: 'links',
   impact: 'slower',
-  options: {
+  options: deferred(() => ({
     /** Share of the packets that are lost. */
     probability: fraction(),
     /**
@@ -24,7 +25,7 @@ export const loss = defineNetworkFault({
      * packets, TCP chooses this time. Default '200ms'.
      */
     retransmit: duration({ zero: 'refused' }).default(DEFAULT_RETRANSMIT_MS),
-  },
+  })),
   onPackets: { mechanisms: () => [PACKET_LOSS], problems: retransmitProblems },
   hunted: { weight: 0.5, options: () => [{ probability: 0.2 }] },
   async begin({ options: { probability: lossProbability, retransmit: retransmitMs }, system, directions }) {
@@ -50,10 +51,10 @@ export const dropPackets = defineAlias(loss, {
   summary: "for the reference cluster's containers: iptables drops some or all packets inside the container",
   provenBy: "the kernel's count of what it dropped",
   needs: ['packetFilter'],
-  options: {
+  options: deferred(() => ({
     /** Share of the packets that are dropped. With 1, nothing passes. Default 1. */
     probability: share().default(1),
-  },
+  })),
   hunted: { options: () => [{}, { probability: 0.2 }] },
   async begin({ options: { probability }, members, system, leaders }) {
     const { end, observed: dropped } = await applyInMembers(

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { oneOf } from '../../options/options.ts';
 import { defineFault, MIN_HUNT_SEED } from '../fault-kind.ts';
 import { beginRequestFault, oneOrList, REQUEST_OPTIONS } from '../network/request-fault.ts';
@@ -9,7 +10,7 @@ export const lostResponse = defineFault({
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],
-  options: {
+  options: deferred(() => ({
     /**
      * What the caller sees, or a list of modes that take turns. 'reset': its connection is reset, or its stream in HTTP/2, and a
      * gRPC call ends with UNAVAILABLE. 'timeout': nothing, until it gives up or the fault ends. In HTTP/2 it gets 504 or
@@ -17,7 +18,7 @@ export const lostResponse = defineFault({
      */
     mode: oneOrList(oneOf('reset', 'timeout'), "'reset' or 'timeout'").default('reset'),
     ...REQUEST_OPTIONS,
-  },
+  })),
   hunted: {
     weight: 0.5,
     minSeed: MIN_HUNT_SEED,

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { oneOf, trueOrFalse } from '../../options/options.ts';
 import { PACKET_FILTER, PACKET_REFUSAL, SOCKET_RESETS } from '../../systems/network/packet-mechanisms.ts';
 import { beginBlockage } from '../network/blockage.ts';
@@ -16,7 +17,7 @@ export const partition = defineNetworkFault({
   kind: 'partition',
   summary: 'traffic is blocked `between` two sides, or in one of the shapes of Jepsen, and then restored',
   provenBy: 'traffic before the fault, none during it, and no socket that bypasses it',
-  options: {
+  options: deferred(() => ({
     /** The two sides to separate, instead of `shape`. Each is a member, a service or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),
     /**
@@ -35,7 +36,7 @@ export const partition = defineNetworkFault({
     target: memberSelector<Selector>().optional(),
     /** Whether the side without a majority is also cut off from the load. Default false. */
     clients: trueOrFalse().default(false),
-  },
+  })),
   subject: ({ between, shape, target = 'leader' }) =>
     between?.join(' and ') ?? (shape === 'one-way' ? `one-way from ${target}` : (shape ?? '')),
   selectors({ between, shape = '', service, target = 'leader' }) {

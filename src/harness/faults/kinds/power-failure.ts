@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { CLIENT } from '../../links/rule.ts';
 import { trueOrFalse } from '../../options/options.ts';
@@ -20,10 +21,10 @@ export const powerFailure = defineFault({
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],
   impact: 'out',
-  options: {
+  options: deferred(() => ({
     /** Whether some sectors of the unsynced writes survive. The seed chooses them. Default false. */
     torn: trueOrFalse().default(false),
-  },
+  })),
   hunted: { weight: 2, options: () => [{}, { torn: true }] },
   async begin({ options: { torn }, members, everybody, system, leaders, random }) {
     const victims = members.map((member) => ({ member, tornSeed: torn ? random.uint32() : undefined }));

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { duration } from '../../options/options.ts';
 import { SOCKET_RESETS } from '../../systems/network/packet-mechanisms.ts';
@@ -10,10 +11,10 @@ export const reset = defineNetworkFault({
   summary: 'connections are reset (RST), once or again and again',
   provenBy: 'how many connections were reset, by the links or the kernel',
   befalls: 'links',
-  options: {
+  options: deferred(() => ({
     /** Time between resets. Default: a single reset, when the fault begins. */
     every: duration({ zero: 'refused' }).optional(),
-  },
+  })),
   onPackets: { mechanisms: () => [SOCKET_RESETS] },
   hunted: { options: () => [{ links: 'all' }, { links: 'all', every: '500ms' }, { every: '200ms' }] },
   async begin({ options: { every: everyMs }, system, directions }) {

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { duration } from '../../options/options.ts';
@@ -12,10 +13,10 @@ export const slowClose = defineNetworkFault({
   summary: 'connections break, and the side that accepted them notices `delay` later',
   provenBy: 'how many connections were reset, and how many closes were delayed',
   befalls: 'links',
-  options: {
+  options: deferred(() => ({
     /** Time until the accepting side sees that a connection has ended. */
     delay: duration({ zero: 'refused' }),
-  },
+  })),
   onPackets: { mechanisms: () => [SOCKET_RESETS, PACKET_DELAY] },
   hunted: { weight: 0.25, options: () => [{ links: 'all', delay: '1s' }] },
   async begin({ options: { delay: closeDelayMs }, system, directions }) {

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { duration } from '../../options/options.ts';
@@ -15,10 +16,10 @@ export const slowDisk = defineFault({
   provenBy: 'at least one fsync that was delayed',
   befalls: 'members',
   needs: ['disks'],
-  options: {
+  options: deferred(() => ({
     /** Time that is added to each fsync, at most '30s'. */
     delay: duration({ zero: 'refused' }),
-  },
+  })),
   problems: (path, { delay }) =>
     delay > MAX_DELAY_MS ? [`${path}.delay must be at most ${formatDuration(MAX_DELAY_MS)}, not ${formatDuration(delay)}`] : [],
   hunted: { weight: 0.5, options: () => [{ delay: '50ms' }, { delay: '500ms' }] },

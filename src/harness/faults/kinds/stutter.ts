@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { sleep } from '../../../runtime/clock.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { duration } from '../../options/options.ts';
@@ -12,12 +13,12 @@ export const stutter = defineFault({
   provenBy: 'how often the process was seen frozen, and that it runs afterwards',
   befalls: 'members',
   needs: ['pausing'],
-  options: {
+  options: deferred(() => ({
     /** Length of each stop, > 0. Default '200ms'. */
     pause: duration({ zero: 'refused' }).default(200),
     /** Time between stops, > 0. Default '300ms'. */
     run: duration({ zero: 'refused' }).default(300),
-  },
+  })),
   hunted: { weight: 0.5 },
   async begin({ options, members, system: { pausing }, clock }) {
     const over = new AbortController();

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { text } from '../../options/options.ts';
 import { normaliseTable } from '../../links/protocols/sql-traits.ts';
@@ -16,10 +17,10 @@ export const tableLock = defineFault({
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],
-  options: {
+  options: deferred(() => ({
     /** The table as statements name it. Its schema and its case are ignored. */
     table: text("the name of a table, such as 'orders'"),
-  },
+  })),
   async begin(context) {
     const { table: given, durationMs } = context.options as typeof context.options & ValidFault;
     const table = normaliseTable(given);

@@ -1,6 +1,7 @@
 // The options, the rules and the proof that the faults on single requests share.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { duration, matching, share } from '../../options/options.ts';
@@ -25,7 +26,7 @@ export function oneOrList<Value extends z.ZodType>(value: Value, what: string) {
   return z.union([value, z.array(value).min(1, message)], message);
 }
 
-export const REQUEST_OPTIONS = {
+export const REQUEST_OPTIONS = deferred(() => ({
   /** With a list of statuses or modes: the time for which each applies, from the first request on. Default '2s'. */
   turn: duration({ zero: 'refused' }).default(2_000),
   /** Share of the requests that the fault acts on. Default 1. */
@@ -35,7 +36,7 @@ export const REQUEST_OPTIONS = {
    * for any text, and `{id}` for one segment. A database's write is chosen by its first word, such as 'INSERT' or 'INCR'. Default: all requests.
    */
   route: oneOrList(route, ROUTE).optional(),
-};
+}));
 
 interface RequestOptions {
   readonly turn: number;

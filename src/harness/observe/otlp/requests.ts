@@ -1,6 +1,7 @@
 // Decodes and checks OTLP requests with metrics or logs, in protobuf or JSON.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { decodeRequest, type Format, REQUEST_NAMES, type Signal } from './encoding.ts';
 import { OtlpError } from './otlp-error.ts';
 
@@ -75,37 +76,45 @@ const points = <Shape extends z.ZodRawShape>(shape: Shape) =>
 const numbers = points({ asDouble: anyNumber.nullish(), asInt: anyNumber.nullish() });
 const counted = { count: number, sum: number };
 
-const metric = z.object({
-  name: text,
-  unit: text,
-  gauge: numbers,
-  sum: numbers,
-  histogram: points({ ...counted, bucketCounts: buckets, explicitBounds: buckets }),
-  exponentialHistogram: points({
-    ...counted,
-    scale: number,
-    positive: z.object({ offset: number, bucketCounts: buckets }).nullish(),
+const metric = deferred(() =>
+  z.object({
+    name: text,
+    unit: text,
+    gauge: numbers,
+    sum: numbers,
+    histogram: points({ ...counted, bucketCounts: buckets, explicitBounds: buckets }),
+    exponentialHistogram: points({
+      ...counted,
+      scale: number,
+      positive: z.object({ offset: number, bucketCounts: buckets }).nullish(),
+    }),
+    summary: points({ ...counted, quantileValues: list(z.object({ quantile: number, value: number })) }),
   }),
-  summary: points({ ...counted, quantileValues: list(z.object({ quantile: number, value: number })) }),
-});
+);
 export type Metric = z.output<typeof metric>;
 
-const logRecord = z.object({
-  timeUnixNano: number,
-  observedTimeUnixNano: number,
-  severityNumber: number,
-  severityText: text,
-  body: anyValue,
-  attributes,
-});
+const logRecord = deferred(() =>
+  z.object({
+    timeUnixNano: number,
+    observedTimeUnixNano: number,
+    severityNumber: number,
+    severityText: text,
+    body: anyValue,
+    attributes,
+  }),
+);
 export type LogRecord = z.output<typeof logRecord>;
 
-const metricsRequest = z.object({
-  resourceMetrics: list(z.object({ resource, scopeMetrics: list(z.object({ metrics: list(metric) })) })),
-});
-const logsRequest = z.object({
-  resourceLogs: list(z.object({ resource, scopeLogs: list(z.object({ logRecords: list(logRecord) })) })),
-});
+const metricsRequest = deferred(() =>
+  z.object({
+    resourceMetrics: list(z.object({ resource, scopeMetrics: list(z.object({ metrics: list(metric) })) })),
+  }),
+);
+const logsRequest = deferred(() =>
+  z.object({
+    resourceLogs: list(z.object({ resource, scopeLogs: list(z.object({ logRecords: list(logRecord) })) })),
+  }),
+);
 
 /** The metrics or log records that one process sent. */
 export interface Batch<Item> {

@@ -2,6 +2,7 @@
 // that it gets the same checks and limits as spans that are sent to us.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { OtlpError } from '../otlp/otlp-error.ts';
 import { spansOf } from './otlp-spans.ts';
 import type { ReceivedSpan } from './received-span.ts';
@@ -16,21 +17,25 @@ const listOf = <Item extends z.ZodType>(item: Item) =>
 const tags = listOf(z.object({ key: z.string(), value: z.unknown() }));
 const microseconds = z.int().min(0);
 
-const span = z.object({
-  traceID: z.string(),
-  spanID: z.string(),
-  operationName: z.string(),
-  references: listOf(z.object({ refType: z.string(), traceID: z.string(), spanID: z.string() })),
-  startTime: microseconds,
-  duration: microseconds,
-  tags,
-  logs: listOf(z.object({ timestamp: microseconds, fields: tags })),
-  processID: z.string(),
-});
+const span = deferred(() =>
+  z.object({
+    traceID: z.string(),
+    spanID: z.string(),
+    operationName: z.string(),
+    references: listOf(z.object({ refType: z.string(), traceID: z.string(), spanID: z.string() })),
+    startTime: microseconds,
+    duration: microseconds,
+    tags,
+    logs: listOf(z.object({ timestamp: microseconds, fields: tags })),
+    processID: z.string(),
+  }),
+);
 
-const answer = z.object({
-  data: listOf(z.object({ spans: listOf(span), processes: z.record(z.string(), z.object({ serviceName: z.string(), tags })) })),
-});
+const answer = deferred(() =>
+  z.object({
+    data: listOf(z.object({ spans: listOf(span), processes: z.record(z.string(), z.object({ serviceName: z.string(), tags })) })),
+  }),
+);
 
 type Tags = z.infer<typeof tags>;
 

@@ -1,6 +1,7 @@
 // Schema of the JSON in which `windtunnel check` reports on a recorded history.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { count } from '../fields.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -37,7 +38,7 @@ export type ViolationPicture = z.infer<typeof violation>;
 const deprecated = (description: string) => ({ deprecated: true, description });
 
 /** Fields of version 0.1.0, which programs still read. */
-const earlierFields = {
+const earlierFields = deferred(() => ({
   model: z.string().optional().meta(deprecated('Model in which a search looked for an order')),
   partitions: count.optional().meta(deprecated('The same as counts.keys')),
   operations: count.optional().meta(deprecated('Operations that the search was given')),
@@ -51,43 +52,47 @@ const earlierFields = {
     .union([z.array(z.string()), z.record(z.string(), z.unknown())])
     .optional()
     .meta(deprecated('What `explanation` was before it became text: lines, or the operations of a search. See `violations`')),
-};
+}));
 
-const result = z.strictObject({
-  checker: z.string(),
-  verdict: z.enum(['valid', 'violated', 'unknown']),
-  reason: z.string().optional().describe('Absent when valid'),
-  counts: z.record(z.string(), z.number()),
-  satisfies: z.array(z.string()).optional().describe('Consistency models that hold, from the strongest'),
-  explanation: z.string().optional().describe('Lines for people, when violated'),
-  violations: z.array(violation),
-  ...earlierFields,
-});
+const result = deferred(() =>
+  z.strictObject({
+    checker: z.string(),
+    verdict: z.enum(['valid', 'violated', 'unknown']),
+    reason: z.string().optional().describe('Absent when valid'),
+    counts: z.record(z.string(), z.number()),
+    satisfies: z.array(z.string()).optional().describe('Consistency models that hold, from the strongest'),
+    explanation: z.string().optional().describe('Lines for people, when violated'),
+    violations: z.array(violation),
+    ...earlierFields,
+  }),
+);
 
 export type CheckedResult = z.infer<typeof result>;
 
-export const checkedHistorySchema = z.discriminatedUnion('verdict', [
-  z.strictObject({
-    version: z.literal(CHECKED_HISTORY_VERSION),
-    path: z.string(),
-    verdict: z.enum(['valid', 'violated', 'unknown']).describe('The worst of the results'),
-    reason: z.string().optional().describe('Why it is unknown although no checker says so'),
-    note: z.string().optional().describe('What the verdict leaves out, and how to include it'),
-    format: z.string(),
-    model: z.string(),
-    consistency: z.string().describe('The consistency model that was asked for'),
-    evidence: z
-      .strictObject({ operations: count, succeeded: count, failed: count, unknown: count, keys: count })
-      .describe('Counts on which the verdict is based. `keys` is 0 if no operation names a key'),
-    operations: count.optional().meta(deprecated('The same as evidence.operations')),
-    durationMs: z.number().min(0),
-    results: z.array(result),
-  }),
-  z.strictObject({
-    version: z.literal(CHECKED_HISTORY_VERSION),
-    path: z.string(),
-    verdict: z.literal('refused').describe('The file is not a history that can be checked'),
-    error: z.string(),
-  }),
-]);
+export const checkedHistorySchema = deferred(() =>
+  z.discriminatedUnion('verdict', [
+    z.strictObject({
+      version: z.literal(CHECKED_HISTORY_VERSION),
+      path: z.string(),
+      verdict: z.enum(['valid', 'violated', 'unknown']).describe('The worst of the results'),
+      reason: z.string().optional().describe('Why it is unknown although no checker says so'),
+      note: z.string().optional().describe('What the verdict leaves out, and how to include it'),
+      format: z.string(),
+      model: z.string(),
+      consistency: z.string().describe('The consistency model that was asked for'),
+      evidence: z
+        .strictObject({ operations: count, succeeded: count, failed: count, unknown: count, keys: count })
+        .describe('Counts on which the verdict is based. `keys` is 0 if no operation names a key'),
+      operations: count.optional().meta(deprecated('The same as evidence.operations')),
+      durationMs: z.number().min(0),
+      results: z.array(result),
+    }),
+    z.strictObject({
+      version: z.literal(CHECKED_HISTORY_VERSION),
+      path: z.string(),
+      verdict: z.literal('refused').describe('The file is not a history that can be checked'),
+      error: z.string(),
+    }),
+  ]),
+);
 export type CheckedHistory = z.infer<typeof checkedHistorySchema>;

@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { freshSeed, Random } from '../../../runtime/random.ts';
 import { integer, trueOrFalse } from '../../options/options.ts';
 import type { RunningSystem } from '../running-system.ts';
@@ -10,10 +11,13 @@ export interface AlikeMembers extends SystemData {
   readonly links: boolean;
 }
 
-export const LINKED = {
-  nodes: integer(1, 9).default(3),
-  links: trueOrFalse().default(true),
-} satisfies z.ZodRawShape;
+export const LINKED = deferred(
+  () =>
+    ({
+      nodes: integer(1, 9).default(3),
+      links: trueOrFalse().default(true),
+    }) satisfies z.ZodRawShape,
+);
 
 /** Returns the facts of a cluster of identical members n1, n2, and so on. @param service service name shared by all members */
 export function alikeMembers({ nodes }: AlikeMembers, service: string): Pick<SystemFacts, 'members' | 'services' | 'elects'> {

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numbersFrom } from './checked-workload.ts';
@@ -15,7 +16,7 @@ export const append = defineWorkload({
   kind: 'append',
   summary:
     'appends unique elements to lists and reads them; a read shows the whole order so far, so the checker misses few anomalies',
-  options: {
+  options: deferred(() => ({
     /** Number of lists in use at a time, 1 to 10,000. Default 10. */
     keys: integer(1, 10_000).default(10),
     /** Relative weights, each >= 0, not all 0. Default { append: 1, read: 1 }. */
@@ -27,7 +28,7 @@ export const append = defineWorkload({
     /** Consistency model that the system promises, from docs/reference/histories.md. Default 'linearizable'. */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: {
     append: { usage: 'append(key, value)', call: (client: AppendClient, { key, value }) => client.append(key, value) },

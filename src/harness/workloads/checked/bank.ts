@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { deferred } from '../../../runtime/deferred.ts';
 import { WHOLE_SNAPSHOTS } from '../../history/promises.ts';
 import { integer, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload, numberFrom } from './checked-workload.ts';
@@ -17,7 +18,7 @@ export interface BankClient {
 export const bank = defineWorkload({
   kind: 'bank',
   summary: 'transfers between accounts, each a transaction, and reads of all of them; the total never changes',
-  options: {
+  options: deferred(() => ({
     /** Number of accounts, 2 to 1,000. Default 10. */
     accounts: integer(2, 1_000).default(10),
     /** Starting balance of each account, an integer >= 0. Default 100. */
@@ -32,7 +33,7 @@ export const bank = defineWorkload({
      */
     consistency: oneOf('strict-serializable', 'linearizable', ...WHOLE_SNAPSHOTS).optional(),
     ...finalReadOptions,
-  },
+  })),
   operations: {
     transfer: {
       usage: 'transfer(from, to, amount)',

@@ -1,6 +1,7 @@
 // Defines checked workloads, whose results are recorded and verified. A built-in client or the user's client makes the calls.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import type { HistoryHeader } from '../../history/event.ts';
 import type { Check } from '../checks.ts';
 import { options as strictOptions } from '../../options/options.ts';
@@ -96,10 +97,8 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
   const { kind, summary, options, operations, preparations = {}, sharedOptions = [], sql, etcd, checks = {} } = definition;
   const history = definition.history ?? (() => ({ model: 'own' }));
   const refusesForMs = definition.refusesForMs ?? (() => 0);
-  const client = z.custom<ClientFactory<Client>>(
-    (value) => typeof value === 'function',
-    'must be a function that returns a client',
-  );
+  const client = () =>
+    z.custom<ClientFactory<Client>>((value) => typeof value === 'function', 'must be a function that returns a client');
   const checked = {
     operations,
     preparations,
@@ -114,7 +113,7 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     describes: 'workload',
     kind,
     summary,
-    schema: strictOptions({ kind: z.literal(kind), ...options, client: client.optional() }),
+    schema: deferred(() => strictOptions({ kind: z.literal(kind), ...options, client: client().optional() })),
     valid: ({ client: made, ...same }) => ({ ...same, ...(made !== undefined && { hasClient: true }) }) as unknown as Valid,
     operationNames: definition.operationNames ?? (() => Object.keys(operations)),
     hasFunctions: ({ hasClient }) => hasClient === true,

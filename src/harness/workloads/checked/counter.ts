@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { finalReadOptions } from './promise-options.ts';
@@ -14,13 +15,13 @@ export interface CounterClient {
 export const counter = defineWorkload({
   kind: 'counter',
   summary: 'adds to a number and reads it; every result is checked for linearizability',
-  options: {
+  options: deferred(() => ({
     /** Largest amount that one operation adds, 1 to 1,000,000. Default 5. */
     maxDelta: integer(1, 1_000_000).default(5),
     /** Relative weights, each >= 0, not all 0. Default { add: 1, read: 1 }. */
     mix: options({ add: notNegative().default(0), read: notNegative().default(0) }).default({ add: 1, read: 1 }),
     ...finalReadOptions,
-  },
+  })),
   operations: {
     add: {
       usage: 'add(delta) or increment()',

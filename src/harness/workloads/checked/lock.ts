@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { deferred } from '../../../runtime/deferred.ts';
 import { EXCLUSIONS } from '../../history/promises.ts';
 import { between, duration, integer, oneOf } from '../../options/options.ts';
 import { defineWorkload, numberFrom } from './checked-workload.ts';
@@ -36,7 +37,7 @@ export const lock = defineWorkload({
   kind: 'lock',
   summary:
     "takes a lock with a lease, holds it, writes, and gives it back; finds two holders at once, and a stale holder's write",
-  options: {
+  options: deferred(() => ({
     /** Number of locks, 1 to 10,000. Default 1. */
     keys: integer(1, 10_000).default(1),
     /** Time after which the system may give the lock to another owner. Default '1s'. */
@@ -52,7 +53,7 @@ export const lock = defineWorkload({
      * written. 'exclusive': never two holders. Default 'exclusive'.
      */
     consistency: oneOf(...EXCLUSIONS).default('exclusive'),
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: {
     acquire: {

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { UNKNOWN_RECORDS } from '../../history/initial-reads.ts';
 import { highestOffset, type Offset } from '../../history/offsets.ts';
 import { DELIVERIES } from '../../history/promises.ts';
@@ -12,7 +13,7 @@ export const log = defineWorkload({
   kind: 'log',
   summary:
     'appends records to logs and follows them by offset; none may be lost, repeated, reordered or skipped, or share an offset',
-  options: {
+  options: deferred(() => ({
     /** Number of logs, such as partitions or streams, 1 to 10,000. Default 1. */
     keys: integer(1, 10_000).default(1),
     /** Relative weights, each >= 0, not all 0. Default { append: 1, poll: 1 }. */
@@ -23,7 +24,7 @@ export const log = defineWorkload({
      */
     consistency: oneOf(...DELIVERIES).default('exactly-once'),
     ...finalReadOptions,
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: {
     append: {

@@ -1,5 +1,6 @@
 // Options that say what a system promises, and how its members are read at the end.
 
+import { deferred } from '../../../runtime/deferred.ts';
 import type { HistoryHeader } from '../../history/event.ts';
 import { CONSISTENCY_MODELS, type ConsistencyName, consistencyNamed } from '../../history/promises.ts';
 import { duration, oneOf, trueOrFalse } from '../../options/options.ts';
@@ -7,7 +8,7 @@ import { duration, oneOf, trueOrFalse } from '../../options/options.ts';
 export const CONVERGE_WITHIN_MS = 10_000;
 
 /** Options of the final reads. No defaults are filled in, so that a run can still be compared with runs of earlier releases. */
-export const finalReadOptions = {
+export const finalReadOptions = deferred(() => ({
   /**
    * Time after the load within which every acknowledged write must be visible, and all members must hold the same data. If the
    * members cannot be read one by one, and you set this option, the final read waits this long. Default '10s'.
@@ -15,7 +16,7 @@ export const finalReadOptions = {
   convergeWithin: duration({ zero: 'allowed' }).optional(),
   /** Whether the final reads query every member and compare the results. Default true. */
   compareMembers: trueOrFalse().optional(),
-};
+}));
 
 export interface FinalReadOptions {
   readonly consistency?: ConsistencyName | undefined;

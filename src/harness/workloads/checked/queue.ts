@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { DELIVERIES } from '../../history/promises.ts';
 import { duration, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
@@ -14,7 +15,7 @@ export const queue = defineWorkload({
   kind: 'queue',
   summary:
     'puts unique elements into a queue and takes them out, in any order; none may be lost, come out twice or never have gone in',
-  options: {
+  options: deferred(() => ({
     /** Relative weights, each >= 0, not all 0. Default { enqueue: 1, dequeue: 1 }. */
     mix: options({ enqueue: notNegative().default(0), dequeue: notNegative().default(0) }).default({ enqueue: 1, dequeue: 1 }),
     /**
@@ -27,7 +28,7 @@ export const queue = defineWorkload({
      * 10 seconds for 'at-least-once' and 'exactly-once', otherwise 0.
      */
     convergeWithin: duration({ zero: 'allowed' }).optional(),
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: {
     enqueue: { usage: 'enqueue(value)', call: (client: QueueClient, { value }) => client.enqueue(value) },

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { chooser, distribution } from './choose-key.ts';
@@ -18,7 +19,7 @@ const STALE_CAS_EVERY = 5;
 export const registers = defineWorkload({
   kind: 'registers',
   summary: 'reads, writes and compare-and-sets of single keys; every result is checked for linearizability, key by key',
-  options: {
+  options: deferred(() => ({
     /** Number of keys, 1 to 1,000,000. Default 100. */
     keys: integer(1, 1_000_000).default(100),
     /** Relative weights, each >= 0, not all 0. Default { read: 5, write: 4, cas: 1 }. */
@@ -32,7 +33,7 @@ export const registers = defineWorkload({
     /** Consistency model that the system promises, from docs/reference/histories.md. Default 'linearizable'. */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: {
     read: { usage: 'read(key)', isRead: true, call: (client: RegistersClient, { key }) => client.read(key), found: numberFrom },

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { defineWorkload, firstColumn, numbersFrom } from './checked-workload.ts';
 import { ordered, type SqlDatabase } from './databases.ts';
 import { consistencyModel, finalReadOptions, promised } from './promise-options.ts';
@@ -12,14 +13,14 @@ export interface SetClient {
 export const set = defineWorkload({
   kind: 'set',
   summary: 'adds unique elements and reads the whole set at the end; shows whether an acknowledged write was lost',
-  options: {
+  options: deferred(() => ({
     /**
      * Consistency model that the system promises. To check it, the load also reads the set from time to time. Default: only the
      * final read is checked, for lost and wrong elements.
      */
     consistency: consistencyModel().optional(),
     ...finalReadOptions,
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: {
     add: { usage: 'add(value)', call: (client: SetClient, { value }) => client.add(value) },

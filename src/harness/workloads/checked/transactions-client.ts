@@ -1,6 +1,7 @@
 // The client interface of the `transactions` workload, and a ready-made client for SQL databases.
 
 import { inspect } from 'node:util';
+import { deferred } from '../../../runtime/deferred.ts';
 import { aFunction, matching, oneOf, options, problemsOf, ScenarioError } from '../../options/options.ts';
 import type { ClientLife } from './client.ts';
 
@@ -32,13 +33,15 @@ export interface SqlTransactionsOptions {
   readonly table?: string;
 }
 
-const schema = options({
-  dialect: oneOf('postgres', 'mysql'),
-  isolation: oneOf('read uncommitted', 'read committed', 'repeatable read', 'serializable').default('serializable'),
-  execute: aFunction<SqlTransactionsOptions['execute']>(),
-  close: aFunction<() => unknown>().optional(),
-  table: matching(/^([a-z_]\w*\.)?[a-z_]\w*$/i, "a plain name such as 'lists' or 'test.lists'").default('windtunnel_lists'),
-});
+const schema = deferred(() =>
+  options({
+    dialect: oneOf('postgres', 'mysql'),
+    isolation: oneOf('read uncommitted', 'read committed', 'repeatable read', 'serializable').default('serializable'),
+    execute: aFunction<SqlTransactionsOptions['execute']>(),
+    close: aFunction<() => unknown>().optional(),
+    table: matching(/^([a-z_]\w*\.)?[a-z_]\w*$/i, "a plain name such as 'lists' or 'test.lists'").default('windtunnel_lists'),
+  }),
+);
 
 /** The statements of each dialect. A list is stored as one row, whose text has a space before each element. */
 const DIALECTS = {

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import { between, integer } from '../../options/options.ts';
 import { defineWorkload, numbersFrom } from './checked-workload.ts';
@@ -20,7 +21,7 @@ const operation = {
 export const transactions = defineWorkload({
   kind: 'transactions',
   summary: 'reads and appends to several lists in one transaction; names the anomalies that the promised isolation forbids',
-  options: {
+  options: deferred(() => ({
     /** Number of lists in use at a time, 1 to 10,000. Fewer lists cause more conflicts. Default 8. */
     keys: integer(1, 10_000).default(8),
     /** Maximum number of steps in a transaction, 1 to 100. Default 4. */
@@ -34,7 +35,7 @@ export const transactions = defineWorkload({
     /** Consistency model that the system promises, from docs/reference/histories.md. Default 'serializable'. */
     consistency: consistencyModel().default('serializable'),
     ...finalReadOptions,
-  },
+  })),
   sharedOptions: ['consistency'],
   operations: { transaction: operation, 'read-only': { ...operation, isRead: true } },
   etcd: ({ change }): TransactionsClient => ({

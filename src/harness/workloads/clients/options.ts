@@ -1,6 +1,7 @@
 // Schemas of the scenario's option `clients`.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, matching, oneOf, options, trueOrFalse } from '../../options/options.ts';
 import {
   grpcTransportOptions,
@@ -15,24 +16,28 @@ import { pemFiles, tlsAt } from '../tls-options.ts';
 const texts = z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({});
 const timeout = duration({ zero: 'refused' }).optional();
 
-const http = options({
-  baseUrl: matching(/^https?:\/\/[^?#@]+$/, 'a URL that begins with http:// or https://, without a user or a query')
-    .refine((url) => URL.canParse(url), 'must be a URL')
-    .optional(),
-  headers: texts,
-  timeout,
-  cookies: trueOrFalse().optional(),
-  connectionsPer: oneOf('user', 'iteration', 'generator').optional(),
-  ...httpTransportOptions,
-}).transform(({ timeout: timeoutMs, ...same }) => ({ ...same, timeoutMs }));
+const http = deferred(() =>
+  options({
+    baseUrl: matching(/^https?:\/\/[^?#@]+$/, 'a URL that begins with http:// or https://, without a user or a query')
+      .refine((url) => URL.canParse(url), 'must be a URL')
+      .optional(),
+    headers: texts,
+    timeout,
+    cookies: trueOrFalse().optional(),
+    connectionsPer: oneOf('user', 'iteration', 'generator').optional(),
+    ...httpTransportOptions,
+  }).transform(({ timeout: timeoutMs, ...same }) => ({ ...same, timeoutMs })),
+);
 
-const grpc = options({
-  metadata: texts,
-  timeout,
-  ...grpcTransportOptions,
-}).transform(({ timeout: timeoutMs, tls, ...same }) => ({ ...same, timeoutMs, tls: normalizeTls(tls) }));
+const grpc = deferred(() =>
+  options({
+    metadata: texts,
+    timeout,
+    ...grpcTransportOptions,
+  }).transform(({ timeout: timeoutMs, tls, ...same }) => ({ ...same, timeoutMs, tls: normalizeTls(tls) })),
+);
 
-export const clientsOptions = options({ http: http.optional(), grpc: grpc.optional() });
+export const clientsOptions = deferred(() => options({ http: http.optional(), grpc: grpc.optional() }));
 
 type ConnectionOwner = 'user' | 'iteration' | 'generator';
 

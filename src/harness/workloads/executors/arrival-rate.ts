@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { duration, integer, oneOf } from '../../options/options.ts';
 import type { Executor, ExecutorContext, User } from './executor.ts';
@@ -9,7 +10,7 @@ import { arrivalsOfShare, partOf, type Share } from './share.ts';
 export const MAX_VIRTUAL_USERS = 100_000;
 const MAX_RETRIES = 10;
 
-export const ARRIVAL_OPTIONS = {
+export const ARRIVAL_OPTIONS = deferred(() => ({
   /** The period that rates refer to. Default '1s'. */
   timeUnit: duration({ zero: 'refused' }).default(1_000),
   /** Virtual users that are ready at the start. Each does one operation at a time. */
@@ -23,7 +24,7 @@ export const ARRIVAL_OPTIONS = {
    * requests did. A status below 500, other than 408 and 429, is not retried. Default 0.
    */
   retries: integer(0, MAX_RETRIES).optional(),
-};
+}));
 
 export interface ArrivalData {
   readonly durationMs: number;

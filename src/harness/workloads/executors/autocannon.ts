@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, integer } from '../../options/options.ts';
 import { ClosedLoop } from './closed-loop.ts';
 import type { Executor, ExecutorContext, User } from './executor.ts';
@@ -21,7 +22,7 @@ export interface Connections {
 export const autocannon = defineExecutor({
   kind: 'autocannon',
   summary: 'closed loop over HTTP at full speed, to find the maximum throughput of a server',
-  options: {
+  options: deferred(() => ({
     /** Number of connections, of all generators together. */
     connections: integer(1, 10_000),
     /** Concurrent requests on each connection, 1 to 1,000. Default 1. */
@@ -30,7 +31,7 @@ export const autocannon = defineExecutor({
     duration: duration({ zero: 'refused' }),
     /** Ends the load early after this many requests, at least `connections`. Default: no limit. */
     amount: integer(1, MAX_ITERATIONS).optional(),
-  },
+  })),
   workloads: ['http'],
   data: ({ duration: durationMs, amount, ...same }): Connections => ({ ...same, durationMs, amount }),
   problems: (path, { workload, connections, amount }) => [

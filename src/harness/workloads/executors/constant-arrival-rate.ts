@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, positive } from '../../options/options.ts';
 import {
   ARRIVAL_OPTIONS,
@@ -19,13 +20,13 @@ export interface ConstantRate extends ArrivalData {
 export const constantArrivalRate = defineExecutor({
   kind: 'constant-arrival-rate',
   summary: 'open loop: operations start at a fixed rate, whether or not earlier ones have ended',
-  options: {
+  options: deferred(() => ({
     /** Operations per `timeUnit`, > 0. */
     rate: positive(),
     /** How long the load lasts. */
     duration: duration({ zero: 'refused' }),
     ...ARRIVAL_OPTIONS,
-  },
+  })),
   data: ({ duration: durationMs, timeUnit: timeUnitMs, maxVUs, ...same }): ConstantRate => ({
     ...same,
     durationMs,

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, integer } from '../../options/options.ts';
 import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
 import { beginAll, ClosedLoop } from './closed-loop.ts';
@@ -7,12 +8,12 @@ import { partOf } from './share.ts';
 export const constantVus = defineExecutor({
   kind: 'constant-vus',
   summary: 'closed loop: each of a number of users starts its next operation when its last one has ended',
-  options: {
+  options: deferred(() => ({
     /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),
     /** How long the load lasts. */
     duration: duration({ zero: 'refused' }),
-  },
+  })),
   data: ({ vus, duration: durationMs }) => ({ vus, durationMs }),
   demand: ({ vus }) => ({ users: vus }),
   withUsers: (load, vus) => ({ ...load, vus }),

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, integer } from '../../options/options.ts';
 import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
 import { beginAll, ClosedLoop } from './closed-loop.ts';
@@ -12,14 +13,14 @@ import { MAX_ITERATIONS } from './shared-iterations.ts';
 export const perVuIterations = defineExecutor({
   kind: 'per-vu-iterations',
   summary: 'closed loop: each user does the same number of operations, and the load ends with the last one',
-  options: {
+  options: deferred(() => ({
     /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),
     /** Number of operations of each user. */
     iterations: integer(1, MAX_ITERATIONS),
     /** Time after which the load ends, even if iterations remain. Default '10m'. */
     maxDuration: duration({ zero: 'refused' }).default(600_000),
-  },
+  })),
   data: ({ maxDuration: durationMs, ...same }) => ({ ...same, durationMs }),
   demand: ({ vus }) => ({ users: vus }),
   withUsers: (load, vus) => ({ ...load, vus }),

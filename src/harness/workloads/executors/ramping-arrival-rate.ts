@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { notNegative } from '../../options/options.ts';
 import {
   ARRIVAL_OPTIONS,
@@ -21,13 +22,13 @@ export interface RampingRate extends ArrivalData, Ramp {
 export const rampingArrivalRate = defineExecutor({
   kind: 'ramping-arrival-rate',
   summary: 'open loop, at a rate that follows its stages',
-  options: {
+  options: deferred(() => ({
     /** Operations per `timeUnit` at the beginning, >= 0. Default 0. */
     startRate: notNegative().default(0),
     /** One or more stages, whose targets are operations per `timeUnit`, >= 0. */
     stages: stages(notNegative(), 500),
     ...ARRIVAL_OPTIONS,
-  },
+  })),
   isRamp: true,
   data: ({ stages: all, timeUnit: timeUnitMs, maxVUs, ...same }): RampingRate => ({
     ...same,

@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import type { Cancel } from '../../../runtime/clock.ts';
 import { duration, integer } from '../../options/options.ts';
@@ -17,7 +18,7 @@ export interface RampingUsers extends Ramp {
 export const rampingVus = defineExecutor({
   kind: 'ramping-vus',
   summary: 'closed loop, with a number of users that follows its stages',
-  options: {
+  options: deferred(() => ({
     /** Number of virtual users at the beginning. Default 1. */
     startVUs: integer(0, MAX_VIRTUAL_USERS).default(1),
     /** One or more stages, whose targets are whole numbers of users. */
@@ -27,7 +28,7 @@ export const rampingVus = defineExecutor({
      * Default '30s'.
      */
     gracefulRampDown: duration({ zero: 'allowed' }).default(30_000),
-  },
+  })),
   isRamp: true,
   data: ({ stages: all, startVUs, gracefulRampDown: gracefulRampDownMs }): RampingUsers => ({
     startVUs,

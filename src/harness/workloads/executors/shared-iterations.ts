@@ -1,3 +1,4 @@
+import { deferred } from '../../../runtime/deferred.ts';
 import { duration, integer } from '../../options/options.ts';
 import { MAX_VIRTUAL_USERS } from './arrival-rate.ts';
 import { beginAll, ClosedLoop } from './closed-loop.ts';
@@ -13,14 +14,14 @@ export const MAX_ITERATIONS = 1_000_000_000;
 export const sharedIterations = defineExecutor({
   kind: 'shared-iterations',
   summary: 'closed loop: users share a number of operations, and the load ends with the last one',
-  options: {
+  options: deferred(() => ({
     /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),
     /** Number of operations, at least `vus`. */
     iterations: integer(1, MAX_ITERATIONS),
     /** Time after which the load ends, even if iterations remain. Default '10m'. */
     maxDuration: duration({ zero: 'refused' }).default(600_000),
-  },
+  })),
   data: ({ maxDuration: durationMs, ...same }) => ({ ...same, durationMs }),
   problems: (path, { vus, iterations }) =>
     iterations < vus ? [`${path}.iterations must be at least vus (${vus}), not ${iterations}`] : [],

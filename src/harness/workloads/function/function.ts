@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import { options } from '../../options/options.ts';
 import { maxAnswerBytes } from '../request-options.ts';
@@ -6,11 +7,13 @@ import type { NumberedAction } from '../action.ts';
 import { numbered, type WorkloadKind } from '../workload-kind.ts';
 import type { FunctionWorkload } from './inputs.ts';
 
-const schema = options({
-  kind: z.literal('function'),
-  run: z.custom((value) => typeof value === 'function', 'must be a function that returns a promise'),
-  maxAnswerBytes,
-});
+const schema = deferred(() =>
+  options({
+    kind: z.literal('function'),
+    run: z.custom((value) => typeof value === 'function', 'must be a function that returns a promise'),
+    maxAnswerBytes,
+  }),
+);
 
 export const userFunction: WorkloadKind<FunctionWorkload, unknown, Pick<FunctionWorkload, 'kind'>, NumberedAction> = {
   describes: 'workload',

@@ -1,24 +1,27 @@
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { aFunction, integer, matching, options } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { grpcTransportOptions, normalizeTls, type ValidGrpcTransport } from './transport-options.ts';
 
 const MAX_REPLIES = 1_000_000_000;
 
-const message = z.record(z.string(), z.unknown());
+const message = deferred(() => z.record(z.string(), z.unknown()));
 
-export const grpc = options({
-  kind: z.literal('grpc'),
-  method: matching(/^[\w.]+\/\w+$/, "a method such as 'package.Service/Method'"),
-  request: z
-    .union([message, z.array(message), aFunction()], 'must be an object, a list of objects, or a function that returns either')
-    .default({}),
-  metadata: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
-  replies: integer(1, MAX_REPLIES).optional(),
-  ...requestOptions,
-  maxAnswerBytes,
-  ...grpcTransportOptions,
-});
+export const grpc = deferred(() =>
+  options({
+    kind: z.literal('grpc'),
+    method: matching(/^[\w.]+\/\w+$/, "a method such as 'package.Service/Method'"),
+    request: z
+      .union([message, z.array(message), aFunction()], 'must be an object, a list of objects, or a function that returns either')
+      .default({}),
+    metadata: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
+    replies: integer(1, MAX_REPLIES).optional(),
+    ...requestOptions,
+    maxAnswerBytes,
+    ...grpcTransportOptions,
+  }),
+);
 
 export interface ValidGrpc extends ValidGrpcTransport {
   readonly kind: 'grpc';

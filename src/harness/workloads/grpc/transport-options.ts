@@ -2,6 +2,7 @@
 // `grpc` workload and `clients.grpc` share them.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { text } from '../../options/options.ts';
 import type { TlsOptions } from '../inputs.ts';
 import { requestOptions } from '../request-options.ts';
@@ -31,12 +32,12 @@ export interface ValidGrpcTransport {
   readonly tls?: ValidTls | undefined;
 }
 
-export const grpcTransportOptions = {
+export const grpcTransportOptions = deferred(() => ({
   proto: text('the path of a .proto file').optional(),
   importPaths: z.array(text('the path of a folder'), 'must be a list of folders').default([]),
   connections: requestOptions.connections,
   tls: z.union([z.boolean(), tlsOptions], "must be true, or an object such as { ca: 'ca.pem' }").default(false),
-};
+}));
 
 export function normalizeTls(tls: boolean | ValidTls): ValidTls | undefined {
   if (typeof tls !== 'boolean') return tls;

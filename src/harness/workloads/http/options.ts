@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { type HttpBody, httpBodyOf, isStream } from './body.ts';
 import { aFunction, integer, matching, options, trueOrFalse } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
@@ -36,27 +37,29 @@ export function statusesOf(given: unknown): unknown[] {
   return hundreds === undefined ? [given] : Array.from({ length: 100 }, (_, at) => Number(hundreds) * 100 + at);
 }
 
-export const http = options({
-  kind: z.literal('http'),
-  url: matching(/^(\/|https?:\/\/)/, "a path such as '/query' or a URL that begins with http:// or https://").refine(
-    (url) => URL.canParse(url, 'http://localhost'),
-    'must be a URL',
-  ),
-  method: matching(METHOD, "a method in capitals such as 'GET' or 'PUT', other than 'CONNECT'").optional(),
-  headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
-  body: body.optional(),
-  request: aFunction().optional(),
-  expectStatus: z
-    .preprocess(
-      (given) => (Array.isArray(given) ? given.flatMap(statusesOf) : given),
-      z.array(integer(100, 599), 'must be a list of HTTP statuses').min(1, 'must be a list of HTTP statuses'),
-    )
-    .optional(),
-  ...requestOptions,
-  maxAnswerBytes,
-  followRedirects: trueOrFalse().default(false),
-  ...httpTransportOptions,
-});
+export const http = deferred(() =>
+  options({
+    kind: z.literal('http'),
+    url: matching(/^(\/|https?:\/\/)/, "a path such as '/query' or a URL that begins with http:// or https://").refine(
+      (url) => URL.canParse(url, 'http://localhost'),
+      'must be a URL',
+    ),
+    method: matching(METHOD, "a method in capitals such as 'GET' or 'PUT', other than 'CONNECT'").optional(),
+    headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
+    body: body.optional(),
+    request: aFunction().optional(),
+    expectStatus: z
+      .preprocess(
+        (given) => (Array.isArray(given) ? given.flatMap(statusesOf) : given),
+        z.array(integer(100, 599), 'must be a list of HTTP statuses').min(1, 'must be a list of HTTP statuses'),
+      )
+      .optional(),
+    ...requestOptions,
+    maxAnswerBytes,
+    followRedirects: trueOrFalse().default(false),
+    ...httpTransportOptions,
+  }),
+);
 
 export interface ValidHttp extends ValidHttpTransport {
   readonly kind: 'http';

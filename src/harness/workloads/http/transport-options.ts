@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { HIDDEN } from '../../../runtime/secrets.ts';
 import { text, trueOrFalse } from '../../options/options.ts';
 import type { TlsOptions } from '../inputs.ts';
@@ -70,7 +71,7 @@ function findProxyProblem(url: string): string | undefined {
   return URL.canParse(url) ? undefined : 'must be a URL';
 }
 
-export const httpTransportOptions = {
+export const httpTransportOptions = deferred(() => ({
   connections: requestOptions.connections,
   http2: trueOrFalse().default(false),
   tls: tlsOptions.optional(),
@@ -96,7 +97,7 @@ export const httpTransportOptions = {
       'must be a list of origins',
     )
     .optional(),
-};
+}));
 
 /** Reports options that exclude each other. @param path names the options in messages, such as 'clients.http' */
 export function httpTransportProblems(path: string, { proxy, socketPath }: ValidHttpTransport): string[] {

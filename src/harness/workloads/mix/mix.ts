@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { Kinds, options, positive } from '../../options/options.ts';
@@ -24,22 +25,26 @@ export interface ValidMix {
   readonly order?: 'sequential';
 }
 
-const choice = kinds.schema(
-  'kind',
-  ({ schema }) => options({ ...(schema.shape as z.ZodRawShape), weight: positive().default(1) }),
-  "a workload such as { kind: 'http', url: '/items', weight: 3 }",
+const choice = deferred(() =>
+  kinds.schema(
+    'kind',
+    ({ schema }) => options({ ...(schema.shape as z.ZodRawShape), weight: positive().default(1) }),
+    "a workload such as { kind: 'http', url: '/items', weight: 3 }",
+  ),
 );
 
-const schema = options({
-  kind: z.literal('mix'),
-  of: z
-    .record(z.string(), choice, 'must be an object with a name for each choice')
-    .refine(
-      (all) => Object.keys(all).length > 0 && Object.keys(all).length <= MAX_CHOICES,
-      `must have 1 to ${MAX_CHOICES} choices`,
-    ),
-  order: z.enum(['random', 'sequential'], "must be 'random' or 'sequential'").optional(),
-});
+const schema = deferred(() =>
+  options({
+    kind: z.literal('mix'),
+    of: z
+      .record(z.string(), choice, 'must be an object with a name for each choice')
+      .refine(
+        (all) => Object.keys(all).length > 0 && Object.keys(all).length <= MAX_CHOICES,
+        `must have 1 to ${MAX_CHOICES} choices`,
+      ),
+    order: z.enum(['random', 'sequential'], "must be 'random' or 'sequential'").optional(),
+  }),
+);
 
 function choicesOf({ of }: ValidMix) {
   return Object.entries(of).map(([name, { weight, workload }]) => ({ name, weight, workload, kind: kinds.named(workload.kind) }));

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { known } from '../../../runtime/assert.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { options, positive, text } from '../../options/options.ts';
@@ -15,24 +16,27 @@ export interface SqlAction extends PlainAction {
   readonly params: readonly (number | string | null)[];
 }
 
-const parameter = z.custom<SqlParameter>(
-  isParameter,
-  'must be a number, text, null, { integer: [low, high] } or { unique: true }',
+const parameter = deferred(() =>
+  z.custom<SqlParameter>(isParameter, 'must be a number, text, null, { integer: [low, high] } or { unique: true }'),
 );
-const statement = options(
-  {
-    name: text("a name such as 'lookup'").optional(),
-    sql: text('an SQL statement'),
-    params: z.array(parameter).default([]),
-    weight: positive().default(1),
-  },
-  "a statement such as { sql: 'select 1' }",
+const statement = deferred(() =>
+  options(
+    {
+      name: text("a name such as 'lookup'").optional(),
+      sql: text('an SQL statement'),
+      params: z.array(parameter).default([]),
+      weight: positive().default(1),
+    },
+    "a statement such as { sql: 'select 1' }",
+  ),
 );
-const schema = options({
-  kind: z.literal('sql'),
-  setup: z.array(text('an SQL statement'), 'must be a list of SQL statements').default([]),
-  statements: z.array(statement, 'must be a list of statements').min(1, 'must be a list of at least one statement'),
-});
+const schema = deferred(() =>
+  options({
+    kind: z.literal('sql'),
+    setup: z.array(text('an SQL statement'), 'must be a list of SQL statements').default([]),
+    statements: z.array(statement, 'must be a list of statements').min(1, 'must be a list of at least one statement'),
+  }),
+);
 
 export const sql: WorkloadKind<SqlWorkload, z.output<typeof schema>, ValidSql, SqlAction> = {
   describes: 'workload',

@@ -1,36 +1,39 @@
 // The options `data` and `files` of a load.
 
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { attempt } from '../../../runtime/attempt.ts';
 import { integer, oneOf, options, text } from '../../options/options.ts';
 
 const names = z.array(text('the name of a column'), 'must be a list of names of columns');
 
-const dataFile = options(
-  {
-    file: text('the path of a file'),
-    order: oneOf('in-turn', 'random', 'once').default('in-turn'),
-    per: oneOf('iteration', 'user').default('iteration'),
-    format: oneOf('csv', 'json', 'jsonl').optional(),
-    encoding: text('the name of an encoding')
-      .refine((name) => attempt(() => new TextDecoder(name)) !== undefined, "must be an encoding such as 'windows-1252'")
-      .optional(),
-    numbers: names.optional(),
-    decimal: oneOf('.', ',').optional(),
-    delimiter: z
-      .string('must be text')
-      .regex(/^[^"\r\n]+$/, "must be a character such as ';'")
-      .optional(),
-    columns: names.min(1, 'must name a column').optional(),
-    headerLine: integer(1, 1_000).optional(),
-  },
-  "an object such as { file: 'users.csv' }",
+const dataFile = deferred(() =>
+  options(
+    {
+      file: text('the path of a file'),
+      order: oneOf('in-turn', 'random', 'once').default('in-turn'),
+      per: oneOf('iteration', 'user').default('iteration'),
+      format: oneOf('csv', 'json', 'jsonl').optional(),
+      encoding: text('the name of an encoding')
+        .refine((name) => attempt(() => new TextDecoder(name)) !== undefined, "must be an encoding such as 'windows-1252'")
+        .optional(),
+      numbers: names.optional(),
+      decimal: oneOf('.', ',').optional(),
+      delimiter: z
+        .string('must be text')
+        .regex(/^[^"\r\n]+$/, "must be a character such as ';'")
+        .optional(),
+      columns: names.min(1, 'must name a column').optional(),
+      headerLine: integer(1, 1_000).optional(),
+    },
+    "an object such as { file: 'users.csv' }",
+  ),
 );
 
-export const loadFileOptions = {
+export const loadFileOptions = deferred(() => ({
   data: z.record(z.string(), dataFile, "must be an object such as { user: { file: 'users.csv' } }").optional(),
   files: z.record(z.string(), text('the path of a file'), "must be an object such as { photo: 'photo.jpg' }").optional(),
-};
+}));
 
 export type ValidDataFile = Readonly<z.output<typeof dataFile>>;
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../runtime/deferred.ts';
 import { aFunction, duration, matching, options, text } from '../../options/options.ts';
 import { maxAnswerBytes, requestOptions } from '../request-options.ts';
 import { tlsOptions, type ValidTls } from '../tls-options.ts';
@@ -22,25 +23,27 @@ function isSendable(data: unknown): boolean {
   }
 }
 
-export const schema = options({
-  kind: z.literal('websocket'),
-  url: matching(/^(\/|wss?:\/\/)/, "a path such as '/chat' or a URL that begins with ws:// or wss://").refine(
-    (url) => URL.canParse(url, 'ws://localhost') && !url.includes('#'),
-    'must be a URL without a fragment',
-  ),
-  service: requestOptions.service,
-  headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
-  protocols: z.array(text('the name of a subprotocol'), 'must be a list of subprotocols').default([]),
-  request: aFunction().optional(),
-  heartbeat: aFunction().optional(),
-  opened: aFunction().optional(),
-  send: z.custom(isSendable, 'must be text, bytes, JSON or a function that returns one of them').optional(),
-  until: aFunction().optional(),
-  pause: duration({ zero: 'allowed' }).optional(),
-  timeout: requestOptions.timeout,
-  maxAnswerBytes,
-  tls: tlsOptions.optional(),
-});
+export const schema = deferred(() =>
+  options({
+    kind: z.literal('websocket'),
+    url: matching(/^(\/|wss?:\/\/)/, "a path such as '/chat' or a URL that begins with ws:// or wss://").refine(
+      (url) => URL.canParse(url, 'ws://localhost') && !url.includes('#'),
+      'must be a URL without a fragment',
+    ),
+    service: requestOptions.service,
+    headers: z.record(z.string(), z.string('must be text'), 'must be an object of strings').default({}),
+    protocols: z.array(text('the name of a subprotocol'), 'must be a list of subprotocols').default([]),
+    request: aFunction().optional(),
+    heartbeat: aFunction().optional(),
+    opened: aFunction().optional(),
+    send: z.custom(isSendable, 'must be text, bytes, JSON or a function that returns one of them').optional(),
+    until: aFunction().optional(),
+    pause: duration({ zero: 'allowed' }).optional(),
+    timeout: requestOptions.timeout,
+    maxAnswerBytes,
+    tls: tlsOptions.optional(),
+  }),
+);
 
 /** The workload as plain data, without messages and functions. The driver takes those from the scenario's module. */
 export interface ValidWebSocket {

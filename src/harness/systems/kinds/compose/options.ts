@@ -1,6 +1,7 @@
 // Options for the services of a compose file, as scenarios write them.
 
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import type { Duration } from '../../../../runtime/duration.ts';
 import { duration, integer, oneOf, options, text, trueOrFalse } from '../../../options/options.ts';
 import { type MetricsPaths, metricsPaths } from '../../found/metrics-paths.ts';
@@ -129,48 +130,52 @@ const FILE = 'the path of a compose file, or a list of such paths';
 const SERVICE = "a port such as 8080, or options such as { ready: { http: '/healthz' } }";
 
 const port = () => integer(1, 65_535);
-const { count, ready, role, metrics } = commonOptions<ComposeMember>();
 
-const service = options(
-  {
-    port: port().optional(),
-    ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').optional(),
-    count: count.unwrap().optional(),
-    env: environment.optional(),
-    ready: ready.unwrap().optional(),
-    readyWithin: duration({ zero: 'refused' }).optional(),
-    job: trueOrFalse().optional(),
-    role,
-    metrics,
-  },
-  `${SERVICE}. Options of the whole system, such as profiles, are the third argument`,
-);
+const service = deferred(() => {
+  const { count, ready, role, metrics } = commonOptions<ComposeMember>();
+  return options(
+    {
+      port: port().optional(),
+      ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').optional(),
+      count: count.unwrap().optional(),
+      env: environment.optional(),
+      ready: ready.unwrap().optional(),
+      readyWithin: duration({ zero: 'refused' }).optional(),
+      job: trueOrFalse().optional(),
+      role,
+      metrics,
+    },
+    `${SERVICE}. Options of the whole system, such as profiles, are the third argument`,
+  );
+});
 
 export type ServiceSettings = z.output<typeof service>;
 
 /** Turns a bare port into `{ port }`. With a zod union instead, errors would not say which option of a service is wrong. */
-const portOrService = z.preprocess((input) => (typeof input === 'number' ? { port: input } : input), service);
+const portOrService = deferred(() => z.preprocess((input) => (typeof input === 'number' ? { port: input } : input), service));
 
-const written = options({
-  kind: z.literal('compose-file'),
-  file: z.union([text(FILE), z.array(text(FILE)).min(1, `must be ${FILE}`)], `must be ${FILE}`).default('.'),
-  services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
-  requestsTo: text('the name of a service').optional(),
-  app: hostAppSchema.optional(),
-  profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
-  without: z.array(text('the name of a service'), "must be a list such as ['mail']").optional(),
-  setup: z
-    .array(
-      options({ service: text('the name of a service'), command: text('a command line') }),
-      "must be a list such as [{ service: 'api', command: 'npm run migrate' }]",
-    )
-    .optional(),
-  env: environment.optional(),
-  envFile: text('a path').optional(),
-  ports: oneOf('fixed', 'free').optional(),
-  network: oneOf('packets', 'links').optional(),
-  metrics: metricsPaths(),
-});
+const written = deferred(() =>
+  options({
+    kind: z.literal('compose-file'),
+    file: z.union([text(FILE), z.array(text(FILE)).min(1, `must be ${FILE}`)], `must be ${FILE}`).default('.'),
+    services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
+    requestsTo: text('the name of a service').optional(),
+    app: hostAppSchema.optional(),
+    profiles: z.array(text('the name of a profile'), "must be a list such as ['cache']").optional(),
+    without: z.array(text('the name of a service'), "must be a list such as ['mail']").optional(),
+    setup: z
+      .array(
+        options({ service: text('the name of a service'), command: text('a command line') }),
+        "must be a list such as [{ service: 'api', command: 'npm run migrate' }]",
+      )
+      .optional(),
+    env: environment.optional(),
+    envFile: text('a path').optional(),
+    ports: oneOf('fixed', 'free').optional(),
+    network: oneOf('packets', 'links').optional(),
+    metrics: metricsPaths(),
+  }),
+);
 
 export interface ValidComposeFile extends Omit<z.output<typeof written>, 'services'> {
   /** The ports that the scenario specifies, by service name. */
@@ -182,10 +187,12 @@ export interface ValidComposeFile extends Omit<z.output<typeof written>, 'servic
   readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[]; readonly shared?: string };
 }
 
-export const composeFileSchema = written.transform(({ services, ...same }): ValidComposeFile => ({
-  ...same,
-  services: Object.fromEntries(
-    Object.entries(services).flatMap(([name, settings]) => (settings.port === undefined ? [] : [[name, settings.port]])),
-  ),
-  [definition]: services,
-}));
+export const composeFileSchema = deferred(() =>
+  written.transform(({ services, ...same }): ValidComposeFile => ({
+    ...same,
+    services: Object.fromEntries(
+      Object.entries(services).flatMap(([name, settings]) => (settings.port === undefined ? [] : [[name, settings.port]])),
+    ),
+    [definition]: services,
+  })),
+);

@@ -1,6 +1,7 @@
 // Options for systems of containers, as scenarios write them.
 
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import { aFunction, integer, oneOf, options, text } from '../../../options/options.ts';
 import {
   COMMAND,
@@ -70,24 +71,26 @@ export function containers(services: Readonly<Record<string, ContainerService>>,
 
 const port = () => integer(1, 65_535);
 
-const service = options(
-  {
-    ...commonOptions<Member>(),
-    image: text('the name of an image').optional(),
-    container: aFunction<NonNullable<ContainerService['container']>>().optional(),
-    command: forMember(command, COMMAND).optional(),
-    restart: oneOf(...RESTART_POLICIES).default('no'),
-    port: port().optional(),
-    ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').default({}),
-  },
-  "a service such as { image: 'redis:8', port: 6379 }",
-).superRefine(({ image, container, port: main, ready }, context) => {
-  const refuse = (message: string) => context.addIssue({ code: 'custom', message });
-  if ((image === undefined) === (container === undefined))
-    refuse("needs either an image or a container, such as { image: 'redis:8' }");
-  if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
-    refuse("needs the port that it listens on, such as { port: 6379 }; for one that listens nowhere there is ready: 'started'");
-});
+const service = deferred(() =>
+  options(
+    {
+      ...commonOptions<Member>(),
+      image: text('the name of an image').optional(),
+      container: aFunction<NonNullable<ContainerService['container']>>().optional(),
+      command: forMember(command, COMMAND).optional(),
+      restart: oneOf(...RESTART_POLICIES).default('no'),
+      port: port().optional(),
+      ports: z.record(serviceName(), port(), 'must be an object such as { peer: 7000 }').default({}),
+    },
+    "a service such as { image: 'redis:8', port: 6379 }",
+  ).superRefine(({ image, container, port: main, ready }, context) => {
+    const refuse = (message: string) => context.addIssue({ code: 'custom', message });
+    if ((image === undefined) === (container === undefined))
+      refuse("needs either an image or a container, such as { image: 'redis:8' }");
+    if (main === undefined && (ready === 'tcp' || (typeof ready === 'object' && 'http' in ready)))
+      refuse("needs the port that it listens on, such as { port: 6379 }; for one that listens nowhere there is ready: 'started'");
+  }),
+);
 
 export type ContainerServiceDefinition = z.output<typeof service>;
 
@@ -98,4 +101,6 @@ export interface ValidContainers {
   readonly services: readonly ValidService<ContainerServiceDefinition>[];
 }
 
-export const containersSchema = servicesSchema('containers', service, { network: oneOf('packets', 'links').optional() });
+export const containersSchema = deferred(() =>
+  servicesSchema('containers', service, { network: oneOf('packets', 'links').optional() }),
+);

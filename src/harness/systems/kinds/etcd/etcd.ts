@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import { options, text } from '../../../options/options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../../system-kind.ts';
 import { alikeMembers, launchedAlike, launchedWithLinks, offersOfAlike, LINKED } from '../../members/alike-members.ts';
@@ -29,7 +30,7 @@ export function etcd(system: EtcdOptions = {}): Etcd {
   return { ...system, kind: 'etcd' };
 }
 
-const schema = options({ kind: z.literal('etcd'), ...LINKED, binary: text('a program').default('etcd') });
+const schema = deferred(() => options({ kind: z.literal('etcd'), ...LINKED, binary: text('a program').default('etcd') }));
 
 export const etcdKind: SystemKind<z.output<typeof schema>> = {
   describes: 'system',

@@ -1,6 +1,7 @@
 // Options for systems that already run.
 
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import { matching, oneOf, options, text } from '../../../options/options.ts';
 import type { FoundPlace } from '../../found/found-place.ts';
 import { type MetricsPaths, metricsPaths, strangersIn } from '../../found/metrics-paths.ts';
@@ -88,59 +89,61 @@ const addresses = () => z.array(address(), 'must be a list of addresses');
 const byMember = <T extends z.ZodType>(what: T, message: string) => z.record(z.string(), what, message).default({});
 const PROCESS = "must be a process id > 1, or the path of a file that holds it, such as '/run/postgresql/15-main.pid'";
 
-export const externalSchema = options({
-  kind: z.literal('external'),
-  services: byMember(
-    addresses().min(1, 'must have at least one address'),
-    'must be an object with the addresses of each service',
-  ),
-  processes: byMember(
-    z.union([z.number().int(PROCESS).gt(1, PROCESS), z.string().min(1, PROCESS)], PROCESS),
-    "must be an object such as { api: '/run/api.pid' }",
-  ),
-  containers: byMember(text('the name of a container'), "must be an object such as { api: 'shop-api-1' }"),
-  start: byMember(
-    z.array(z.string(), 'must be a program with its arguments').min(1, 'must be a program with its arguments'),
-    "must be an object such as { api: ['systemctl', 'start', 'api'] }",
-  ),
-  endpoints: addresses().optional(),
-  httpEndpoints: addresses().optional(),
-  protocol: oneOf('windtunnel', 'etcd').optional(),
-  metrics: metricsPaths(),
-  ca: text('a path').optional(),
-  tokenFile: text('a path').optional(),
-}).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
-  const members = Object.entries(same.services).flatMap(([service, all]) =>
-    all.map((each, at): FoundPlace => {
-      const name = all.length === 1 ? service : `${service}-${at + 1}`;
-      const [process, container] = [processes[name], containers[name]];
-      const common = { name, service, address: each };
-      if (container !== undefined) return { ...common, control: { kind: 'container', container } };
-      return process === undefined ? common : { ...common, control: { kind: 'process', process, start: start[name] } };
-    }),
-  );
-  const names = members.map(({ name }) => name);
-  const refuse = (path: string[], message: string) => context.issues.push({ code: 'custom', path, message, input: undefined });
-  for (const [option, given] of Object.entries({ processes, containers, start }))
-    for (const name of Object.keys(given).filter((each) => !names.includes(each)))
-      refuse([option, name], `there is no such member: services has ${names.join(', ') || 'none'}`);
-  for (const name of Object.keys(processes).filter((each) => Object.hasOwn(containers, each)))
-    refuse(['processes', name], 'is a container too: list it in either processes or containers');
-  for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
-    refuse(['start', name], 'applies only to a member that is named in processes');
-  for (const name of strangersIn(same.metrics, same.services)) refuse(['metrics', name], 'is not among the services');
-  const last = Object.values(same.services).at(-1) ?? [];
-  const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
-  const said = {
-    protocol: protocol !== undefined ? 'named' : mayBeOurs() ? 'assumed' : 'unknown',
-    httpEndpoints: httpEndpoints !== undefined,
-  } as const;
-  return {
-    ...same,
-    protocol: protocol ?? 'windtunnel',
-    [says]: said,
-    endpoints: endpoints ?? last,
-    httpEndpoints: httpEndpoints ?? last,
-    members,
-  };
-});
+export const externalSchema = deferred(() =>
+  options({
+    kind: z.literal('external'),
+    services: byMember(
+      addresses().min(1, 'must have at least one address'),
+      'must be an object with the addresses of each service',
+    ),
+    processes: byMember(
+      z.union([z.number().int(PROCESS).gt(1, PROCESS), z.string().min(1, PROCESS)], PROCESS),
+      "must be an object such as { api: '/run/api.pid' }",
+    ),
+    containers: byMember(text('the name of a container'), "must be an object such as { api: 'shop-api-1' }"),
+    start: byMember(
+      z.array(z.string(), 'must be a program with its arguments').min(1, 'must be a program with its arguments'),
+      "must be an object such as { api: ['systemctl', 'start', 'api'] }",
+    ),
+    endpoints: addresses().optional(),
+    httpEndpoints: addresses().optional(),
+    protocol: oneOf('windtunnel', 'etcd').optional(),
+    metrics: metricsPaths(),
+    ca: text('a path').optional(),
+    tokenFile: text('a path').optional(),
+  }).transform(({ processes, containers, start, endpoints, httpEndpoints, protocol, ...same }, context): ValidExternal => {
+    const members = Object.entries(same.services).flatMap(([service, all]) =>
+      all.map((each, at): FoundPlace => {
+        const name = all.length === 1 ? service : `${service}-${at + 1}`;
+        const [process, container] = [processes[name], containers[name]];
+        const common = { name, service, address: each };
+        if (container !== undefined) return { ...common, control: { kind: 'container', container } };
+        return process === undefined ? common : { ...common, control: { kind: 'process', process, start: start[name] } };
+      }),
+    );
+    const names = members.map(({ name }) => name);
+    const refuse = (path: string[], message: string) => context.issues.push({ code: 'custom', path, message, input: undefined });
+    for (const [option, given] of Object.entries({ processes, containers, start }))
+      for (const name of Object.keys(given).filter((each) => !names.includes(each)))
+        refuse([option, name], `there is no such member: services has ${names.join(', ') || 'none'}`);
+    for (const name of Object.keys(processes).filter((each) => Object.hasOwn(containers, each)))
+      refuse(['processes', name], 'is a container too: list it in either processes or containers');
+    for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
+      refuse(['start', name], 'applies only to a member that is named in processes');
+    for (const name of strangersIn(same.metrics, same.services)) refuse(['metrics', name], 'is not among the services');
+    const last = Object.values(same.services).at(-1) ?? [];
+    const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
+    const said = {
+      protocol: protocol !== undefined ? 'named' : mayBeOurs() ? 'assumed' : 'unknown',
+      httpEndpoints: httpEndpoints !== undefined,
+    } as const;
+    return {
+      ...same,
+      protocol: protocol ?? 'windtunnel',
+      [says]: said,
+      endpoints: endpoints ?? last,
+      httpEndpoints: httpEndpoints ?? last,
+      members,
+    };
+  }),
+);

@@ -1,6 +1,7 @@
 // Options for workloads of a Kubernetes cluster.
 
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import type { Duration } from '../../../../runtime/duration.ts';
 import { duration, integer, matching, oneOf, options, text, trueOrFalse } from '../../../options/options.ts';
 import { serviceName } from '../../services/options.ts';
@@ -73,33 +74,37 @@ export function kubernetes(system: KubernetesOptions): Kubernetes {
 const PORT = "a port such as 9090, or its name such as 'metrics'";
 const LABELS = "must be labels such as { app: 'api' }";
 
-const service = options(
-  {
-    labels: z.record(z.string(), z.string(LABELS), LABELS).refine((labels) => Object.keys(labels).length > 0, LABELS),
-    count: integer(1, 100).default(1),
-    address: matching(/^.+:\d+$/, "an address such as 'api.shop:8080'").optional(),
-    container: text('the name of a container').optional(),
-    readyWithin: duration({ zero: 'refused' }).default(180_000),
-    metrics: matching(/^\//, "a path such as '/metrics'").optional(),
-    metricsPort: z.union([integer(1, 65_535), matching(/[a-z]/, PORT)], `must be ${PORT}`).optional(),
-  },
-  "a service such as { labels: { app: 'api' } }",
+const service = deferred(() =>
+  options(
+    {
+      labels: z.record(z.string(), z.string(LABELS), LABELS).refine((labels) => Object.keys(labels).length > 0, LABELS),
+      count: integer(1, 100).default(1),
+      address: matching(/^.+:\d+$/, "an address such as 'api.shop:8080'").optional(),
+      container: text('the name of a container').optional(),
+      readyWithin: duration({ zero: 'refused' }).default(180_000),
+      metrics: matching(/^\//, "a path such as '/metrics'").optional(),
+      metricsPort: z.union([integer(1, 65_535), matching(/[a-z]/, PORT)], `must be ${PORT}`).optional(),
+    },
+    "a service such as { labels: { app: 'api' } }",
+  ),
 );
 
-export const kubernetesSchema = options({
-  kind: z.literal('kubernetes'),
-  context: text('the name of a context').optional(),
-  namespace: text('the name of a namespace').optional(),
-  services: z
-    .record(serviceName(), service, "must be an object such as { api: { labels: { app: 'api' } } }")
-    .refine((services) => Object.keys(services).length > 0, 'must have at least one service'),
-  chaosMesh: trueOrFalse().default(false),
-  crash: options({
-    by: oneOf('kill', 'delete').optional(),
-    image: text('the name of an image').optional(),
+export const kubernetesSchema = deferred(() =>
+  options({
+    kind: z.literal('kubernetes'),
+    context: text('the name of a context').optional(),
     namespace: text('the name of a namespace').optional(),
-  }).prefault({}),
-});
+    services: z
+      .record(serviceName(), service, "must be an object such as { api: { labels: { app: 'api' } } }")
+      .refine((services) => Object.keys(services).length > 0, 'must have at least one service'),
+    chaosMesh: trueOrFalse().default(false),
+    crash: options({
+      by: oneOf('kill', 'delete').optional(),
+      image: text('the name of an image').optional(),
+      namespace: text('the name of a namespace').optional(),
+    }).prefault({}),
+  }),
+);
 
 export type ValidKubernetes = z.output<typeof kubernetesSchema>;
 

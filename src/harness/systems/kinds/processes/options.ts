@@ -1,6 +1,7 @@
 // Options for systems of programs, as scenarios write them.
 
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import { aFunction, integer, oneOf, options, text } from '../../../options/options.ts';
 import {
   COMMAND,
@@ -98,30 +99,32 @@ export function processes(services: Readonly<Record<string, Service>>, settings:
 
 const PORTS = "must be a list of names such as ['peer'], or ports from 1 to 65535 such as { peer: 2380 }";
 
-const service = options(
-  {
-    ...commonOptions<ProcessMember>(),
-    command: forMember<typeof command, ProcessMember>(command, COMMAND),
-    prepare: aFunction<Step>().optional(),
-    setup: aFunction<Step>().optional(),
-    restart: oneOf(...RESTART_POLICIES).default('no'),
-    spare: integer(0, 31).default(0),
-    join: aFunction<Step>().optional(),
-    leave: aFunction<Step>().optional(),
-    cwd: forMember<z.ZodString, ProcessMember>(z.string(), 'must be a path').optional(),
-    user: text('the name of a user').optional(),
-    port: integer(1, 65_535).optional(),
-    ports: z.union([z.array(serviceName()), z.record(serviceName(), integer(1, 65_535))], PORTS).default([]),
-  },
-  "a service such as { command: ['node', 'server.js'] }",
-).superRefine(({ spare, count }, context) => {
-  if (spare >= count)
-    context.addIssue({
-      code: 'custom',
-      path: ['spare'],
-      message: `must be less than count (${count}), which includes the spare members`,
-    });
-});
+const service = deferred(() =>
+  options(
+    {
+      ...commonOptions<ProcessMember>(),
+      command: forMember<typeof command, ProcessMember>(command, COMMAND),
+      prepare: aFunction<Step>().optional(),
+      setup: aFunction<Step>().optional(),
+      restart: oneOf(...RESTART_POLICIES).default('no'),
+      spare: integer(0, 31).default(0),
+      join: aFunction<Step>().optional(),
+      leave: aFunction<Step>().optional(),
+      cwd: forMember<z.ZodString, ProcessMember>(z.string(), 'must be a path').optional(),
+      user: text('the name of a user').optional(),
+      port: integer(1, 65_535).optional(),
+      ports: z.union([z.array(serviceName()), z.record(serviceName(), integer(1, 65_535))], PORTS).default([]),
+    },
+    "a service such as { command: ['node', 'server.js'] }",
+  ).superRefine(({ spare, count }, context) => {
+    if (spare >= count)
+      context.addIssue({
+        code: 'custom',
+        path: ['spare'],
+        message: `must be less than count (${count}), which includes the spare members`,
+      });
+  }),
+);
 
 export type ServiceDefinition = z.output<typeof service>;
 
@@ -134,15 +137,17 @@ export interface ValidProcesses {
   readonly services: readonly ValidService<ServiceDefinition>[];
 }
 
-export const processesSchema = servicesSchema('processes', service, {
-  network: oneOf('links', 'private').optional(),
-  diskModel: oneOf('ext4', 'strict').optional(),
-}).superRefine((system, context) => {
-  for (const problem of problemsOfPorts(system)) context.addIssue({ code: 'custom', ...problem });
-  const count = system.services.flatMap(({ members }) => members).length;
-  if (system.network === 'private' && count > MAX_MEMBERS)
-    context.addIssue({ code: 'custom', path: ['network'], message: `has room for ${MAX_MEMBERS} members, not ${count}` });
-});
+export const processesSchema = deferred(() =>
+  servicesSchema('processes', service, {
+    network: oneOf('links', 'private').optional(),
+    diskModel: oneOf('ext4', 'strict').optional(),
+  }).superRefine((system, context) => {
+    for (const problem of problemsOfPorts(system)) context.addIssue({ code: 'custom', ...problem });
+    const count = system.services.flatMap(({ members }) => members).length;
+    if (system.network === 'private' && count > MAX_MEMBERS)
+      context.addIssue({ code: 'custom', path: ['network'], message: `has room for ${MAX_MEMBERS} members, not ${count}` });
+  }),
+);
 
 function problemsOfPorts({ services, network }: ValidProcesses): { path: string[]; message: string }[] {
   return services.flatMap(({ name, [definition]: { port, ports, count } }) => {

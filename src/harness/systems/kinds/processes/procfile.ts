@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { deferred } from '../../../../runtime/deferred.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { readSavedTextSync } from '../../../../runtime/saved-text.ts';
 import { ScenarioError, text } from '../../../options/options.ts';
@@ -23,10 +24,10 @@ const RELEASE = 'release';
 export const procfile = defineSystem({
   kind: 'procfile',
   summary: 'the programs of a Procfile, each line a service; requests go to `web`',
-  options: {
+  options: deferred(() => ({
     /** Path, relative to the folder of the scenario file. Default 'Procfile'. */
     file: text('a path').default('Procfile'),
-  },
+  })),
   made({ file }, { folder }) {
     const path = resolve(folder, file);
     const lines = linesOf(path);

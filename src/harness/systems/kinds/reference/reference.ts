@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { deferred } from '../../../../runtime/deferred.ts';
 import { withPackage } from '../../../../runtime/optional-package.ts';
 import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../../options/options.ts';
 import type { KeptSpans } from '../../running-system.ts';
@@ -67,27 +68,31 @@ export function reference(system: ReferenceOptions = {}): Reference {
   return { ...system, kind: 'reference' };
 }
 
-const containers = options({
-  image: text('the name of an image').optional(),
-  cpus: positive().optional(),
-  memory: byteSize(16 * 2 ** 20).optional(),
-  netAdmin: trueOrFalse().default(false),
-});
+const containers = deferred(() =>
+  options({
+    image: text('the name of an image').optional(),
+    cpus: positive().optional(),
+    memory: byteSize(16 * 2 ** 20).optional(),
+    netAdmin: trueOrFalse().default(false),
+  }),
+);
 
-const schema = options({
-  kind: z.literal('reference'),
-  ...LINKED,
-  voters: integer(1, 9).optional(),
-  reads: oneOf('leader', 'any').default('any'),
-  keptLog: byteSize(2 ** 10).optional(),
-  leaseClockRatio: between(1, 10).optional(),
-  containers: containers.optional(),
-  compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
-}).superRefine((system, context) => {
-  const message = 'needs nodes that the run launches: docker-compose.yml says how compose starts its nodes';
-  for (const name of ['keptLog', 'leaseClockRatio'] as const)
-    if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
-});
+const schema = deferred(() =>
+  options({
+    kind: z.literal('reference'),
+    ...LINKED,
+    voters: integer(1, 9).optional(),
+    reads: oneOf('leader', 'any').default('any'),
+    keptLog: byteSize(2 ** 10).optional(),
+    leaseClockRatio: between(1, 10).optional(),
+    containers: containers.optional(),
+    compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
+  }).superRefine((system, context) => {
+    const message = 'needs nodes that the run launches: docker-compose.yml says how compose starts its nodes';
+    for (const name of ['keptLog', 'leaseClockRatio'] as const)
+      if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
+  }),
+);
 
 type ValidReference = z.output<typeof schema>;
 type Place = 'process' | 'docker' | 'compose';

@@ -1,6 +1,7 @@
 // The option `app` of compose(): the application that runs on this machine, beside the containers.
 
 import { z } from 'zod';
+import { deferred } from '../../../../../runtime/deferred.ts';
 import { oneOf, options, text } from '../../../../options/options.ts';
 
 /** The name of the application's service, and of its only member. */
@@ -19,15 +20,17 @@ export interface HostApp {
   readonly network?: 'private' | 'shared';
 }
 
-export const hostAppSchema = z.preprocess(
-  (input) => (typeof input === 'string' ? { command: input } : input),
-  options(
-    {
-      command: text("a command line such as 'npm start'"),
-      cwd: text('a path').default('.'),
-      network: oneOf('private', 'shared').optional(),
-    },
-    "a command line, or options such as { command: 'npm start', cwd: 'api' }",
+export const hostAppSchema = deferred(() =>
+  z.preprocess(
+    (input) => (typeof input === 'string' ? { command: input } : input),
+    options(
+      {
+        command: text("a command line such as 'npm start'"),
+        cwd: text('a path').default('.'),
+        network: oneOf('private', 'shared').optional(),
+      },
+      "a command line, or options such as { command: 'npm start', cwd: 'api' }",
+    ),
   ),
 );
 
