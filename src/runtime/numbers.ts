@@ -65,3 +65,8 @@ function threeDigits(value: number): string {
   if (value < 0.995) return value.toPrecision(2);
   return value.toFixed(value >= 99.95 ? 0 : value >= 9.995 ? 1 : 2);
 }
+
+/** Formats a count of instructions with enough digits to show a change of 0.5 %. */
+export function instructionsText(perOperation: number): string {
+  return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
+}

@@ -26,6 +26,7 @@ import { OperationList, Pairing } from './operation.ts';
 import { explain, explainAcknowledgedWrites, explainVerdict } from './output/render.ts';
 import type { Share } from './linearizability/operation-store.ts';
 import { Replicas } from './invariants/replicas.ts';
+import { MIN_SUCCESSES, worstOf } from './verdicts.ts';
 
 /** Options that say what to check in a history. They are plain values, so that they can be sent to another thread. */
 export interface AskedOfFile {
@@ -84,11 +85,6 @@ export interface CheckedFile {
   /** Human-readable text, without a final newline. */
   readonly summary: string;
 }
-
-/**
- * Minimum share of successful operations. With a smaller share, a history shows how a system fails, not whether it is correct.
- */
-export const MIN_SUCCESSES = 0.1;
 
 /**
  * Reads and checks the history at `path` ('-' is standard input). The verdict is `unknown` if time
@@ -271,11 +267,6 @@ async function peek(batches: Batches): Promise<[first: readonly HistoryEvent[], 
 function askedIn(options: CheckFileOptions): AskedOfFile {
   const names = ['model', 'consistency', 'initial', 'nil', 'timeLimitMs'] as const;
   return Object.fromEntries(names.filter((name) => name in options).map((name) => [name, options[name]]));
-}
-
-/** Returns the worst verdict. Undefined without any result. */
-export function worstOf(results: readonly Pick<CheckedFile, 'verdict'>[]): CheckedFile['verdict'] | undefined {
-  return (['violated', 'unknown', 'valid'] as const).find((verdict) => results.some((result) => result.verdict === verdict));
 }
 
 /** Formats a result as text. @param mostShown operations to print; default: about a screen */

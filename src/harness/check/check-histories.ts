@@ -2,17 +2,15 @@
 
 import { basename } from 'node:path';
 import type { Clock } from '../../runtime/clock.ts';
-import { sum } from '../../runtime/sum.ts';
 import { BudgetError } from '../history/budget.ts';
 import { HistoryFormatError } from '../history/event.ts';
-import { isAboutNodes } from '../result/evidence.ts';
-import type { CheckedOperations, CheckResult, ScenarioResult } from '../result/schema.ts';
+import type { CheckResult } from '../result/schema.ts';
 import type { CheckedOperation } from '../workloads/checks.ts';
 import { checksOf } from '../scenario/discover.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import type { CheckerResult } from './checkers/checker.ts';
-import { type CheckedFile, checkFile, countsOf, MIN_SUCCESSES, summaryOf, worstOf } from './check-file.ts';
+import { type CheckedFile, checkFile, countsOf, summaryOf } from './check-file.ts';
 import { HistoryStructureError } from './operation.ts';
 import { type Limits, readOperations, runOwnCheck } from './own-checks.ts';
 import { withDoubtedFailures, withoutEchoesOfLosses } from './second-checks.ts';
@@ -154,28 +152,4 @@ export function uncheckedHistories(paths: readonly string[], reason: string): Ch
     durationMs: 0,
     counts: {},
   }));
-}
-
-/** Returns how many acknowledged operations are missing. Undefined if no check could find out. */
-export function operationsLost(checks: readonly CheckResult[]): number | undefined {
-  const told = checks.flatMap(({ verdict, counts }) => (verdict === 'unknown' ? [] : (counts['lost'] ?? [])));
-  return told.length === 0 ? undefined : sum(told);
-}
-
-/** Returns the verdict on the results that clients got. It is `unknown` if too few operations succeeded. */
-export function answersVerdict(
-  checks: readonly CheckResult[],
-  checked: CheckedOperations,
-): ScenarioResult['verdicts']['correct'] {
-  const own = checks.filter((check) => !isAboutNodes(check));
-  const verdict = worstOf(own);
-  // The rules of `verify` judge the state of the system, and need no checked operations.
-  const isHardlyAny =
-    own.some(({ hook }) => hook === undefined) && checked.succeeded < Math.max(1, checked.operations * MIN_SUCCESSES);
-  return verdict === 'valid' && isHardlyAny ? 'unknown' : (verdict ?? 'unchecked');
-}
-
-/** Verdict on the events that the nodes reported. Undefined if there were none. */
-export function nodesVerdict(checks: readonly CheckResult[]): ScenarioResult['verdicts']['nodes'] {
-  return worstOf(checks.filter(isAboutNodes));
 }

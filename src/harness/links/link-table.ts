@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import { known } from '../../runtime/assert.ts';
-import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Listen } from '../../runtime/listen.ts';
@@ -20,6 +19,7 @@ import type { CallReading, RecordedCalls } from './recorder/records.ts';
 import { CLIENT, type Direction, type DirectedRule, type DirectionCounters, directionKey } from './rule.ts';
 import { countSentResets } from './sent-resets.ts';
 import { acceptSocks } from './socks.ts';
+import { LinkError } from './protocol.ts';
 
 /** Where no fault acts on statements, a sample shows a database's writes, tables and driver. More would slow a heavy load. */
 const MAX_SAMPLED_MESSAGES = 30_000;
@@ -52,11 +52,6 @@ export interface SocksPlan {
     /** host:port of the member. */
     readonly upstream: string;
   }[];
-}
-
-/** A command to the links (the user-space proxies between members) failed. The message says why. */
-export class LinkError extends ExpectedError {
-  override readonly name = 'LinkError';
 }
 
 /** A port of a member, and the links that lead to it. */

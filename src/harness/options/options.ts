@@ -9,6 +9,9 @@ import type { Duration } from '../../runtime/duration.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
 import { formatCount } from '../../runtime/numbers.ts';
 
+/** Settings for parsing options. zod would compile a parser for each object, which takes longer than the few parses of a run. */
+export const PARSE_ONCE = { reportInput: true, jitless: true } as const;
+
 /** A scenario that cannot run. The message lists all problems, one a line. */
 export class ScenarioError extends ConfigurationError {
   override readonly name = 'ScenarioError';
@@ -313,7 +316,7 @@ export class Kinds<T extends Descriptor> {
         meant === undefined
           ? variants(option, [...this.#kinds.keys()], all.map(cached) as unknown as Parameters<typeof variants>[2], example)
           : cached(meant);
-      const parsed = schema.safeParse(input, { reportInput: true });
+      const parsed = schema.safeParse(input, PARSE_ONCE);
       if (parsed.success) return parsed.data as Readonly<Record<string, unknown>>;
       context.issues.push(...(parsed.error.issues as typeof context.issues));
       return z.NEVER;

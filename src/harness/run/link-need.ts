@@ -3,7 +3,8 @@
 import { isBuiltIn } from '../faults/kinds/registry.ts';
 import type { ScenarioCalls } from '../result/parts/calls.ts';
 import type { LinkCost, LinkUse } from '../result/parts/links.ts';
-import { needsLinks, type ValidScenario } from '../scenario/valid-scenario.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import { needsLinks } from '../scenario/fault-needs.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 
 /** Returns the option that keeps the links even if no calls are read. */

@@ -3,7 +3,7 @@
 import { known } from '../../runtime/assert.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { sum } from '../../runtime/sum.ts';
-import { answersVerdict, nodesVerdict, operationsLost } from '../check/check-histories.ts';
+import { answersVerdict, nodesVerdict, operationsLost } from '../check/verdicts.ts';
 import type { FaultRecord } from '../faults/scheduling/schedule.ts';
 import { withUnseenLoad } from '../faults/proofs/unseen-load.ts';
 import { scriptResultOf } from '../load/statistics/thresholds/script-result.ts';

@@ -19,9 +19,9 @@ import { percentileWarning } from './thresholds.ts';
 import { checkLoadFiles } from './data-consistency.ts';
 import { modernised } from './old-options.ts';
 import type { Scenario } from './scenario.ts';
-import { type Workload, workloadKind, workloadKinds } from '../workloads/registry.ts';
+import { workloadKind, workloadKinds } from '../workloads/registry.ts';
 import { validateScenario } from './validate.ts';
-import { hasFunctions, type ValidScenario } from './valid-scenario.ts';
+import type { ValidScenario } from './valid-scenario.ts';
 import { isVariant, varied } from './variant.ts';
 import type { SummaryInput } from './script/handle-summary.ts';
 import { isScriptReference } from './script/k6-script.ts';
@@ -115,32 +115,6 @@ export async function checkFiles(scenario: ValidScenario, origin: string): Promi
   if (problems.length > 0) throw new ScenarioError(problems);
 }
 
-/** Imports the scenario's module, and returns the workloads that contain functions, by load name. Throws ScenarioError. */
-export async function workloadsWithFunctions(scenario: ValidScenario): Promise<ReadonlyMap<string, Workload>> {
-  const names = Object.entries(scenario.loads).flatMap(([name, { workload }]) => (hasFunctions(workload) ? [name] : []));
-  if (names.length === 0) return new Map();
-  const { module } = scenario;
-  if (module === undefined)
-    throw new ScenarioError([`${scenario.name}: a workload with functions requires a scenario that is loaded from a file`]);
-  const { loads } = await scenarioIn(module);
-  return new Map(
-    names.map((name) => {
-      const workload = loads[name]?.workload;
-      if (workload?.kind !== scenario.loads[name]?.workload.kind)
-        throw new ScenarioError([
-          `${module}: loads.${name} has changed since the run began: do not edit the scenario during a run`,
-        ]);
-      return [name, workload as Workload];
-    }),
-  );
-}
-
-/** Imports the scenario's module, and returns the unvalidated scenario with its functions. Throws ScenarioError. */
-export async function writtenScenario({ name, module }: ValidScenario): Promise<Scenario> {
-  if (module === undefined) throw new ScenarioError([`${name}: a scenario with functions must be loaded from a file`]);
-  return (await importScenario(module, module)).exported as Scenario;
-}
-
 /** Reads the system from another version of a scenario's module. Throws ScenarioError. */
 export async function systemIn(path: string): Promise<SystemData> {
   const scenario = modernised((await importUserModule(path)).default).scenario as Scenario | undefined;
@@ -154,14 +128,6 @@ export async function checksOf({ name, module, checks }: ValidScenario): Promise
   if (Object.keys(checks).length === 0) return {};
   if (module === undefined) throw new ScenarioError([`${name}: checks require a scenario that is loaded from a file`]);
   return (await scenarioIn(module)).checks ?? {};
-}
-
-/** Registers executors and workloads that the scenario's module exports. Throws ScenarioError. */
-export async function loadOwnKinds({ name, module, loads }: ValidScenario): Promise<void> {
-  if (Object.values(loads).every(({ executor, workload }) => executors.has(executor) && workloadKinds.has(workload.kind))) return;
-  if (module === undefined)
-    throw new ScenarioError([`${name}: a custom executor or workload requires a scenario that is loaded from a file`]);
-  await scenarioIn(module);
 }
 
 /** Returns a module's scenario as it is written, before validation. Throws ScenarioError. */

@@ -11,7 +11,7 @@ import { failureOf, stackOf } from '../workloads/function-errors.ts';
 import { Abandoned, catchStrayErrors, disown } from '../workloads/stray-errors.ts';
 import { UnhandledError, UserCall } from '../workloads/user-call.ts';
 import { OutOfTime, within } from '../workloads/within.ts';
-import { writtenScenario } from './discover.ts';
+import { writtenScenario } from './written-parts.ts';
 import type { SetupContext } from './hook-inputs.ts';
 import type { ValidScenario } from './valid-scenario.ts';
 import type { KeptSample } from '../workloads/clients/client-use.ts';

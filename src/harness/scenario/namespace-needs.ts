@@ -7,7 +7,8 @@ import type { Need } from '../systems/namespaces/namespaces.ts';
 import { PACKET_FILTER, PACKET_MECHANISMS } from '../systems/network/packet-mechanisms.ts';
 import { BRIDGE_AND_VETH, REWRITING } from '../systems/network/private-network.ts';
 import { factsOf } from '../systems/registry.ts';
-import { needsSimulatedDisks, type ScenarioData } from './valid-scenario.ts';
+import type { ScenarioData } from './valid-scenario.ts';
+import { needsSimulatedDisks } from './fault-needs.ts';
 
 type Needy = Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>;
 

@@ -3,9 +3,7 @@
 import { dirname } from 'node:path';
 import type { AnyLoad } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
-import { faultKind } from '../faults/kinds/registry.ts';
 import type { ValidCheck } from '../workloads/checks.ts';
-import { factsOf } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { ValidClients } from '../workloads/clients/options.ts';
 import type { ValidLoadFiles } from '../workloads/users/options.ts';
@@ -87,24 +85,6 @@ export interface ValidSaturation {
   readonly p99Ms: number;
   readonly load: string;
   readonly operation?: string | undefined;
-}
-
-/** Whether a fault acts on the network, so that traffic must pass through links (proxies that can apply faults). */
-export function needsLinks({ kind }: UntimedFault): boolean {
-  return faultKind(kind).needs.includes('network');
-}
-
-/**
- * Whether the member injects the fault into its own clock or disk. The member must then be started with fault control enabled.
- */
-export function needsFaultControl({ kind }: UntimedFault): boolean {
-  return faultKind(kind).needs.some((part) => part === 'clocks' || part === 'disks');
-}
-
-/** Whether the members' data folders must lie on simulated disks. */
-export function needsSimulatedDisks({ system, faults, nemesis }: Pick<ScenarioData, 'system' | 'faults' | 'nemesis'>): boolean {
-  const needs = [...faults, ...(nemesis?.mix ?? [])].flatMap(({ kind }) => faultKind(kind).needs);
-  return factsOf(system).offers.simulatedDisks === true && needs.some((part) => part === 'disks' || part === 'simulatedDisks');
 }
 
 export const PASSES = ['both', 'survey', 'timed', 'combined'] as const;

@@ -9,6 +9,7 @@ import {
   integer,
   matching,
   options,
+  PARSE_ONCE,
   problemsOf,
   ScenarioError,
   text,
@@ -144,7 +145,7 @@ export const scenario = options(
  * @throws ScenarioError with all problems
  */
 export function validateScenario(value: unknown, origin: string, module?: string, basedOn?: string): ValidScenario {
-  const parsed = scenario.safeParse(modernised(value).scenario, { reportInput: true });
+  const parsed = scenario.safeParse(modernised(value).scenario, PARSE_ONCE);
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, origin));
   const {
     system,

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { known } from '../../runtime/assert.ts';
-import { loadScenarios, workloadsWithFunctions } from './discover.ts';
+import { loadScenarios } from './discover.ts';
+import { workloadsWithFunctions } from './written-parts.ts';
 import { variablesOf } from './variables.ts';
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'windtunnel-variant-')));

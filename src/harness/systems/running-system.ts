@@ -131,3 +131,10 @@ export interface ServiceCommand {
   readonly service: string;
   readonly command: string;
 }
+
+export function isPortTaken(error: unknown): boolean {
+  return (
+    error instanceof LaunchError &&
+    /EADDRINUSE|cannot listen|address already in use|port is already allocated/.test(error.message)
+  );
+}

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CheckResult } from '../../result/schema.ts';
-import { operationsLost } from '../check-histories.ts';
+import { operationsLost } from '../verdicts.ts';
 import { writeViolations } from './violation-files.ts';
 
 function check(checker: string, verdict: CheckResult['verdict'], more: Partial<CheckResult> = {}): CheckResult {

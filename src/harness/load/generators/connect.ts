@@ -3,7 +3,7 @@
 import { known } from '../../../runtime/assert.ts';
 import { rememberSecretsOfSetup } from '../../../runtime/hidden-values.ts';
 import type { Random } from '../../../runtime/random.ts';
-import { workloadsWithFunctions } from '../../scenario/discover.ts';
+import { workloadsWithFunctions } from '../../scenario/written-parts.ts';
 import { type HookName, type HookOutcome, runHook } from '../../scenario/hooks.ts';
 import { folderOf, keepsData, type ValidLoad, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';

@@ -28,7 +28,7 @@ import { readInitialData } from '../users/initial-reads.ts';
 import { OperationIds } from '../users/operation-ids.ts';
 import { ScenarioError } from '../../options/options.ts';
 import type { WarmUp } from '../../result/schema.ts';
-import { loadOwnKinds, prepareScriptUsers } from '../../scenario/discover.ts';
+import { loadOwnKinds } from '../../scenario/written-parts.ts';
 import { lasting } from '../../scenario/valid-scenario.ts';
 import { frozen } from '../../workloads/users/frozen.ts';
 import type { SetupResult } from '../../workloads/users/load-users.ts';
@@ -178,6 +178,7 @@ class GeneratorHost {
         return;
       case 'prepare-users': {
         const { scenario, share } = this.#data;
+        const { prepareScriptUsers } = await import('../../scenario/discover.ts');
         this.#preparing ??= await prepareScriptUsers(scenario, share, this.#setup.value);
         return this.#post({ type: 'users-prepared', ...this.#preparing.next().value });
       }

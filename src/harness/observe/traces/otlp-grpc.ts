@@ -1,7 +1,7 @@
 // OTLP over gRPC: three methods, each with one message in and one out. Node's own HTTP/2 server is enough for that. It can share
 // the receiver's limits, and no run has to load a gRPC library.
 
-import { createServer, type Http2Server, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
+import type { Http2Server, IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { systemClock } from '../../../runtime/clock.ts';
 import { encodeResponse, type Format, type Signal } from '../otlp/encoding.ts';
 import { OtlpError } from '../otlp/otlp-error.ts';
@@ -32,6 +32,8 @@ export function statusCodeOf(httpStatus: number): number {
 
 /** Returns a server that does not listen. It serves the sockets that it gets as `connection` events. */
 export function grpcServer(reader: BodyReader, accept: Accept, requestMs: number): Http2Server {
+  // Few runs receive OTLP over gRPC, so the others do not load HTTP/2.
+  const { createServer } = process.getBuiltinModule('node:http2');
   return createServer({ settings: { maxConcurrentStreams: MAX_STREAMS } }).on('stream', (stream: ServerHttp2Stream, headers) => {
     // A sender that disconnects must not fail the run.
     stream.on('error', () => {});

@@ -56,8 +56,10 @@ export async function startTraceReceiver(options: ReceiverOptions): Promise<Trac
   server.on('request', (request, response) => {
     void answer(request, reader, accept).then((reply) => send(response, reply));
   });
-  const grpc = grpcServer(reader, accept, limits.requestMs);
-  const sockets = divertHttp2(server, limits.requestMs, (socket) => grpc.emit('connection', socket));
+  let grpc: ReturnType<typeof grpcServer> | undefined;
+  const sockets = divertHttp2(server, limits.requestMs, (socket) =>
+    (grpc ??= grpcServer(reader, accept, limits.requestMs)).emit('connection', socket),
+  );
   const port = await listen(server, options.port, host);
   return {
     url: `http://${isIPv6(host) ? `[${host}]` : host}:${port}/v1/traces`,

@@ -2,13 +2,20 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import { plainTable, type Row } from './blocks/block.ts';
-import { instructionsText } from './comparison/comparison-format.ts';
 import { dirname } from 'node:path';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './figures/headline.ts';
 import { terminalLines } from './layout/terminal-renderer.ts';
 import { type NextStep, nextSteps } from './verdict/next-steps.ts';
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
+import {
+  formatBytes,
+  formatCount,
+  formatNanoseconds,
+  formatRate,
+  formatShare,
+  plural,
+  instructionsText,
+} from '../../../runtime/numbers.ts';
 import { observerSection } from './causes/observer-section.ts';
 import { outcomeOf } from './verdict/outcome.ts';
 import { reasonsOf } from './verdict/reasons.ts';

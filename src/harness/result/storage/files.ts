@@ -39,12 +39,17 @@ export async function createResultFolder(root: string, id: string): Promise<{ re
   }
 }
 
+/** Validates a run. Compiling a parser for each of its objects, as zod does by default, takes longer than it saves. */
+export function checkRun(run: unknown): ReturnType<typeof runSchema.safeParse> {
+  return runSchema.safeParse(run, { jitless: true });
+}
+
 /**
  * Writes run.json into `folder`, atomically, and returns its path.
  * @throws ResultError 'not-written' when the run does not fit the schema, as with NaN and Infinity
  */
 export async function writeRun(folder: string, run: Run): Promise<string> {
-  const checked = runSchema.safeParse(run);
+  const checked = checkRun(run);
   const path = join(folder, RUN_FILE);
   if (!checked.success) {
     throw new ResultError('not-written', `${path} was not written, the run does not fit its schema: ${problems(checked.error)}`);

@@ -3,7 +3,7 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import type { Listen } from '../../../runtime/listen.ts';
 import type { RunningState } from '../../report/page/parts/live-part.ts';
-import { LiveServer } from '../../report/page/live-server.ts';
+import type { LiveServer } from '../../report/page/live-server.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import type { ScenarioProgress } from '../run-options.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -22,7 +22,8 @@ export class LiveUi {
 
   /** @throws LivePageError if the port is taken */
   static async open(port: number, listen?: Listen): Promise<LiveUi> {
-    return new LiveUi(await LiveServer.open(port, systemClock, listen));
+    const live = await import('../../report/page/live-server.ts');
+    return new LiveUi(await live.LiveServer.open(port, systemClock, listen));
   }
 
   get address(): string {

@@ -1,15 +1,15 @@
 // The observers that only feed a recorder: details.json and simulated disks.
 
-import { DetailLog } from '../../load/statistics/files/detail-log.ts';
 import { DiskRecorder } from '../../load/statistics/timelines/disk-recorder.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import type { RunLinks } from './links/run-links.ts';
-import { MemberDetails } from './member-details.ts';
 import type { Observer } from './observer.ts';
 
 export function observeDetails(links: Pick<RunLinks, 'routeNames'>): Observer {
   return {
-    watch({ system, folder }, elapsedMs) {
+    async watch({ system, folder }, elapsedMs) {
+      const { DetailLog } = await import('../../load/statistics/files/detail-log.ts');
+      const { MemberDetails } = await import('./member-details.ts');
       const log = new DetailLog(system.network, elapsedMs, system.requests);
       const members = new MemberDetails(system, elapsedMs);
       return {

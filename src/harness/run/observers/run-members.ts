@@ -9,7 +9,7 @@ import type { TargetName } from '../../observe/metrics/record.ts';
 import { HARNESS_JOB } from '../../observe/metrics/run-metrics.ts';
 import type { Scrape } from '../../observe/metrics/scraper.ts';
 import { pprofOrigins } from '../../observe/profiles/pprof-origins.ts';
-import { Profiler } from '../../observe/profiles/profiler.ts';
+import type { Profiler } from '../../observe/profiles/profiler.ts';
 import { machineUseOf, resourcesOf, type RunTimes, thinned } from '../../observe/resources/member-resources.ts';
 import { ResourceWatch } from '../../observe/resources/resource-watch.ts';
 import { splitProfiles, type MemberProfile, type MemberResources } from '../../result/parts/members.ts';
@@ -64,7 +64,8 @@ export class RunMembers implements Observer {
     if (profiles === true && agents !== undefined) {
       const onNote = (note: string): void => void this.#notes.add(note);
       const folders = { resultFolder, folder: join(folder, 'profiles') };
-      this.#profiler = new Profiler({ agents, ...folders, serviceOf: this.#serviceOf, clock, signal, onNote });
+      const profiling = await import('../../observe/profiles/profiler.ts');
+      this.#profiler = new profiling.Profiler({ agents, ...folders, serviceOf: this.#serviceOf, clock, signal, onNote });
       this.#pprofOrigins = pprofOrigins(system, endpoints);
       await agents.start('load', signal);
     }

@@ -4,7 +4,6 @@ import { systemClock } from '../../../runtime/clock.ts';
 import { shortPath } from '../../../runtime/folders.ts';
 import { createCleanup } from '../../../runtime/clean-up.ts';
 import { RequestLog } from '../../load/statistics/files/request-log.ts';
-import { serveMetrics } from '../../observe/metrics/metrics-server.ts';
 import { LiveUi } from '../display/live-ui.ts';
 import { enterNamespaces } from '../process/enter-namespaces.ts';
 import { catchInterrupts } from '../process/interrupt.ts';
@@ -35,7 +34,9 @@ export async function runPlan(given: Plan, display: RunDisplay): Promise<number>
   const traces = tools.tracesOf(await readyForTraces(plan.traces), plan.scenarios);
   const ui = plan.uiPort === undefined ? undefined : await LiveUi.open(plan.uiPort, relay?.listen);
   await using cleanup = createCleanup();
-  const metrics = plan.metricsAddress && (await serveMetrics(plan.metricsAddress, relay?.listen));
+  const metrics =
+    plan.metricsAddress &&
+    (await (await import('../../observe/metrics/metrics-server.ts')).serveMetrics(plan.metricsAddress, relay?.listen));
   if (metrics) cleanup.defer(() => metrics.close());
   const requests = plan.requests === undefined ? undefined : new RequestLog(plan.requests);
   const record = await RunRecord.create(plan, systemClock);

@@ -11,16 +11,9 @@ import type { Warn } from '../../../telemetry/otel-variables.ts';
 import { answerRun, exitOf } from '../../report/text/verdict/exit.ts';
 import { html } from '../../report/formats/html.ts';
 import { captureEnvironment } from '../../result/environment.ts';
-import { createResultFolder, resultId, RUN_FILE, writeRun } from '../../result/storage/files.ts';
+import { checkRun, createResultFolder, resultId, RUN_FILE, writeRun } from '../../result/storage/files.ts';
 import { layOut } from '../../result/storage/layout.ts';
-import {
-  type Microbenchmark,
-  type ObserverCost,
-  type Run,
-  runSchema,
-  SCHEMA_VERSION,
-  type ScenarioResult,
-} from '../../result/schema.ts';
+import { type Microbenchmark, type ObserverCost, type Run, SCHEMA_VERSION, type ScenarioResult } from '../../result/schema.ts';
 import { runWithoutSecrets } from '../../result/storage/secrets.ts';
 import { decide } from '../../verdict/decide.ts';
 import { attemptWrite } from '../display/attempt-write.ts';
@@ -149,7 +142,9 @@ export class RunRecord {
     const temporary = `${this.path}.tmp-${process.pid}`;
     try {
       const run = { ...this.soFar('interrupted', this.underWay && [this.underWay()]), unfinished: true };
-      writeFileSync(temporary, layOut(runSchema.parse(run), ['configuration']));
+      const { data, error } = checkRun(run);
+      if (error !== undefined) throw error;
+      writeFileSync(temporary, layOut(data, ['configuration']));
       renameSync(temporary, this.path);
     } catch {
       // Ignore the error: if it persists, the final `save` reports it.

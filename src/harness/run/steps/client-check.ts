@@ -1,6 +1,6 @@
 // Refuses a client with the wrong functions before the system starts, which may take minutes.
 
-import { workloadsWithFunctions } from '../../scenario/discover.ts';
+import { workloadsWithFunctions } from '../../scenario/written-parts.ts';
 import { isChecked, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { problemOfShape } from '../../workloads/checked/client-functions.ts';

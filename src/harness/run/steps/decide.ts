@@ -2,8 +2,6 @@
 
 import { relative } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { checkHistories, checkInvariants, uncheckedHistories } from '../../check/check-histories.ts';
-import { writeViolations } from '../../check/output/violation-files.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { agentProblems, withCauses } from '../../load/generators/agents/agents.ts';
 import { scriptNotes } from '../../load/statistics/thresholds/script-result.ts';
@@ -77,6 +75,10 @@ async function checkAnswers(run: ComputedRun, historyFiles: readonly string[]): 
   const { scenario, options, system, measured } = run;
   const { files, complete, problem } = run.histories;
   const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS } = options;
+  const hasChecks = files.length + checkedKinds(scenario).length + Object.keys(scenario.checks).length > 0;
+  if (!hasChecks && system.invariants === undefined) return [];
+  const { checkHistories, checkInvariants, uncheckedHistories } = await import('../../check/check-histories.ts');
+  const { writeViolations } = await import('../../check/output/violation-files.ts');
   const [diskFailure] = new SystemWatch(system.events).diskFailures;
   if (diskFailure !== undefined) return uncheckedHistories(files, diskFailure);
   // Do not check an incomplete history: a missing write would make a correct read look like a violation.

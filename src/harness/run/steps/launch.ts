@@ -12,7 +12,8 @@ import { checkReach, connectAgents } from '../../load/generators/agents/agents.t
 import { Generators } from '../../load/generators/generators.ts';
 import type { WarmUp } from '../../result/parts/load-course.ts';
 import { askedFor } from '../../scenario/asked-for.ts';
-import { type ValidScenario, folderOf, needsFaultControl, needsSimulatedDisks } from '../../scenario/valid-scenario.ts';
+import { type ValidScenario, folderOf } from '../../scenario/valid-scenario.ts';
+import { needsFaultControl, needsSimulatedDisks } from '../../scenario/fault-needs.ts';
 import { launch } from '../../systems/launch.ts';
 import type { Part } from '../../systems/parts.ts';
 import { factsOf } from '../../systems/registry.ts';

@@ -1,12 +1,10 @@
 // Starts a system with profilers where the run has a use for them, and without them if they keep it from starting.
 
 import { attempt } from '../../../runtime/attempt.ts';
-import { SystemProfiler } from '../../observe/profiles/system-profiler.ts';
 import { folderOf, type ValidScenario } from '../../scenario/valid-scenario.ts';
-import { isPortTaken } from '../../systems/members/launched-system.ts';
 import type { MemberProfiling } from '../../systems/members/member-profiling.ts';
 import { factsOf, systemKind } from '../../systems/registry.ts';
-import { LaunchError } from '../../systems/running-system.ts';
+import { isPortTaken, LaunchError } from '../../systems/running-system.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import type { StartedSystem } from '../started-system.ts';
 
@@ -25,6 +23,7 @@ export async function startWithProfiler(
   const [first] = attempt(() => systemKind(scenario.system).describePrograms?.(scenario.system, base))?.folders ?? [];
   const folder = first === undefined || first.startsWith(`${base}/`) ? base : first;
   const serviceOf = (member: string): string => members.find(({ id }) => id === member)?.service || member;
+  const { SystemProfiler } = await import('../../observe/profiles/system-profiler.ts');
   const profiler = cleanup.use(new SystemProfiler({ folder, serviceOf, clock }));
   try {
     return { ...(await start(profiler)), profiler };

@@ -10,7 +10,7 @@ import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
 import type { MemberChange } from '../../links/member-port.ts';
 import type { CallReading } from '../../links/recorder/records.ts';
 import type { CallWitness, NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
-import { LaunchError, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
+import { isPortTaken, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
 import type { LinkPort } from '../sockets/bypasses.ts';
 import { OwnSockets } from '../sockets/own-sockets.ts';
 import { watchSockets } from '../sockets/socket-watch.ts';
@@ -192,13 +192,6 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
   protected server(member: string): Server {
     return known(this.servers.get(member), `no such member: ${member}`);
   }
-}
-
-export function isPortTaken(error: unknown): boolean {
-  return (
-    error instanceof LaunchError &&
-    /EADDRINUSE|cannot listen|address already in use|port is already allocated/.test(error.message)
-  );
 }
 
 /**

@@ -9,7 +9,7 @@ import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from 
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
-import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
+import { formatShare, plural, instructionsText } from '../../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
 
 export function quantityText(
@@ -22,11 +22,6 @@ export function quantityText(
 ): string {
   if (value === undefined) return '–';
   return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value, metric);
-}
-
-/** Formats a count of instructions with enough digits to show a change of 0.5 %. */
-export function instructionsText(perOperation: number): string {
-  return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
 }
 
 /** Formats a ratio, such as 'x1.42'. */
