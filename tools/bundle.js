@@ -44,46 +44,81 @@ function writeLicences(output) {
   writeFileSync('dist/THIRD-PARTY-LICENSES.txt', texts.join('\n\n'));
 }
 
-/** The modules that an ordinary run imports on demand. Each list is loaded together. */
-const STAGES = [
-  ['cli/commands/http.ts'],
-  ['cli/commands/run.ts'],
-  ['cli/commands/node.ts'],
-  ['cli/measure.ts'],
-  ['harness/report/page/page.ts', 'harness/report/page/traces/read-spans.ts', 'harness/report/text/screen.ts'],
-  ['harness/workloads/http/driver.ts'],
-  ['harness/workloads/function/driver.ts', 'harness/workloads/clients/clients.ts'],
-  ['harness/scenario/script/to-scenario.ts'],
-].map((files) => files.map((file) => resolve('src', file)));
 const GENERATOR = resolve('src/harness/load/generators/generator-worker.ts');
+const inSource = (...files) => files.map((file) => resolve('src', file));
+
+const MAIN = resolve('src/cli/main.ts');
+/** These modules have effects on import, so a program must not get them with a file that it shares. */
+const UNSHARED = new Set([MAIN, GENERATOR, ...inSource('runtime/node-22.ts')]);
 
 const entries = findEntries();
-const programs = Object.values(entries).filter((file) => file.startsWith('src/'));
-const ROOTS = [[GENERATOR], ...STAGES, ...programs.map((file) => [resolve(file)])];
-let closures;
+const programs = [
+  ...Object.values(entries).flatMap((file) => (file.startsWith('src/') ? resolve(file) : [])),
+  ...inSource('cli/commands/node.ts', 'cli/commands/links.ts'),
+].filter((file) => file !== MAIN);
 
-/**
- * Names the file of a module that an ordinary run loads. Modules share a file if the same programs, exports and stages need them.
- * By default every other `import()` would split them too, into some 250 files.
- */
-function nameSharedFile(id, context, userCount) {
-  closures ??= ROOTS.map((roots) => {
-    const reached = new Set(roots);
-    for (const each of reached) for (const imported of context.getModuleInfo(each)?.importedIds ?? []) reached.add(imported);
+/** Returns the modules that each stage of an ordinary run loads, and those of the programs and exports that need less. */
+function findStages(context) {
+  const withImports = (...roots) => {
+    const reached = new Set(inSource(...roots));
+    for (const each of reached) for (const imported of context.getModuleInfo(each).importedIds) reached.add(imported);
     return reached;
-  });
-  const users = closures.flatMap((reached, at) => (reached.has(id) ? at : []));
-  return id !== GENERATOR && users.length === userCount && users[0] <= STAGES.length
-    ? `run-${hash('sha1', users.join()).slice(0, 6)}`
-    : null;
+  };
+  const ofPrograms = programs.map((program) => [...withImports(program)]);
+  const without = (pattern) => new Set(ofPrograms.filter((ids) => !ids.some((id) => pattern.test(id))).flat());
+  return {
+    cli: withImports(MAIN),
+    generator: withImports(GENERATOR),
+    http: withImports('harness/workloads/http/driver.ts'),
+    flow: withImports('harness/workloads/function/driver.ts', 'harness/workloads/clients/clients.ts'),
+    script: withImports('harness/scenario/script/to-scenario.ts'),
+    scenario: withImports('harness/scenario/discover.ts'),
+    library: withImports('harness/scenario/scenario.ts'),
+    commands: withImports('cli/commands/http.ts').intersection(withImports('cli/commands/run.ts')),
+    run: withImports(
+      'cli/measure.ts',
+      'harness/systems/members/launched-system.ts',
+      'harness/report/page/page.ts',
+      'harness/report/page/traces/read-spans.ts',
+      'harness/report/text/screen.ts',
+    ),
+    withoutSchemas: without(/\/node_modules\/zod\//),
+    // Some of these programs are copied into containers, where no package is installed.
+    withoutPackages: without(/\/node_modules\/zod\/|\/(prom-client|undici)-parts\.ts$/),
+  };
 }
 
-/** A group also takes the imports of its modules, so the modules with more users must be placed first. */
-const sharedGroups = ROOTS.map((_, at) => ({
-  debugName: 'run',
-  priority: at + 1,
-  name: (id, context) => nameSharedFile(id, context, at + 1),
-}));
+/**
+ * The files of an ordinary run. A module goes into the first file that selects it, so a file imports only from earlier ones. By
+ * default every program and every `import()` would split them, into some 250 files. Linking those costs more than loading a little
+ * code that is not needed.
+ */
+const SHARED_FILES = {
+  base: (of) => of.cli.intersection(of.generator.union(of.withoutPackages)),
+  cli: (of) => of.cli,
+  helpers: (of) => of.withoutPackages.intersection(of.generator.union(of.http)),
+  'run-helpers': (of) => of.withoutPackages.intersection(of.run.union(of.commands)),
+  metrics: (of) => of.withoutSchemas.intersection(of.generator.union(of.http)),
+  'run-metrics': (of) => of.withoutSchemas.intersection(of.run.union(of.commands)),
+  kinds: (of) => of.run.intersection(of.generator.union(of.http)),
+  scenario: (of) => of.scenario.union(of.run.intersection(of.library.union(of.flow).union(of.script))),
+  run: (of) => of.run,
+  requests: (of) => of.http.intersection(of.flow),
+  commands: (of) => of.commands,
+};
+
+let stages;
+const sharedGroups = Object.entries(SHARED_FILES).map(([name, select], at, all) => {
+  let selected;
+  return {
+    debugName: name,
+    priority: all.length - at,
+    name(id, context) {
+      selected ??= select((stages ??= findStages(context))).difference(UNSHARED);
+      return selected.has(id) ? name : null;
+    },
+  };
+});
 
 /** An `import` of node:http reads all its exports, and one of those loads Node's whole copy of undici. */
 const lazyHttp = {
@@ -108,13 +143,15 @@ const { output } = await build({
   transform: { target: 'node22.19', typescript: { onlyRemoveTypeImports: true } },
   external: (id, importer = '') =>
     /^[\w@]/.test(id) && importer.endsWith('.ts') && !id.startsWith('@oxc-project/') && !BUNDLED_PACKAGES.test(id),
+  // Such an import still saves time in a checkout, which runs the sources.
+  checks: { ineffectiveDynamicImport: false },
   preserveEntrySignatures: 'strict',
   output: {
     dir: 'dist',
     chunkFileNames: ({ name }) => (name === PACKAGE_FILES ? '[name].js' : `${CHUNKS}/[name]-[hash].js`),
     codeSplitting: {
       groups: [
-        { name: PACKAGE_FILES, priority: ROOTS.length + 1, test: (id) => id === resolve(`${PACKAGE_FILES}.ts`) },
+        { name: PACKAGE_FILES, priority: sharedGroups.length + 1, test: (id) => id === resolve(`${PACKAGE_FILES}.ts`) },
         ...sharedGroups,
       ],
     },
@@ -122,6 +159,8 @@ const { output } = await build({
     // The modules of tools/copy-simulation.js import from the bundle by name.
     minifyInternalExports: false,
     comments: false,
+    // A single other character makes Node decode the whole file, and keep it with two bytes for each character.
+    minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
     sourcemap: true,
     sourcemapExcludeSources: true,
     // Mapped frames must lie below dist/ too, to be recognised as Windtunnel's own.

@@ -21,6 +21,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../../src/cli/testing/free-port-row.ts';
 import { npm } from './testing/npm.ts';
+import { recordStart } from './testing/record-start.ts';
 import { BLOCKS, PROJECT, USE } from './testing/users-project.ts';
 import { installed, start } from '../../src/cli/testing/windtunnel.ts';
 import { gateSchema } from '../../src/harness/result/documents/gate.ts';
@@ -158,19 +159,34 @@ test('the programs that run in containers find all their imports there, and need
   );
   expect(files.length).toBeGreaterThan(programs.length);
   expect(imports.filter((name) => !name.startsWith('node:') && !files.includes(name))).toEqual([]);
+  // A shared file may also require a package, which only loading it away from node_modules shows.
+  const copyOf = (file: string) => file.replace(join(project, INSTALLED), join(folder, 'container'));
+  for (const file of files) cpSync(file, copyOf(file));
+  const shared = files.filter((file) => !programs.includes(file));
+  execFileSync(process.execPath, [...shared.flatMap((file) => ['--import', copyOf(file)]), '--eval', '0']);
 });
 
-test('a run of plain HTTP loads no package that it does not need', async () => {
-  const log = join(folder, 'modules.txt');
-  const hook = `import { appendFileSync } from 'node:fs'; import { registerHooks } from 'node:module';
-    registerHooks({ load: (url, context, next) => (appendFileSync(${JSON.stringify(log)}, url + '\\n'), next(url, context)) });`;
-  put('log-modules.mjs', hook);
-  const env = { ...process.env, NODE_OPTIONS: `--import ${join(project, 'log-modules.mjs')}` };
-  await run(process.execPath, [join(INSTALLED, 'bin/windtunnel.js'), 'http', url, '-n', '1'], { cwd: project, env });
-  const loaded = readFileSync(log, 'utf8');
-  expect(loaded).toContain('generator-worker.js');
-  const unwanted = /node_modules\/(@grpc|tinybench|yaml|protobufjs|acorn|undici\/index|@opentelemetry\/(?!api\/))/g;
-  expect([...new Set(loaded.match(unwanted))]).toEqual([]);
+test('a run of plain HTTP loads few files, and neither the code nor the schemas of what it does not use', async () => {
+  const { main, generator } = await recordStart([join(INSTALLED, 'bin/windtunnel.js'), 'http', url, '-n', '1'], project);
+  const matching = (paths: string[], pattern: RegExp) => [...new Set(paths.filter((path) => pattern.test(path)))];
+  const [files, sources] = [
+    [...main.files, ...generator.files],
+    [...main.sources, ...generator.sources],
+  ];
+  expect(matching(files, /node_modules\/(?!@windtunnel\/|prom-client\/lib\/|undici\/lib\/)/)).toEqual([]);
+  expect(matching(sources, /yardstick|check\/checkers\/|links\/protocols\/registry|compare\/recorded\/|live-server/)).toEqual([]);
+  expect(generator.sources).toContain('harness/workloads/http/driver.ts');
+  expect(matching(generator.sources, /faults\/kinds\/|scenario\/validate|result\/schema/)).toEqual([]);
+
+  const kinds = /(systems|faults)\/kinds\/|workloads\/(checked|executors|sql|mix|websocket)\//;
+  expect(matching(main.schemaSources, kinds).toSorted()).toEqual([
+    'harness/systems/kinds/external/options.ts',
+    'harness/workloads/executors/shared-iterations.ts',
+  ]);
+  expect(matching(generator.schemaSources, kinds)).toEqual([]);
+  // These limits leave room for a third more than a run needs.
+  expect(files.length).toBeLessThan(80);
+  expect(main.bytes + generator.bytes).toBeLessThan(4_400_000);
 }, 120_000);
 
 test('every relative link of the README, the docs and the examples works in the package', () => {
