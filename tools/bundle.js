@@ -1,7 +1,6 @@
 // Part of the script `build`: bundles the sources into dist/. Node spends most of a run's start on finding and linking modules, so
 // a few large files start much sooner than one for each source. Each module is in exactly one file.
 // Entries keep their paths below dist/. Code finds them, and all other files, through src/runtime/package-files.ts.
-import { hash } from 'node:crypto';
 import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { build } from 'rolldown';

@@ -1,6 +1,6 @@
 // Installs the package into an empty TypeScript project and runs it on every Node version.
 
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import {
   cpSync,
   existsSync,
@@ -17,7 +17,6 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../../src/cli/testing/free-port-row.ts';
 import { npm } from './testing/npm.ts';
@@ -46,8 +45,6 @@ let server: Server;
 let url: string;
 /** Output of npm during the installation. */
 let warnings: string;
-
-const run = promisify(execFile);
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'windtunnel-package-'));

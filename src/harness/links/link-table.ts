@@ -19,7 +19,7 @@ import type { CallReading, RecordedCalls } from './recorder/records.ts';
 import { CLIENT, type Direction, type DirectedRule, type DirectionCounters, directionKey } from './rule.ts';
 import { countSentResets } from './sent-resets.ts';
 import { acceptSocks } from './socks.ts';
-import { LinkError } from './protocol.ts';
+import { LinkError } from './link-error.ts';
 
 /** Where no fault acts on statements, a sample shows a database's writes, tables and driver. More would slow a heavy load. */
 const MAX_SAMPLED_MESSAGES = 30_000;

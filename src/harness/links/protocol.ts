@@ -7,7 +7,6 @@ import type { MemberChange } from './member-port.ts';
 import type { CallReading, RecordedCalls } from './recorder/records.ts';
 import type { DirectedRule, Direction, DirectionCounters } from './rule.ts';
 import type { LinkTimes } from './link-times.ts';
-import { ExpectedError } from '../../runtime/exit-code.ts';
 
 /** Request and response types, by command. */
 export type Commands<All> = { readonly [name in keyof All]: { readonly ask: object; readonly answer: unknown } };
@@ -42,8 +41,3 @@ export type RequestOf<All extends Commands<All>> = {
 }[keyof All];
 
 export type LinkResponse = { readonly id: number; readonly answer: unknown } | { readonly id: number; readonly error: string };
-
-/** A command to the links (the user-space proxies between members) failed. The message says why. */
-export class LinkError extends ExpectedError {
-  override readonly name = 'LinkError';
-}
