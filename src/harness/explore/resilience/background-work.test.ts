@@ -57,3 +57,27 @@ test('a worker that is slow to stop gets more time between its two stops', async
   const { rows } = await testModel(['worker-stop'], { ...withLedger(createLedger({})), comebackMs: 10_000 });
   expect([rows[0]?.outcome, rows[0]?.runs.length]).toEqual(['passed', 2]);
 });
+
+/** Returns the faults of a row, in a system whose service `idle` takes its jobs from `db`. */
+async function planFaults(row: string, changes: Partial<Effect> = {}) {
+  const ledger = createLedger({ effect: { ...effect, from: 'idle', to: 'mail', ...changes } });
+  const { variants } = await testModel([row], { worker: () => 100, everyResult: { ledger } });
+  return variants.find(({ faults = [] }) => faults.length > 0)?.faults ?? [];
+}
+
+test.for<[string, Partial<Effect>, string]>([
+  ['worker-kill', {}, 'crash latency crash dead-connections crash'],
+  ['worker-kill', { isCumulative: false }, 'crash latency crash'],
+  ['worker-kill', { to: 'db' }, 'crash latency crash'],
+  ['worker-stop', {}, 'restart latency restart'],
+])(
+  'only a kill loses acknowledgements, if there is a queue and a repeat does harm: %s with %j',
+  async ([row, changes, kinds]) => {
+    expect((await planFaults(row, changes)).map(({ kind }) => kind).join(' ')).toBe(kinds);
+  },
+);
+
+test('the resets between a worker and its queue leave it time to take jobs again', async () => {
+  expect(await planFaults('idle:db:reset')).toMatchObject([{ kind: 'latency' }, { kind: 'reset', every: '2s' }]);
+  expect(await planFaults('api:db:reset')).toMatchObject([{ kind: 'reset', every: '250ms' }]);
+});

@@ -67,7 +67,8 @@ export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
     return excuse === undefined ? [] : [`\`${each.effect.from}\` made ${counts} than the requests call for, but ${excuse}.`];
   });
   const isLate = drainMs > recoveryMs + (survey.ledger?.drainMs ?? 0);
-  const late = isLate ? [`all accepted work was done, but the last of it only ${formatDuration(drainMs)} after the load.`] : [];
+  const lateness = `all accepted work was done, but the last of it only ${formatDuration(drainMs)} after the load. To make such a delay a weakness, give a shorter --drain-timeout.`;
+  const late = isLate ? [lateness] : [];
   return [...open, ...repeated, ...late].map((note) => `In ${rowId(row)}, ${note}`);
 }
 

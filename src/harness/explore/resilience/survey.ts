@@ -173,6 +173,14 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
   };
 }
 
+/** Whether a worker may take its jobs from this dependency: another service uses it too, and no result goes there. */
+export function isJobQueue({ from, to }: Dependency, survey: Survey): boolean {
+  const results = survey.effects.filter((effect) => effect.from === from);
+  const isShared = survey.dependencies.some((each) => each.to === to && each.from !== from);
+  const isWorker = results.length > 0 && !survey.fronts.includes(from);
+  return isWorker && isShared && survey.hasTraffic({ from, to }) && results.every((effect) => effect.to !== to);
+}
+
 function countByTable({ from, to }: Dependency, { result, details: { statements = [] } }: SurveyRun): Map<string, number> {
   const tablesByName = new Map(statements.map(({ name, tables }) => [name, tables]));
   const counts = new Map<string, number>();

@@ -1,9 +1,10 @@
 // Stops a worker in the middle of its jobs: gracefully in one row, and with SIGKILL in another.
 
 import { largestOf } from '../../../../runtime/intervals.ts';
-import type { Failure, FailureContext, FailurePlan } from '../failure.ts';
+import type { Failure, FailureContext, FailurePlan, PlannedFault } from '../failure.ts';
 import type { Dependency } from '../row-plan.ts';
 import type { RunEvidence } from '../run-evidence.ts';
+import { isJobQueue } from '../survey.ts';
 import { deploy, SLOWED_MS } from './deploy.ts';
 
 const STOPPED_MS = 1_000;
@@ -12,6 +13,8 @@ const SLACK_MS = { shutdown: 5_000, retry: 15_000 };
 const MAX_SHIFT_MS = 50;
 /** Time for which the worker works between its return and the slowing of its queue. */
 const WORKING_MS = 1_500;
+/** Time in which the running jobs finish their writes before the last kill, beyond their usual duration. */
+const FINISHING_MS = 1_000;
 
 const COMMON = {
   actsOn: 'worker',
@@ -42,7 +45,8 @@ export const workerStop: Failure = {
 export const workerKill: Failure = {
   ...COMMON,
   name: 'worker-kill',
-  summary: 'the same with SIGKILL',
+  summary:
+    'the same with SIGKILL. If a repeat would do harm, a third kill comes between the writes of a job and its acknowledgement',
   plan: (row, context) => planStops('crash', row, context),
   whyUntested: whyIdle,
   imitates: () => 'a crash, or a kill for lack of memory',
@@ -53,36 +57,50 @@ export const workerKill: Failure = {
   describe: ({ from }) => `when \`${from}\` is killed`,
 };
 
-/** The first stop meets a busy worker before the write of its job. The second meets even a quick one while it waits for a reply. */
+/**
+ * The first stop meets a busy worker before the write of its job. The second meets even a quick one while it waits for a reply.
+ * Before a third kill, the connections to the queue go dead, so that the running jobs are done but never acknowledged.
+ */
 function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dependency, context: FailureContext): FailurePlan {
   const { survey, comebackMs, missedPremise } = context;
   const awayMs = STOPPED_MS + comebackMs + (missedPremise ? SLACK_MS.retry : 0);
   const jobMs = Math.min(WORKING_MS, largestOf(survey.effects.map(({ delayMs }) => delayMs)));
   const secondMs = awayMs + survey.workStartMs + jobMs + WORKING_MS + SLOWED_MS;
+  const links = survey.dependencies.filter((each) => each.from === service && survey.hasTraffic(each));
+  const hasResults = ({ to }: Dependency): boolean => survey.effects.some((effect) => effect.to === to);
+  const stop = (offsetMs: number): PlannedFault => ({ fault: { kind, target: member }, offsetMs, durationMs: STOPPED_MS });
+  const slow = ({ to }: Dependency, fromMs: number, toMs: number): PlannedFault => ({
+    fault: { kind: 'latency', between: [member, to], delay: '150ms' },
+    offsetMs: fromMs,
+    durationMs: toMs - fromMs,
+  });
+  // Arrivals and faults both fall on round times, so the first stop would otherwise come just before a job.
+  const faults = [stop(Math.round(Math.min(jobMs / 2, MAX_SHIFT_MS))), stop(secondMs)];
+  // Behind a slow queue, no job might reach the other links in time to prove their delay.
+  const helpers = links.map((link) =>
+    slow(link, secondMs - SLOWED_MS - (hasResults(link) ? WORKING_MS : 0), secondMs + STOPPED_MS),
+  );
+  const queues = links.filter((link) => link.isShortLived !== true && isJobQueue(link, survey));
+  const isRepeatHarmful = survey.effects.some(({ from, isCumulative }) => from === service && isCumulative);
+  if (kind === 'restart' || survey.isOnPackets || queues.length === 0 || !isRepeatHarmful) return { faults, helpers };
+  const [deadMs, finishingMs] = [2 * secondMs, jobMs + FINISHING_MS];
   return {
-    // Arrivals and faults both fall on round times, so the first stop would otherwise come just before a job.
-    faults: [Math.round(Math.min(jobMs / 2, MAX_SHIFT_MS)), secondMs].map((offsetMs) => ({
-      fault: { kind, target: member },
-      offsetMs,
-      durationMs: STOPPED_MS,
-    })),
-    helpers: survey.dependencies
-      .filter((each) => each.from === service && survey.hasTraffic(each))
-      .map(({ to }) => {
-        // Behind a slow queue, no job might reach the other links in time to prove their delay.
-        const slowedMs = SLOWED_MS + (survey.effects.some((effect) => effect.to === to) ? WORKING_MS : 0);
-        return {
-          fault: { kind: 'latency', between: [member, to], delay: '150ms' },
-          offsetMs: secondMs - slowedMs,
-          durationMs: slowedMs + STOPPED_MS,
-        };
-      }),
+    faults: [...faults, stop(deadMs + finishingMs)],
+    helpers: [
+      ...helpers,
+      ...links.filter(hasResults).map((link) => slow(link, deadMs - SLOWED_MS, deadMs)),
+      ...queues.map(({ to }) => ({
+        fault: { kind: 'dead-connections', between: [member, to] },
+        offsetMs: deadMs,
+        durationMs: finishingMs + STOPPED_MS,
+      })),
+    ],
   };
 }
 
-function whyIdle({ row, result, fault, parts: [first, second] }: RunEvidence): string | undefined {
-  if (second === undefined || (first?.endMs ?? 0) > second.startMs - SLOWED_MS)
-    return `\`${row.from}\` was not back in time for its second stop`;
+function whyIdle({ row, result, fault, parts }: RunEvidence): string | undefined {
+  if (parts.length < 2 || parts.some(({ endMs }, at) => endMs > (parts[at + 1]?.startMs ?? Infinity) - SLOWED_MS))
+    return `\`${row.from}\` was not back in time for its next stop`;
   const hasWorked = result.ledger?.entries.some(
     ({ effect, firstMs = Infinity }) => effect.from === row.to && firstMs < fault.startMs,
   );
