@@ -19,6 +19,8 @@ export interface PlannedFault {
   /** Time from the start of the failure. Negative for a helper that begins before it. Default 0. */
   readonly offsetMs?: number;
   readonly durationMs: number;
+  /** Set for a helper that stays in the plan even if it had no effect in an earlier run. */
+  readonly isKept?: boolean;
 }
 
 export interface FailurePlan {

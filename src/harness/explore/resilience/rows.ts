@@ -86,8 +86,8 @@ export function planRow(row: Row, survey: Survey, given: Limits, wanted: Extras)
   const roundMs = leadMs + failureMs + comebackMs + watchMs(row, limits, extras);
   const firstMs = limits.warmupMs + BASELINE_MS + extras.flowMs;
   const starts = extras.failsTwice ? [firstMs, firstMs + roundMs] : [firstMs];
-  const isUseful = ({ fault: { kind, between = [] } }: PlannedFault): boolean =>
-    extras.idleHelpers?.has(helperKey({ kind, target: between.join(' and ') })) !== true;
+  const isUseful = ({ fault: { kind, between = [] }, isKept }: PlannedFault): boolean =>
+    isKept === true || extras.idleHelpers?.has(helperKey({ kind, target: between.join(' and ') })) !== true;
   const counter = { fault: { kind: 'partition', between: [row.from, row.to], mode: 'cut' }, durationMs: failureMs };
   const all: PlannedFault[] = [...own, ...helpers.filter(isUseful), ...(extras.countsAttempts === true ? [counter] : [])];
   const faults = starts.flatMap((atMs) =>

@@ -69,10 +69,13 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
   const links = survey.dependencies.filter((each) => each.from === service && survey.hasTraffic(each));
   const hasResults = ({ to }: Dependency): boolean => survey.effects.some((effect) => effect.to === to);
   const stop = (offsetMs: number): PlannedFault => ({ fault: { kind, target: member }, offsetMs, durationMs: STOPPED_MS });
-  const slow = ({ to }: Dependency, fromMs: number, toMs: number): PlannedFault => ({
-    fault: { kind: 'latency', between: [member, to], delay: '150ms' },
+  // A helper has no effect on a worker that is not back yet, which is no reason to go without it.
+  const isKept = missedPremise === true;
+  const slow = (link: Dependency, fromMs: number, toMs: number): PlannedFault => ({
+    fault: { kind: 'latency', between: [member, link.to], delay: '150ms' },
     offsetMs: fromMs,
     durationMs: toMs - fromMs,
+    isKept: isKept && hasResults(link),
   });
   // Arrivals and faults both fall on round times, so the first stop would otherwise come just before a job.
   const faults = [stop(Math.round(Math.min(jobMs / 2, MAX_SHIFT_MS))), stop(secondMs)];
@@ -93,6 +96,7 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
         fault: { kind: 'dead-connections', between: [member, to] },
         offsetMs: deadMs,
         durationMs: finishingMs + STOPPED_MS,
+        isKept,
       })),
     ],
   };
