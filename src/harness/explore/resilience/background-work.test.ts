@@ -81,3 +81,12 @@ test('the resets between a worker and its queue leave it time to take jobs again
   expect(await planFaults('idle:db:reset')).toMatchObject([{ kind: 'latency' }, { kind: 'reset', every: '2s' }]);
   expect(await planFaults('api:db:reset')).toMatchObject([{ kind: 'reset', every: '250ms' }]);
 });
+
+test.for([
+  [4, 'survey-2'],
+  [40, 'survey'],
+] as const)('a worker with %i writes of unknown ratio is learned from the run %s', async ([count, folder]) => {
+  const unsteady = [{ from: 'idle', to: 'db', name: effect.name, count, isActive: false }];
+  const ledger = { ...createLedger({}), entries: [], unsteady, accepted: count };
+  expect((await testModel(['api:db:slow'], { everyResult: { ledger } })).survey).toBe(folder);
+});

@@ -75,9 +75,12 @@ export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
 /** Says which work the rows judge, and what was wrong with it in the healthy run. */
 export function describeHealthyWork({ effects, ledger }: Survey, result: ScenarioResult): string[] {
   const judged = [...Map.groupBy(effects, ({ from }) => from)].map(([service, own]) => {
-    const named = own.slice(0, MAX_NAMED_EFFECTS).map((each) => `${quoteCall(each)} after ${nameCauses(each)}`);
+    const named = own.slice(0, MAX_NAMED_EFFECTS);
+    const groups = [...Map.groupBy(named, nameCauses)].map(
+      ([causes, same]) => `${same.map(quoteCall).join(', ')} after ${causes}`,
+    );
     const more = own.length > named.length ? `, and ${plural(own.length - named.length, 'more write')}` : '';
-    return `Each row counts this background work of \`${service}\`: ${named.join(', ')}${more}.`;
+    return `Each row counts this background work of \`${service}\`: ${groups.join('; ')}${more}.`;
   });
   const shared = selectWorst(ledger?.entries ?? [], ({ effect }) => Number(!isExact(effect))).map(
     ({ effect }) =>

@@ -3,12 +3,13 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { INVALID_URL } from '../../k6/modules/http/invalid-url.ts';
 import { NO_LINKS } from '../../observe/calls/call-threshold.ts';
+import { MIN_REQUESTS } from '../../observe/ledger/learn-effects.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { GUESSED_FRONT } from '../../systems/system-kind.ts';
 import { findJobs } from './jobs.ts';
 import { chooseLeftOut, type LeftOut } from './left-out.ts';
 import { describeHealthyFailures, mostlyFails } from './operations.ts';
-import { hasReport, type PlayOutcome } from './player.ts';
+import { hasReport, type Played, type PlayOutcome } from './player.ts';
 import type { ResilienceSession } from './session.ts';
 import { mayBeStarting, timeUntilWorking } from './start-time.ts';
 import { readSurvey, type Survey, surveyProblem, type SurveyRun } from './survey.ts';
@@ -28,6 +29,8 @@ export type Surveyed = { readonly folder: string | undefined; readonly notes: re
 const SEEN_FRONT = 'The load goes to';
 
 const LOAD_MS = 4_000;
+/** Duration of the survey if a worker got too few jobs in the usual one. It is enough for one request every two seconds. */
+const SPARSE_LOAD_MS = 20_000;
 /** Durations of the runs that wait for the operations to work, one after the other. */
 const WAITS_MS = [20_000, 75_000];
 
@@ -61,6 +64,12 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     const folder = runs === 1 ? 'survey' : `survey-${runs}`;
     const played = await session.play({ ...surveyVariant(session.target, { durationMs }), countCalls: true }, folder, durationMs);
     const common = { folder: hasReport(played) ? folder : undefined, notes, runs };
+    if (durationMs === LOAD_MS && !('problem' in played) && hasTooFewJobs(played) && !session.signal.aborted) {
+      session.onProgress(
+        `too few requests to learn the background work. Loading the system for ${formatDuration(SPARSE_LOAD_MS)}`,
+      );
+      return attempt(SPARSE_LOAD_MS);
+    }
     // The user has not asked for counts, and the rows that need links say that they are missing.
     for (const text of played.notes ?? []) if (!text.endsWith(NO_LINKS)) note(text);
     if ('problem' in played) return { ...common, problem: played.problem };
@@ -94,4 +103,9 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     surveyed = await attempt(waitMs);
   }
   return surveyed;
+}
+
+/** Whether a worker's writes were too few to show their ratio to the requests. */
+function hasTooFewJobs({ result: { ledger } }: Played): boolean {
+  return ledger?.entries.length === 0 && ledger.unsteady.some(({ count }) => Math.min(count, ledger.accepted) < MIN_REQUESTS);
 }

@@ -12,7 +12,7 @@ import type { FindRecorded } from './recorded-writes.ts';
 /** Rows come first, because they stay the same when a worker writes the results of several jobs at once. */
 const UNITS = ['rows', 'calls'] as const;
 /** With fewer requests, a count may be a multiple of theirs by chance. */
-const MIN_REQUESTS = 8;
+export const MIN_REQUESTS = 8;
 
 type Ratio = Pick<Effect, 'causes' | 'isShared'>;
 

@@ -3,6 +3,7 @@
 import { formatDuration } from '../../../runtime/duration.ts';
 import { formatCount, plural } from '../../../runtime/numbers.ts';
 import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import { MIN_REQUESTS } from './learn-effects.ts';
 
 export const USE_VERIFY = "A scenario's `verify` can check such work.";
 const MAX_NAMED_ROUTES = 3;
@@ -17,9 +18,12 @@ export function nameCauses({ causes, isShared }: Effect): string {
     : causes.map(quoteCall).join(isShared ? ' or ' : ' and ');
 }
 
-/** Returns the entry of each service that has the largest share of this count, if it has any. */
+/** Returns the entry of each service that has the largest share of this count, if it has any. Among equals, an INSERT says most. */
 export function selectWorst(entries: readonly LedgerEntry[], count: (entry: LedgerEntry) => number): LedgerEntry[] {
-  const ranked = entries.filter((each) => count(each) > 0).toSorted((a, b) => count(b) / b.expected - count(a) / a.expected);
+  const rankInsert = ({ effect }: LedgerEntry): number => Number(/^insert /i.test(effect.name));
+  const ranked = entries
+    .filter((each) => count(each) > 0)
+    .toSorted((a, b) => count(b) / b.expected - count(a) / a.expected || rankInsert(b) - rankInsert(a));
   return [...Map.groupBy(ranked, ({ effect }) => effect.from).values()].flatMap((own) => own.slice(0, 1));
 }
 
@@ -47,9 +51,11 @@ export function describeUnsteady({ unsteady, accepted, waitedMs }: LedgerResult)
   return [...Map.groupBy(unsteady, ({ from }) => from).values()]
     .flatMap((own) => own.slice(0, 1))
     .map((each) => {
+      const counts = `Some background work of \`${each.from}\` is not judged: ${quoteCall(each)} succeeded ${plural(each.count, 'time')} for ${plural(accepted, 'request')}`;
+      if (accepted < MIN_REQUESTS) return `${counts}. A ratio needs at least ${MIN_REQUESTS} requests, so give a higher rate.`;
       const why = each.isActive
         ? `had not stopped ${formatDuration(waitedMs)} after the load, so it is a timer or has a backlog`
         : 'so has no steady ratio, as with batched, debounced, delayed or lost work';
-      return `Some background work of \`${each.from}\` is not judged: ${quoteCall(each)} succeeded ${plural(each.count, 'time')} for ${plural(accepted, 'request')}, and ${why}. ${USE_VERIFY}`;
+      return `${counts}, and ${why}. ${USE_VERIFY}`;
     });
 }
