@@ -15,10 +15,14 @@ const TRACEBACK = 'Traceback (most recent call last):';
 /** Stack lines that are logged within this time after an error belong to the same entry. */
 const TOGETHER_MS = 100;
 
+const maskDigits = (text: string): string => text.replaceAll(/\d/g, '0');
+
 export class EntryReader {
   readonly #onEntry: (entry: LogEntry) => void;
   #open: (Trouble & { wallMs: number; lines: string[] }) | undefined;
   #isInTraceback = false;
+  /** The text before the open traceback's first line. Some loggers put it before each line, with a new time. */
+  #prefix = '';
 
   constructor(onEntry: (entry: LogEntry) => void) {
     this.#onEntry = onEntry;
@@ -28,8 +32,11 @@ export class EntryReader {
     const { time, text: raw } = unstamped(line) ?? {};
     // Skip the line that starts with '$ '. It is the member's command line, which the harness wrote to the log.
     if (time === undefined || !raw || raw.startsWith('$ ')) return;
-    const text = withoutColours(raw);
-    if (text === TRACEBACK) return this.#beginTraceback(Date.parse(time));
+    const text = this.#removePrefix(withoutColours(raw));
+    if (text === TRACEBACK || (text.endsWith(TRACEBACK) && troubleIn(text) !== undefined)) {
+      this.#prefix = withoutColours(raw).slice(0, -TRACEBACK.length);
+      return this.#beginTraceback(Date.parse(time));
+    }
     const open = this.#open;
     if (open !== undefined && this.#isInTraceback) {
       if (open.lines.length === MAX_LINES) open.lines.splice(1, 1);
@@ -55,6 +62,12 @@ export class EntryReader {
   end(): void {
     if (this.#open !== undefined) this.#onEntry(this.#open);
     [this.#open, this.#isInTraceback] = [undefined, false];
+  }
+
+  #removePrefix(text: string): string {
+    const { length } = this.#prefix;
+    const hasPrefix = this.#isInTraceback && maskDigits(text.slice(0, length)) === maskDigits(this.#prefix);
+    return hasPrefix ? text.slice(length) : text;
   }
 
   #beginTraceback(wallMs: number): void {

@@ -150,6 +150,12 @@ test('a traceback is one entry with the line before it, named by its exception',
   expect(only?.example).toMatch(/^\[.*Exception on \/ \[GET\]\n[^]*line 8, in f\n {4}g\(\)\nKeyError: 'sku'$/);
 });
 
+test('a traceback is one entry even if the logger puts its time and level before each line', async () => {
+  const lines = ['Traceback (most recent call last):', '  File "app.py", line 1, in f', '    g()', "KeyError: 'sku'"];
+  const found = await patterns([[100, lines.map((line, at) => `10:00:0${at} ERROR - ${line}`).join('\n')]]);
+  expect(found).toMatchObject([{ pattern: "KeyError: 'sku'", example: lines.join('\n') }]);
+});
+
 test('messages that differ in one word are one pattern, and secrets stay hidden', async () => {
   rememberSecrets(['correct-horse']);
   const names = ['ann', 'bob', 'eve', 'joe'].map((name, at) => [at, `ERROR user ${name} has no cart`] as const);
