@@ -18,6 +18,8 @@ export interface Balance extends Pick<
 
 /** A call of this many times the usual size may carry the results of several jobs. */
 const BATCH_FACTOR = 1.5;
+/** So many jobs may differ from the others, as when the first creates the row that the others update. */
+const FIRST_JOBS = 2;
 
 export function balanceEffects(effects: readonly Effect[], ledger: Ledger, findRecorded?: FindRecorded): Balance[] {
   const balances = effects.map((effect) => balanceEffect(effect, effects, ledger, findRecorded));
@@ -46,7 +48,7 @@ function balanceEffect(effect: Effect, all: readonly Effect[], ledger: Ledger, f
     write?.store === 'sql' ? rows.total > calls.total && unanswered > 0 : account.maxBytes > BATCH_FACTOR * effect.maxBytes;
   // A job may also find its row there already, because an earlier request had the same values.
   const possible =
-    (unanswered - confirmed + Math.max(0, unchanged - confirmed)) * perCall + countOtherForms(account, all, ledger);
+    (unanswered - confirmed + Math.max(0, unchanged - confirmed)) * perCall + countOtherForms(account, deficit, all, ledger);
   const unsure = hasBatches ? deficit : Math.min(deficit, possible);
   const counts = { ...none, series, done, missing: deficit - unsure, unsure, failed };
   if (write?.isCumulative !== true || (write.store === 'redis' && ledger.roles.mayBeQueue(effect.to))) return counts;
@@ -60,10 +62,21 @@ function balanceEffect(effect: Effect, all: readonly Effect[], ledger: Ledger, f
 }
 
 /** Counts the unknown writes of the same service to the same table, because a retry or a batch may use another statement. */
-function countOtherForms({ call, write }: CallAccount, effects: readonly Effect[], ledger: Ledger): number {
+function countOtherForms(
+  { call, write, calls }: CallAccount,
+  deficit: number,
+  effects: readonly Effect[],
+  ledger: Ledger,
+): number {
   const others = ledger
     .listBackgroundWrites()
     .filter((each) => each.call.from === call.from && each.call.to === call.to && each.write?.target === write?.target)
     .filter(({ id }) => !effects.some((effect) => effect.id === id));
-  return sum(others, ({ rows }) => rows.total);
+  // A write that each finished job has made as well, and more often than any are missing, replaces none.
+  const isCompanion = ({ calls: { total } }: CallAccount): boolean =>
+    Math.abs(total - calls.total) <= FIRST_JOBS && total > deficit + FIRST_JOBS;
+  return sum(
+    others.filter((each) => !isCompanion(each)),
+    ({ rows }) => rows.total,
+  );
 }

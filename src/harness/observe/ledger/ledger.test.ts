@@ -86,6 +86,13 @@ describe('the balance', () => {
     ]);
   });
 
+  test('another statement on the table hides no loss if the finished jobs have made it too', () => {
+    const other = { name: 'INSERT INTO receipts (id, late) VALUES (?)' };
+    const balance = (job: Job) => balanceEffects(learn(once), playJobs(job));
+    expect(balance((number) => (number < 5 ? [] : [{}, other]))).toMatchObject([{ missing: 5 }]);
+    expect(balance((number) => (number < 20 ? [other] : [{}]))).toMatchObject([{ missing: 0, unsure: 20 }]);
+  });
+
   test('the jobs of failed requests are no repeats', () => {
     expect(balanceEffects(learn(once), playJobs(once, { failed: 5 }))).toMatchObject([
       { expected: 35, done: 40, twice: 0, surplus: 0 },
