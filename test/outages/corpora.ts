@@ -16,5 +16,5 @@ interface Corpus {
 export const CORPORA: readonly Corpus[] = [
   { name: 'libraries', outages: OUTAGES, minNamed: 18 },
   { name: 'postmortems', outages: POSTMORTEMS, minNamed: 9 },
-  { name: 'jobs', outages: JOB_REPORTS, minNamed: 6, fixesOnlyReport: true },
+  { name: 'jobs', outages: JOB_REPORTS, minNamed: 9, fixesOnlyReport: true },
 ];
