@@ -11,17 +11,14 @@
 // Without turns, a round runs the whole scenario on a fresh system of each side. The order then alternates (ABBA), so that drift in the
 // machine's speed favours neither side.
 
-import { mkdtemp } from 'node:fs/promises';
-import { join } from 'node:path';
 import { plural } from '../../../../runtime/numbers.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
-import { cleanUp, createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
+import { cleanUp, createCleanup } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { factsOf } from '../../../systems/registry.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
 import { askAbout } from '../../../report/text/gate/gate-questions.ts';
@@ -38,8 +35,7 @@ import {
   type Surroundings,
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
-import { blaming, onBothSides } from './both-sides.ts';
-import { CallCounter } from './figures/call-counter.ts';
+import { blaming } from './both-sides.ts';
 import { costFigures } from './figures/cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
@@ -50,20 +46,17 @@ import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
 import { type ComparedCpu, compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
-import { type RunningSide, startSide } from './running-side.ts';
+import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
-import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
-import type { ScenarioSide } from './scenario-sides.ts';
+import { SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
+import { playTogether, warmUp } from './joint-turns.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
-import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
+import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { makeId } from '../../lists/listed-ids.ts';
-import { type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
+import type { GrowthOptions } from '../../../run/growth-pass.ts';
 import { compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
-export interface ScenarioExperimentOptions {
-  readonly sides: Readonly<Record<Side, ScenarioSide>>;
-  readonly folder: string;
-  readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
+export interface ScenarioExperimentOptions extends SideLauncherOptions {
   /** The entries of thresholds.json. */
   readonly thresholds?: readonly Threshold[];
   /** The entries of accepted.json that apply. */
@@ -78,18 +71,12 @@ export interface ScenarioExperimentOptions {
   readonly turnMs?: number | undefined;
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
   readonly restart?: boolean | undefined;
-  readonly onNote?: ((note: string) => void) | undefined;
-  readonly onStep?: (step: string) => void;
-  readonly run?: typeof runWhereNeeded;
-  readonly start?: typeof startSide;
 }
 
 /** Smallest slowdown, as a ratio, for which a single traced round can show the part of a request that caused it. */
 const MIN_GROWTH = 1.1;
 /** Length of that round for a scenario that is gated in turns. */
 const TRACED_MS = 5_000;
-
-const MIN_WARM_UP_TURNS = 2;
 
 /** The systems of both sides while they keep running. */
 interface Session {
@@ -110,6 +97,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** The scenario with the loads of its turns. */
   readonly #constant: ValidScenario;
   readonly #options: ScenarioExperimentOptions;
+  readonly #launcher: SideLauncher;
   readonly #turnMs: number;
   readonly #leftOut: Question[] = [];
   #metrics: ScenarioMetrics;
@@ -129,6 +117,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.id = scenario.name;
     this.#scenario = scenario;
     this.#options = options;
+    this.#launcher = new SideLauncher(this.id, options);
     this.#constant = withConstantLoads(scenario).scenario;
     this.#turnMs = turnMs ?? turnLengthMs(this.#constant);
     this.#restartedBecause = restart === true ? '--restart was given' : findRestartReason(scenario, [sides.base, sides.head]);
@@ -202,7 +191,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       const session = await this.#sessionFor('first', surroundings);
       this.#options.onStep?.(`${this.id}, counting single requests`);
       const readings = await (session === undefined
-        ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
+        ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
       this.#counts = this.#judgeCounts(readings);
       if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
@@ -218,18 +207,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** Measures both sides with more data, if that was asked for. Each gets a fresh system. Resolves with the figures that changed. */
   async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
-    const { growth, sides, thresholds = [] } = this.#options;
+    const { growth, thresholds = [] } = this.#options;
     if (growth === undefined || this.#failure !== undefined) return [];
-    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, async (side, plan) => {
-      await using cleanup = createCleanup();
-      const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
-      const options = {
-        ...(await this.#optionsFor(side, surroundings, cleanup)),
-        systemId: `${this.id}-${side}-${surroundings.random.seed}`,
-        onStep,
-      };
-      return await measureGrowth({ ...this.#scenario, system: sides[side].system }, plan, options);
-    });
+    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, (side, plan) =>
+      this.#launcher.grow(side, this.#scenario, plan, surroundings),
+    );
     for (const note of this.#dataGrowth.notes) this.notes.add(note);
     return this.#dataGrowth.changes;
   }
@@ -283,7 +265,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (countable === undefined || this.#counts === undefined) return [];
     if (running === undefined && !compareRouteCpu(this.#counts.routes).some(({ record }) => record.grew)) return [];
     const { readings, notes } = await playProfiledPass(
-      (side, cleanup) => running?.get(side) ?? this.#startSide(side, countable, surroundings, cleanup),
+      (side, cleanup) => running?.get(side) ?? this.#launcher.start(side, countable, surroundings, cleanup),
       surroundings,
     );
     for (const note of notes) this.notes.add(note);
@@ -305,12 +287,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     };
     if (session === undefined)
       for (const side of this.#nextOrder()) {
-        const round = await this.#runWhole(side, this.#scenario, surroundings);
+        const round = await this.#launcher.runWhole(side, this.#scenario, surroundings);
         check(side, round);
         rounds.set(side, round);
       }
     else {
-      session.isSliced ??= await this.#warmUp(session, surroundings);
+      session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
       this.#slicedRounds += Number(session.isSliced);
       // Both sides get their turn even if the first is disturbed, so that they keep drawing the same operations.
       if (session.isSliced)
@@ -332,15 +314,15 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     // Turns have shown whether the service sends spans. Without any, the round would only repeat that it got slower.
     if (this.#restartedBecause === undefined && !this.#metrics.measures.includes('calls')) return [];
     const traces = { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
-    const base = await this.#runWhole('base', this.#explained, surroundings, { traces });
+    const base = await this.#launcher.runWhole('base', this.#explained, surroundings, { traces });
     surroundings.signal.throwIfAborted();
-    const head = await this.#runWhole('head', this.#explained, surroundings, { traces });
+    const head = await this.#launcher.runWhole('head', this.#explained, surroundings, { traces });
     return growthOf(base.result, head.result, MIN_GROWTH);
   }
 
   /** Runs one side once more, with CPU profiles. Their files are below `folder`. Rejects like `play`. */
   async profile(side: Side, folder: string, surroundings: Surroundings): Promise<ScenarioResult> {
-    return (await this.#runWhole(side, this.#explained, surroundings, { profiles: true, folder })).result;
+    return (await this.#launcher.runWhole(side, this.#explained, surroundings, { profiles: true, folder })).result;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -418,7 +400,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const isFirst = this.#starts === 0;
     for (const side of this.#nextOrder()) {
       try {
-        sides.set(side, await this.#startSide(side, shortened(this.#constant, this.#turnMs), surroundings, cleanup));
+        sides.set(side, await this.#launcher.start(side, shortened(this.#constant, this.#turnMs), surroundings, cleanup));
       } catch (error) {
         if (!isFirst || sides.size === 0 || !(error instanceof ExperimentError)) throw error;
         // The programs may need a port or a file for themselves. If HEAD is broken instead, it fails alone too.
@@ -430,72 +412,4 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     }
     return { sides, cleanup: cleanup.move() };
   }
-
-  async #startSide(
-    side: Side,
-    scenario: ValidScenario,
-    surroundings: Surroundings,
-    cleanup: AsyncDisposableStack,
-  ): Promise<RunningSide> {
-    const { start = startSide, sides } = this.#options;
-    const systemId = `${this.id}-${side}-${surroundings.random.seed}`;
-    const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
-    onStep('starting');
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId, onStep };
-    return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
-  }
-
-  /** Resolves with whether the turns can alternate in slices. */
-  async #warmUp({ sides }: Session, surroundings: Surroundings): Promise<boolean> {
-    const turns = Math.max(MIN_WARM_UP_TURNS, Math.ceil(this.#scenario.warmupMs / this.#turnMs));
-    let last = new Map<Side, SideRound>();
-    for (let turn = 0; turn < turns && !surroundings.signal.aborted; turn++) last = await playTogether(sides, surroundings);
-    return [...last.values()].every(({ result }) => fitsSlices(this.#constant, result));
-  }
-
-  /** Runs a scenario once, on a fresh system of one side. */
-  async #runWhole(
-    side: Side,
-    scenario: ValidScenario,
-    surroundings: Surroundings,
-    more: Partial<SideOptions> = {},
-  ): Promise<SideRound> {
-    const { run = runWhereNeeded } = this.#options;
-    const { system } = this.#options.sides[side];
-    await using cleanup = createCleanup();
-    const counter = cleanup.use(new CallCounter());
-    const memberTracing =
-      factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
-    const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
-    return { result, routes: counter.take() };
-  }
-
-  async #optionsFor(side: Side, { clock, signal, random }: Surroundings, cleanup: AsyncDisposableStack): Promise<SideOptions> {
-    const { sides, headEnvironment } = this.#options;
-    const { system: _, ...where } = sides[side];
-    const folder = await mkdtemp(join(this.#options.folder, `${this.id}-${side}-`));
-    cleanup.defer(() => discardFolder(folder));
-    return {
-      folder,
-      seed: random.seed,
-      clock,
-      signal,
-      onStep: () => {},
-      onNote: this.#options.onNote,
-      onProgress: () => {},
-      ...where,
-      ...(side === 'head' && headEnvironment && { environment: headEnvironment }),
-    };
-  }
-}
-
-/**
- * Plays a turn on both sides at once.
- * @param periodMs if given, the sides alternate in slices for this time
- */
-function playTogether(sides: Session['sides'], surroundings: Surroundings, periodMs?: number): Promise<Map<Side, SideRound>> {
-  return onBothSides(sides, surroundings, (running, at) =>
-    running.play(periodMs === undefined ? undefined : { periodMs, index: at === 0 ? 0 : 1 }),
-  );
 }

@@ -1,0 +1,100 @@
+// Starts the system of one side of a scenario, in a folder of its own.
+
+import { mkdtemp } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
+import type { Surroundings } from '../../../compare/rounds/experiment.ts';
+import type { DataGrowth } from '../../../result/parts/data-growth.ts';
+import { type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { factsOf } from '../../../systems/registry.ts';
+import type { Side } from '../benchmarks/paired-round.ts';
+import { blaming } from './both-sides.ts';
+import { CallCounter } from './figures/call-counter.ts';
+import type { SideRound } from './figures/figure.ts';
+import { type RunningSide, startSide } from './running-side.ts';
+import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
+import type { ScenarioSide } from './scenario-sides.ts';
+
+export interface SideLauncherOptions {
+  readonly sides: Readonly<Record<Side, ScenarioSide>>;
+  readonly folder: string;
+  readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
+  readonly onNote?: ((note: string) => void) | undefined;
+  readonly onStep?: (step: string) => void;
+  readonly run?: typeof runWhereNeeded;
+  readonly start?: typeof startSide;
+}
+
+export class SideLauncher {
+  readonly #name: string;
+  readonly #options: SideLauncherOptions;
+
+  constructor(scenarioName: string, options: SideLauncherOptions) {
+    this.#name = scenarioName;
+    this.#options = options;
+  }
+
+  /** Starts a system that runs until `cleanup` is disposed. @throws ExperimentError that names the side; the signal's reason */
+  async start(
+    side: Side,
+    scenario: ValidScenario,
+    surroundings: Surroundings,
+    cleanup: AsyncDisposableStack,
+  ): Promise<RunningSide> {
+    const { start = startSide, sides } = this.#options;
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
+    options.onStep('starting');
+    return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
+  }
+
+  /** Runs the growth experiment on a fresh system. */
+  async grow(side: Side, scenario: ValidScenario, plan: GrowthOptions, surroundings: Surroundings): Promise<DataGrowth> {
+    await using cleanup = createCleanup();
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
+    return await measureGrowth({ ...scenario, system: this.#options.sides[side].system }, plan, options);
+  }
+
+  /** Runs a scenario once, on a fresh system of one side. */
+  async runWhole(
+    side: Side,
+    scenario: ValidScenario,
+    surroundings: Surroundings,
+    more: Partial<SideOptions> = {},
+  ): Promise<SideRound> {
+    const { run = runWhereNeeded } = this.#options;
+    const { system } = this.#options.sides[side];
+    await using cleanup = createCleanup();
+    const counter = cleanup.use(new CallCounter());
+    const memberTracing =
+      factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
+    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
+    const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
+    return { result, routes: counter.take() };
+  }
+
+  async #optionsFor(side: Side, { clock, signal, random }: Surroundings, cleanup: AsyncDisposableStack): Promise<SideOptions> {
+    const { sides, headEnvironment } = this.#options;
+    const { system: _, ...where } = sides[side];
+    const folder = await mkdtemp(join(this.#options.folder, `${this.#name}-${side}-`));
+    cleanup.defer(() => discardFolder(folder));
+    return {
+      folder,
+      seed: random.seed,
+      clock,
+      signal,
+      onStep: () => {},
+      onNote: this.#options.onNote,
+      onProgress: () => {},
+      ...where,
+      ...(side === 'head' && headEnvironment && { environment: headEnvironment }),
+    };
+  }
+
+  #identify(side: Side, { random }: Surroundings): { readonly systemId: string; readonly onStep: (step: string) => void } {
+    return {
+      systemId: `${this.#name}-${side}-${random.seed}`,
+      onStep: (step) => this.#options.onStep?.(`${this.#name} in ${side.toUpperCase()}: ${step}`),
+    };
+  }
+}
