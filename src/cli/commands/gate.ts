@@ -78,7 +78,7 @@ The gate also judges the mean time and the memory of each benchmark, and lists t
 With --instructions, a synchronous benchmark has more work if three counts of each side agree on more than 0.5%. Its time and memory are not judged.
 Counting does not see caches, the kernel, other threads or waiting. Everything else is timed, and the gate names it.
 
-A scenario begins with single requests. Their statements and calls may rise by half or by 3, their rows may double or rise by 100, and their response
+A scenario begins with single requests. Their queries and calls may rise by half or by 3, their rows may double or rise by 100, and their response
 bytes may double or rise by 1 KiB. A round then gives each side a short turn of the same load. With faults or fixed ports, and with --restart, it starts
 a fresh system for each side and runs the whole scenario. The gate judges the time and the failures of each request, each percentile that a threshold names, the CPU time and memory of
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.

@@ -49,7 +49,11 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
       target !== undefined && leftMs > 0;
       target = chooseSize(sizes, readings, plan)
     ) {
-      onStep(`adding data up to size ${formatCount(target)}`);
+      const progress =
+        plan.sizes === undefined
+          ? `step ${sizes.length + 1}, ${formatDuration(leftMs)} left for adding data`
+          : `step ${sizes.length + 1} of ${plan.sizes.length}`;
+      onStep(`adding data up to size ${formatCount(target)} (${progress})`);
       const fromMs = clock.now();
       // The second size leaves most of the time to the third.
       const size = await system.grow(target, sizes.length === 1 && plan.sizes === undefined ? leftMs / 4 : leftMs);
@@ -57,7 +61,9 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
       if (plan.sizes !== undefined && size < target)
         throw new Error(`the data did not reach size ${formatCount(target)} in time`);
       if (size < 2 * (sizes.at(-1) ?? 0)) break;
-      onStep(`measuring the routes at size ${formatCount(size)}`);
+      onStep(
+        `measuring the routes at size ${formatCount(size)} (step ${sizes.length + 1}${plan.sizes === undefined ? '' : ` of ${plan.sizes.length}`})`,
+      );
       readings.push(await system.measure(false));
       sizes.push(size);
     }

@@ -10,6 +10,7 @@ import { ExperimentError, type Surroundings } from '../../../compare/rounds/expe
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';
+import { type PassSurroundings, withProgress } from './counts/play-pass.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
 import type { ComparedCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
@@ -34,11 +35,11 @@ export async function explainSlower(
       verdict === 'slower' && !NOT_TIMES.has(measure) && scenario.metrics.some((metric) => metric.id === id),
   );
   const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
-  const search = async <T>(step: string, find: () => Promise<readonly T[]>): Promise<T[]> => {
+  const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
     if (slower.length === 0 || signal.aborted) return [];
     onStep(step);
     try {
-      return [...(await find())];
+      return [...(await find(withProgress(context, step, onStep)))];
     } catch (error) {
       if (error instanceof ExperimentError) scenario.notes.add(`An error ended ${step}: ${error.message}`);
       else if (!signal.aborted) throw error;
@@ -50,7 +51,7 @@ export async function explainSlower(
     id.replace(/ p\d+$/, '') === makeId(scenario.id, `${load}:`, operation);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
-  const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(explainAll, context));
+  const routes = await search(`timing the calls of ${scenario.id}`, (each) => scenario.sampleRoutes(explainAll, each));
   const routeOf = (subject: GateSubject) => routes.find((route) => isAbout(subject, route));
   for (const subject of slower) {
     const route = routeOf(subject);
@@ -63,7 +64,7 @@ export async function explainSlower(
     subjects.some((each) => isWorseCount(each) && each.question?.name === question?.name);
   const needsProfiles = !listUnexplained().every(hasWorseCount) || (found.size === 0 && !subjects.some(isWorseCount));
   const compared = needsProfiles
-    ? await search(`profiling the routes of ${scenario.id}`, () => scenario.profileRoutes(context))
+    ? await search(`profiling the routes of ${scenario.id}`, (each) => scenario.profileRoutes(each))
     : [];
   await scenario[Symbol.asyncDispose]();
   // If no single route is slower, the route with the largest gain explains a figure of the whole load.
@@ -87,7 +88,7 @@ export async function explainSlower(
       found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
   } else if (found.size === 0 && !unexplained.every(hasWorseCount) && !signal.aborted)
     scenario.notes.add(
-      'No statement, call or function of a single request explains the slowdown. --cpu-profile profiles the whole load.',
+      'No query, call or function of a single request explains the slowdown. --cpu-profile profiles the whole load.',
     );
   return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
 }

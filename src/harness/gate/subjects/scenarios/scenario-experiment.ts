@@ -41,7 +41,7 @@ import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
-import { playPassApart, playPassTogether, playProfiledPass } from './counts/play-pass.ts';
+import { playPassApart, playPassTogether, playProfiledPass, withProgress } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
@@ -184,12 +184,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * @returns undefined if the scenario has nothing to count
    * @throws ExperimentError; the signal's reason
    */
-  async count(surroundings: Surroundings): Promise<JudgedCounts | undefined> {
+  async count(given: Surroundings): Promise<JudgedCounts | undefined> {
     const countable = toCountable(this.#scenario);
     if (countable === undefined) return undefined;
+    const surroundings = withProgress(given, `${this.id}, counting single requests`, this.#options.onStep);
     try {
       const session = await this.#sessionFor('first', surroundings);
-      this.#options.onStep?.(`${this.id}, counting single requests`);
+      this.#options.onStep?.(`${this.id}, warming up`);
       const readings = await (session === undefined
         ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
         : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
@@ -225,8 +226,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (this.#counts === undefined) return counted;
     const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
     const counting = { scenario: this.id, sides: this.#session?.sides, judge: this.#judgeCounts, budgetMs };
-    this.#options.onStep?.(`${this.id}, counting rare routes`);
-    const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, surroundings);
+    const shown = withProgress(surroundings, `${this.id}, counting rare routes`, this.#options.onStep);
+    const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, shown);
     this.#counts = { ...this.#counts, questions };
     return changes;
   }

@@ -2,7 +2,7 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
-import { showId } from '../../../result/shown-names.ts';
+import { showFigure, showId } from '../../../result/shown-names.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { worseText } from '../../../report/text/gate/gate-questions.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
@@ -55,7 +55,9 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     counted.push(...subjects);
     if (countsOnly === true) await experiment[Symbol.asyncDispose]();
     // The times may take minutes, so a log shows the counts at once.
-    else for (const each of subjects) if (accept(each, lists.acceptances).verdict === 'slower') onNote(showId(worseText(each)));
+    else
+      for (const each of subjects)
+        if (accept(each, lists.acceptances).verdict === 'slower') onNote(worseText({ ...each, id: showFigure(showId(each.id)) }));
   }
   return {
     experiments: countsOnly === true ? [] : experiments,

@@ -112,7 +112,9 @@ function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'
     const { load, row, figure = '' } = parse(subject) ?? {};
     if (row === undefined) {
       const [, part, rest = ''] = (subject.kind === 'scenario' && /^(.+?): (.*)$/s.exec(metricOf(subject))) || [];
-      return part === undefined ? { name: experiment, figure: metricOf(subject) } : { name: prefix + part, figure: rest };
+      return part === undefined
+        ? { name: experiment, figure: metricOf(subject) }
+        : { name: prefix + part, figure: showFigure(rest) };
     }
     const isShared = byRow.get(`${experiment} ${row}`)?.some((other) => parse(other)?.['load'] !== load) === true;
     const shown = row.replace(/^(iteration )?function$/, 'iterations');

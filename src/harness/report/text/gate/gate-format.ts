@@ -230,7 +230,7 @@ const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
   failures: 'failures',
   cpu: 'CPU time',
   resident: 'memory',
-  calls: 'statements and calls',
+  calls: 'queries and calls',
   traffic: 'bytes sent to dependencies',
 };
 

@@ -217,7 +217,7 @@ function judgeChange(owner: CountOwner, change: CountChange, context: CountConte
       verdict,
       ...(link !== undefined && verdict === 'slower' && { reason: describeUnreadLink(link, context.readings) }),
       ...(!isCertain && { fewSamples: true, suspected: true, reason: `too few samples: ${doubt}` }),
-      ...(mayBeLoop && { reason: `the ${head - base} further round trips may be one statement in a loop`, remedy: LOOP_REMEDY }),
+      ...(mayBeLoop && { reason: `the ${head - base} further round trips may be one query in a loop`, remedy: LOOP_REMEDY }),
       base,
       head,
       first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },

@@ -1,7 +1,6 @@
 // Plays the pass of single requests on both sides. Both get the same number of rounds, because a round may add data.
 
 import { known } from '../../../../../runtime/assert.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
@@ -10,6 +9,25 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
 import type { RunningSide } from '../running-side.ts';
 import type { PassReadings } from './counted-routes.ts';
+
+export interface PassSurroundings extends Surroundings {
+  readonly onRound?: (round: number, maxRounds: number) => void;
+}
+
+/** A round may take only milliseconds, and each progress line is a line in the log of a CI job. */
+const PROGRESS_MS = 3_000;
+
+/** Returns surroundings in which a pass tells how far it is. */
+export function withProgress(surroundings: Surroundings, title: string, onStep?: (step: string) => void): PassSurroundings {
+  const { clock } = surroundings;
+  let shownMs = -Infinity;
+  const onRound = (round: number, maxRounds: number): void => {
+    if (clock.now() < shownMs + PROGRESS_MS) return;
+    shownMs = clock.now();
+    onStep?.(`${title}, iteration ${round} of at most ${maxRounds}`);
+  };
+  return { ...surroundings, onRound };
+}
 
 interface PassLimit {
   readonly rounds: number;
@@ -28,12 +46,12 @@ const MAX_EXTENSIONS = 4;
 export async function playPassTogether(
   sides: ReadonlyMap<Side, RunningSide>,
   needsMore: (readings: PassReadings) => boolean,
-  surroundings: Surroundings,
+  surroundings: PassSurroundings,
   maxExtensions = MAX_EXTENSIONS,
 ): Promise<PassReadings> {
   const passes = await onBothSides(sides, surroundings, (running) => running.beginPass());
   const play = async (limit: PassLimit): Promise<PassReadings> => {
-    await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings.clock);
+    await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings);
     const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
     const names = [...passes.values()].map(({ routeNames }) => routeNames);
     return shareRouteNames(known(readings.get('base'), 'BASE runs'), known(readings.get('head'), 'HEAD runs'), names);
@@ -56,12 +74,12 @@ export interface ProfiledPass {
  */
 export async function playProfiledPass(
   reach: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide> | RunningSide,
-  surroundings: Surroundings,
+  surroundings: PassSurroundings,
 ): Promise<ProfiledPass> {
   const play = async (side: Side, limit: PassLimit) => {
     await using cleanup = createCleanup();
     const pass = await (await reach(side, cleanup)).beginPass({ isProfiled: true });
-    const rounds = await repeat(() => pass.playRound(), limit, surroundings.clock);
+    const rounds = await repeat(() => pass.playRound(), limit, surroundings);
     const notes = (await pass.endProfiles()).map((note) => `In ${side.toUpperCase()}, ${note}.`);
     return { rounds, notes, reading: await pass.read(), names: pass.routeNames };
   };
@@ -77,7 +95,7 @@ export async function playProfiledPass(
 /** Starts one side after the other, for systems that cannot run side by side. Rejects like `playPassTogether`. */
 export async function playPassApart(
   start: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide>,
-  surroundings: Surroundings,
+  surroundings: PassSurroundings,
 ): Promise<PassReadings> {
   const play = async (side: Side, limit: PassLimit) => {
     await using cleanup = createCleanup();
@@ -86,7 +104,7 @@ export async function playPassApart(
     const rounds = await blaming(
       side,
       surroundings,
-      repeat(() => pass.playRound(), limit, surroundings.clock),
+      repeat(() => pass.playRound(), limit, surroundings),
     );
     return { rounds, reading: { ...(await pass.read()), workers: await pass.countWorkers?.() }, names: pass.routeNames };
   };
@@ -97,9 +115,16 @@ export async function playPassApart(
 }
 
 /** Resolves with the number of rounds. */
-async function repeat(playRound: () => Promise<unknown>, limit: PassLimit, clock: Clock): Promise<number> {
+async function repeat(
+  playRound: () => Promise<unknown>,
+  limit: PassLimit,
+  { clock, onRound }: PassSurroundings,
+): Promise<number> {
   const deadlineMs = clock.now() + limit.ms;
   let rounds = 0;
-  for (; rounds < limit.rounds && (rounds < MIN_REQUESTS || clock.now() < deadlineMs); rounds++) await playRound();
+  for (; rounds < limit.rounds && (rounds < MIN_REQUESTS || clock.now() < deadlineMs); rounds++) {
+    onRound?.(rounds + 1, limit.rounds);
+    await playRound();
+  }
   return rounds;
 }
