@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { count, ms } from '../fields.ts';
 import { ownFunction } from './members.ts';
 
-export const GROWTH_SHAPES = ['flat', 'linear', 'superlinear'] as const;
+export const GROWTH_SHAPES = ['flat', 'linear', 'linear or worse', 'superlinear'] as const;
 export type GrowthShape = (typeof GROWTH_SHAPES)[number];
 
 const growthSeries = z.strictObject({
@@ -46,7 +46,7 @@ export const dataGrowth = z.strictObject({
 export type DataGrowth = z.infer<typeof dataGrowth>;
 
 export function isGrowing({ shape }: Pick<GrowthSeries, 'shape'>): boolean {
-  return shape === 'linear' || shape === 'superlinear';
+  return shape !== undefined && shape !== 'flat';
 }
 
 /** Returns the series of a quantity that grows fastest. Each service has a series of CPU time. */

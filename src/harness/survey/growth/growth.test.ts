@@ -107,6 +107,15 @@ test('CPU times that vary by a half keep their shape', () => {
   expect(costs.flatMap((each) => [...shapesOf(each)])).toEqual(['flat', 'linear', 'linear', 'superlinear']);
 });
 
+test.each([
+  [[10, 13, 37], 'linear or worse'],
+  [[1, 2, 10], 'linear or worse'],
+  [[2, 11, 31], 'linear'],
+  [[1, 11, 91], 'superlinear'],
+])('up to size 300, the CPU times %j are %s', (values, shape) => {
+  expect(findShape([10, 100, 300], { quantity: 'CPU time', values })).toBe(shape);
+});
+
 test('the page has the points, and keeps names as text', async () => {
   const { text } = markup`${growthPart(await grow(whole, { name: 'GET /<img>' }))}`;
   expect(text).toMatch(/GET \/&lt;img&gt;.*<polyline.*>101ms</s);

@@ -51,10 +51,12 @@ function findTimeShape(sizes: readonly number[], values: readonly number[]): Gro
   );
   // A large page stops growing late.
   if (lastMs < MIN_LATE_FACTOR * (values[earlierAt] ?? 0)) return 'flat';
-  // Only half of the smallest time is taken for the fixed cost, because too large a guess would make linear work look worse.
-  const fixedMs = Math.min(...values) / 2;
-  const factor = (lastMs - fixedMs) / Math.max(MIN_RISE['CPU time'], (values[earlierAt] ?? 0) - fixedMs);
   const dataFactor = lastSize / (sizes[earlierAt] ?? 1);
   const limit = Math.max(1.75 * dataFactor, dataFactor ** SUPERLINEAR_EXPONENT);
-  return lastMs >= MIN_SUPERLINEAR_MS && factor >= limit ? 'superlinear' : 'linear';
+  const findFactor = (fixedMs: number, minMs: number): number =>
+    (lastMs - fixedMs) / Math.max(minMs, (values[earlierAt] ?? 0) - fixedMs);
+  // The fixed cost is at most the smallest time. Too large a guess would make linear work look worse, so only half of it gives proof.
+  const smallestMs = Math.min(...values);
+  if (lastMs >= MIN_SUPERLINEAR_MS && findFactor(smallestMs / 2, MIN_RISE['CPU time']) >= limit) return 'superlinear';
+  return findFactor(smallestMs, MIN_RISE['CPU time'] / 2) >= limit ? 'linear or worse' : 'linear';
 }
