@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
-import type { DataGrowth } from '../result/parts/data-growth.ts';
+import { type DataGrowth, hasSeedFailed } from '../result/parts/data-growth.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { toSurveyScenario } from '../scenario/passes.ts';
 import { folderOf, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { growData, type GrowingSystem } from '../survey/growth/grow-data.ts';
 import { listGrowthFindings } from '../survey/growth/growth-findings.ts';
 import { reduceReading, type SizeReading } from '../survey/growth/size-reading.ts';
-import type { ServiceCommand } from '../systems/running-system.ts';
+import { LaunchError, type ServiceCommand } from '../systems/running-system.ts';
 import { factsOf, systemKind } from '../systems/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { startTurns, type Turns } from './turns.ts';
@@ -79,8 +79,24 @@ export async function measureGrowth(
   }
 }
 
+/** Adds the experiment to a run. With a command it goes first, so that a mistake in the command ends the run at once. */
+export async function runWithGrowth(
+  scenario: ValidScenario,
+  growth: GrowthOptions,
+  { seed, clock, signal, folder, onStep }: RunScenarioOptions,
+  run: () => Promise<ScenarioResult>,
+): Promise<ScenarioResult> {
+  const measure = (): Promise<DataGrowth> =>
+    measureGrowth(scenario, growth, { seed, clock, signal, folder, onStep, onProgress: () => {} });
+  const first = growth.command === undefined ? undefined : await measure();
+  signal.throwIfAborted();
+  if (first !== undefined && hasSeedFailed(first)) throw new LaunchError(`--grow-with added no data: ${first.problem}`);
+  const result = await run();
+  return first === undefined && result.status !== 'complete' ? result : withGrowth(result, first ?? (await measure()));
+}
+
 /** The findings of growth come first, because the user has asked for them. */
-export function withGrowth(result: ScenarioResult, dataGrowth: DataGrowth): ScenarioResult {
+function withGrowth(result: ScenarioResult, dataGrowth: DataGrowth): ScenarioResult {
   const { diagnosis = { findings: [], notKnown: [], summary: '' } } = result;
   const findings = [...listGrowthFindings(dataGrowth), ...diagnosis.findings].sort(
     (a, b) => Number('minor' in a) - Number('minor' in b),

@@ -33,16 +33,13 @@ export interface PassOptions extends RunScenarioOptions {
   readonly onSurvey: (survey: SurveyResult) => void;
 }
 
-/** Runs the passes that the scenario's option `passes` names, and then the growth experiment. Rejects like `runScenario`. */
+/** Runs the passes that the scenario's option `passes` names, and the growth experiment. Rejects like `runScenario`. */
 export async function runPasses(scenario: ValidScenario, { growth, ...options }: PassOptions): Promise<ScenarioResult> {
   if (growth === undefined) return runOwnPasses(scenario, options);
   await using cleanup = createCleanup();
   cleanup.use(await systemKind(scenario.system).shareBuilds?.());
-  const result = await runOwnPasses(scenario, options);
-  if (result.status !== 'complete') return result;
-  const { measureGrowth, withGrowth } = await import('./growth-pass.ts');
-  const { seed, clock, signal, folder, onStep } = options;
-  return withGrowth(result, await measureGrowth(scenario, growth, { seed, clock, signal, folder, onStep, onProgress: () => {} }));
+  const { runWithGrowth } = await import('./growth-pass.ts');
+  return await runWithGrowth(scenario, growth, options, () => runOwnPasses(scenario, options));
 }
 
 async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {

@@ -45,6 +45,11 @@ export const dataGrowth = z.strictObject({
 });
 export type DataGrowth = z.infer<typeof dataGrowth>;
 
+/** Whether an experiment with --grow-with ended before its first size, as after a mistake in the command. */
+export function hasSeedFailed({ source, sizes }: DataGrowth): boolean {
+  return source === 'command' && sizes.length === 0;
+}
+
 export function isGrowing({ shape }: Pick<GrowthSeries, 'shape'>): boolean {
   return shape !== undefined && shape !== 'flat';
 }

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { compareGrowth } from '../../gate/subjects/scenarios/counts/judge-growth.ts';
+import { cannotPass, compareGrowth } from '../../gate/subjects/scenarios/counts/judge-growth.ts';
 import { growthPart } from '../../report/page/calls/growth-part.ts';
 import { markup } from '../../report/page/html/markup.ts';
 import { dataGrowth } from '../../result/parts/data-growth.ts';
@@ -135,6 +135,13 @@ describe('the gate', () => {
   ])('judges %s', async (_, base, head, expected) => {
     const { changes, question } = await compare({ base, head });
     expect([changes.map((each) => `${each.question.figure} ${each.verdict}`), question.answer]).toEqual([expected, 'held']);
+  });
+
+  test('skips the timed load only after a failure that nothing excuses', async () => {
+    const judged = await compare({ base: byKey, head: scan });
+    const acceptances = [{ benchmark: judged.changes[0].id, ratio: 99 }];
+    expect([{}, { acceptances }, { minChange: 99 }].map((rules) => cannotPass(judged, rules))).toEqual([true, false, false]);
+    expect(cannotPass(await compare({ base: scan, head: byKey }), {})).toBe(false);
   });
 
   test('has no answer if a busy database hides its CPU time', async () => {

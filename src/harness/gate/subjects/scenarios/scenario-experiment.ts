@@ -54,7 +54,7 @@ import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 import type { GrowthOptions } from '../../../run/growth-pass.ts';
-import { compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
+import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
 export interface ScenarioExperimentOptions extends SideLauncherOptions {
   /** The entries of thresholds.json. */
@@ -93,6 +93,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly id: string;
   /** Sentences for the result. */
   readonly notes = new Set<string>();
+  /** Whether timed rounds follow the counts. */
+  hasRounds: boolean;
   readonly #scenario: ValidScenario;
   /** The scenario with the loads of its turns. */
   readonly #constant: ValidScenario;
@@ -115,6 +117,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   constructor(scenario: ValidScenario, options: ScenarioExperimentOptions) {
     const { sides, restart, turnMs } = options;
     this.id = scenario.name;
+    this.hasRounds = options.countsOnly !== true;
     this.#scenario = scenario;
     this.#options = options;
     this.#launcher = new SideLauncher(this.id, options);
@@ -138,6 +141,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     ];
     if (this.#options.countsOnly === true)
       return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
+    if (!this.hasRounds) return answers;
     const { omitted } = this.#metrics;
     const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
     const asked = { topic: 'scenario', name: this.id, figure: 'further figures' };
@@ -159,7 +163,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const { measures, omitted } = this.#metrics;
     const restartedBecause = this.#restartedBecause;
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
-    const hasTurns = restartedBecause === undefined && this.#options.countsOnly !== true;
+    const hasTurns = restartedBecause === undefined && this.hasRounds;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
     const counted = {
       name: this.id,
@@ -167,7 +171,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       ...(routes && { countedRoutes: routes.length }),
       ...(notes.length > 0 && { notes }),
     };
-    if (this.#options.countsOnly === true) return { ...counted, countsOnly: true, measures };
+    if (!this.hasRounds) return { ...counted, countsOnly: true, measures };
     const routeCpu = recordRouteCpu(this.#profiled ?? this.#counts?.routes ?? []);
     return {
       ...counted,
@@ -214,6 +218,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       this.#launcher.grow(side, this.#scenario, plan, surroundings),
     );
     for (const note of this.#dataGrowth.notes) this.notes.add(note);
+    if (this.hasRounds && cannotPass(this.#dataGrowth, this.#options)) {
+      this.hasRounds = false;
+      this.notes.add('The timed load was skipped, because the growth test already keeps the gate from passing.');
+    }
     return this.#dataGrowth.changes;
   }
 
@@ -360,7 +368,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   #noteRestarts(): void {
-    if (this.#restartedBecause !== undefined && this.#options.countsOnly !== true)
+    if (this.#restartedBecause !== undefined && this.hasRounds)
       this.#options.onNote?.(`${this.id} runs whole and on fresh systems in every round, because ${this.#restartedBecause}.`);
   }
 

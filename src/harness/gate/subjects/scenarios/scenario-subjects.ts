@@ -35,7 +35,7 @@ export function assumedRoundMs({ totalDurationMs }: ValidScenario): number {
 
 /** Builds, starts and counts both sides of each scenario. */
 async function prepareScenarios(context: GateContext, lists: GateLists): Promise<SubjectGroup> {
-  const { random, countsOnly } = context;
+  const { random } = context;
   const scenarios = context.scenarios.filter(({ name }) => isInShard(name, context.shard));
   const printed = new Set<string>();
   // Each start of a system repeats the notes on it.
@@ -46,21 +46,22 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   const experiments: ScenarioExperiment[] = [];
   const counted: GateSubject[] = [];
   for (const scenario of scenarios) {
-    const { experiment, subjects: ofCounts } = await countScenario(scenario, { ...context, onNote }, lists);
+    const { experiment, changes = [], losses } = await countScenario(scenario, { ...context, onNote }, lists);
     const subjects = [
-      ...ofCounts,
+      ...changes,
       ...(await experiment.compareDataGrowth({ ...context, random: random.fork('data'), core: undefined })),
+      ...(experiment.hasRounds ? [] : losses),
     ];
     experiments.push(experiment);
     counted.push(...subjects);
-    if (countsOnly === true) await experiment[Symbol.asyncDispose]();
+    if (!experiment.hasRounds) await experiment[Symbol.asyncDispose]();
     // The times may take minutes, so a log shows the counts at once.
     else
       for (const each of subjects)
         if (accept(each, lists.acceptances).verdict === 'slower') onNote(worseText({ ...each, id: showFigure(showId(each.id)) }));
   }
   return {
-    experiments: countsOnly === true ? [] : experiments,
+    experiments: experiments.filter(({ hasRounds }) => hasRounds),
     cost: { roundMs: sum(scenarios, assumedRoundMs) },
     count: () => Promise.resolve(counted),
     async countRest(soFar, budgetMs) {
@@ -80,27 +81,33 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   };
 }
 
+interface CountedScenario {
+  readonly experiment: ScenarioExperiment;
+  readonly changes?: readonly GateSubject[];
+  /** The rounds find failures themselves, so these subjects are needed only without them. */
+  readonly losses: readonly GateSubject[];
+}
+
 /** @param leftOut the operations that earlier plans of the load have dropped */
 async function countScenario(
   scenario: ValidScenario,
   context: GateContext,
   lists: GateLists,
   leftOut: readonly FailingRequest[] = [],
-): Promise<{ readonly experiment: ScenarioExperiment; readonly subjects: readonly GateSubject[] }> {
+): Promise<CountedScenario> {
   const { name } = scenario;
   const sides = await sidesOf(scenario, context.trees);
   const experiment = context.cleanup.use(new ScenarioExperiment(scenario, { ...context, ...lists, sides }));
   for (const request of leftOut) experiment.leaveOut(request);
-  // The rounds find failures themselves, so these subjects are needed only without them.
-  const ifCountsOnly = (...subjects: GateSubject[]) => (context.countsOnly === true ? subjects : []);
   let counts: JudgedCounts | undefined;
   try {
     counts = await experiment.count({ ...context, random: context.random.fork(`count ${name}`), core: undefined });
   } catch (error) {
     if (!(error instanceof ExperimentError)) throw error;
-    return { experiment, subjects: ifCountsOnly(withoutCounts(name, 'failed', error.message)) };
+    return { experiment, losses: [withoutCounts(name, 'failed', error.message)] };
   }
-  if (counts === undefined) return { experiment, subjects: ifCountsOnly(withoutCounts(name, 'undecided', NOT_COUNTABLE)) };
+  if (counts === undefined)
+    return { experiment, losses: context.countsOnly === true ? [withoutCounts(name, 'undecided', NOT_COUNTABLE)] : [] };
   const failing = findFailing(counts.routes).filter((each) => !leftOut.some(({ operation }) => operation === each.operation));
   const replanned = failing.length === 0 ? undefined : await context.planWithout?.([...leftOut, ...failing]);
   if (replanned !== undefined) {
@@ -110,7 +117,7 @@ async function countScenario(
   }
   const isEmpty = counts.losses.length === 0 && !counts.questions.some(isBlocking) && !counts.routes.some(isCompared);
   const losses = isEmpty ? [withoutCounts(name, 'undecided', NONE_SUCCEEDED)] : counts.losses;
-  return { experiment, subjects: [...counts.changes, ...ifCountsOnly(...losses)] };
+  return { experiment, changes: counts.changes, losses };
 }
 
 /** A request that always fails in BASE has nothing to be compared with, and would spoil the times of all rounds. */

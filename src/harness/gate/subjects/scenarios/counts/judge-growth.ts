@@ -9,12 +9,14 @@ import {
   type DataGrowth,
   GROWTH_SHAPES,
   type GrowthSeries,
+  hasSeedFailed,
   isGrowing,
   type RouteGrowth,
 } from '../../../../result/parts/data-growth.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import { describeCause, findHottest } from '../../../../survey/growth/growth-findings.ts';
 import { findShape, MIN_RISE, MIN_SIZES } from '../../../../survey/growth/shape.ts';
+import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import { nameRoute } from './count-questions.ts';
 import type { GrowthOptions } from '../../../../run/growth-pass.ts';
@@ -61,6 +63,12 @@ export async function compareGrowth(
   // BASE must reach the same sizes, even if it or the machine is slower.
   const base = sizes.length < MIN_SIZES ? undefined : await measure('base', { ...growth, budgetMs: 3 * growth.budgetMs, sizes });
   return judgeGrowth(scenario, base, head, thresholds);
+}
+
+/** Whether the gate fails whatever the timed load shows, or must be repeated with another command. */
+export function cannotPass({ changes, measured }: JudgedGrowth, rules: GateRules): boolean {
+  // An accepted gap may excuse the failed command.
+  return hasFailed(changes, rules) || (hasSeedFailed(measured.head) && (rules.gaps ?? []).length === 0);
 }
 
 export function warnOfEmptyRoutes({ sent }: SurveyReading): string[] {
