@@ -150,6 +150,8 @@ async function measure(
   let subjects: readonly GateSubject[] = [...counted, ...judged, ...groups.flatMap(({ unaffected = [] }) => unaffected)];
   for (const group of groups) subjects = subjects.map((subject) => group.annotate?.(subject) ?? subject);
   subjects = subjects.map((subject) => accept(subject, rules.acceptances));
+  for (const group of groups)
+    subjects = subjects.concat(((await group.confirm?.(subjects)) ?? []).map((each) => accept(each, rules.acceptances)));
   // Scenarios go first, so that their systems have stopped when benchmarks are profiled.
   const keepVerdict = (error: unknown): undefined => {
     context.onNote?.(`An error ended the search for causes: ${errorMessage(error)}`);

@@ -59,6 +59,8 @@ export interface SubjectGroup {
   countRest?(counted: readonly GateSubject[], budgetMs: number): Promise<readonly GateSubject[]>;
   /** Adds what only this kind knows, before accepted.json applies. Returns the subjects of other kinds unchanged. */
   annotate?(subject: GateSubject): GateSubject;
+  /** Checks the suspicions that the rounds have not settled, and returns further subjects. */
+  confirm?(judged: readonly GateSubject[]): Promise<readonly GateSubject[]>;
   /** Adds causes to this kind's subjects that got slower. Changes no verdict. */
   explain?(subjects: readonly GateSubject[]): Promise<readonly GateSubject[]>;
   /** Returns the answers that belong to no subject. */

@@ -137,6 +137,11 @@ const subject = z.strictObject({
     .strictObject({ size: z.int().min(0), place: hottestFunction.optional() })
     .optional()
     .describe('Present for a figure of --grow, which has no rounds and is listed only if it changed'),
+  singleRequests: z
+    .int()
+    .min(0)
+    .optional()
+    .describe("The number of requests behind a route's CPU time, which has no rounds and is listed only if it rose"),
   causes: z.array(cause).optional().describe('The statements, calls or functions that account for the change, the largest first'),
   acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
 });

@@ -20,7 +20,7 @@ export const routeCpu = z.strictObject({
   service: z.string(),
   base: ms.describe('Median CPU time for a request that is alone, without what the service also uses between requests'),
   head: ms,
-  grew: z.literal(true).optional().describe("Present if HEAD's requests clearly take more. This alone does not fail the gate"),
+  grew: z.literal(true).optional().describe("Present if HEAD's requests clearly take more. Only a large rise fails the gate"),
   profile: profileDifference.optional().describe('Present if the time grew, and both sides were profiled to explain a slowdown'),
 });
 export type RouteCpu = z.infer<typeof routeCpu>;

@@ -9,6 +9,7 @@ import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
+import { nameRoute } from './counts/count-questions.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';
 import { type PassSurroundings, withProgress } from './counts/play-pass.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
@@ -30,10 +31,9 @@ export async function explainSlower(
   context: ExplainContext,
 ): Promise<GateSubject[]> {
   const { signal, onStep } = context;
-  const slower = subjects.filter(
-    ({ id, verdict, measure }) =>
-      verdict === 'slower' && !NOT_TIMES.has(measure) && scenario.metrics.some((metric) => metric.id === id),
-  );
+  const isOwn = ({ id, singleRequests }: GateSubject): boolean =>
+    singleRequests === undefined ? scenario.metrics.some((metric) => metric.id === id) : id.startsWith(`${scenario.id} `);
+  const slower = subjects.filter((each) => each.verdict === 'slower' && !NOT_TIMES.has(each.measure) && isOwn(each));
   const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
   const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
     if (slower.length === 0 || signal.aborted) return [];
@@ -47,8 +47,10 @@ export async function explainSlower(
     }
   };
 
-  const isAbout = ({ id }: GateSubject, { load, operation }: CountedRoute): boolean =>
-    id.replace(/ p\d+$/, '') === makeId(scenario.id, `${load}:`, operation);
+  const isAbout = ({ id, question, singleRequests }: GateSubject, route: CountedRoute): boolean =>
+    singleRequests === undefined
+      ? id.replace(/ p\d+$/, '') === makeId(scenario.id, `${route.load}:`, route.operation)
+      : question?.name === nameRoute(scenario.id, route);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
   const routes = await search(`timing the calls of ${scenario.id}`, (each) => scenario.sampleRoutes(explainAll, each));

@@ -40,6 +40,7 @@ import { costFigures } from './figures/cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
+import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
 import { playPassApart, playPassTogether, playProfiledPass, withProgress } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
@@ -107,7 +108,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #session: Session | undefined;
   #counts: JudgedCounts | undefined;
   #dataGrowth: JudgedGrowth | undefined;
-  #profiled: readonly CountedRoute[] | undefined;
+  /** The single requests of a later pass than the counts. */
+  #latestRoutes: readonly CountedRoute[] | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
@@ -172,7 +174,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       ...(notes.length > 0 && { notes }),
     };
     if (!this.hasRounds) return { ...counted, countsOnly: true, measures };
-    const routeCpu = recordRouteCpu(this.#profiled ?? this.#counts?.routes ?? []);
+    const routeCpu = recordRouteCpu(this.#latestRoutes ?? this.#counts?.routes ?? []);
     return {
       ...counted,
       ...(routeCpu.length > 0 && { routeCpu }),
@@ -193,11 +195,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (countable === undefined) return undefined;
     const surroundings = withProgress(given, `${this.id}, counting single requests`, this.#options.onStep);
     try {
-      const session = await this.#sessionFor('first', surroundings);
+      await this.#sessionFor('first', surroundings);
       this.#options.onStep?.(`${this.id}, warming up`);
-      const readings = await (session === undefined
-        ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
-        : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
+      const readings = await this.#playPass(countable, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings);
       this.#counts = this.#judgeCounts(readings);
       if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
       this.#expectRoutes(this.#counts.routes, readings);
@@ -240,6 +240,30 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return changes;
   }
 
+  /** Returns the routes whose CPU time has risen although `judged` does not show it. New systems confirm each rise. */
+  async judgeRouteCpu(judged: readonly GateSubject[], given: Surroundings): Promise<GateSubject[]> {
+    const { thresholds = [], onStep } = this.#options;
+    const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds);
+    const countable = toCountable(this.#scenario);
+    if (!this.hasRounds || suspects.length === 0 || countable === undefined || given.signal.aborted) return [];
+    const surroundings = withProgress(
+      given,
+      `${this.id}, confirming the CPU time of ${plural(suspects.length, 'route')}`,
+      onStep,
+    );
+    const needsMore = (soFar: PassReadings): boolean => suspects.some((each) => lacksRequests(each, pairRoutes(soFar)));
+    try {
+      if (this.#starts === 1) await this[Symbol.asyncDispose]();
+      const session = await this.#sessionFor(this.#latestKind, surroundings);
+      if (session !== undefined) session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
+      this.#latestRoutes = pairRoutes(await this.#playPass(countable, needsMore, surroundings));
+    } catch (error) {
+      if (error instanceof ExperimentError) this.notes.add(`An error ended the comparison of CPU times: ${error.message}`);
+      else if (!surroundings.signal.aborted) throw error;
+    }
+    return judgeCpuSuspects(suspects, this.#latestRoutes ?? []);
+  }
+
   /** Records a request that was dropped from a generated load. */
   leaveOut({ operation, reason }: FailingRequest): void {
     this.notes.add(`${operation} is left out: ${reason}.`);
@@ -259,7 +283,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     suffice: (routes: readonly CountedRoute[]) => boolean,
     surroundings: Surroundings,
   ): Promise<readonly CountedRoute[]> {
-    const routes = this.#counts?.routes ?? [];
+    const routes = this.#latestRoutes ?? this.#counts?.routes ?? [];
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
     if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
     return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
@@ -278,8 +302,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       surroundings,
     );
     for (const note of notes) this.notes.add(note);
-    this.#profiled = pairRoutes(readings);
-    return compareRouteCpu(this.#profiled);
+    this.#latestRoutes = pairRoutes(readings);
+    return compareRouteCpu(this.#latestRoutes);
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
@@ -388,6 +412,16 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (missing !== undefined) throw new DisturbedError(`${side.toUpperCase()} has no ${this.id} ${missing.name}`);
     const named = thresholdFigures(this.#scenario, this.#hasTurns, round);
     return [...overall, ...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
+  }
+
+  #playPass(
+    countable: ValidScenario,
+    needsMore: (soFar: PassReadings) => boolean,
+    surroundings: Surroundings,
+  ): Promise<PassReadings> {
+    return this.#session === undefined
+      ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
+      : playPassTogether(this.#session.sides, needsMore, surroundings);
   }
 
   #nextOrder(): readonly Side[] {

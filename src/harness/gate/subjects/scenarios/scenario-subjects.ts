@@ -70,6 +70,12 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       for (const each of experiments) subjects = await each.countRest(subjects, budgetMs / experiments.length, surroundings);
       return subjects;
     },
+    async confirm(judged) {
+      const confirmed: GateSubject[] = [];
+      const surroundings = { ...context, random: random.fork('cpu'), core: undefined };
+      for (const each of experiments) confirmed.push(...(await each.judgeRouteCpu(judged, surroundings)));
+      return confirmed;
+    },
     async explain(judged) {
       let subjects = judged;
       for (const experiment of experiments)

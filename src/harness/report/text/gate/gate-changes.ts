@@ -58,10 +58,10 @@ export function gateChanges(gate: Gate): GateChange[] {
       isTotal:
         subject.kind === 'scenario' &&
         !/: (?!iteration |step ).+ (p\d+|failures)$/s.test(subject.id) &&
-        (counted ?? subject.withData) === undefined,
+        (counted ?? subject.withData ?? subject.singleRequests) === undefined,
       statistics: counted
         ? { limit: valueText(subject, Math.floor(counted.limit)) }
-        : subject.withData
+        : (subject.withData ?? subject.singleRequests) !== undefined
           ? {}
           : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
       causes,
@@ -87,7 +87,7 @@ export function reasonsBeyondRows(gate: Gate): string[] {
 }
 
 const OF_REQUEST =
-  /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|growth of .+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
+  /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|growth of .+|CPU time of \S+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
 
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
 function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'] = []) {

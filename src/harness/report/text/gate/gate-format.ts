@@ -133,8 +133,8 @@ export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
 }
 
-function isTimed({ measure, unaffected, counted, withData }: GateSubject): boolean {
-  return measure !== 'instructions' && unaffected !== true && (counted ?? withData) === undefined;
+function isTimed({ measure, unaffected, counted, withData, singleRequests }: GateSubject): boolean {
+  return measure !== 'instructions' && unaffected !== true && (counted ?? withData ?? singleRequests) === undefined;
 }
 
 const MINUTE_SECONDS = 60;
