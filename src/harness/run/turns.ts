@@ -4,6 +4,8 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type SampleSet, selectSamples } from '../load/statistics/thresholds/threshold-samples.ts';
 import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdicts.ts';
+import { type GoMember, GoRequestProfiler } from '../observe/profiles/go-requests.ts';
+import { pprofOrigins } from '../observe/profiles/pprof-origins.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { lasting, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
@@ -127,11 +129,17 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     const work = hasPlayed || isProfiled || drainTimeout === 0 ? undefined : firstWork;
     await work?.begin(false);
     const profiler = isProfiled ? launched.profiler : undefined;
+    const goProfiler = profiler && new GoRequestProfiler(await listGoMembers(), profiler.repository, options.clock);
     const links = work ? firstLinks : createRunCalls(surveyed);
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
-    const survey = createSurvey(surveyed, { links, keepsThinkTime, startCpuMeter, profiler });
+    const survey = createSurvey(surveyed, { links, keepsThinkTime, startCpuMeter, profiler, goProfiler });
     await survey.warmUp();
     return Object.assign(survey, { countWorkers: async () => work && countWorkerCalls(work, drainTimeout) });
+  }
+
+  async function listGoMembers(): Promise<GoMember[]> {
+    const byMember = await pprofOrigins(system, launched.metrics, options.signal);
+    return [...byMember].map(([member, origins]) => ({ service: serviceOf(member), origins }));
   }
 
   async function repeatWrites(rounds: number, limitMs: number): Promise<number> {

@@ -39,7 +39,8 @@ export function listOwnCpuMs(requests: readonly SentRequest[], service: string):
 /** Returns a service's samples. A runtime may also sample a thread that waits for a core, so they are scaled down to the CPU time. */
 export function listSamples(requests: readonly SentRequest[], service: string): CpuSample[] {
   return requests.flatMap(({ profiles, cpuMs }) => {
-    const samples = profiles?.get(service)?.samples ?? [];
+    const { samples = [], cpuSampleMs } = profiles?.get(service) ?? {};
+    if (cpuSampleMs !== undefined) return samples;
     const scale = Math.min(1, (cpuMs?.get(service) ?? Infinity) / sum(samples, ({ ms }) => ms));
     return samples.map((sample) => ({ ...sample, ms: scale * sample.ms }));
   });

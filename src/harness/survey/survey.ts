@@ -10,6 +10,7 @@ import { attributeCalls, type SingleRequest } from '../observe/calls/attribution
 import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
 import { liesWithin, routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
+import type { GoRequestProfiler } from '../observe/profiles/go-requests.ts';
 import type { MemberRecording } from '../observe/profiles/member-agents.ts';
 import { describeMissing, type SystemProfiler } from '../observe/profiles/system-profiler.ts';
 import { linkName } from '../result/parts/calls.ts';
@@ -38,6 +39,8 @@ export interface SurveyOptions {
   readonly startCpuMeter?: () => () => ReadonlyMap<string, number>;
   /** Samples the services from the warm-up until `endProfiles`. Default: nothing is profiled. */
   readonly profiler?: Pick<SystemProfiler, 'start' | 'stop'> | undefined;
+  /** Samples Go services during each request. */
+  readonly goProfiler?: GoRequestProfiler | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -130,7 +133,7 @@ export class Survey {
   /** Stops the profilers, after which `read` gives each request its samples. Resolves with notes on missing ones. Never rejects. */
   async endProfiles(): Promise<string[]> {
     this.#recordings = (await this.#options.profiler?.stop(this.#options.signal)) ?? [];
-    return describeMissing(this.#recordings);
+    return [...describeMissing(this.#recordings), ...(this.#options.goProfiler?.notes ?? [])];
   }
 
   /** Waits for the calls of the last request, and evaluates all rounds so far. Never rejects. */
@@ -148,7 +151,7 @@ export class Survey {
       sent: requests,
       single: attributeCalls(traffic, 1)
         .flat()
-        .map((request) => ({ ...request, profiles: samplesOf(request) })),
+        .map((request) => ({ ...request, profiles: new Map([...samplesOf(request), ...(request.profiles ?? [])]) })),
       isTruncated: complete.length > 1 || requests.some((each) => !complete.some((time) => liesWithin(each, time))),
       hasLinks,
       links: [...new Map([...calls, ...unread].map(({ from, to }) => [linkName({ from, to }), { from, to }])).values()],
@@ -191,12 +194,14 @@ export class Survey {
   }
 
   async #step(): Promise<SingleStep> {
-    const { sender, links, startCpuMeter } = this.#options;
+    const { sender, links, startCpuMeter, goProfiler } = this.#options;
     const idleCores = this.#readIdleCores?.();
+    const endGoProfiles = goProfiler && (await goProfiler.begin());
     const readCpu = this.#log && startCpuMeter?.();
     const step = await sender.step({ originMs: this.#originMs, keepsThinkTime: this.#keepsThinkTime });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
-    const requests = step.requests.map((each): SentRequest => ({ ...links.describeRequest(each), cpuMs, idleCores }));
+    const profiles = endGoProfiles && (await endGoProfiles());
+    const requests = step.requests.map((each): SentRequest => ({ ...links.describeRequest(each), cpuMs, idleCores, profiles }));
     if (requests.length > 0) this.#readIdleCores = this.#startIdleMeter();
     if (requests.length > 0) this.#pacer.learn(requests);
     if (this.#log === undefined) this.#warmUp.push(...requests);

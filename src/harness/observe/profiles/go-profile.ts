@@ -77,14 +77,7 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
   try {
     const options = { redirect: 'manual', signal: AbortSignal.any([signal, late.signal]) } as const;
     const response = await fetch(`${origin}/debug/pprof/profile?seconds=${seconds}`, options);
-    const chunks: Uint8Array[] = [];
-    let bytes = 0;
-    for await (const chunk of response.body ?? []) {
-      if ((bytes += chunk.length) > LARGEST_BYTES)
-        throw new Error(`the profile is larger than the limit of ${LARGEST_BYTES >> 20} MiB`);
-      chunks.push(chunk);
-    }
-    const body = Buffer.concat(chunks);
+    const body = await readProfileBody(response.body ?? []);
     // Go explains why it refuses, for example because another profile is in progress.
     if (!response.ok)
       throw new Error(
@@ -94,6 +87,18 @@ async function fetchPiece(origin: string, seconds: number, clock: Clock, signal:
   } finally {
     cancel();
   }
+}
+
+/** @throws Error if the body is too large */
+export async function readProfileBody(body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of body) {
+    if ((bytes += chunk.length) > LARGEST_BYTES)
+      throw new Error(`the profile is larger than the limit of ${LARGEST_BYTES >> 20} MiB`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }
 
 /**

@@ -2,8 +2,11 @@
 
 import { metricsUrl } from '../metrics/read-metrics.ts';
 import type { MetricsEndpoint } from '../metrics/run-metrics.ts';
-import { membersOfFamily } from '../../systems/members/process-family.ts';
+import { type Family, membersOfFamily } from '../../systems/members/process-family.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
+import type { SeenMember } from '../../systems/members/seen-member.ts';
+import { findContainerProcess } from '../resources/cpu-meter.ts';
+import { ProcessOwners } from '../resources/process-owners.ts';
 import { isGoProgram } from './go-program.ts';
 
 /** Matches the names of ports that are meant for pprof. */
@@ -13,7 +16,12 @@ const PPROF_PORT = /pprof|debug/i;
  * Returns the addresses to try, by member. Only Go programs have any.
  * @param metrics the endpoints, with their first scrapes
  */
-export function pprofOrigins(system: RunningSystem, metrics: readonly MetricsEndpoint[]): Map<string, string[]> {
+export async function pprofOrigins(
+  system: RunningSystem,
+  metrics: readonly MetricsEndpoint[],
+  signal: AbortSignal,
+): Promise<Map<string, string[]>> {
+  const inContainers = await listContainerProcesses(system.seen ?? [], signal);
   const ids = new Set([...system.members.map(({ id }) => id), ...metrics.map(({ instance }) => instance)]);
   return new Map(
     [...ids].flatMap((id) => {
@@ -24,7 +32,9 @@ export function pprofOrigins(system: RunningSystem, metrics: readonly MetricsEnd
       const isGo =
         scraped.some(hasGoMetrics) ||
         Object.hasOwn(furtherEndpoints, 'pprof') ||
-        (family !== undefined && membersOfFamily(family).some((pid) => isGoProgram(`/proc/${pid}/exe`)));
+        (family === undefined ? (inContainers.get(id) ?? []) : membersOfFamily(family)).some((pid) =>
+          isGoProgram(`/proc/${pid}/exe`),
+        );
       if (!isGo) return [];
       const origins = [
         ...ports.filter(([name]) => PPROF_PORT.test(name)).map(([, endpoint]) => `http://${endpoint}`),
@@ -34,6 +44,14 @@ export function pprofOrigins(system: RunningSystem, metrics: readonly MetricsEnd
       return [[id, [...new Set(origins)]]];
     }),
   );
+}
+
+async function listContainerProcesses(members: readonly SeenMember[], signal: AbortSignal): Promise<Map<string, number[]>> {
+  const families = members.map(async (member): Promise<[string, Family][]> => {
+    const container = await findContainerProcess(member, signal);
+    return container === undefined ? [] : [[member.id, { root: container.pid }]];
+  });
+  return new ProcessOwners().find(new Map((await Promise.all(families)).flat()));
 }
 
 function hasGoMetrics({ first }: MetricsEndpoint): boolean {

@@ -29,4 +29,6 @@ export interface CallWait extends Interval {
 export interface StackSamples {
   readonly samples: readonly CpuSample[];
   readonly waits: readonly CallWait[];
+  /** Present if each sample stands for this much CPU time, which may be more than one request takes. */
+  readonly cpuSampleMs?: number;
 }

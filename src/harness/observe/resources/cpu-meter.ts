@@ -21,19 +21,7 @@ export class CpuMeter {
   /** The first process of a container is known once its engine has reported its usage, which takes up to a second. */
   constructor(members: readonly SeenMember[], signal: AbortSignal) {
     this.#members = members;
-    for (const { id, usage } of members) {
-      const found = new AbortController();
-      void usage?.(
-        (_, container) => {
-          found.abort();
-          if (container === undefined || !isInContainer(container.pid, container.id)) return;
-          this.#containers.set(id, container);
-          // Its processes have been taken for nobody's so far.
-          this.#owners = new ProcessOwners();
-        },
-        AbortSignal.any([signal, found.signal]),
-      );
-    }
+    for (const member of members) void this.#findContainer(member, signal);
   }
 
   /** Returns a function that gives the milliseconds of each member since now. Members that cannot be read are absent. */
@@ -49,6 +37,14 @@ export class CpuMeter {
       );
   }
 
+  async #findContainer(member: SeenMember, signal: AbortSignal): Promise<void> {
+    const container = await findContainerProcess(member, signal);
+    if (container === undefined) return;
+    this.#containers.set(member.id, container);
+    // The container's processes have been taken for nobody's so far.
+    this.#owners = new ProcessOwners();
+  }
+
   #read(): Map<string, ThreadSeconds> {
     const families = this.#members.flatMap(({ id, family }): [string, Family][] => {
       const root = this.#containers.get(id)?.pid;
@@ -59,6 +55,15 @@ export class CpuMeter {
     // A kernel without scheduler statistics reports zeros.
     return new Map(all.filter(([, threads]) => [...threads].some(([thread, seconds]) => thread > 0 && seconds > 0)));
   }
+}
+
+/** Resolves with undefined unless the member is a container on this machine. Never rejects. */
+export async function findContainerProcess({ usage }: SeenMember, signal: AbortSignal): Promise<ContainerProcess | undefined> {
+  const [found, reported] = [new AbortController(), Promise.withResolvers<ContainerProcess | undefined>()];
+  const ended = usage?.((_, each) => reported.resolve(each), AbortSignal.any([signal, found.signal]));
+  const container = await Promise.race([reported.promise, Promise.resolve(ended)]);
+  found.abort();
+  return container && isInContainer(container.pid, container.id) ? container : undefined;
 }
 
 function readThreads(pids: readonly number[]): ThreadSeconds {

@@ -65,7 +65,7 @@ export class RunMembers implements Observer {
       const onNote = (note: string): void => void this.#notes.add(note);
       const folders = { resultFolder, folder: join(folder, 'profiles') };
       this.#profiler = new Profiler({ agents, ...folders, serviceOf: this.#serviceOf, clock, signal, onNote });
-      this.#pprofOrigins = pprofOrigins(system, endpoints);
+      this.#pprofOrigins = await pprofOrigins(system, endpoints, signal);
       await agents.start('load', signal);
     }
     const resources = new ResourceWatch({ members: system.seen ?? [], serviceOf: this.#serviceOf, clock: this.#options.clock });

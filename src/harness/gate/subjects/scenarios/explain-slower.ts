@@ -13,13 +13,14 @@ import { nameRoute } from './counts/count-questions.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';
 import { type PassSurroundings, withProgress } from './counts/play-pass.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
-import type { ComparedCpu } from './route-cpu.ts';
+import { createChangeTest } from './changed-code.ts';
+import { type ComparedCpu, compareRouteCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 import { listProfiles } from '../../../result/parts/members.ts';
 
-export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder'>;
+export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder' | 'trees'>;
 
 /** Measures whose change a breakdown of the response time cannot explain. */
 const NOT_TIMES: ReadonlySet<GateSubject['measure']> = new Set(['failures', 'resident', 'leak']);
@@ -65,9 +66,11 @@ export async function explainSlower(
   const hasWorseCount = ({ question }: GateSubject): boolean =>
     subjects.some((each) => isWorseCount(each) && each.question?.name === question?.name);
   const needsProfiles = !listUnexplained().every(hasWorseCount) || (found.size === 0 && !subjects.some(isWorseCount));
-  const compared = needsProfiles
-    ? await search(`profiling the routes of ${scenario.id}`, (each) => scenario.profileRoutes(each))
+  const isUnexplained = (route: CountedRoute): boolean => listUnexplained().some((each) => isAbout(each, route));
+  const profiled = needsProfiles
+    ? await search(`profiling the routes of ${scenario.id}`, (each) => scenario.profileRoutes(isUnexplained, each))
     : [];
+  const compared = compareRouteCpu(profiled, createChangeTest(context.trees.base.folder, context.trees.head.folder));
   await scenario[Symbol.asyncDispose]();
   // If no single route is slower, the route with the largest gain explains a figure of the whole load.
   const ofWhole = slower.some(routeOf) ? [] : [slower.find(({ measure }) => measure === 'cpu') ?? slower[0]];

@@ -12,6 +12,7 @@ import type { ProfileDifference, RouteCpu } from '../../../result/documents/rout
 import type { MemberProfile, ProfiledFunction } from '../../../result/parts/members.ts';
 import { listMeasured, listOwnCpuMs, listSamples } from '../../../survey/route-code.ts';
 import { makeId } from '../../lists/listed-ids.ts';
+import { type ChangeTest, cutAtChangedCode } from './changed-code.ts';
 import { type CountedRoute, countRequests, type RouteSide } from './counts/counted-routes.ts';
 
 export interface ComparedCpu {
@@ -25,9 +26,11 @@ export interface ComparedCpu {
 const MIN_FACTOR = 1.2;
 /** Smaller times are not listed, and smaller gains do not count. */
 const MIN_MS = 0.5;
-/** A function must have this share of the route's gain, and this much gain in all requests together, which is five samples. */
+/** A function must have this share of the route's gain, and five samples more in all requests together. */
 const MIN_SHARE = 0.25;
-const MIN_SAMPLED_MS = 10;
+const MIN_SAMPLES = 5;
+/** The interval of the profiling agents. */
+const SAMPLE_MS = 2;
 
 const MAX_PROFILES = 5;
 
@@ -40,14 +43,14 @@ export function recordRouteCpu(routes: readonly CountedRoute[]): RouteCpu[] {
 }
 
 /** Returns an entry for each service that works for a route, the largest gain first. */
-export function compareRouteCpu(routes: readonly CountedRoute[]): ComparedCpu[] {
+export function compareRouteCpu(routes: readonly CountedRoute[], isChanged: ChangeTest = () => false): ComparedCpu[] {
   return routes
     .filter((route) => countRequests(route) >= MIN_REQUESTS)
-    .flatMap((route) => listMeasured(route.head.requests).flatMap((service) => compareService(route, service)))
+    .flatMap((route) => listMeasured(route.head.requests).flatMap((service) => compareService(route, service, isChanged)))
     .sort(({ record: a }, { record: b }) => b.head - b.base - (a.head - a.base));
 }
 
-function compareService(route: CountedRoute, service: string): ComparedCpu[] {
+function compareService(route: CountedRoute, service: string, isChanged: ChangeTest): ComparedCpu[] {
   const [before, after] = [listOwnCpuMs(route.base.requests, service), listOwnCpuMs(route.head.requests, service)];
   const [base, head] = [quantileOf(before, 0.5), quantileOf(after, 0.5)];
   if (Math.min(before.length, after.length) < MIN_REQUESTS || Math.max(base, head) < MIN_MS) return [];
@@ -55,11 +58,17 @@ function compareService(route: CountedRoute, service: string): ComparedCpu[] {
   const record: RouteCpu = { load: route.load, route: makeId(route.name), service, base, head, ...(hasGrown && { grew: true }) };
   const [inBase, inHead] = [route.base, route.head].map((side) => listSamplesPerRequest(side, service));
   if (!hasGrown || inBase === undefined || inHead === undefined || inHead.length === 0) return [{ route, record, causes: [] }];
-  const minMs = Math.max(MIN_SHARE * (head - base), MIN_SAMPLED_MS / countRequests(route));
-  const causes = compareFunctions(inBase, inHead, service).filter(
-    (each) => each.head >= Math.max(MIN_FACTOR * each.base, each.base + minMs),
-  );
-  return [{ route, record: { ...record, profile: compareTrees(inBase, inHead) }, causes: selectLargest(causes) }];
+  const sampleMs = route.head.requests.at(-1)?.profiles?.get(service)?.cpuSampleMs ?? SAMPLE_MS;
+  const minMs = Math.max(MIN_SHARE * (head - base), (MIN_SAMPLES * sampleMs) / countRequests(route));
+  const findGains = (one: readonly WeightedStack[], other: readonly WeightedStack[]): GateCause[] =>
+    selectLargest(
+      compareFunctions(one, other, service).filter((each) => each.head >= Math.max(MIN_FACTOR * each.base, each.base + minMs)),
+    );
+  const innermost = findGains(inBase, inHead);
+  const callers = innermost.some(({ code }) => code?.inRepository === true && isChanged(code.file ?? ''))
+    ? []
+    : findGains(cutAtChangedCode(inBase, isChanged), cutAtChangedCode(inHead, isChanged)).slice(0, 1);
+  return [{ route, record: { ...record, profile: compareTrees(inBase, inHead) }, causes: [...callers, ...innermost] }];
 }
 
 /** Returns undefined if the side has no profile, so that no function looks new. */

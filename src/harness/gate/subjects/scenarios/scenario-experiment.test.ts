@@ -236,6 +236,7 @@ test('only a slower scenario gets a round with traces, which says what grew', as
   });
   const explained = (verdict: GateSubject['verdict']) =>
     explainSlower([{ id: 'example p50', verdict } as GateSubject], experiment, {
+      trees: { base: { folder: 'base' }, head: { folder: 'head' } },
       ...surroundings(),
       folder,
       profile: false,

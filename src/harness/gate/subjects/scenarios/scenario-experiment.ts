@@ -46,7 +46,7 @@ import { playPassApart, playPassTogether, playProfiledPass, withProgress } from 
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
-import { type ComparedCpu, compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
+import { compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
 import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
@@ -293,17 +293,20 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * Profiles single requests of both sides. Systems that do not run are started for that only if a route's CPU time has grown.
    * Rejects like `play`.
    */
-  async profileRoutes(surroundings: Surroundings): Promise<ComparedCpu[]> {
+  async profileRoutes(isSlower: (route: CountedRoute) => boolean, surroundings: Surroundings): Promise<readonly CountedRoute[]> {
     const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
     if (countable === undefined || this.#counts === undefined) return [];
-    if (running === undefined && !compareRouteCpu(this.#counts.routes).some(({ record }) => record.grew)) return [];
+    const gains = compareRouteCpu(this.#latestRoutes ?? this.#counts.routes).filter(({ record }) => record.grew);
+    if (running === undefined && gains.length === 0) return [];
+    const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     const { readings, notes } = await playProfiledPass(
       (side, cleanup) => running?.get(side) ?? this.#launcher.start(side, countable, surroundings, cleanup),
+      smallest === undefined ? Infinity : smallest.head - smallest.base,
       surroundings,
     );
     for (const note of notes) this.notes.add(note);
     this.#latestRoutes = pairRoutes(readings);
-    return compareRouteCpu(this.#latestRoutes);
+    return this.#latestRoutes;
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {

@@ -18,7 +18,7 @@ interface SurveyedRun extends Pick<LaunchedRun, 'scenario' | 'system' | 'address
 
 export function createSurvey(
   run: SurveyedRun,
-  given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter' | 'profiler'> & { readonly links: RunCalls },
+  given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter' | 'profiler' | 'goProfiler'> & { readonly links: RunCalls },
 ): Survey {
   const [{ options }, sender] = [run, createSender(run)];
   return new Survey({ ...given, sender, clock: options.clock, signal: options.signal });

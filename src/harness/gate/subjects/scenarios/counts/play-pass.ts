@@ -39,7 +39,12 @@ interface PassLimit {
 const FIRST: PassLimit = { rounds: 30, ms: 10_000 };
 /** Rounds that are added while a doubt remains. */
 const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
-const PROFILED: PassLimit = { rounds: 30, ms: 4_000 };
+/** A small gain needs many requests before its samples can name a function. */
+const PROFILED: PassLimit = { rounds: 100, ms: 30_000 };
+/** The profiled requests of a route should gain this much CPU time together, which is 30 samples of the coarsest profiler. */
+const PROFILED_GAIN_MS = 300;
+/** Fewer requests cannot tell a gain from a garbage collection. */
+const MIN_PROFILED_ROUNDS = 8;
 const MAX_EXTENSIONS = 4;
 
 /** @throws ExperimentError that names the side; the signal's reason */
@@ -71,9 +76,11 @@ export interface ProfiledPass {
 /**
  * Plays single requests with profilers, on one side after the other, so that neither takes the other's CPU.
  * @param reach returns a side that runs already, or starts it. Rejects like `playPassTogether`
+ * @param gainMs the smallest gain of CPU time in one request that needs an explanation
  */
 export async function playProfiledPass(
   reach: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide> | RunningSide,
+  gainMs: number,
   surroundings: PassSurroundings,
 ): Promise<ProfiledPass> {
   const play = async (side: Side, limit: PassLimit) => {
@@ -83,8 +90,9 @@ export async function playProfiledPass(
     const notes = (await pass.endProfiles()).map((note) => `In ${side.toUpperCase()}, ${note}.`);
     return { rounds, notes, reading: await pass.read(), names: pass.routeNames };
   };
+  const wanted = Math.min(PROFILED.rounds, Math.max(MIN_PROFILED_ROUNDS, Math.ceil(PROFILED_GAIN_MS / gainMs)));
   // HEAD is the slower side, so it decides how many rounds fit.
-  const head = await blaming('head', surroundings, play('head', PROFILED));
+  const head = await blaming('head', surroundings, play('head', { ...PROFILED, rounds: wanted }));
   const base = await blaming('base', surroundings, play('base', { rounds: head.rounds, ms: Infinity }));
   return {
     readings: shareRouteNames(base.reading, head.reading, [base.names, head.names]),
