@@ -75,6 +75,6 @@ function readMap(text: string, folder: string): (position: ScriptPosition) => So
   };
 }
 
-function toPath(url: string): string {
+export function toPath(url: string): string {
   return (url.startsWith('file:') && attempt(() => fileURLToPath(url))) || url;
 }

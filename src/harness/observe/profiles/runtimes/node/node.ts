@@ -4,10 +4,13 @@ import { copyFileSync } from 'node:fs';
 import type { Profiler } from 'node:inspector';
 import { join } from 'node:path';
 import { sourceUrl } from '../../../../../runtime/package-files.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import type { Repository } from '../../repository.ts';
 import type { CpuSample, StackFrame } from '../../samples.ts';
 import type { ProfiledRuntime } from '../runtime.ts';
 import { readStackTable, type StackTable } from '../stack-table.ts';
-import { createLocator, type Locator, type WrittenScript } from './locate.ts';
+import { createLocator, type Locator, toPath, type WrittenScript } from './locate.ts';
+import { findSkippedCallees } from './skipped-callee.ts';
 
 /** The profile as preload.cjs writes it. */
 export interface WrittenProfile {
@@ -42,12 +45,20 @@ export const node: ProfiledRuntime = {
       const { line: runningLine, ...frame } = locate(position);
       return { ...frame, runningLine };
     });
-    return { samples: readSamples(written, locate), waits, original: { extension: 'cpuprofile', content: written.profile } };
+    return {
+      samples: readSamples(written, locate, context.repository),
+      waits,
+      original: { extension: 'cpuprofile', content: written.profile },
+    };
   },
 };
 
 /** Leaves out the idle samples, and those of the agent's own work. */
-function readSamples({ profile, offsetMs, agent }: WrittenProfile, locate: Locator): CpuSample[] {
+function readSamples(
+  { profile, offsetMs, agent, scripts }: WrittenProfile,
+  locate: Locator,
+  repository: Repository,
+): CpuSample[] {
   const { nodes, samples = [], timeDeltas = [], startTime } = profile;
   const byId = new Map(nodes.map((each) => [each.id, each]));
   // The first node is the root, which is not a function. The loop also visits the entries that it adds.
@@ -60,10 +71,22 @@ function readSamples({ profile, offsetMs, agent }: WrittenProfile, locate: Locat
       // The agent's wrapper of a socket's methods has the application's work below it.
       else if (frame.functionName === 'watched') stacks.set(child, stack);
     }
+  // The lines of a compiled script are not those of the repository.
+  const compiled = new Set(scripts.flatMap(({ path, map }) => (map === undefined ? [] : path)));
+  const findOwners = (own: Profiler.ProfileNode): [id: number, share: number][] => {
+    const frame = stacks.get(own.id)?.at(-1);
+    const lines = frame === undefined || compiled.has(toPath(own.callFrame.url)) ? [] : repository.readLines(frame);
+    const callees = findSkippedCallees(own, own.children?.flatMap((id) => byId.get(id) ?? []) ?? [], lines);
+    return [...callees, [own.id, 1 - sum([...callees.values()])]];
+  };
+  const owners = new Map(nodes.map((each) => [each.id, findOwners(each)]));
   let wallMs = offsetMs + startTime / 1_000;
   return samples.flatMap((id, at) => {
-    const [ms, stack] = [(timeDeltas[at] ?? 0) / 1_000, stacks.get(id)];
+    const ms = (timeDeltas[at] ?? 0) / 1_000;
     wallMs += ms;
-    return stack === undefined || ms <= 0 ? [] : [{ atMs: wallMs - ms / 2, ms, stack }];
+    return (owners.get(id) ?? []).flatMap(([owner, share]) => {
+      const stack = stacks.get(owner);
+      return stack === undefined || ms <= 0 || share <= 0 ? [] : [{ atMs: wallMs - ms / 2, ms: share * ms, stack }];
+    });
   });
 }
