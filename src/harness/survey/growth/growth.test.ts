@@ -139,7 +139,7 @@ describe('the gate', () => {
 
   test('skips the timed load only after a failure that nothing excuses', async () => {
     const judged = await compare({ base: byKey, head: scan });
-    const acceptances = [{ benchmark: judged.changes[0].id, ratio: 99 }];
+    const acceptances = [{ benchmark: judged.changes[0].id, ratio: 99, reason: 'a report' }];
     expect([{}, { acceptances }, { minChange: 99 }].map((rules) => cannotPass(judged, rules))).toEqual([true, false, false]);
     expect(cannotPass(await compare({ base: scan, head: byKey }), {})).toBe(false);
   });

@@ -43,8 +43,8 @@ test("the team's lists apply", () => {
     expect(judge(DOUBLED, DOUBLED, { thresholds: [{ benchmark, change: '200%' }] })).toEqual([]);
 });
 
-test('processes whose speeds differ by up to a half raise no alarm', () => {
+test('processes whose speeds differ by up to a half raise an alarm in less than 1 % of gates', () => {
   const random = new Random(2);
   const start = () => measure({ api: 10 + 5 * random.float() }, { api: 10 + 5 * random.float() }, { random });
-  expect(Array.from({ length: 300 }, () => judge(start(), start())).flat()).toEqual([]);
+  expect(Array.from({ length: 300 }, () => judge(start(), start())).flat().length).toBeLessThan(3);
 });

@@ -14,19 +14,9 @@ export interface PassSurroundings extends Surroundings {
   readonly onRound?: (round: number, maxRounds: number) => void;
 }
 
-/** A round may take only milliseconds, and each progress line is a line in the log of a CI job. */
-const PROGRESS_MS = 3_000;
-
 /** Returns surroundings in which a pass tells how far it is. */
 export function withProgress(surroundings: Surroundings, title: string, onStep?: (step: string) => void): PassSurroundings {
-  const { clock } = surroundings;
-  let shownMs = -Infinity;
-  const onRound = (round: number, maxRounds: number): void => {
-    if (clock.now() < shownMs + PROGRESS_MS) return;
-    shownMs = clock.now();
-    onStep?.(`${title}, iteration ${round} of at most ${maxRounds}`);
-  };
-  return { ...surroundings, onRound };
+  return { ...surroundings, onRound: (round, maxRounds) => onStep?.(`${title}, iteration ${round} of at most ${maxRounds}`) };
 }
 
 interface PassLimit {
