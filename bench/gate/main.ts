@@ -49,18 +49,29 @@ const CHANGES: Readonly<Record<string, Change>> = {
   'grown-none': { needsData: true },
 };
 
-/** Returns a git repository whose working tree has the change. */
-async function createShop({ edit, needsData }: Change): Promise<string> {
+/** Returns a git repository with the unchanged shop. */
+async function createShop({ needsData }: Change): Promise<string> {
   const cwd = copyShop(join(import.meta.dirname, needsData === true ? 'small-shop' : 'shop'), [POSTGRES_CLIENT]);
   for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '-m', 'Add the shop']])
     await runProgram(['git', '-c', 'user.name=bench', '-c', 'user.email=bench@example.com', ...args], { cwd });
-  if (edit === undefined) return cwd;
+  return cwd;
+}
+
+/** Builds the shop before and after the change, so that the gate's own builds find the engine's cache filled. */
+async function buildAndEdit(cwd: string, { edit }: Change, cleanup: AsyncDisposableStack): Promise<void> {
+  const build = async (side: string): Promise<void> => {
+    const tag = `windtunnel-bench-gate:${process.pid}-${side}`;
+    await runProgram(['docker', 'build', '--quiet', '--tag', tag, '.'], { cwd });
+    cleanup.defer(async () => void (await runProgram(['docker', 'rmi', tag])));
+  };
+  await build('base');
+  if (edit === undefined) return;
   const [file, from, to] = edit;
   writeFileSync(
     join(cwd, file),
     readFileSync(join(cwd, file), 'utf8').replace(from, () => to),
   );
-  return cwd;
+  await build('head');
 }
 
 /** Returns a line with the figures. The repository of a wrong gate is kept. */
@@ -70,6 +81,9 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
   const results = join(cwd, 'results');
   const args = ['gate', 'compose.yaml', '--script', 'load.js', '--base', 'HEAD', '--results', results, ...flags];
   if (change.needsData === true) args.push('--grow');
+  const buildStartMs = systemClock.now();
+  await using cleanup = new AsyncDisposableStack();
+  await buildAndEdit(cwd, change, cleanup);
   const startMs = systemClock.now();
   const { code } = await startProgram([process.execPath, windtunnelProgram(), ...args], {
     cwd,
@@ -88,7 +102,7 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
   rmSync(dirname(cwd), { recursive: true, force: true });
   const goal = goalMs === undefined ? '' : ` (goal: named within ${formatDuration(goalMs)})`;
   const counts = `counts after ${formatDuration(1_000 * setUpSeconds)}`;
-  return `${name}: ${counts}, exit code ${code} after ${formatDuration(tookMs)}${goal}, load average ${loadavg()[0]?.toFixed(1)}`;
+  return `${name}: builds took ${formatDuration(startMs - buildStartMs)}; then ${counts}, exit code ${code} after ${formatDuration(tookMs)}${goal}, load average ${loadavg()[0]?.toFixed(1)}`;
 }
 
 const { positionals, values } = parseArgs({

@@ -1,6 +1,6 @@
 // Gates an API that calls a second service, with a k6 script that has stages, hooks and a session.
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
@@ -14,6 +14,7 @@ interface Shop {
   readonly priceMs?: number;
   /** Code that the API runs for /products. */
   readonly work?: string;
+  readonly thresholds?: readonly object[];
 }
 
 // A token is valid only on the side that issued it, and the script asks for its cookie only once.
@@ -75,6 +76,10 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
   writeShop(repository, {});
   repository.commit({ steps: 1, messages: 1 });
   writeShop(repository, head);
+  if (head.thresholds) {
+    mkdirSync(join(folder, 'results'), { recursive: true });
+    writeFileSync(join(folder, 'results/thresholds.json'), JSON.stringify(head.thresholds));
+  }
   const running = start(['gate', './shop.scenario.ts', '--base=HEAD', '--format=json', '--results=out', ...flags], {
     cwd: folder,
     env: { GITHUB_ACTIONS: 'true' },
@@ -141,6 +146,16 @@ test('a slower route names the function that gained the time, and annotates its 
   expect(find('/products p50')?.causes?.[0]).toMatchObject(CAUSE);
   expect(scenarios?.[0]?.routeCpu?.[0]).toMatchObject({ route: 'GET /products', service: 'api', grew: true, profile: {} });
   expect(stderr).toMatch(/^::error file=api\.cjs,line=5,.*GET \/products.*renderProducts/m);
+});
+
+test('a route whose CPU time has risen fails although its time may rise', NIGHTLY, async () => {
+  const thresholds = [
+    { benchmark: 'GET /products CPU time of api', change: '50%' },
+    { benchmark: 'shop', change: '99999999%' },
+  ];
+  const { find, events } = await gateShop({ work: LOOP, thresholds }, 94, '--vus=1', '--budget=20s');
+  expect(find('/products CPU time of api')).toMatchObject({ verdict: 'slower', causes: [CAUSE] });
+  expect(events.match(/start/g)).toHaveLength(4);
 });
 
 test('--cpu-profile also saves profiles of the load', NIGHTLY, async () => {

@@ -126,6 +126,16 @@ test(
   },
 );
 
+test('a mistake in --grow-with ends the run before its survey', { tags: 'nightly', timeout: 300_000 }, async (context) => {
+  using project = await createShop('node', context);
+  const running = start(['run', ...COMPOSE, '--grow-with', 'api: node sed.js {size}'], { cwd: project.folder });
+  expect((await running.ended).code, running.err() + running.out()).toBe(1);
+  expect((running.err() + running.out()).replaceAll(/\s+/g, ' ')).toContain(
+    "--grow-with added no data: the command 'node sed.js 10'",
+  );
+  expect(globSync(join(project.folder, 'results/*/survey'))).toEqual([]);
+});
+
 test(
   'a member of containers() is profiled in the survey and under load',
   { tags: 'nightly', timeout: 300_000 },
