@@ -66,7 +66,7 @@ export class RunMembers implements Observer {
       const folders = { resultFolder, folder: join(folder, 'profiles') };
       const profiling = await import('../../observe/profiles/profiler.ts');
       this.#profiler = new profiling.Profiler({ agents, ...folders, serviceOf: this.#serviceOf, clock, signal, onNote });
-      this.#pprofOrigins = pprofOrigins(system, endpoints);
+      this.#pprofOrigins = await pprofOrigins(system, endpoints, signal);
       await agents.start('load', signal);
     }
     const resources = new ResourceWatch({ members: system.seen ?? [], serviceOf: this.#serviceOf, clock: this.#options.clock });

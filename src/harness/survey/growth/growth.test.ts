@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
-import { compareGrowth } from '../../gate/subjects/scenarios/counts/judge-growth.ts';
+import { cannotPass, compareGrowth } from '../../gate/subjects/scenarios/counts/judge-growth.ts';
 import { growthPart } from '../../report/page/calls/growth-part.ts';
 import { markup } from '../../report/page/html/markup.ts';
 import { dataGrowth } from '../../result/parts/data-growth.ts';
@@ -107,6 +107,15 @@ test('CPU times that vary by a half keep their shape', () => {
   expect(costs.flatMap((each) => [...shapesOf(each)])).toEqual(['flat', 'linear', 'linear', 'superlinear']);
 });
 
+test.each([
+  [[10, 13, 37], 'linear or worse'],
+  [[1, 2, 10], 'linear or worse'],
+  [[2, 11, 31], 'linear'],
+  [[1, 11, 91], 'superlinear'],
+])('up to size 300, the CPU times %j are %s', (values, shape) => {
+  expect(findShape([10, 100, 300], { quantity: 'CPU time', values })).toBe(shape);
+});
+
 test('the page has the points, and keeps names as text', async () => {
   const { text } = markup`${growthPart(await grow(whole, { name: 'GET /<img>' }))}`;
   expect(text).toMatch(/GET \/&lt;img&gt;.*<polyline.*>101ms</s);
@@ -126,6 +135,13 @@ describe('the gate', () => {
   ])('judges %s', async (_, base, head, expected) => {
     const { changes, question } = await compare({ base, head });
     expect([changes.map((each) => `${each.question.figure} ${each.verdict}`), question.answer]).toEqual([expected, 'held']);
+  });
+
+  test('skips the timed load only after a failure that nothing excuses', async () => {
+    const judged = await compare({ base: byKey, head: scan });
+    const acceptances = [{ benchmark: judged.changes[0].id, ratio: 99, reason: 'a report' }];
+    expect([{}, { acceptances }, { minChange: 99 }].map((rules) => cannotPass(judged, rules))).toEqual([true, false, false]);
+    expect(cannotPass(await compare({ base: scan, head: byKey }), {})).toBe(false);
   });
 
   test('has no answer if a busy database hides its CPU time', async () => {

@@ -1,7 +1,6 @@
 // Plays the pass of single requests on both sides. Both get the same number of rounds, because a round may add data.
 
 import { known } from '../../../../../runtime/assert.ts';
-import type { Clock } from '../../../../../runtime/clock.ts';
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
@@ -10,6 +9,15 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
 import type { RunningSide } from '../running-side.ts';
 import type { PassReadings } from './counted-routes.ts';
+
+export interface PassSurroundings extends Surroundings {
+  readonly onRound?: (round: number, maxRounds: number) => void;
+}
+
+/** Returns surroundings in which a pass tells how far it is. */
+export function withProgress(surroundings: Surroundings, title: string, onStep?: (step: string) => void): PassSurroundings {
+  return { ...surroundings, onRound: (round, maxRounds) => onStep?.(`${title}, iteration ${round} of at most ${maxRounds}`) };
+}
 
 interface PassLimit {
   readonly rounds: number;
@@ -21,19 +29,24 @@ interface PassLimit {
 const FIRST: PassLimit = { rounds: 30, ms: 10_000 };
 /** Rounds that are added while a doubt remains. */
 const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
-const PROFILED: PassLimit = { rounds: 30, ms: 4_000 };
+/** A small gain needs many requests before its samples can name a function. */
+const PROFILED: PassLimit = { rounds: 100, ms: 30_000 };
+/** The profiled requests of a route should gain this much CPU time together, which is 30 samples of the coarsest profiler. */
+const PROFILED_GAIN_MS = 300;
+/** Fewer requests cannot tell a gain from a garbage collection. */
+const MIN_PROFILED_ROUNDS = 8;
 const MAX_EXTENSIONS = 4;
 
 /** @throws ExperimentError that names the side; the signal's reason */
 export async function playPassTogether(
   sides: ReadonlyMap<Side, RunningSide>,
   needsMore: (readings: PassReadings) => boolean,
-  surroundings: Surroundings,
+  surroundings: PassSurroundings,
   maxExtensions = MAX_EXTENSIONS,
 ): Promise<PassReadings> {
   const passes = await onBothSides(sides, surroundings, (running) => running.beginPass());
   const play = async (limit: PassLimit): Promise<PassReadings> => {
-    await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings.clock);
+    await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings);
     const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
     const names = [...passes.values()].map(({ routeNames }) => routeNames);
     return shareRouteNames(known(readings.get('base'), 'BASE runs'), known(readings.get('head'), 'HEAD runs'), names);
@@ -53,20 +66,23 @@ export interface ProfiledPass {
 /**
  * Plays single requests with profilers, on one side after the other, so that neither takes the other's CPU.
  * @param reach returns a side that runs already, or starts it. Rejects like `playPassTogether`
+ * @param gainMs the smallest gain of CPU time in one request that needs an explanation
  */
 export async function playProfiledPass(
   reach: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide> | RunningSide,
-  surroundings: Surroundings,
+  gainMs: number,
+  surroundings: PassSurroundings,
 ): Promise<ProfiledPass> {
   const play = async (side: Side, limit: PassLimit) => {
     await using cleanup = createCleanup();
     const pass = await (await reach(side, cleanup)).beginPass({ isProfiled: true });
-    const rounds = await repeat(() => pass.playRound(), limit, surroundings.clock);
+    const rounds = await repeat(() => pass.playRound(), limit, surroundings);
     const notes = (await pass.endProfiles()).map((note) => `In ${side.toUpperCase()}, ${note}.`);
     return { rounds, notes, reading: await pass.read(), names: pass.routeNames };
   };
+  const wanted = Math.min(PROFILED.rounds, Math.max(MIN_PROFILED_ROUNDS, Math.ceil(PROFILED_GAIN_MS / gainMs)));
   // HEAD is the slower side, so it decides how many rounds fit.
-  const head = await blaming('head', surroundings, play('head', PROFILED));
+  const head = await blaming('head', surroundings, play('head', { ...PROFILED, rounds: wanted }));
   const base = await blaming('base', surroundings, play('base', { rounds: head.rounds, ms: Infinity }));
   return {
     readings: shareRouteNames(base.reading, head.reading, [base.names, head.names]),
@@ -77,7 +93,7 @@ export async function playProfiledPass(
 /** Starts one side after the other, for systems that cannot run side by side. Rejects like `playPassTogether`. */
 export async function playPassApart(
   start: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide>,
-  surroundings: Surroundings,
+  surroundings: PassSurroundings,
 ): Promise<PassReadings> {
   const play = async (side: Side, limit: PassLimit) => {
     await using cleanup = createCleanup();
@@ -86,7 +102,7 @@ export async function playPassApart(
     const rounds = await blaming(
       side,
       surroundings,
-      repeat(() => pass.playRound(), limit, surroundings.clock),
+      repeat(() => pass.playRound(), limit, surroundings),
     );
     return { rounds, reading: { ...(await pass.read()), workers: await pass.countWorkers?.() }, names: pass.routeNames };
   };
@@ -97,9 +113,16 @@ export async function playPassApart(
 }
 
 /** Resolves with the number of rounds. */
-async function repeat(playRound: () => Promise<unknown>, limit: PassLimit, clock: Clock): Promise<number> {
+async function repeat(
+  playRound: () => Promise<unknown>,
+  limit: PassLimit,
+  { clock, onRound }: PassSurroundings,
+): Promise<number> {
   const deadlineMs = clock.now() + limit.ms;
   let rounds = 0;
-  for (; rounds < limit.rounds && (rounds < MIN_REQUESTS || clock.now() < deadlineMs); rounds++) await playRound();
+  for (; rounds < limit.rounds && (rounds < MIN_REQUESTS || clock.now() < deadlineMs); rounds++) {
+    onRound?.(rounds + 1, limit.rounds);
+    await playRound();
+  }
   return rounds;
 }
