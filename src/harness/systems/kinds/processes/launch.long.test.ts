@@ -195,12 +195,12 @@ describe('a system of programs', () => {
     [{ command: ['./missing.sh'] }, /api: there is no program .*\/missing\.sh/],
     [{ command, cwd: 'missing' }, /api: there is no folder .*\/missing to start in \(cwd\)/],
     [{ command: () => 'node' as never }, /api: command: it must return .*not 'node'/],
-    [{ command, env: ({ address }) => ({ DB: address('postgres') }) }, "there is no service 'postgres': there are api"],
+    [{ command, env: ({ address }) => ({ DB: address('postgres') }) }, "there is no service 'postgres': the services are api"],
     [
       { command, prepare: () => ['sh', '-c', 'echo disk is full; exit 1'] },
       /could not be prepared: sh ended with exit code 1.*disk is full/s,
     ],
-    [{ command: ['true'], ready: { output: 'x' } }, 'A member stays in the foreground'],
+    [{ command: ['true'], ready: { output: 'x' } }, 'The program must stay in the foreground'],
   ] satisfies [Service, string | RegExp][])('what is wrong with %o is said', async (service, message) => {
     expect(await problem(service)).toMatch(message);
   });
