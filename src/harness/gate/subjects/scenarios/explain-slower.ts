@@ -9,15 +9,18 @@ import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
+import { nameRoute } from './counts/count-questions.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';
+import { type PassSurroundings, withProgress } from './counts/play-pass.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
-import type { ComparedCpu } from './route-cpu.ts';
+import { createChangeTest } from './changed-code.ts';
+import { type ComparedCpu, compareRouteCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 import { listProfiles } from '../../../result/parts/members.ts';
 
-export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder'>;
+export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder' | 'trees'>;
 
 /** Measures whose change a breakdown of the response time cannot explain. */
 const NOT_TIMES: ReadonlySet<GateSubject['measure']> = new Set(['failures', 'resident', 'leak']);
@@ -29,16 +32,15 @@ export async function explainSlower(
   context: ExplainContext,
 ): Promise<GateSubject[]> {
   const { signal, onStep } = context;
-  const slower = subjects.filter(
-    ({ id, verdict, measure }) =>
-      verdict === 'slower' && !NOT_TIMES.has(measure) && scenario.metrics.some((metric) => metric.id === id),
-  );
+  const isOwn = ({ id, singleRequests }: GateSubject): boolean =>
+    singleRequests === undefined ? scenario.metrics.some((metric) => metric.id === id) : id.startsWith(`${scenario.id} `);
+  const slower = subjects.filter((each) => each.verdict === 'slower' && !NOT_TIMES.has(each.measure) && isOwn(each));
   const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
-  const search = async <T>(step: string, find: () => Promise<readonly T[]>): Promise<T[]> => {
+  const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
     if (slower.length === 0 || signal.aborted) return [];
     onStep(step);
     try {
-      return [...(await find())];
+      return [...(await find(withProgress(context, step, onStep)))];
     } catch (error) {
       if (error instanceof ExperimentError) scenario.notes.add(`An error ended ${step}: ${error.message}`);
       else if (!signal.aborted) throw error;
@@ -46,11 +48,13 @@ export async function explainSlower(
     }
   };
 
-  const isAbout = ({ id }: GateSubject, { load, operation }: CountedRoute): boolean =>
-    id.replace(/ p\d+$/, '') === makeId(scenario.id, `${load}:`, operation);
+  const isAbout = ({ id, question, singleRequests }: GateSubject, route: CountedRoute): boolean =>
+    singleRequests === undefined
+      ? id.replace(/ p\d+$/, '') === makeId(scenario.id, `${route.load}:`, route.operation)
+      : question?.name === nameRoute(scenario.id, route);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
-  const routes = await search(`timing the calls of ${scenario.id}`, () => scenario.sampleRoutes(explainAll, context));
+  const routes = await search(`timing the calls of ${scenario.id}`, (each) => scenario.sampleRoutes(explainAll, each));
   const routeOf = (subject: GateSubject) => routes.find((route) => isAbout(subject, route));
   for (const subject of slower) {
     const route = routeOf(subject);
@@ -62,9 +66,11 @@ export async function explainSlower(
   const hasWorseCount = ({ question }: GateSubject): boolean =>
     subjects.some((each) => isWorseCount(each) && each.question?.name === question?.name);
   const needsProfiles = !listUnexplained().every(hasWorseCount) || (found.size === 0 && !subjects.some(isWorseCount));
-  const compared = needsProfiles
-    ? await search(`profiling the routes of ${scenario.id}`, () => scenario.profileRoutes(context))
+  const isUnexplained = (route: CountedRoute): boolean => listUnexplained().some((each) => isAbout(each, route));
+  const profiled = needsProfiles
+    ? await search(`profiling the routes of ${scenario.id}`, (each) => scenario.profileRoutes(isUnexplained, each))
     : [];
+  const compared = compareRouteCpu(profiled, createChangeTest(context.trees.base.folder, context.trees.head.folder));
   await scenario[Symbol.asyncDispose]();
   // If no single route is slower, the route with the largest gain explains a figure of the whole load.
   const ofWhole = slower.some(routeOf) ? [] : [slower.find(({ measure }) => measure === 'cpu') ?? slower[0]];
@@ -87,7 +93,7 @@ export async function explainSlower(
       found.set(worst, { ...found.get(worst), causes: [...(found.get(worst)?.causes ?? []), ...functions] });
   } else if (found.size === 0 && !unexplained.every(hasWorseCount) && !signal.aborted)
     scenario.notes.add(
-      'No statement, call or function of a single request explains the slowdown. --cpu-profile profiles the whole load.',
+      'No query, call or function of a single request explains the slowdown. --cpu-profile profiles the whole load.',
     );
   return subjects.map((subject) => ({ ...subject, ...found.get(subject) }));
 }

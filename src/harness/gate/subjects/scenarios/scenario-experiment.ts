@@ -11,17 +11,14 @@
 // Without turns, a round runs the whole scenario on a fresh system of each side. The order then alternates (ABBA), so that drift in the
 // machine's speed favours neither side.
 
-import { mkdtemp } from 'node:fs/promises';
-import { join } from 'node:path';
 import { plural } from '../../../../runtime/numbers.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
-import { cleanUp, createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
+import { cleanUp, createCleanup } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { factsOf } from '../../../systems/registry.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
 import { askAbout } from '../../../report/text/gate/gate-questions.ts';
@@ -38,32 +35,29 @@ import {
   type Surroundings,
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
-import { blaming, onBothSides } from './both-sides.ts';
-import { CallCounter } from './figures/call-counter.ts';
+import { blaming } from './both-sides.ts';
 import { costFigures } from './figures/cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
+import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
-import { playPassApart, playPassTogether, playProfiledPass } from './counts/play-pass.ts';
+import { playPassApart, playPassTogether, playProfiledPass, withProgress } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
-import { type ComparedCpu, compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
-import { type RunningSide, startSide } from './running-side.ts';
+import { compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
+import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
-import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
-import type { ScenarioSide } from './scenario-sides.ts';
+import { SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
+import { playTogether, warmUp } from './joint-turns.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
-import { findRestartReason, fitsSlices, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
+import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { makeId } from '../../lists/listed-ids.ts';
-import { type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
-import { compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
+import type { GrowthOptions } from '../../../run/growth-pass.ts';
+import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
-export interface ScenarioExperimentOptions {
-  readonly sides: Readonly<Record<Side, ScenarioSide>>;
-  readonly folder: string;
-  readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
+export interface ScenarioExperimentOptions extends SideLauncherOptions {
   /** The entries of thresholds.json. */
   readonly thresholds?: readonly Threshold[];
   /** The entries of accepted.json that apply. */
@@ -78,18 +72,12 @@ export interface ScenarioExperimentOptions {
   readonly turnMs?: number | undefined;
   /** Whether every round starts fresh systems, even if the scenario allows turns. */
   readonly restart?: boolean | undefined;
-  readonly onNote?: ((note: string) => void) | undefined;
-  readonly onStep?: (step: string) => void;
-  readonly run?: typeof runWhereNeeded;
-  readonly start?: typeof startSide;
 }
 
 /** Smallest slowdown, as a ratio, for which a single traced round can show the part of a request that caused it. */
 const MIN_GROWTH = 1.1;
 /** Length of that round for a scenario that is gated in turns. */
 const TRACED_MS = 5_000;
-
-const MIN_WARM_UP_TURNS = 2;
 
 /** The systems of both sides while they keep running. */
 interface Session {
@@ -106,10 +94,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly id: string;
   /** Sentences for the result. */
   readonly notes = new Set<string>();
+  /** Whether timed rounds follow the counts. */
+  hasRounds: boolean;
   readonly #scenario: ValidScenario;
   /** The scenario with the loads of its turns. */
   readonly #constant: ValidScenario;
   readonly #options: ScenarioExperimentOptions;
+  readonly #launcher: SideLauncher;
   readonly #turnMs: number;
   readonly #leftOut: Question[] = [];
   #metrics: ScenarioMetrics;
@@ -117,7 +108,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #session: Session | undefined;
   #counts: JudgedCounts | undefined;
   #dataGrowth: JudgedGrowth | undefined;
-  #profiled: readonly CountedRoute[] | undefined;
+  /** The single requests of a later pass than the counts. */
+  #latestRoutes: readonly CountedRoute[] | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
@@ -127,8 +119,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   constructor(scenario: ValidScenario, options: ScenarioExperimentOptions) {
     const { sides, restart, turnMs } = options;
     this.id = scenario.name;
+    this.hasRounds = options.countsOnly !== true;
     this.#scenario = scenario;
     this.#options = options;
+    this.#launcher = new SideLauncher(this.id, options);
     this.#constant = withConstantLoads(scenario).scenario;
     this.#turnMs = turnMs ?? turnLengthMs(this.#constant);
     this.#restartedBecause = restart === true ? '--restart was given' : findRestartReason(scenario, [sides.base, sides.head]);
@@ -149,6 +143,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     ];
     if (this.#options.countsOnly === true)
       return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
+    if (!this.hasRounds) return answers;
     const { omitted } = this.#metrics;
     const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
     const asked = { topic: 'scenario', name: this.id, figure: 'further figures' };
@@ -170,7 +165,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const { measures, omitted } = this.#metrics;
     const restartedBecause = this.#restartedBecause;
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
-    const hasTurns = restartedBecause === undefined && this.#options.countsOnly !== true;
+    const hasTurns = restartedBecause === undefined && this.hasRounds;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
     const counted = {
       name: this.id,
@@ -178,8 +173,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       ...(routes && { countedRoutes: routes.length }),
       ...(notes.length > 0 && { notes }),
     };
-    if (this.#options.countsOnly === true) return { ...counted, countsOnly: true, measures };
-    const routeCpu = recordRouteCpu(this.#profiled ?? this.#counts?.routes ?? []);
+    if (!this.hasRounds) return { ...counted, countsOnly: true, measures };
+    const routeCpu = recordRouteCpu(this.#latestRoutes ?? this.#counts?.routes ?? []);
     return {
       ...counted,
       ...(routeCpu.length > 0 && { routeCpu }),
@@ -195,15 +190,14 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * @returns undefined if the scenario has nothing to count
    * @throws ExperimentError; the signal's reason
    */
-  async count(surroundings: Surroundings): Promise<JudgedCounts | undefined> {
+  async count(given: Surroundings): Promise<JudgedCounts | undefined> {
     const countable = toCountable(this.#scenario);
     if (countable === undefined) return undefined;
+    const surroundings = withProgress(given, `${this.id}, counting single requests`, this.#options.onStep);
     try {
-      const session = await this.#sessionFor('first', surroundings);
-      this.#options.onStep?.(`${this.id}, counting single requests`);
-      const readings = await (session === undefined
-        ? playPassApart((side, cleanup) => this.#startSide(side, countable, surroundings, cleanup), surroundings)
-        : playPassTogether(session.sides, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings));
+      await this.#sessionFor('first', surroundings);
+      this.#options.onStep?.(`${this.id}, warming up`);
+      const readings = await this.#playPass(countable, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings);
       this.#counts = this.#judgeCounts(readings);
       if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
       this.#expectRoutes(this.#counts.routes, readings);
@@ -218,19 +212,16 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** Measures both sides with more data, if that was asked for. Each gets a fresh system. Resolves with the figures that changed. */
   async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
-    const { growth, sides, thresholds = [] } = this.#options;
+    const { growth, thresholds = [] } = this.#options;
     if (growth === undefined || this.#failure !== undefined) return [];
-    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, async (side, plan) => {
-      await using cleanup = createCleanup();
-      const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
-      const options = {
-        ...(await this.#optionsFor(side, surroundings, cleanup)),
-        systemId: `${this.id}-${side}-${surroundings.random.seed}`,
-        onStep,
-      };
-      return await measureGrowth({ ...this.#scenario, system: sides[side].system }, plan, options);
-    });
+    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, (side, plan) =>
+      this.#launcher.grow(side, this.#scenario, plan, surroundings),
+    );
     for (const note of this.#dataGrowth.notes) this.notes.add(note);
+    if (this.hasRounds && cannotPass(this.#dataGrowth, this.#options)) {
+      this.hasRounds = false;
+      this.notes.add('The timed load was skipped, because the growth test already keeps the gate from passing.');
+    }
     return this.#dataGrowth.changes;
   }
 
@@ -243,10 +234,34 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (this.#counts === undefined) return counted;
     const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
     const counting = { scenario: this.id, sides: this.#session?.sides, judge: this.#judgeCounts, budgetMs };
-    this.#options.onStep?.(`${this.id}, counting rare routes`);
-    const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, surroundings);
+    const shown = withProgress(surroundings, `${this.id}, counting rare routes`, this.#options.onStep);
+    const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, shown);
     this.#counts = { ...this.#counts, questions };
     return changes;
+  }
+
+  /** Returns the routes whose CPU time has risen although `judged` does not show it. New systems confirm each rise. */
+  async judgeRouteCpu(judged: readonly GateSubject[], given: Surroundings): Promise<GateSubject[]> {
+    const { thresholds = [], onStep } = this.#options;
+    const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds);
+    const countable = toCountable(this.#scenario);
+    if (!this.hasRounds || suspects.length === 0 || countable === undefined || given.signal.aborted) return [];
+    const surroundings = withProgress(
+      given,
+      `${this.id}, confirming the CPU time of ${plural(suspects.length, 'route')}`,
+      onStep,
+    );
+    const needsMore = (soFar: PassReadings): boolean => suspects.some((each) => lacksRequests(each, pairRoutes(soFar)));
+    try {
+      if (this.#starts === 1) await this[Symbol.asyncDispose]();
+      const session = await this.#sessionFor(this.#latestKind, surroundings);
+      if (session !== undefined) session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
+      this.#latestRoutes = pairRoutes(await this.#playPass(countable, needsMore, surroundings));
+    } catch (error) {
+      if (error instanceof ExperimentError) this.notes.add(`An error ended the comparison of CPU times: ${error.message}`);
+      else if (!surroundings.signal.aborted) throw error;
+    }
+    return judgeCpuSuspects(suspects, this.#latestRoutes ?? []);
   }
 
   /** Records a request that was dropped from a generated load. */
@@ -268,7 +283,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     suffice: (routes: readonly CountedRoute[]) => boolean,
     surroundings: Surroundings,
   ): Promise<readonly CountedRoute[]> {
-    const routes = this.#counts?.routes ?? [];
+    const routes = this.#latestRoutes ?? this.#counts?.routes ?? [];
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
     if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
     return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
@@ -278,17 +293,20 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * Profiles single requests of both sides. Systems that do not run are started for that only if a route's CPU time has grown.
    * Rejects like `play`.
    */
-  async profileRoutes(surroundings: Surroundings): Promise<ComparedCpu[]> {
+  async profileRoutes(isSlower: (route: CountedRoute) => boolean, surroundings: Surroundings): Promise<readonly CountedRoute[]> {
     const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
     if (countable === undefined || this.#counts === undefined) return [];
-    if (running === undefined && !compareRouteCpu(this.#counts.routes).some(({ record }) => record.grew)) return [];
+    const gains = compareRouteCpu(this.#latestRoutes ?? this.#counts.routes).filter(({ record }) => record.grew);
+    if (running === undefined && gains.length === 0) return [];
+    const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     const { readings, notes } = await playProfiledPass(
-      (side, cleanup) => running?.get(side) ?? this.#startSide(side, countable, surroundings, cleanup),
+      (side, cleanup) => running?.get(side) ?? this.#launcher.start(side, countable, surroundings, cleanup),
+      smallest === undefined ? Infinity : smallest.head - smallest.base,
       surroundings,
     );
     for (const note of notes) this.notes.add(note);
-    this.#profiled = pairRoutes(readings);
-    return compareRouteCpu(this.#profiled);
+    this.#latestRoutes = pairRoutes(readings);
+    return this.#latestRoutes;
   }
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
@@ -305,12 +323,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     };
     if (session === undefined)
       for (const side of this.#nextOrder()) {
-        const round = await this.#runWhole(side, this.#scenario, surroundings);
+        const round = await this.#launcher.runWhole(side, this.#scenario, surroundings);
         check(side, round);
         rounds.set(side, round);
       }
     else {
-      session.isSliced ??= await this.#warmUp(session, surroundings);
+      session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
       this.#slicedRounds += Number(session.isSliced);
       // Both sides get their turn even if the first is disturbed, so that they keep drawing the same operations.
       if (session.isSliced)
@@ -332,15 +350,15 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     // Turns have shown whether the service sends spans. Without any, the round would only repeat that it got slower.
     if (this.#restartedBecause === undefined && !this.#metrics.measures.includes('calls')) return [];
     const traces = { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
-    const base = await this.#runWhole('base', this.#explained, surroundings, { traces });
+    const base = await this.#launcher.runWhole('base', this.#explained, surroundings, { traces });
     surroundings.signal.throwIfAborted();
-    const head = await this.#runWhole('head', this.#explained, surroundings, { traces });
+    const head = await this.#launcher.runWhole('head', this.#explained, surroundings, { traces });
     return growthOf(base.result, head.result, MIN_GROWTH);
   }
 
   /** Runs one side once more, with CPU profiles. Their files are below `folder`. Rejects like `play`. */
   async profile(side: Side, folder: string, surroundings: Surroundings): Promise<ScenarioResult> {
-    return (await this.#runWhole(side, this.#explained, surroundings, { profiles: true, folder })).result;
+    return (await this.#launcher.runWhole(side, this.#explained, surroundings, { profiles: true, folder })).result;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -377,7 +395,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   #noteRestarts(): void {
-    if (this.#restartedBecause !== undefined && this.#options.countsOnly !== true)
+    if (this.#restartedBecause !== undefined && this.hasRounds)
       this.#options.onNote?.(`${this.id} runs whole and on fresh systems in every round, because ${this.#restartedBecause}.`);
   }
 
@@ -399,6 +417,16 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return [...overall, ...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
   }
 
+  #playPass(
+    countable: ValidScenario,
+    needsMore: (soFar: PassReadings) => boolean,
+    surroundings: Surroundings,
+  ): Promise<PassReadings> {
+    return this.#session === undefined
+      ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
+      : playPassTogether(this.#session.sides, needsMore, surroundings);
+  }
+
   #nextOrder(): readonly Side[] {
     return this.#starts++ % 2 === 0 ? SIDES : SIDES.toReversed();
   }
@@ -418,7 +446,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const isFirst = this.#starts === 0;
     for (const side of this.#nextOrder()) {
       try {
-        sides.set(side, await this.#startSide(side, shortened(this.#constant, this.#turnMs), surroundings, cleanup));
+        sides.set(side, await this.#launcher.start(side, shortened(this.#constant, this.#turnMs), surroundings, cleanup));
       } catch (error) {
         if (!isFirst || sides.size === 0 || !(error instanceof ExperimentError)) throw error;
         // The programs may need a port or a file for themselves. If HEAD is broken instead, it fails alone too.
@@ -430,72 +458,4 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     }
     return { sides, cleanup: cleanup.move() };
   }
-
-  async #startSide(
-    side: Side,
-    scenario: ValidScenario,
-    surroundings: Surroundings,
-    cleanup: AsyncDisposableStack,
-  ): Promise<RunningSide> {
-    const { start = startSide, sides } = this.#options;
-    const systemId = `${this.id}-${side}-${surroundings.random.seed}`;
-    const onStep = (step: string) => this.#options.onStep?.(`${this.id} in ${side.toUpperCase()}: ${step}`);
-    onStep('starting');
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), systemId, onStep };
-    return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
-  }
-
-  /** Resolves with whether the turns can alternate in slices. */
-  async #warmUp({ sides }: Session, surroundings: Surroundings): Promise<boolean> {
-    const turns = Math.max(MIN_WARM_UP_TURNS, Math.ceil(this.#scenario.warmupMs / this.#turnMs));
-    let last = new Map<Side, SideRound>();
-    for (let turn = 0; turn < turns && !surroundings.signal.aborted; turn++) last = await playTogether(sides, surroundings);
-    return [...last.values()].every(({ result }) => fitsSlices(this.#constant, result));
-  }
-
-  /** Runs a scenario once, on a fresh system of one side. */
-  async #runWhole(
-    side: Side,
-    scenario: ValidScenario,
-    surroundings: Surroundings,
-    more: Partial<SideOptions> = {},
-  ): Promise<SideRound> {
-    const { run = runWhereNeeded } = this.#options;
-    const { system } = this.#options.sides[side];
-    await using cleanup = createCleanup();
-    const counter = cleanup.use(new CallCounter());
-    const memberTracing =
-      factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
-    const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
-    return { result, routes: counter.take() };
-  }
-
-  async #optionsFor(side: Side, { clock, signal, random }: Surroundings, cleanup: AsyncDisposableStack): Promise<SideOptions> {
-    const { sides, headEnvironment } = this.#options;
-    const { system: _, ...where } = sides[side];
-    const folder = await mkdtemp(join(this.#options.folder, `${this.id}-${side}-`));
-    cleanup.defer(() => discardFolder(folder));
-    return {
-      folder,
-      seed: random.seed,
-      clock,
-      signal,
-      onStep: () => {},
-      onNote: this.#options.onNote,
-      onProgress: () => {},
-      ...where,
-      ...(side === 'head' && headEnvironment && { environment: headEnvironment }),
-    };
-  }
-}
-
-/**
- * Plays a turn on both sides at once.
- * @param periodMs if given, the sides alternate in slices for this time
- */
-function playTogether(sides: Session['sides'], surroundings: Surroundings, periodMs?: number): Promise<Map<Side, SideRound>> {
-  return onBothSides(sides, surroundings, (running, at) =>
-    running.play(periodMs === undefined ? undefined : { periodMs, index: at === 0 ? 0 : 1 }),
-  );
 }
