@@ -104,7 +104,7 @@ export class RaftProperties {
   /** Checks what a node found on its disk, and resets its view. */
   started({ id, hardState, base, entries, appliedIndex, recovery }: RaftOptions): void {
     const view = this.view(id);
-    if (base === undefined) fail('no node fails', `${id} starts without saying where its log begins`);
+    if (base === undefined) fail('no node fails', `${id} did not report the first index of its Raft log when it started`);
     if (recovery !== undefined) view.recovers = !recovery.over;
     view.disk.recovered(id, hardState, base, entries);
     view.log = [...view.disk.entries];

@@ -61,7 +61,7 @@ export const MEMBER_METRICS = {
   distributed_member_disk_written_bytes_total: {
     type: 'counter',
     unit: 'bytes',
-    help: 'Bytes that a member wrote for storage since the load began.',
+    help: 'Bytes that a member wrote to disk since the load began.',
     labels: MEMBER,
   },
 } as const satisfies Record<string, MetricDefinition>;

@@ -177,7 +177,7 @@ function nemesisProblems(scenario: ScenarioData): string[] {
   if (untilMs > totalDurationMs - recoveryMs) {
     const [total, recovery] = [formatDuration(totalDurationMs), formatDuration(recoveryMs)];
     problems.push(
-      `nemesis.until must leave room to recover (${recovery}) before the end of the scenario (${total}), but is ${formatDuration(untilMs)}`,
+      `nemesis.until must be at most ${formatDuration(Math.max(0, totalDurationMs - recoveryMs))}, not ${formatDuration(untilMs)}: the scenario lasts ${total}, and the system gets its last ${recovery} to recover`,
     );
   }
   if (problems.length === 0 && fromMs + every.longestMs + lasts.longestMs > untilMs) {

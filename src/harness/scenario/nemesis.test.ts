@@ -174,7 +174,7 @@ describe('a nemesis that cannot be is refused', () => {
     [{ ...good, from: '1s' }, 'nemesis.from must be after the warmup (2.0s), not at 1.0s'],
     [
       { ...good, until: '118s' },
-      'nemesis.until must leave room to recover (3.0s) before the end of the scenario (2m00s), but is 1m58s',
+      'nemesis.until must be at most 1m57s, not 1m58s: the scenario lasts 2m00s, and the system gets its last 3.0s to recover',
     ],
     [{ ...good, until: '13s' }, 'nemesis must have room for a fault: every and lasts may take 12.0s'],
     [{ ...good, seed: -1 }, 'nemesis.seed must be a whole number from 0'],

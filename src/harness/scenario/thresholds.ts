@@ -299,7 +299,7 @@ export function liveProblem({ name }: MetricSelector, { aggregation, operator }:
   if (name === 'calls') return 'the calls of a request are counted only after the run';
   if (name === 'metric' || isResourceMetric(name)) return 'the metrics of services are judged only after the run';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;
-  return `for fault metrics, only an upper limit on the maximum, such as 'max<3000', can be crossed before the run is over`;
+  return `for fault metrics, only an upper limit on the maximum, such as 'max<3000', can be judged during the run. Use such a limit, or remove abortOnFail`;
 }
 
 function parseAggregation(name: string, argument: string | undefined, text: string, metric: MetricName): Aggregation {

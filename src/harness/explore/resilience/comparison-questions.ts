@@ -67,7 +67,13 @@ function answerRow(id: string, base: Resilience, head: Resilience): Question[] {
           reason: `${id} has the new weakness '${kind}'`,
         };
       const reason = `${id} has the weakness '${kind}', and BASE did not test that`;
-      return { ...asked, answer: 'not answered', reason, remedy: 'Test the row on BASE, or accept the weakness.' };
+      return {
+        ...asked,
+        answer: 'not answered',
+        reason,
+        remedy:
+          'Run windtunnel resilience on BASE with this failure included, or run windtunnel resilience --accept on HEAD for this weakness.',
+      };
     });
   const why = whyUntested(now);
   if (why !== undefined) return [...found, leaveOpen(askRow(id), why, head)];

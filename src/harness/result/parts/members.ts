@@ -17,7 +17,7 @@ const figures = z.strictObject({
   threads: series('Number of threads'),
   openFiles: series('Number of open file descriptors'),
   diskReadBytes: series('Bytes per second that it read from storage, not from the page cache'),
-  diskWrittenBytes: series('Bytes per second that it wrote for storage'),
+  diskWrittenBytes: series('Bytes per second that it wrote to disk'),
   heapBytes: series('Used heap, as its runtime reports it'),
   gcMsPerSecond: series('Milliseconds per second in garbage collections, as its runtime reports them'),
   gcPauseMs: series('Mean length of the collections that ended in the interval'),

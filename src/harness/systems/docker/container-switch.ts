@@ -195,7 +195,9 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       await this.ask('start', plan);
     } catch (error) {
       if (!this.hasEnded) throw error;
-      throw new LaunchError(`the helper container that applies network faults ended with ${await this.#ended}`, { cause: error });
+      throw new LaunchError(`Windtunnel's own container that applies network faults ended with ${await this.#ended}`, {
+        cause: error,
+      });
     } finally {
       cancel();
       signal?.removeEventListener('abort', giveUp);
@@ -231,7 +233,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       } catch (error) {
         if (attempt === MAX_TRIES)
           throw new LaunchError(
-            `the containers could not be connected to the helper container that applies network faults: ${errorMessage(error)}`,
+            `the containers could not be connected to Windtunnel's own container that applies network faults: ${errorMessage(error)}`,
             { cause: error },
           );
         await sleep(clock, TRY_AGAIN_MS);

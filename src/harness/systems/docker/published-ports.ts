@@ -35,7 +35,9 @@ export async function awaitPublishedPorts(
     return found.length === ports.length && found;
   });
   if (published === undefined)
-    throw new LaunchError(`the Docker engine did not publish the ports of a helper container (${ports.join(', ')})`);
+    throw new LaunchError(
+      `the Docker engine did not publish the ports of one of Windtunnel's own containers (${ports.join(', ')}). Check the engine with windtunnel doctor, and run again`,
+    );
   return published;
 }
 

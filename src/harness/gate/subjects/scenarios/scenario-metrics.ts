@@ -188,7 +188,10 @@ export class ScenarioMetrics {
 
   #describeReadings({ metric, samples, tried }: Entry): Pick<Metric, 'isSteady' | 'doubt'> {
     const isSteady = metric.measure !== 'tail' && tried > 0 && samples.base > Math.max(HUGE.rounds, this.#timedRounds / 2);
-    return { isSteady, doubt: isSteady && samples.head === 0 ? 'it could not be read in HEAD' : undefined };
+    return {
+      isSteady,
+      doubt: isSteady && samples.head === 0 ? 'it could not be read in HEAD, although BASE has values for it' : undefined,
+    };
   }
 
   #describeSamples(entry: Entry): Pick<Metric, 'fewSamples' | 'leap' | 'doubt' | 'notRequired'> {

@@ -24,7 +24,7 @@ export function benchLegend({ microbenchmarks }: Run, style: Style, width: numbe
   ];
   return fixedLines([
     ...(microbenchmarks.length > 0 ? [] : heading('microbenchmarks', "none ran; a project's own belong in bench/ or *.bench.*")),
-    ...heading('scenarios', 'standard loads on the nodes ("members") of a replicated store, not on your application'),
+    ...heading('scenarios', 'these run on the built-in replicated store, not on your application'),
     ...LEGEND.flatMap(([label, text]) => hang(`    ${label.padEnd('thresholds'.length)}  `, text, width)).map(style.faint),
   ]);
 }

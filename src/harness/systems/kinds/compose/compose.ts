@@ -102,7 +102,8 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
 };
 
 function sharedBetweenRuns(system: ValidComposeFile, folder?: string): string | undefined {
-  if (system.app !== undefined && !hasPrivateNetwork(system.app)) return "app uses fixed ports of this machine's network";
+  if (system.app !== undefined && !hasPrivateNetwork(system.app))
+    return 'the application on the host uses fixed ports, so two copies cannot run at once';
   if (system.found?.shared !== undefined || folder === undefined) return system.found?.shared;
   const keepsPorts = system.ports !== 'free';
   return inspectSettings(

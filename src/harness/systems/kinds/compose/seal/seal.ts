@@ -125,7 +125,7 @@ export class Seal {
 
 function explainHelper(error: unknown): never {
   throw new LaunchError(
-    `a helper container that keeps the run apart from your own containers did not start: ${errorMessage(error)}`,
+    `Windtunnel could not start its own container that isolates the run from your other containers: ${errorMessage(error)}. Check the Docker engine with windtunnel doctor`,
     { cause: error },
   );
 }
