@@ -57,10 +57,14 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
     ...(['script', 'openapi', 'har'] as const).flatMap((kind) => (args[kind] ?? []).map((arg) => ({ kind, values: [arg] }))),
   ];
   const [system] = [...files, ...urls];
-  if (scenario !== undefined && system !== undefined)
+  if (scenario !== undefined && system !== undefined) {
+    const hint = /^\d/.test(scenario)
+      ? 'If it was meant for the flag before it, that flag takes no value: see --help'
+      : 'A scenario has its own system';
     throw new UsageError(
-      `${shownUrl(system)} cannot be combined with ${scenario}, which is not a k6 script, OpenAPI document or HAR file. A scenario has its own system`,
+      `${shownUrl(system)} cannot be combined with ${scenario}, which is not a k6 script, OpenAPI document or HAR file. ${hint}`,
     );
+  }
   if (scenario !== undefined) {
     const other = flagged[0] ?? loads.find(({ kind }) => kind !== 'script');
     if (other !== undefined)
