@@ -66,7 +66,7 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     const common = { folder: hasReport(played) ? folder : undefined, notes, runs };
     if (durationMs === LOAD_MS && !('problem' in played) && hasTooFewJobs(played) && !session.signal.aborted) {
       session.onProgress(
-        `too few requests to learn the background work. Loading the system for ${formatDuration(SPARSE_LOAD_MS)}`,
+        `too few jobs were done to learn the background work. Loading the system for ${formatDuration(SPARSE_LOAD_MS)}`,
       );
       return attempt(SPARSE_LOAD_MS);
     }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { learnFromTotals } from '../../observe/ledger/learn-effects.ts';
 import { INSERT, type Job, playJobs } from '../../observe/ledger/testing/jobs.ts';
-import { describeOpenEffects, describeOpenWrites, type DrainPlan } from './drain.ts';
+import { describeOpenEffects, describeOpenWrites, describeOpenWrites, type DrainPlan } from './drain.ts';
 
 const after = (waitedMs: number) => ({ nowMs: 4_000 + waitedMs, waitedMs, limitMs: 90_000 });
 
@@ -31,4 +31,11 @@ test.for<[string, string, number, Partial<DrainPlan>, boolean]>([
   const plan: DrainPlan = { effects, hasFaults: true, stopped: new Set(), isGone: () => false, minWaitMs: 0, ...changes };
   const ledger = playJobs((number) => (number < done ? [{ name }] : []));
   expect(describeOpenEffects(ledger, plan, after(20_000)) !== undefined).toBe(waits);
+});
+
+test('a worker that finishes its first job at the end of the load is awaited, but not for long', () => {
+  const ledger = playJobs((number) => (number === 0 ? [{ endMs: 3_900 }] : []));
+  const describeAfter = (waitedMs: number) =>
+    describeOpenWrites(ledger, { effects: [], minWaitMs: 0 }, { nowMs: 4_000 + waitedMs, waitedMs, limitMs: 30_000 });
+  expect([2_000, 4_000].map(describeAfter)).toEqual(['worker has only just begun to write', undefined]);
 });

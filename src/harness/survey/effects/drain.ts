@@ -1,7 +1,14 @@
 // Decides how long to wait for background work after the last request.
 
 import { formatCount, plural } from '../../../runtime/numbers.ts';
-import { findBacklogProofMs, isActive, mayStillBalance, predictMs, type WaitState } from '../../observe/ledger/activity.ts';
+import {
+  findBacklogProofMs,
+  isActive,
+  mayStillBalance,
+  MIN_CALLS,
+  predictMs,
+  type WaitState,
+} from '../../observe/ledger/activity.ts';
 import { type Balance, balanceEffects } from '../../observe/ledger/balance.ts';
 import type { CallAccount } from '../../observe/ledger/call-account.ts';
 import { listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
@@ -14,6 +21,8 @@ import { DRAIN_TIMEOUT_MS } from '../../scenario/background-options.ts';
 const HEALTHY_SILENCE_MS = 5_000;
 /** A worker is watched for this long before its backlog counts as too long to wait for. */
 const MIN_WATCH_MS = 6_500;
+/** The first jobs of a worker load its code and fill its caches. Those of a Django worker were seen to take 2 s. */
+const COLD_JOB_MS = 3_000;
 
 export interface DrainPlan {
   readonly effects: readonly Effect[];
@@ -53,7 +62,22 @@ export function describeOpenWrites(
     .listBackgroundWrites()
     .filter((each) => !known.some(({ id }) => id === each.id) && listPossibleCauses(each, ledger).length > 0)
     .find((each) => mayStillBalance(each, ledger, state) || mayBeBehind(each));
-  return open && `${open.call.from} has made ${plural(open.calls.total, 'write')} for ${plural(ledger.accepted, 'request')}`;
+  if (open === undefined) return known.length === 0 ? describeColdWorker(ledger, state) : undefined;
+  return `${open.call.from} has made ${plural(open.calls.total, 'write')} for ${plural(ledger.accepted, 'request')}`;
+}
+
+/** Names a worker that has only just begun to write, so that it has shown no rate yet. */
+function describeColdWorker({ accounts, roles, accepted }: Ledger, { nowMs, waitedMs }: WaitState): string | undefined {
+  if (accepted < MIN_CALLS || waitedMs >= MIN_WATCH_MS) return undefined;
+  const writes = accounts.filter(
+    ({ id, call, write }) => write !== undefined && !roles.timers.has(id) && roles.isWorker(call.from),
+  );
+  const cold = [...Map.groupBy(writes, ({ call }) => call.from)].find(
+    ([, own]) =>
+      own.every(({ calls }) => calls.total < accepted) &&
+      own.some(({ sent }) => sent.total <= MIN_CALLS && nowMs - sent.lastMs < COLD_JOB_MS),
+  );
+  return cold && `${cold[0]} has only just begun to write`;
 }
 
 function isOpen(
