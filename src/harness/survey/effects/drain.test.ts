@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { learnFromTotals } from '../../observe/ledger/learn-effects.ts';
 import { INSERT, type Job, playJobs } from '../../observe/ledger/testing/jobs.ts';
-import { describeOpenEffects, describeOpenWrites, describeOpenWrites, type DrainPlan } from './drain.ts';
+import { describeOpenEffects, describeOpenWrites, type DrainPlan } from './drain.ts';
 
 const after = (waitedMs: number) => ({ nowMs: 4_000 + waitedMs, waitedMs, limitMs: 90_000 });
 
