@@ -9,6 +9,8 @@ import { ServiceRoles } from '../../observe/ledger/service-roles.ts';
 import type { SurveyLinks } from '../survey-links.ts';
 
 const POLL_INTERVAL_MS = 100;
+/** A shorter wait is not worth a line. */
+const FIRST_PROGRESS_MS = 1_500;
 const PROGRESS_INTERVAL_MS = 5_000;
 
 export interface WorkWatchOptions {
@@ -59,13 +61,18 @@ export class WorkWatch {
   async waitWhile(limitMs: number, describeOpen: (state: WaitState) => string | undefined): Promise<void> {
     const { links, clock, signal, onProgress } = this.options;
     const startMs = clock.wallTime();
-    for (let progressMs = 1_500; ;) {
+    for (let progressMs = FIRST_PROGRESS_MS; ;) {
       // Silence counts only up to the time at which the links were asked.
       const nowMs = clock.wallTime();
       this.isSpoiled ||= (await links.read()) === undefined || signal.aborted;
       const waitedMs = nowMs - startMs;
       const open = this.isSpoiled || waitedMs >= limitMs ? undefined : describeOpen({ nowMs, waitedMs, limitMs });
-      if (open === undefined) return;
+      if (open === undefined) {
+        // The gate repeats its last step until the next one begins.
+        if (progressMs > FIRST_PROGRESS_MS)
+          onProgress(`the wait for background work has ended after ${formatDuration(waitedMs)}`);
+        return;
+      }
       if (waitedMs >= progressMs) {
         onProgress(`waiting for background work, ${formatDuration(waitedMs)} of at most ${formatDuration(limitMs)}: ${open}`);
         progressMs += PROGRESS_INTERVAL_MS;
