@@ -28,7 +28,7 @@ export function selectWorst(entries: readonly LedgerEntry[], count: (entry: Ledg
 }
 
 export function describeCounts({ effect, expected, done }: LedgerEntry): string {
-  return `the accepted requests of ${nameCauses(effect)} call for ${plural(expected, 'write')} of ${quoteCall(effect)} to \`${effect.to}\`, and ${formatCount(done)} succeeded`;
+  return `the accepted requests of ${nameCauses(effect)} call for ${plural(expected, 'write')} to \`${effect.to}\`, and ${formatCount(done)} succeeded: ${quoteCall(effect)}`;
 }
 
 /** Names a write of the same jobs that was made more often. Undefined if there is none. */
