@@ -90,3 +90,11 @@ test.for([
   const ledger = { ...createLedger({}), entries: [], unsteady, accepted: count };
   expect((await testModel(['api:db:slow'], { everyResult: { ledger } })).survey).toBe(folder);
 });
+
+test('--drain-timeout holds for the survey, the row and the healthy run that confirms a loss', async () => {
+  const { variants } = await testModel(['api:db:restart'], {
+    ...withLedger(createLedger({ missing: 5 })),
+    drainTimeoutMs: 15_000,
+  });
+  expect(variants.map(({ backgroundWork }) => backgroundWork?.drainTimeout)).toEqual(['15s', '15s', '15s']);
+});

@@ -41,7 +41,8 @@ export function playHealthy(
   folder: string,
   effects: Survey['effects'] = [],
 ): Promise<PlayOutcome> {
-  return session.play({ ...surveyVariant(session.target, window), backgroundWork: { effects } }, folder, window.durationMs);
+  const variant = surveyVariant(session.target, window);
+  return session.play({ ...variant, backgroundWork: { ...variant.backgroundWork, effects } }, folder, window.durationMs);
 }
 
 /**

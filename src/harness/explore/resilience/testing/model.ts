@@ -78,6 +78,7 @@ export interface Model {
   readonly machine?: Partial<RowMachine>;
   readonly parallel?: number;
   readonly dbPort?: number;
+  readonly drainTimeoutMs?: number;
   /** Called for each run, with the folders of all runs in progress. May change its outcome. */
   readonly onPlay?: (folder: string, running: readonly string[]) => Promise<Partial<PlayOutcome> | undefined | false>;
 }
@@ -112,6 +113,7 @@ export async function testModel(
       written,
       dropsPackets: model.dropsPackets ?? false,
       rate: undefined,
+      drainTimeoutMs: model.drainTimeoutMs,
       timeoutMs: 10_000,
       recoveryMs: 5_000,
       warmupMs: 500,
