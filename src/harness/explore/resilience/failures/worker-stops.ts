@@ -37,7 +37,7 @@ export const workerStop: Failure = {
   imitates: () => 'a deployment',
   remedyFor: (kind) =>
     kind === 'unfinished-work' || kind === 'repeated-work'
-      ? 'On the stop signal, take no more jobs, finish and acknowledge the running ones, and only then exit. The queue must keep the jobs that arrive meanwhile.'
+      ? 'On the stop signal, take no more jobs, finish and acknowledge the running ones, and only then exit. The queue must keep the jobs that arrive meanwhile. A worker may also have fetched jobs that it never began, so turn on the redelivery of stalled jobs.'
       : undefined,
   describe: ({ from }) => `when \`${from}\` is stopped gracefully`,
 };
