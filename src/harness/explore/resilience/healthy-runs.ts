@@ -41,7 +41,8 @@ export function playHealthy(
   folder: string,
   effects: Survey['effects'] = [],
 ): Promise<PlayOutcome> {
-  return session.play({ ...surveyVariant(session.target, window), backgroundWork: { effects } }, folder, window.durationMs);
+  const variant = surveyVariant(session.target, window);
+  return session.play({ ...variant, backgroundWork: { ...variant.backgroundWork, effects } }, folder, window.durationMs);
 }
 
 /**
@@ -66,7 +67,7 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     const common = { folder: hasReport(played) ? folder : undefined, notes, runs };
     if (durationMs === LOAD_MS && !('problem' in played) && hasTooFewJobs(played) && !session.signal.aborted) {
       session.onProgress(
-        `too few requests to learn the background work. Loading the system for ${formatDuration(SPARSE_LOAD_MS)}`,
+        `too few jobs were done to learn the background work. Loading the system for ${formatDuration(SPARSE_LOAD_MS)}`,
       );
       return attempt(SPARSE_LOAD_MS);
     }
