@@ -25,6 +25,12 @@ test('the function that gained the time is named, and not the hottest', () => {
   expect(record?.profile?.stacks.map(String)).toEqual(['-1,0,90,63', '0,1,60,60', '0,2,30,3']);
 });
 
+test("a gain that the profiler's own work hides is still explained", () => {
+  const { route } = compare(makeRequest(90, { render: 60, merge: 3 }), HEAD);
+  expect(compareRouteCpu([route])[0].causes).toEqual([]);
+  expect(compareRouteCpu([{ ...route, unprofiled: compare(BASE, HEAD).route }])[0].causes).toMatchObject([{ base: 3, head: 30 }]);
+});
+
 test('no function is named after a mere renaming, or if BASE has no profile', () => {
   expect(compare(BASE, makeRequest(63, { draw: 60, merge: 3 }))?.causes).toEqual([]);
   expect(compare({ ...BASE, profiles: undefined }, HEAD)).toMatchObject({ record: { grew: true }, causes: [] });

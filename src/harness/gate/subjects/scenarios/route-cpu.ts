@@ -15,6 +15,11 @@ import { makeId } from '../../lists/listed-ids.ts';
 import { type ChangeTest, cutAtChangedCode } from './changed-code.ts';
 import { type CountedRoute, countRequests, type RouteSide } from './counts/counted-routes.ts';
 
+export interface ProfiledRoute extends CountedRoute {
+  /** The route's earlier requests, during which no profiler ran. */
+  readonly unprofiled?: CountedRoute | undefined;
+}
+
 export interface ComparedCpu {
   readonly route: CountedRoute;
   readonly record: RouteCpu;
@@ -35,7 +40,7 @@ const SAMPLE_MS = 2;
 const MAX_PROFILES = 5;
 
 /** Returns the entries for gate.json. Only the largest gains keep their profiles. */
-export function recordRouteCpu(routes: readonly CountedRoute[]): RouteCpu[] {
+export function recordRouteCpu(routes: readonly ProfiledRoute[]): RouteCpu[] {
   let kept = 0;
   return compareRouteCpu(routes).map(({ record: { profile, ...record } }) =>
     profile !== undefined && kept++ < MAX_PROFILES ? { ...record, profile } : record,
@@ -43,19 +48,27 @@ export function recordRouteCpu(routes: readonly CountedRoute[]): RouteCpu[] {
 }
 
 /** Returns an entry for each service that works for a route, the largest gain first. */
-export function compareRouteCpu(routes: readonly CountedRoute[], isChanged: ChangeTest = () => false): ComparedCpu[] {
+export function compareRouteCpu(routes: readonly ProfiledRoute[], isChanged: ChangeTest = () => false): ComparedCpu[] {
   return routes
     .filter((route) => countRequests(route) >= MIN_REQUESTS)
     .flatMap((route) => listMeasured(route.head.requests).flatMap((service) => compareService(route, service, isChanged)))
     .sort(({ record: a }, { record: b }) => b.head - b.base - (a.head - a.base));
 }
 
-function compareService(route: CountedRoute, service: string, isChanged: ChangeTest): ComparedCpu[] {
+function compareTimes(route: CountedRoute, service: string): RouteCpu | undefined {
   const [before, after] = [listOwnCpuMs(route.base.requests, service), listOwnCpuMs(route.head.requests, service)];
   const [base, head] = [quantileOf(before, 0.5), quantileOf(after, 0.5)];
-  if (Math.min(before.length, after.length) < MIN_REQUESTS || Math.max(base, head) < MIN_MS) return [];
+  if (Math.min(before.length, after.length) < MIN_REQUESTS || Math.max(base, head) < MIN_MS) return undefined;
   const hasGrown = head >= Math.max(MIN_FACTOR * base, base + MIN_MS) && quantileOf(after, 0.25) > quantileOf(before, 0.75);
-  const record: RouteCpu = { load: route.load, route: makeId(route.name), service, base, head, ...(hasGrown && { grew: true }) };
+  return { load: route.load, route: makeId(route.name), service, base, head, ...(hasGrown && { grew: true }) };
+}
+
+function compareService(route: ProfiledRoute, service: string, isChanged: ChangeTest): ComparedCpu[] {
+  // A profiler's own work scatters the times, and can hide a gain that was clear without it.
+  const records = [route, route.unprofiled].map((each) => each && compareTimes(each, service));
+  const record = records.find((each) => each?.grew) ?? records[0];
+  if (record === undefined) return [];
+  const { base, head, grew: hasGrown = false } = record;
   const [inBase, inHead] = [route.base, route.head].map((side) => listSamplesPerRequest(side, service));
   if (!hasGrown || inBase === undefined || inHead === undefined || inHead.length === 0) return [{ route, record, causes: [] }];
   const sampleMs = route.head.requests.at(-1)?.profiles?.get(service)?.cpuSampleMs ?? SAMPLE_MS;

@@ -15,6 +15,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { cleanUp, createCleanup } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
+import { routeKey } from '../../../observe/calls/call.ts';
 import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -46,7 +47,7 @@ import { playPassApart, playPassTogether, playProfiledPass, withProgress } from 
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
-import { compareRouteCpu, recordRouteCpu } from './route-cpu.ts';
+import { compareRouteCpu, type ProfiledRoute, recordRouteCpu } from './route-cpu.ts';
 import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
@@ -109,7 +110,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #counts: JudgedCounts | undefined;
   #dataGrowth: JudgedGrowth | undefined;
   /** The single requests of a later pass than the counts. */
-  #latestRoutes: readonly CountedRoute[] | undefined;
+  #latestRoutes: readonly ProfiledRoute[] | undefined;
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
@@ -296,7 +297,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async profileRoutes(isSlower: (route: CountedRoute) => boolean, surroundings: Surroundings): Promise<readonly CountedRoute[]> {
     const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
     if (countable === undefined || this.#counts === undefined) return [];
-    const gains = compareRouteCpu(this.#latestRoutes ?? this.#counts.routes).filter(({ record }) => record.grew);
+    const earlier = this.#latestRoutes ?? this.#counts.routes;
+    const gains = compareRouteCpu(earlier).filter(({ record }) => record.grew);
     if (running === undefined && gains.length === 0) return [];
     const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     const { readings, notes } = await playProfiledPass(
@@ -305,7 +307,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       surroundings,
     );
     for (const note of notes) this.notes.add(note);
-    this.#latestRoutes = pairRoutes(readings);
+    this.#latestRoutes = pairRoutes(readings).map((route) => ({
+      ...route,
+      unprofiled: earlier.find((each) => routeKey(each) === routeKey(route)),
+    }));
     return this.#latestRoutes;
   }
 

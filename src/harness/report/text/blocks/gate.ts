@@ -156,7 +156,7 @@ function acceptancePhrase(gate: Gate): Phrase {
   if (direction !== 'worse' || subject?.first.ratio === undefined) return '';
   // The next gate measures another ratio, so the entry allows the worse end of the interval.
   const ratio = subject.first.interval?.[subject.better === 'lower' ? 1 : 0] ?? subject.first.ratio;
-  const entry = `[{ "benchmark": ${JSON.stringify(showId(subject.id))}, "ratio": ${Number(ratio.toPrecision(3))}, "reason": "…", "commit": "…" }]`;
+  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(showId(subject.id)) : subject.id)}, "ratio": ${Number(ratio.toPrecision(3))}, "reason": "…", "commit": "…" }]`;
   return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
