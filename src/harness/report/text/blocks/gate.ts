@@ -4,7 +4,7 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds, formatPercent } from '../../../../runtime/numbers.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
-import { idWithPath, showId, spellingsOf } from '../../../result/shown-names.ts';
+import { idWithPath, showFigure, showId, spellingsOf } from '../../../result/shown-names.ts';
 import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
