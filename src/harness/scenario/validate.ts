@@ -9,6 +9,7 @@ import {
   integer,
   matching,
   options,
+  PARSE_ONCE,
   problemsOf,
   ScenarioError,
   text,
@@ -144,7 +145,7 @@ export const scenario = options(
  * @throws ScenarioError with all problems
  */
 export function validateScenario(value: unknown, origin: string, module?: string, basedOn?: string): ValidScenario {
-  const parsed = scenario.safeParse(modernised(value).scenario, { reportInput: true });
+  const parsed = scenario.safeParse(modernised(value).scenario, PARSE_ONCE);
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, origin));
   const {
     system,
@@ -280,7 +281,7 @@ function withSystem(
   const refused = (who: string) => ({
     system: own,
     wrong: [
-      `${name}: --nodes is for nodes of Windtunnel's own and of etcd, started for the run: ${who} has a fixed number of members`,
+      `${name}: --nodes applies only to a reference cluster or etcd that the run starts: ${who} has a fixed number of members`,
     ],
   });
   if (nodes !== undefined && !takes('nodes')) return refused(kind);

@@ -67,16 +67,20 @@ export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
     return excuse === undefined ? [] : [`\`${each.effect.from}\` made ${counts} than the requests call for, but ${excuse}.`];
   });
   const isLate = drainMs > recoveryMs + (survey.ledger?.drainMs ?? 0);
-  const late = isLate ? [`all accepted work was done, but the last of it only ${formatDuration(drainMs)} after the load.`] : [];
+  const lateness = `all accepted work was done, but the last of it only ${formatDuration(drainMs)} after the load. To make such a delay a weakness, give a shorter --drain-timeout.`;
+  const late = isLate ? [lateness] : [];
   return [...open, ...repeated, ...late].map((note) => `In ${rowId(row)}, ${note}`);
 }
 
 /** Says which work the rows judge, and what was wrong with it in the healthy run. */
 export function describeHealthyWork({ effects, ledger }: Survey, result: ScenarioResult): string[] {
   const judged = [...Map.groupBy(effects, ({ from }) => from)].map(([service, own]) => {
-    const named = own.slice(0, MAX_NAMED_EFFECTS).map((each) => `${quoteCall(each)} after ${nameCauses(each)}`);
+    const named = own.slice(0, MAX_NAMED_EFFECTS);
+    const groups = [...Map.groupBy(named, nameCauses)].map(
+      ([causes, same]) => `${same.map(quoteCall).join(', ')} after ${causes}`,
+    );
     const more = own.length > named.length ? `, and ${plural(own.length - named.length, 'more write')}` : '';
-    return `Each row counts this background work of \`${service}\`: ${named.join(', ')}${more}.`;
+    return `Each row counts this background work of \`${service}\`: ${groups.join('; ')}${more}.`;
   });
   const shared = selectWorst(ledger?.entries ?? [], ({ effect }) => Number(!isExact(effect))).map(
     ({ effect }) =>

@@ -7,6 +7,7 @@ import { describeCode, listHottest } from '../../result/code-places.ts';
 import { listProfiles, type MemberProfile } from '../../result/parts/members.ts';
 import { hasSurvey } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { findUrlRoute } from '../../result/shown-names.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { Detection, Evidence } from './detector.ts';
@@ -71,7 +72,10 @@ export function hotFunction(
     };
   const [hottest] = listHottest(profile);
   if (hottest === undefined || hottest.share < HOT_SHARE)
-    return { clause: '', evidence: `No function has ${percent(HOT_SHARE)} of its CPU profile.` };
+    return {
+      clause: '',
+      evidence: `No single function stands out: each takes less than ${percent(HOT_SHARE)} of the service's CPU time.`,
+    };
   const { name, share } = hottest;
   return {
     clause: `, ${share > 0.5 ? 'mostly' : 'above all'} in ${named(name)}`,
@@ -80,9 +84,12 @@ export function hotFunction(
 }
 
 /** Names a sample's load and phase, such as ' (load `orders`, phase recovery)'. Empty for the baseline of a run with one load. */
-export function whereWords({ load, phase }: Sample, { loads = [] }: ScenarioResult): string {
+export function whereWords({ load, phase, links }: Sample, result: ScenarioResult): string {
+  const route = findUrlRoute(load, result);
+  // The sentence about a route's own sample has named that route already.
+  const needsName = (result.loads?.length ?? 0) > 1 && load !== '' && (route === undefined || links?.route === undefined);
   const words = [
-    ...(loads.length > 1 && load !== '' ? [`load ${named(load)}`] : []),
+    ...(needsName ? [route === undefined ? `load ${named(load)}` : named(route)] : []),
     ...(phase === 'baseline' ? [] : [`phase ${phase}`]),
   ];
   return words.length === 0 ? '' : ` (${words.join(', ')})`;
@@ -109,5 +116,5 @@ export function routeWords(
   const shown = [...names].slice(0, MAX_LISTED).map(named).join(', ');
   const more = names.size > MAX_LISTED ? ` and ${names.size - MAX_LISTED} more` : '';
   if (names.size > 0) return [`This call is ${mentioned === undefined ? '' : 'also '}made for ${shown}${more}.`];
-  return mentioned === undefined && !hasSurvey(result) ? ['--count-calls shows which requests cause it.'] : [];
+  return mentioned === undefined && !hasSurvey(result) ? ['Add --count-calls to see which routes cause it.'] : [];
 }

@@ -9,7 +9,7 @@ import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from 
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
-import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
+import { formatShare, plural, instructionsText } from '../../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
 
 export function quantityText(
@@ -22,11 +22,6 @@ export function quantityText(
 ): string {
   if (value === undefined) return '–';
   return unit === 'instructions' ? `${instructionsText(value)} instr` : trendValueText(unit, value, metric);
-}
-
-/** Formats a count of instructions with enough digits to show a change of 0.5 %. */
-export function instructionsText(perOperation: number): string {
-  return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
 }
 
 /** Formats a ratio, such as 'x1.42'. */
@@ -99,11 +94,11 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
     return { symbol: '!', mood: 'bad', words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; not gated` };
   if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are not gated` };
   if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
-    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but no time can be compared' };
+    return { symbol: '?', mood: 'doubtful', words: 'no regression found, but the times cannot be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))
-    return { symbol: '?', mood: 'doubtful', words: 'nothing gated got worse, but not every scenario can be compared' };
-  if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'nothing gated got worse' };
-  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, which two recordings cannot prove` };
+    return { symbol: '?', mood: 'doubtful', words: 'no regression found, but not every scenario can be compared' };
+  if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'no regression found' };
+  return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, which may be noise between separate runs` };
 }
 
 /**
