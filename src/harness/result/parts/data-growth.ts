@@ -40,6 +40,7 @@ export const dataGrowth = z.strictObject({
   sizes: z.array(count).describe('The iterations of the writes so far, or the sizes that the command got'),
   durationMs: ms,
   routes: z.array(routeGrowth),
+  missedSize: z.int().min(0).optional().describe('The next size, if the time for adding data ran out before it'),
   problem: z.string().optional().describe('Why the experiment has no answer, or only a partial one'),
   remedy: z.string().optional(),
 });

@@ -51,7 +51,7 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
     ) {
       const progress =
         plan.sizes === undefined
-          ? `step ${sizes.length + 1}, ${formatDuration(leftMs)} left for adding data`
+          ? `step ${sizes.length + 1}, for at most ${formatDuration(leftMs)}`
           : `step ${sizes.length + 1} of ${plan.sizes.length}`;
       onStep(`adding data up to size ${formatCount(target)} (${progress})`);
       const fromMs = clock.now();
@@ -68,7 +68,15 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
       sizes.push(size);
     }
     const routes = plan.sizes === undefined ? await addFunctions(summarise(), system, plan) : summarise();
-    return { source, sizes, durationMs: clock.now() - startMs, routes, ...findProblem(sizes, routes, budgetMs) };
+    const missedSize = chooseSize(sizes, readings, plan);
+    return {
+      source,
+      sizes,
+      ...(missedSize !== undefined && { missedSize }),
+      durationMs: clock.now() - startMs,
+      routes,
+      ...findProblem(sizes, routes, budgetMs),
+    };
   } catch (error) {
     const remedy = source === 'writes' && sizes.length === 0 ? { remedy: SEED_REMEDY } : {};
     return { source, sizes, durationMs: clock.now() - startMs, routes: summarise(), problem: errorMessage(error), ...remedy };

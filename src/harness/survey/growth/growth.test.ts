@@ -90,6 +90,7 @@ test.each([
 
 test('the sizes fit the budget, and stop before a request gets too slow', async () => {
   expect((await grow(byKey)).sizes).toEqual([10, 100, 1_000, 10_000]);
+  expect([(await grow(byKey)).missedSize, (await grow(quadratic)).missedSize]).toEqual([100_000, undefined]);
   expect((await grow(quadratic)).sizes).toEqual([10, 100, 1_000, 5_000]);
   expect((await grow(byKey, { msPerWrite: 500 })).sizes).toEqual([10, 27, 80]);
   expect(await grow(byKey, { msPerWrite: 3_000 })).toMatchObject({ sizes: [10], remedy: 'Allow more time with --grow-for.' });

@@ -11,8 +11,10 @@ const block = Buffer.alloc(1 << 20);
 function signReport() { // hot
   for (const end = cpuMs() + 150; cpuMs() < end; ) createHash('sha512').update(block).digest();
 }
-// In one line, because the compiler decides whether the function or its callback has more samples.
-function mergeRows() { for (const end = cpuMs() + 150; cpuMs() < end; ) for (let id = 0; id < 1000; id++) rows[id].twin = rows.find((other) => other.id === id); } // quadratic
+function mergeRows() {
+  for (const end = cpuMs() + 150; cpuMs() < end; )
+    for (let id = 0; id < 1000; id++) rows[id].twin = rows.find((other) => other.id === id); // quadratic
+}
 let store;
 async function askStore() {
   const { once } = require('events');

@@ -37,10 +37,12 @@ export function describePoints(sizes: readonly number[], series: GrowthSeries): 
     .join(', ');
 }
 
-export function describeSizes({ source, sizes }: DataGrowth): string {
+export function describeSizes({ source, sizes, missedSize }: DataGrowth): string {
   const meaning =
     source === 'writes' ? "how often the load's writes were sent" : 'the number that was passed to the command of --grow-with';
-  return `Measured at ${plural(sizes.length, 'size')} from ${formatCount(sizes[0] ?? 0)} to ${formatCount(sizes.at(-1) ?? 0)}. The size is ${meaning}.`;
+  const missed =
+    missedSize === undefined ? '' : ` The time ran out before size ${formatCount(missedSize)}; --grow-for allows more.`;
+  return `Measured at ${plural(sizes.length, 'size')} from ${formatCount(sizes[0] ?? 0)} to ${formatCount(sizes.at(-1) ?? 0)}. The size is ${meaning}.${missed}`;
 }
 
 /** Returns the routes that grow first, and those whose growth is not known last. */

@@ -53,6 +53,15 @@ export const node: ProfiledRuntime = {
   },
 };
 
+/** Returns 0 without samples. A line has an entry for each of its columns that was sampled. */
+function findHottestLine(positions: readonly Profiler.PositionTickInfo[]): number {
+  const lines = [...Map.groupBy(positions, ({ line }) => line)].map(([line, own]) => ({
+    line,
+    ticks: sum(own, ({ ticks }) => ticks),
+  }));
+  return lines.sort((a, b) => b.ticks - a.ticks)[0]?.line ?? 0;
+}
+
 /** Leaves out the idle samples, and those of the agent's own work. */
 function readSamples(
   { profile, offsetMs, agent, scripts }: WrittenProfile,
@@ -80,6 +89,19 @@ function readSamples(
     return [...callees, [own.id, 1 - sum([...callees.values()])]];
   };
   const owners = new Map(nodes.map((each) => [each.id, findOwners(each)]));
+  // V8 counts lines only for the innermost frame, so the stacks of its callees keep the function's first line.
+  for (const { id, callFrame, positionTicks = [] } of nodes) {
+    const [stack = [], runningLine] = [stacks.get(id), findHottestLine(positionTicks)];
+    const frame = stack.at(-1);
+    if (
+      frame === undefined ||
+      frame.library !== undefined ||
+      callFrame.url.endsWith(agent) ||
+      compiled.has(toPath(callFrame.url))
+    )
+      continue;
+    if (runningLine > callFrame.lineNumber) stacks.set(id, stack.with(-1, { ...frame, runningLine }));
+  }
   let wallMs = offsetMs + startTime / 1_000;
   return samples.flatMap((id, at) => {
     const ms = (timeDeltas[at] ?? 0) / 1_000;

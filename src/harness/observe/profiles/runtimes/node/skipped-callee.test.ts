@@ -38,4 +38,5 @@ test.each([
       .map(({ name, share }) => `${name} ${share}`)
       .join(', '),
   ).toBe(expected);
+  expect(listOwnFunctions(samples).at(-1)).toMatchObject({ name: 'handle', line: 2 });
 });
