@@ -115,8 +115,8 @@ function growByWrites(turns: Turns): GrowingSystem {
       written += await turns.repeatWrites(size - whileMeasuring - written, limitMs);
       return written + whileMeasuring;
     },
-    async measure(isProfiled) {
-      const reading = await measureRoutes(turns, rounds, isProfiled);
+    async measure(isProfiled, onProgress) {
+      const reading = await measureRoutes(turns, rounds, isProfiled, onProgress);
       written += 1 + rounds;
       if (reading.size > MANY_ROUTES) rounds = ROUNDS_OF_MANY_ROUTES;
       return reading;
@@ -141,14 +141,24 @@ function growByCommand(turns: Turns, { service, command }: ServiceCommand, { clo
       runs.push({ added, ms: clock.now() - startMs });
       return (reached = size);
     },
-    measure: (isProfiled) => measureRoutes(turns, ROUNDS, isProfiled),
+    measure: (isProfiled, onProgress) => measureRoutes(turns, ROUNDS, isProfiled, onProgress),
   };
 }
 
-async function measureRoutes(turns: Turns, rounds: number, isProfiled: boolean): Promise<SizeReading> {
+async function measureRoutes(
+  turns: Turns,
+  rounds: number,
+  isProfiled: boolean,
+  onProgress: (text: string) => void,
+): Promise<SizeReading> {
+  const count = isProfiled ? ROUNDS_OF_MANY_ROUTES : rounds;
+  onProgress(`warm-up for ${count} iterations`);
   await turns.awaitIdle(SETTLING_MS);
   const survey = await turns.beginPass({ isProfiled, keepsThinkTime: false });
-  for (let round = 0; round < (isProfiled ? ROUNDS_OF_MANY_ROUTES : rounds); round++) await survey.playRound();
+  for (let round = 1; round <= count; round++) {
+    onProgress(`iteration ${round} of ${count}`);
+    await survey.playRound();
+  }
   await survey.endProfiles();
   return reduceReading(await survey.read());
 }

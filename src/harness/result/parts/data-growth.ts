@@ -11,6 +11,10 @@ const growthSeries = z.strictObject({
   quantity: z.enum(['queries', 'rows', 'response bytes', 'CPU time']).describe('`queries` includes calls to other services'),
   service: z.string().optional().describe('The service whose CPU time this is'),
   values: z.array(z.number().min(0)).describe('One value for each of the first `sizes`. CPU time is in milliseconds'),
+  withBackground: z
+    .array(z.number().min(0))
+    .optional()
+    .describe("The CPU times before an estimate of the service's background work was subtracted"),
   shape: z.enum(GROWTH_SHAPES).optional().describe('How the value grows between the largest sizes. Absent if that is not known'),
 });
 export type GrowthSeries = z.infer<typeof growthSeries>;

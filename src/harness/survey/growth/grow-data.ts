@@ -23,7 +23,8 @@ export interface GrowingSystem {
   readonly source: DataGrowth['source'];
   /** Adds data until it has this size or the time is up, and resolves with the size reached. @throws if no data can be added */
   grow(size: number, limitMs: number): Promise<number>;
-  measure(isProfiled: boolean): Promise<SizeReading>;
+  /** @param onProgress gets a text such as 'iteration 2 of 5' */
+  measure(isProfiled: boolean, onProgress: (text: string) => void): Promise<SizeReading>;
 }
 
 export interface GrowthPlan {
@@ -61,10 +62,7 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
       if (plan.sizes !== undefined && size < target)
         throw new Error(`the data did not reach size ${formatCount(target)} in time`);
       if (size < 2 * (sizes.at(-1) ?? 0)) break;
-      onStep(
-        `measuring the routes at size ${formatCount(size)} (step ${sizes.length + 1}${plan.sizes === undefined ? '' : ` of ${plan.sizes.length}`})`,
-      );
-      readings.push(await system.measure(false));
+      readings.push(await system.measure(false, (text) => onStep(`measuring the routes at size ${formatCount(size)}, ${text}`)));
       sizes.push(size);
     }
     const routes = plan.sizes === undefined ? await addFunctions(summarise(), system, plan) : summarise();
@@ -105,8 +103,7 @@ async function addFunctions(routes: RouteGrowth[], system: GrowingSystem, { onSt
     return cpu !== undefined && isGrowing(cpu) && (cpu.values.at(-1) ?? 0) >= MIN_PROFILED_MS ? cpu.service : undefined;
   };
   if (!routes.some(findBusyService)) return routes;
-  onStep('profiling the routes at the largest size');
-  const profiled = await system.measure(true);
+  const profiled = await system.measure(true, (text) => onStep(`profiling the routes at the largest size, ${text}`));
   return routes.map((route) => {
     const computing = profiled
       .get(routeKey(route))

@@ -14,7 +14,7 @@ const exactly = (value) => ({ min: value, median: value, max: value });
 
 function readRoute(
   name,
-  { query = 'SELECT * FROM orders', queries = 1, rows = 1, items = rows, api = 1, db = 0.3, isBusy, ...more },
+  { query = 'SELECT * FROM orders', queries = 1, rows = 1, items = rows, api = 1, db = 0.3, isBusy, wholeDb = db, ...more },
 ) {
   const counts = { statements: exactly(queries), calls: exactly(0), rows: exactly(rows), links: [{ calls: exactly(queries) }] };
   const computing = [{ service: 'api', functions: [{ name: 'mergeRows', file: 'export.js', line: 41, share: 0.95 }] }];
@@ -28,6 +28,7 @@ function readRoute(
   return {
     route: { load: 'users', name, sent: 5, failed: 0, figures, ...more },
     cpuMs: new Map(Object.entries(isBusy ? { api } : { api, db })),
+    wholeCpuMs: new Map(Object.entries({ api, db: wholeDb })),
     calls: new Map([[query, { from: 'api', to: 'db', name: query, queries, rows, time: db }]]),
   };
 }
@@ -131,6 +132,7 @@ describe('the gate', () => {
     ['a new quadratic loop', whole, quadratic, ['growth of CPU time of api slower']],
     ['a lost index', byKey, scan, ['growth of CPU time of db slower']],
     ['a new index', scan, byKey, ['growth of CPU time of db faster']],
+    ['a scan that passed for background work in BASE', (size) => ({ wholeDb: scan(size).db }), scan, []],
     ['a constant cost', byKey, () => ({ api: 9 }), []],
     ['a new failure', byKey, breaks, ['failures with more data slower']],
   ])('judges %s', async (_, base, head, expected) => {

@@ -85,6 +85,7 @@ function listSeries(measured: readonly RouteAtSize[]): GrowthSeries[] {
       quantity: 'CPU time' as const,
       service,
       values: measured.map(({ cpuMs }) => cpuMs.get(service)),
+      withBackground: measured.map(({ cpuMs, wholeCpuMs = cpuMs }) => wholeCpuMs.get(service) ?? 0),
     })),
   ];
   return all.flatMap(({ values, ...rest }) =>

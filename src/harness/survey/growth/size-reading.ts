@@ -23,6 +23,8 @@ export interface RouteAtSize {
   readonly route: SurveyedRoute;
   /** The lowest CPU time of each service, because noise only adds to it. A service that was busy anyway is missing. */
   readonly cpuMs: ReadonlyMap<string, number>;
+  /** The same times before the background work was subtracted. */
+  readonly wholeCpuMs?: ReadonlyMap<string, number>;
   readonly calls: ReadonlyMap<string, CallCost>;
 }
 
@@ -49,7 +51,16 @@ export function reduceReading(reading: SurveyReading): SizeReading {
       return [key, { from, to, name, queries: median(() => 1), rows: median(({ rows = 0 }) => rows), time: median(lengthOf) }];
     });
     const cpuMs = new Map(services.map((service) => [service, Math.min(...listOwnCpuMs(requests, service))]));
-    return [routeKey(route), { route, cpuMs, calls: new Map(calls) }];
+    const wholeCpuMs = new Map(
+      services.map((service) => [
+        service,
+        quantileOf(
+          requests.flatMap((each) => each.cpuMs?.get(service) ?? []),
+          0,
+        ),
+      ]),
+    );
+    return [routeKey(route), { route, cpuMs, wholeCpuMs, calls: new Map(calls) }];
   });
   return new Map(routes);
 }

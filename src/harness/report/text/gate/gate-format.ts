@@ -192,7 +192,11 @@ export function unaffectedTexts({ subjects }: Gate): string[] {
 }
 
 export function methodText(gate: Gate): string {
-  const setUp = gate.setUpSeconds === undefined ? '' : `, after ${formatDuration(gate.setUpSeconds * 1_000)} of set-up`;
+  const hasGrowth = gate.scenarios?.some(({ dataGrowth }) => dataGrowth !== undefined) === true;
+  const setUp =
+    gate.setUpSeconds === undefined
+      ? ''
+      : `, after ${formatDuration(gate.setUpSeconds * 1_000)} of set-up${hasGrowth ? ' and growth tests' : ''}`;
   const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
   const isCountsOnly = gate.scenarios?.some(({ countsOnly }) => countsOnly) === true;
   const timed = gate.subjects.filter((each) => isTimed(each) && !(isCountsOnly && each.kind === 'scenario'));

@@ -110,8 +110,8 @@ test('a gate of a service names the kind of each change, what it compared, and w
     exit: { code: 94, reasons: [] },
   };
   const textOf = (each: Gate) => renderGate(each, { colour: false, width: 200 }).replaceAll(/\s+/g, ' ');
-  expect(textOf(gate)).toMatch(/ a failures \S+ 12\.5% – – .* more failures .* statements 2 6\.3 x3\.2 .* more calls/);
-  expect(textOf(gate)).toContain('in every round, because it has faults. Compared: times, statements and calls.');
+  expect(textOf(gate)).toMatch(/ a failures \S+ 12\.5% – – .* more failures .* queries 2 6\.3 x3\.2 .* more calls/);
+  expect(textOf(gate)).toContain('in every round, because it has faults. Compared: times, queries and calls.');
   expect(textOf(gate)).toContain('✗ more failures, more calls');
   const open = { ...gate, subjects: [rare], counts: [], exit: { code: 96, reasons: [] } };
   expect(textOf(open)).toMatch(/✗ undecided: something may have got slower .* Judged: 0 of 1 /);

@@ -82,8 +82,11 @@ function hasRisen({ route, record }: ComparedCpu, all: readonly ComparedCpu[], f
   // Work that has moved, as from the application into its database, is no regression.
   const totalGainMs = sum(all, (each) => (each.route === route ? each.record.head - each.record.base : 0));
   // A garbage collection or a timer adds to some requests, so the cheap ones must have risen too.
-  const [lowBase = 0, lowHead = 0] = [route.base, route.head].map(({ requests }) =>
-    quantileOf(listOwnCpuMs(requests, service), 0.25),
+  const lowHead = quantileOf(listOwnCpuMs(route.head.requests, service), 0.25);
+  // BASE keeps its background work, whose estimate during a long request can exceed all that the service does for the request.
+  const lowBase = quantileOf(
+    route.base.requests.map(({ cpuMs }) => cpuMs?.get(service) ?? base),
+    0.25,
   );
   return (
     grew === true &&

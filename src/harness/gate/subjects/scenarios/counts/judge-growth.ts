@@ -171,14 +171,16 @@ function judgeSeries(
   const { quantity, service } = whole;
   const length = Math.min(countSizes(base), countSizes(head));
   // A count that was always 0 has no series. CPU time without one was not measured.
-  const { values = service === undefined ? sizes.map(() => 0) : [] } =
+  const { values = service === undefined ? sizes.map(() => 0) : [], withBackground } =
     base.series.find((each) => each.quantity === quantity && each.service === service) ?? {};
   if (Math.min(length, values.length) < MIN_SIZES) return [];
-  const read = (all: readonly number[]) => ({
+  const read = (all: readonly number[], highest = all) => ({
+    // During a long request, the estimate of the background work can exceed all that a service does for the request.
+    atMost: highest[length - 1] ?? 0,
     value: all[length - 1] ?? 0,
     shape: findShape(sizes, { quantity, values: all.slice(0, length) }),
   });
-  const [before, after, size] = [read(values), read(whole.values), sizes[length - 1] ?? 0];
+  const [before, after, size] = [read(values, withBackground), read(whole.values, whole.withBackground), sizes[length - 1] ?? 0];
   const identity = identify(name, `growth of ${nameSeries(whole)}`);
   const isWorse = (one: typeof before, other: typeof before): boolean => {
     const isShapeWorse = GROWTH_SHAPES.indexOf(one.shape ?? 'flat') > GROWTH_SHAPES.indexOf(other.shape ?? 'flat');
@@ -186,7 +188,7 @@ function judgeSeries(
       isShapeWorse ? FACTOR.worseShape : FACTOR.sameShape,
       Math.exp(leastChangeFor(identity.id, thresholds) ?? 0),
     );
-    return isGrowing(one) && one.value >= Math.max(factor * other.value, other.value + MIN_RISE[quantity]);
+    return isGrowing(one) && one.value >= Math.max(factor * other.value, other.atMost + MIN_RISE[quantity]);
   };
   if (!isWorse(after, before) && !isWorse(before, after)) return [];
   const isSlower = isWorse(after, before);
