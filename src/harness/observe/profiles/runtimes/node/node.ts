@@ -100,7 +100,7 @@ function readSamples(
       compiled.has(toPath(callFrame.url))
     )
       continue;
-    if (runningLine > callFrame.lineNumber) stacks.set(id, stack.with(-1, { ...frame, runningLine }));
+    if (runningLine > callFrame.lineNumber) stacks.set(id, stack.with(stack.length - 1, { ...frame, runningLine }));
   }
   let wallMs = offsetMs + startTime / 1_000;
   return samples.flatMap((id, at) => {
