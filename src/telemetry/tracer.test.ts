@@ -133,7 +133,7 @@ test('an export sends batches one after another, and counts what has no room or 
   sender.add(spans.slice(2, 5));
   expect(batches).toEqual([[1, 2, 3].map(spanIdOf)]);
   sender.add(spans.slice(5));
-  expect(sender.counts).toMatchObject({ exported: 0, dropped: 2, problem: 'more than 7 spans were waiting' });
+  expect(sender.counts).toMatchObject({ exported: 0, dropped: 2, problem: 'more than 7 spans were waiting to be exported' });
   await settle();
   await settle(new Error('refused'));
   expect(sender.counts).toEqual({ exported: 3, dropped: 5, problem: 'refused' });

@@ -234,7 +234,7 @@ describe('damage', () => {
     for (const order of [[1, 0, ...all.slice(2)], [0, 0, ...all.slice(1)], all.slice(1), [0, ...all.slice(2)]]) {
       const copy = target.clone();
       copy.setContent(name, build(...order));
-      expect((await openDamaged(copy)).refused?.message).toMatch(/belongs/);
+      expect((await openDamaged(copy)).refused?.message).toMatch(/was expected/);
     }
   });
 });
