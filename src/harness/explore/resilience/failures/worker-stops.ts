@@ -70,7 +70,7 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
   const hasResults = ({ to }: Dependency): boolean => survey.effects.some((effect) => effect.to === to);
   const stop = (offsetMs: number): PlannedFault => ({ fault: { kind, target: member }, offsetMs, durationMs: STOPPED_MS });
   // A helper has no effect on a worker that is not back yet, which is no reason to go without it.
-  const isKept = missedPremise === true;
+  const isKept = missedPremise;
   const slow = (link: Dependency, fromMs: number, toMs: number): PlannedFault => ({
     fault: { kind: 'latency', between: [member, link.to], delay: '150ms' },
     offsetMs: fromMs,
