@@ -133,6 +133,18 @@ describe('the gate', () => {
     ['a lost index', byKey, scan, ['growth of CPU time of db slower']],
     ['a new index', scan, byKey, ['growth of CPU time of db faster']],
     ['a scan that passed for background work in BASE', (size) => ({ wholeDb: scan(size).db }), scan, []],
+    [
+      'health checks during a slow loop',
+      byKey,
+      (size) => ({ ...scan(size), api: 100 * scan(size).db }),
+      ['growth of CPU time of api slower'],
+    ],
+    [
+      'a lost index beside a loop',
+      byKey,
+      (size) => ({ ...scan(size), api: 3 * scan(size).db }),
+      ['growth of CPU time of api slower', 'growth of CPU time of db slower'],
+    ],
     ['a constant cost', byKey, () => ({ api: 9 }), []],
     ['a new failure', byKey, breaks, ['failures with more data slower']],
   ])('judges %s', async (_, base, head, expected) => {

@@ -28,6 +28,8 @@ import type { Side } from '../../benchmarks/paired-round.ts';
  * one after the other, so a smaller difference in CPU time may be the machine's.
  */
 const FACTOR = { worseShape: 2, sameShape: 3 };
+/** A generous limit on what an idle service uses. PostgreSQL with a health check each second was seen to add a tenth of this. */
+const MAX_BACKGROUND_CORES = 0.1;
 
 const UNITS = {
   queries: { measure: 'calls', unit: 'per operation' },
@@ -100,7 +102,7 @@ function judgeGrowth(
     measured: { ...(base && { base }), head },
     changes: pairs.flatMap((pair) => [
       ...judgeFailure(pair),
-      ...pair.head.series.flatMap((series) => judgeSeries(pair, series, thresholds)),
+      ...dropSideEffects(pair.head.series.flatMap((series) => judgeSeries(pair, series, thresholds))),
     ]),
     question: answerGrowth(
       scenario,
@@ -161,6 +163,15 @@ function judgeFailure({ name, base, head }: RoutePair): GateSubject[] {
   return [
     { ...WITHOUT_ROUNDS, ...identify(name, 'failures with more data'), ...values, verdict: 'slower', reason, withData: { size } },
   ];
+}
+
+/**
+ * A request that computes for longer also collects more background work of the other services, such as their health checks. So a
+ * change of CPU time is left out beside a much larger one in the same direction.
+ */
+function dropSideEffects(rows: readonly GateSubject[]): GateSubject[] {
+  const gainOf = ({ measure, base = 0, head = 0 }: GateSubject): number => (measure === 'cpu' ? head - base : NaN);
+  return rows.filter((row) => !rows.some((other) => (MAX_BACKGROUND_CORES * gainOf(other)) / gainOf(row) > 1));
 }
 
 function judgeSeries(
