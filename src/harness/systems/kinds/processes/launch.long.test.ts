@@ -195,7 +195,7 @@ describe('a system of programs', () => {
     [{ command: ['./missing.sh'] }, /api: there is no program .*\/missing\.sh/],
     [{ command, cwd: 'missing' }, /api: there is no folder .*\/missing to start in \(cwd\)/],
     [{ command: () => 'node' as never }, /api: command: it must return .*not 'node'/],
-    [{ command, env: ({ address }) => ({ DB: address('postgres') }) }, "there is no service 'postgres': the services are api"],
+    [{ command, env: ({ address }) => ({ DB: address('postgres') }) }, "there is no service 'postgres'; the services are api"],
     [
       { command, prepare: () => ['sh', '-c', 'echo disk is full; exit 1'] },
       /could not be prepared: sh ended with exit code 1.*disk is full/s,
