@@ -18,7 +18,7 @@ export interface Balance extends Pick<
 
 /** A call of this many times the usual size may carry the results of several jobs. */
 const BATCH_FACTOR = 1.5;
-/** So many jobs may differ from the others, as when the first creates the row that the others update. */
+/** Number of jobs that may differ from the others, as when the first creates the row that the others update. */
 const FIRST_JOBS = 2;
 
 export function balanceEffects(effects: readonly Effect[], ledger: Ledger, findRecorded?: FindRecorded): Balance[] {
