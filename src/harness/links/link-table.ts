@@ -176,7 +176,10 @@ export class LinkTable {
     } catch (error) {
       const reason = errorMessage(error);
       const name = 'routes' in plan ? `links of ${plan.from}` : `link ${directionKey(plan)}`;
-      throw new LinkError(`the ${name} cannot listen on ${plan.listen}: ${reason}`, { cause: error });
+      throw new LinkError(
+        `the ${name} cannot listen on ${plan.listen}: ${reason}. Stop any other program that uses that address, and run again`,
+        { cause: error },
+      );
     }
   }
 

@@ -89,7 +89,9 @@ async function unmount(): Promise<void> {
   // then leaves that request unanswered.
   const knocked = knockAt(settings.folder).catch(() => {});
   if ((await Promise.race([threadIsDone(), knocked.then(() => 'answered')])) === 'answered')
-    throw new Error("the simulated disk's mount point was moved, or covered by another mount");
+    throw new Error(
+      "the simulated disk's mount point was moved, or covered by another mount. Run again, and leave the run's data folders alone until it ends",
+    );
   closeSync(device);
   await knocked;
   await detachMount(settings.folder);

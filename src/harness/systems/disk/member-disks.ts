@@ -50,7 +50,10 @@ export class MemberDisk {
       model: this.#model,
       onFailure: (error) => this.#onFailure(error.message),
     }).catch((error: unknown) => {
-      throw new LaunchError(`no simulated disk could be mounted on ${folder}: ${errorMessage(error)}`, { cause: error });
+      throw new LaunchError(
+        `no simulated disk could be mounted on ${folder}: ${errorMessage(error)}. To see what this machine lacks, run npx --no-install windtunnel doctor`,
+        { cause: error },
+      );
     });
   }
 

@@ -77,7 +77,9 @@ function receive(device: number, request: Buffer): boolean {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'EINTR' || code === 'EAGAIN') return false;
-    throw code === 'ENODEV' ? new Error('another process unmounted the simulated disk') : error;
+    throw code === 'ENODEV'
+      ? new Error('another process unmounted the simulated disk. Run again, and leave the disk mounted until the run ends')
+      : error;
   }
 }
 

@@ -9,6 +9,7 @@ import { LaunchError } from '../running-system.ts';
 import type { PausedProcess } from '../members/process-pause.ts';
 import type { UsageStream } from '../members/seen-member.ts';
 import { type ProcessEnd, endOfExitCode, type ProcessHandle } from '../members/process-handle.ts';
+import { CHECK_ENGINE } from '../remedies.ts';
 import { containerUsage } from './container-usage.ts';
 import { HOST_ALIAS } from './engine-place.ts';
 
@@ -119,7 +120,7 @@ export class ContainerHandle implements ProcessHandle {
       if (!state.Running) await engine.container.getById(id).start();
       return handle;
     } catch (error) {
-      throw new LaunchError(`cannot attach to the container ${id.slice(0, 12)}: ${errorMessage(error)}`, {
+      throw new LaunchError(`cannot attach to the container ${id.slice(0, 12)}: ${errorMessage(error)}. ${CHECK_ENGINE}`, {
         cause: error,
       });
     }
@@ -220,7 +221,7 @@ export class ContainerHandle implements ProcessHandle {
       } catch (error) {
         // Retry, because the cgroup freezer fails if a health check starts at the same moment.
         if (attempt === MAX_PAUSES || !/unable to freeze/.test(errorMessage(error)))
-          throw new LaunchError(`the container could not be paused: ${errorMessage(error)}`, { cause: error });
+          throw new LaunchError(`the container could not be paused: ${errorMessage(error)}. ${CHECK_ENGINE}`, { cause: error });
       }
     }
     return {

@@ -16,6 +16,7 @@ import { addressFor, type Entrance, type SwitchCommands } from '../network/switc
 import type { NetworkControl, ProcessControl } from '../parts.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import type { PacketFaults } from '../system-kind.ts';
+import { CHECK_ENGINE } from '../remedies.ts';
 import type { ContainerHandle } from './container-handle.ts';
 import { ContainerSockets } from './container-sockets.ts';
 import { labelsOf } from './docker-engine.ts';
@@ -143,7 +144,9 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       if (this.#concerns(jsonObjectIn(line) ?? {})) this.#wireSoon().catch((error: unknown) => fail(errorMessage(error)));
     })
       .catch(() => {})
-      .then(() => fail('the Docker engine stopped sending events, so restarted containers could not be reconnected'));
+      .then(() =>
+        fail(`the Docker engine stopped sending events, so restarted containers could not be reconnected. ${CHECK_ENGINE}`),
+      );
     void this.#ended.then(fail);
     await this.#wireSoon();
   }
@@ -195,9 +198,12 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       await this.ask('start', plan);
     } catch (error) {
       if (!this.hasEnded) throw error;
-      throw new LaunchError(`Windtunnel's own container that applies network faults ended with ${await this.#ended}`, {
-        cause: error,
-      });
+      throw new LaunchError(
+        `Windtunnel's own container that applies network faults ended with ${await this.#ended}. ${CHECK_ENGINE}`,
+        {
+          cause: error,
+        },
+      );
     } finally {
       cancel();
       signal?.removeEventListener('abort', giveUp);
@@ -233,7 +239,7 @@ export class ContainerSwitch extends RemoteNetwork<SwitchCommands> implements Ne
       } catch (error) {
         if (attempt === MAX_TRIES)
           throw new LaunchError(
-            `the containers could not be connected to Windtunnel's own container that applies network faults: ${errorMessage(error)}`,
+            `the containers could not be connected to Windtunnel's own container that applies network faults: ${errorMessage(error)}. To apply faults with proxies instead, give the system network: 'links' in a scenario`,
             { cause: error },
           );
         await sleep(clock, TRY_AGAIN_MS);

@@ -11,7 +11,7 @@ import type { MountCopies } from './mount-copies.ts';
  */
 export async function removeMadeFor(engine: ContainerRuntimeClient, owner: string, copies: MountCopies): Promise<void> {
   const say = (problem: string): void =>
-    void process.stderr.write(`windtunnel: ${problem}; windtunnel doctor --clean removes it\n`);
+    void process.stderr.write(`windtunnel: ${problem}; npx --no-install windtunnel doctor --clean removes it\n`);
   const remove = (each: Leftover): Promise<void> =>
     each.remove().catch((error: unknown) => say(`the ${each.kind} ${each.name} could not be removed: ${errorMessage(error)}`));
   const made = await madeFor(engine, owner).catch((error: unknown) => {

@@ -6,6 +6,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { DisconnectControl, PacketFilter } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
+import { RESCHEDULE_FAULT } from '../remedies.ts';
 import { removeNetwork } from './engine-place.ts';
 
 type Engine = ContainerRuntimeClient;
@@ -36,7 +37,7 @@ export class ContainerNetwork {
       return new ContainerNetwork(engine, name);
     } catch (error) {
       throw new LaunchError(
-        `the network ${name} could not be created: ${errorMessage(error)}; windtunnel doctor --clean removes what earlier runs left`,
+        `the network ${name} could not be created: ${errorMessage(error)}; npx --no-install windtunnel doctor --clean removes what earlier runs left`,
         { cause: error },
       );
     }
@@ -63,7 +64,8 @@ export class ContainerNetwork {
   ): DisconnectControl {
     const container = (member: string) => {
       const id = find(member);
-      if (id === undefined) throw new LaunchError(`${member} is not running, so its network cannot be changed`);
+      if (id === undefined)
+        throw new LaunchError(`${member} is not running, so its network cannot be changed. ${RESCHEDULE_FAULT}`);
       return id;
     };
     const network = () => this.#engine.container.dockerode.getNetwork(this.name);
@@ -116,6 +118,8 @@ export class ContainerNetwork {
       { user: 'root' },
     );
     if (exitCode === 0) return output;
-    throw new LaunchError(`iptables ${args.join(' ')} failed in the container: ${output.trim()}`);
+    throw new LaunchError(
+      `iptables ${args.join(' ')} failed in the container: ${output.trim()}. Check that the image has iptables, and that the run has --net-admin`,
+    );
   }
 }

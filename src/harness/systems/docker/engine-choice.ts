@@ -49,7 +49,10 @@ export async function chooseEngine(): Promise<void> {
     const advice = isTls
       ? '. With TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of ca.pem, cert.pem and key.pem'
       : '';
-    throw new LaunchError(`no Docker engine responds at ${chosen}: ${errorMessage(error).trim()}${advice}`, { cause: error });
+    throw new LaunchError(
+      `no Docker engine responds at ${chosen}: ${errorMessage(error).trim()}${advice}. Start that engine, or choose another one with DOCKER_HOST`,
+      { cause: error },
+    );
   }
 }
 
@@ -87,7 +90,10 @@ async function currentContext(): Promise<Context | undefined> {
     const stderr = error instanceof ProgramError ? error.stderr : '';
     // Podman's `docker` has no contexts.
     if (!/context .*(not found|does not exist)/.test(stderr)) return undefined;
-    throw new LaunchError(`the chosen Docker context cannot be read: ${stderr.trim()}`, { cause: error });
+    throw new LaunchError(
+      `the chosen Docker context cannot be read: ${stderr.trim()}. Choose another one with \`docker context use NAME\`, or set DOCKER_HOST`,
+      { cause: error },
+    );
   }
   if (inspected?.Endpoints === undefined || inspected.Name === 'default') return undefined;
   const certificates = join(inspected.Storage.TLSPath, 'docker');

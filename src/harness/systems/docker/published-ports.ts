@@ -6,6 +6,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { poll } from '../../../runtime/wait.ts';
 import { LaunchError } from '../running-system.ts';
 import type { PublishedPort } from '../sockets/bypasses.ts';
+import { CHECK_ENGINE } from '../remedies.ts';
 import { enginePlace } from './engine-place.ts';
 
 type Bindings = Readonly<Record<string, readonly { readonly HostPort: string }[] | null>>;
@@ -36,7 +37,7 @@ export async function awaitPublishedPorts(
   });
   if (published === undefined)
     throw new LaunchError(
-      `the Docker engine did not publish the ports of one of Windtunnel's own containers (${ports.join(', ')}). Check the engine with windtunnel doctor, and run again`,
+      `the Docker engine did not publish the ports of one of Windtunnel's own containers (${ports.join(', ')}). ${CHECK_ENGINE}`,
     );
   return published;
 }

@@ -54,7 +54,7 @@ export async function shareImages(): Promise<SharedBuilds> {
           .remove()
           .catch(() =>
             process.stderr.write(
-              `windtunnel: the image ${image.name} could not be removed; windtunnel doctor --clean removes it\n`,
+              `windtunnel: the image ${image.name} could not be removed; npx --no-install windtunnel doctor --clean removes it\n`,
             ),
           );
       await guard.close();

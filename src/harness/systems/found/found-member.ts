@@ -64,7 +64,7 @@ export class FoundMember extends ServerProcess {
       const wasFound = this.#handles.length > 0;
       if (wasFound && this.input === undefined) await this.start();
     } catch (error) {
-      problem = `${this.id} could not be left running: ${errorMessage(error)}`;
+      problem = `${this.id} could not be left running: ${errorMessage(error)}. Start or resume it yourself`;
     }
     for (const handle of this.#handles.splice(0)) handle.leave();
     await this.closeLog();
@@ -127,10 +127,13 @@ export class FoundMember extends ServerProcess {
       .getById(container)
       .inspect()
       .catch((error: unknown) => {
-        throw new LaunchError(`${this.id}: the container ${container} was not found: ${errorMessage(error)}`, { cause: error });
+        throw new LaunchError(
+          `${this.id}: the container ${container} was not found: ${errorMessage(error)}. In the option \`containers\` of external(), use a name that \`docker ps\` lists`,
+          { cause: error },
+        );
       });
     if (!state.Running || state.Paused)
-      throw new LaunchError(`${this.id}: the container ${container} does not run (${state.Status})`);
+      throw new LaunchError(`${this.id}: the container ${container} does not run (${state.Status}). Start it before the run`);
     this.#isRemovedAtExit = config.AutoRemove === true;
   }
 
@@ -157,7 +160,7 @@ export class FoundMember extends ServerProcess {
     });
     if (next !== undefined) return next;
     throw new LaunchError(
-      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: no supervisor has restarted the service`,
+      `${this.id}: ${given} has no new process id after ${formatDuration(START_TIMEOUT_MS)}: no supervisor has restarted the service. Check that the option \`start\` of external() has a command that starts it and writes that file`,
     );
   }
 }

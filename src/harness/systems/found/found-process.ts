@@ -38,10 +38,13 @@ export class FoundProcess implements ProcessHandle {
     this.#pid = pid;
     this.#clock = clock;
     this.#startTime = startTimeOf(pid) ?? 0;
-    if (!isRunning(pid, this.#startTime)) throw new LaunchError(`there is no process ${pid}`);
+    if (!isRunning(pid, this.#startTime))
+      throw new LaunchError(
+        `there is no process ${pid}. Start the service, and give its current process id or PID file in the option \`processes\` of external()`,
+      );
     if (membersOfFamily({ root: pid }).includes(process.pid))
       throw new LaunchError(
-        `process ${pid} cannot be the target of faults: it started this run, so killing or pausing it would affect the run too`,
+        `process ${pid} cannot be the target of faults: it started this run, so killing or pausing it would affect the run too. Name the process of the service itself in the option \`processes\` of external()`,
       );
     this.ended = this.#end();
   }

@@ -23,7 +23,9 @@ export async function freePorts(count: number, random: Random): Promise<number[]
   for (let attempts = 0; ports.length < count; attempts++) {
     if (attempts > 1_000) {
       releasePorts(ports);
-      throw new Error(`found only ${ports.length} of ${count} free ports from ${LOWEST} to ${HIGHEST} on 127.0.0.1`);
+      throw new Error(
+        `found only ${ports.length} of ${count} free ports from ${LOWEST} to ${HIGHEST} on 127.0.0.1. Stop other runs or programs that use these ports, and run again`,
+      );
     }
     const port = random.integer(LOWEST, HIGHEST);
     if (!ports.includes(port) && (await reservePort(port))) ports.push(port);

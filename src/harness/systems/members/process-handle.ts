@@ -107,7 +107,10 @@ export class ChildHandle implements ProcessHandle {
   }
 
   pause(): Promise<PausedProcess> {
-    if (this.pid === undefined) return Promise.reject(new LaunchError('the process cannot be paused, because it has exited'));
+    if (this.pid === undefined)
+      return Promise.reject(
+        new LaunchError("the process cannot be paused, because it has exited. The service's log may say why"),
+      );
     return pauseProcess(this.#family(this.pid), this.#clock);
   }
 

@@ -6,6 +6,7 @@ import type { Writable } from 'node:stream';
 import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { FailedStartError, type Happening, InterruptedStartError, LaunchError, type SystemEvent } from '../running-system.ts';
+import { RESCHEDULE_FAULT } from '../remedies.ts';
 import { LogFile, sayCut } from './log-file.ts';
 import { stamped } from './log-time.ts';
 import { LastLines, readLines } from './output-lines.ts';
@@ -113,7 +114,8 @@ export abstract class ServerProcess implements SeenMember {
 
   /** Resolves when the server is ready. @throws LaunchError with its last output */
   async start(): Promise<void> {
-    if (this.#life) throw new LaunchError(`${this.id} is running already`);
+    if (this.#life)
+      throw new LaunchError(`${this.id} is running already, so it cannot be started. Check that no two faults on it overlap`);
     this.exitExpected = false;
     this.#outputTail = new LastLines();
     this.#life = this.spawn();
@@ -195,8 +197,8 @@ export abstract class ServerProcess implements SeenMember {
 
   /** Freezes the server. @throws LaunchError */
   async pause(): Promise<void> {
-    if (this.#pause) throw new LaunchError(`${this.id} is paused already`);
-    if (!this.#handle) throw new LaunchError(`${this.id} is not running, so it cannot be paused`);
+    if (this.#pause) throw new LaunchError(`${this.id} is paused already. Check that no two faults on it overlap`);
+    if (!this.#handle) throw new LaunchError(`${this.id} is not running, so it cannot be paused. ${RESCHEDULE_FAULT}`);
     assert(this.#handle.pause !== undefined, 'only systems that offer pausing pause');
     this.#pause = await this.#handle.pause();
   }

@@ -44,7 +44,13 @@ export async function startRelay(): Promise<Record<string, string>> {
   });
   await new Promise((resolve, reject) => {
     child.stdout?.once('data', resolve);
-    void ended.then((end) => reject(new LaunchError(`the relay of the private network did not start: ${describeEnd(end)}`)));
+    void ended.then((end) =>
+      reject(
+        new LaunchError(
+          `the relay of the private network did not start: ${describeEnd(end)}. To see what this machine lacks, run npx --no-install windtunnel doctor`,
+        ),
+      ),
+    );
   });
   return { [RELAY]: folder };
 }

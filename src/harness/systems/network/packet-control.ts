@@ -77,7 +77,9 @@ export class PacketControl implements NetworkControl {
   async apply(rules: readonly DirectedRule[]): Promise<AppliedRules> {
     const layer: Layer = rules.map(({ rule, ...direction }) => [this.#path(direction), rule]);
     if (rules.some(({ rule: { retransmitMs = DEFAULT_RETRANSMIT_MS } }) => retransmitMs !== DEFAULT_RETRANSMIT_MS))
-      throw new LaunchError('retransmitMs cannot be set when faults act on packets, because TCP decides when to retransmit');
+      throw new LaunchError(
+        "retransmitMs cannot be set when faults act on packets, because TCP decides when to retransmit. Remove the fault's option `retransmit`",
+      );
     const lift = () =>
       this.#inTurn(async () => {
         for (const cancel of this.#timers.get(layer)?.values() ?? []) cancel();

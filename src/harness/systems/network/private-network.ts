@@ -62,7 +62,9 @@ export class PrivateNetwork {
   /** Creates the network. A namespace can hold only one at a time. @throws LaunchError; then nothing is left */
   static async open(ids: readonly string[]): Promise<PrivateNetwork> {
     if (!isInside('network'))
-      throw new LaunchError("network: 'private' requires Linux namespaces, which only the commands run and gate set up");
+      throw new LaunchError(
+        "network: 'private' requires Linux namespaces, which only the commands run and gate set up. Start the scenario with npx --no-install windtunnel run FILE",
+      );
     const network = new PrivateNetwork();
     try {
       await network.#build(ids);
@@ -159,7 +161,7 @@ export class PrivateNetwork {
       });
       if (earlyEnd !== undefined)
         throw new LaunchError(
-          `the private network of ${id} could not be set up: ${holder.stderrTail() || describeEnd(earlyEnd)}`,
+          `the private network of ${id} could not be set up: ${holder.stderrTail() || describeEnd(earlyEnd)}. To see what this machine lacks, run npx --no-install windtunnel doctor`,
         );
       const hold = (kind: string): string => {
         const file = openSync(`/proc/${holder.child.pid}/ns/${kind}`, 'r');

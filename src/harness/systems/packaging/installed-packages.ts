@@ -68,7 +68,10 @@ function manifestIn(folder: string): Manifest {
   try {
     return JSON.parse(readSavedTextSync(path)) as Manifest;
   } catch (error) {
-    throw new PackagingError(`${path} cannot be read: ${errorMessage(error)}`, { cause: error });
+    throw new PackagingError(
+      `${path} cannot be read: ${errorMessage(error)}. Correct that file, or install the project's packages again`,
+      { cause: error },
+    );
   }
 }
 

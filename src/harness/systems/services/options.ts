@@ -208,14 +208,19 @@ function problemsBetween(all: readonly (readonly [string, CommonDefinition<never
   const members = all.flatMap(([each, one]) => validService(each, one).members);
   const twice = members.find((member, at) => members.indexOf(member) !== at);
   return [
-    ...(twice === undefined ? [] : [{ path: ['services'], message: `two service instances would be called '${twice}'` }]),
+    ...(twice === undefined
+      ? []
+      : [{ path: ['services'], message: `two service instances would be called '${twice}': rename one of the services` }]),
     ...members
       .filter((member) => RESERVED.includes(member))
       .map((member) => ({ path: ['services', member], message: 'the name is reserved for faults: choose another one' })),
     ...all.flatMap(([each, { after }]) =>
       after
         .filter((other) => !names.includes(other) || other === each)
-        .map((other) => ({ path: ['services', each, 'after'], message: `there is no other service '${other}'` })),
+        .map((other) => ({
+          path: ['services', each, 'after'],
+          message: `there is no other service '${other}': name another service of this system, or remove the entry`,
+        })),
     ),
   ];
 }

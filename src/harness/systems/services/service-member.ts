@@ -9,6 +9,7 @@ import { Readiness } from './readiness.ts';
 import { type ProcessEnd, endingOf } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
 import { withMemberName } from '../members/tracing-environment.ts';
+import { WAIT_LONGER } from '../remedies.ts';
 
 export interface ServiceMemberOptions<M extends Member, Service extends CommonDefinition<M>> extends Omit<
   ServerProcessOptions,
@@ -107,7 +108,8 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     const what = end
       ? `${this.id} ended before it was ready (${endingOf(end)})`
       : `${this.id} was not ready after ${formatDuration(service.readyWithin)}: ${this.missing}`;
-    return `${what}.${this.advice(outputTail, end)} The end of ${logFile}:\n${indented(outputTail)}`;
+    const advice = this.advice(outputTail, end) || (end ? '' : ` ${WAIT_LONGER}.`);
+    return `${what}.${advice} The end of ${logFile}:\n${indented(outputTail)}`;
   }
 }
 

@@ -204,7 +204,7 @@ export abstract class ServiceSystem<
         throw new LaunchError(
           at === MAIN_PORT
             ? `${to.service} has no port: set its option \`port\` to the port that it listens on`
-            : `${to.service} has no port '${at}': it has ${named(to).join(', ') || 'none with a name'}`,
+            : `${to.service} has no port '${at}': it has ${named(to).join(', ') || 'none with a name'}. Use a name from the service's option \`ports\`, or add this one there`,
         );
       onAddress(to.service);
       return this.#address(name, to, at);

@@ -25,6 +25,7 @@ import { LinkContainer, type LinkNetwork, type LinkSetting, prepareLinkSetting }
 import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
 import { mergeCalls, mergeCounters } from './merged-readings.ts';
 import type { LinkTimes } from '../../../links/link-times.ts';
+import { CHECK_ENGINE } from '../../remedies.ts';
 
 export interface LinkedMember {
   readonly id: string;
@@ -157,7 +158,10 @@ export class ContainerLinks implements NetworkControl, CallWitness {
   async #open(): Promise<void> {
     const { engine, owner, members, signal, clock, observation, onlyTo } = this.#options;
     const { dockerode } = engine.container;
-    if (await isPodman(engine)) throw new LaunchError("Podman cannot resolve a service's name to a proxy for only some callers");
+    if (await isPodman(engine))
+      throw new LaunchError(
+        "Podman cannot resolve a service's name to a proxy for only some callers. Use a Docker engine for this run",
+      );
     const setting = await prepareLinkSetting(engine, owner, clock, (line) => this.#log.write(line));
     signal?.throwIfAborted();
     const linkable = members.filter(({ networks }) => networks.length > 0);
@@ -189,7 +193,9 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     void readLines(this.#events, onEvent)
       .catch(() => {})
       .then(() =>
-        this.#fail("the Docker engine stopped sending events, so Windtunnel's proxies could not find restarted containers"),
+        this.#fail(
+          `the Docker engine stopped sending events, so Windtunnel's proxies could not find restarted containers. ${CHECK_ENGINE}`,
+        ),
       );
   }
 
@@ -206,7 +212,9 @@ export class ContainerLinks implements NetworkControl, CallWitness {
     const host = Object.values(networks).some(({ GlobalIPv6Address: address }) => address) ? '::' : '0.0.0.0';
     const callers = members.filter(({ id, networks: own }) => id !== member.id && own.length > 0).map(({ id }) => id);
     await container.send('start', { member: member.id, callers, entrances, host, seed }).catch(async (error: unknown) => {
-      throw new LaunchError(`the proxy container of ${member.id} ended with ${await container.ended}`, { cause: error });
+      throw new LaunchError(`the proxy container of ${member.id} ended with ${await container.ended}. ${CHECK_ENGINE}`, {
+        cause: error,
+      });
     });
     if (callReading !== undefined) await container.send('readCalls', callReading);
     if (observation !== undefined) await container.send('observeCalls', observation);

@@ -87,7 +87,10 @@ async function buildImage(
   try {
     const handle = await ContainerHandle.start(engine, container, { name: `${owner}.link-image`, afterwards: 'stays' });
     const [end, stderr] = await Promise.all([handle.ended, text(handle.stderr), text(handle.stdout)]);
-    if (end.code !== 0) throw new LaunchError(`their program ended with ${endingOf(end)} in the image ${base}: ${stderr.trim()}`);
+    if (end.code !== 0)
+      throw new LaunchError(
+        `the program of Windtunnel's proxies ended with ${endingOf(end)} in the image ${base}: ${stderr.trim()}`,
+      );
     // Testcontainers would remove an image with its session label when this process ends, although other runs may need it.
     const all = Object.entries({ ...labels, 'org.testcontainers.session-id': 'none' });
     const changes = `LABEL ${all.map(([label, value]) => `${label}=${JSON.stringify(value)}`).join(' ')}`;

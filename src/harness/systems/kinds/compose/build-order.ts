@@ -62,7 +62,9 @@ export function buildOrder(
     const waiting = left.map(({ name }) => name);
     const free = left.filter(({ bases }) => !waiting.some((name) => bases.has(name))).map(({ name }) => name);
     if (free.length === 0)
-      throw new LaunchError(`the images of ${waiting.join(', ')} cannot be built: each Dockerfile needs the image of another`);
+      throw new LaunchError(
+        `the images of ${waiting.join(', ')} cannot be built: each Dockerfile needs the image of another. Remove the cycle from their FROM or COPY --from lines`,
+      );
     groups.push(free);
     left = left.filter(({ name }) => !free.includes(name));
   }

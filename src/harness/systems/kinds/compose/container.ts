@@ -9,6 +9,7 @@ import { abortable, poll } from '../../../../runtime/wait.ts';
 import { ContainerHandle } from '../../docker/container-handle.ts';
 import { type ProcessEnd, endOfExitCode } from '../../members/process-handle.ts';
 import { LaunchError } from '../../running-system.ts';
+import { CHECK_ENGINE } from '../../remedies.ts';
 import type { ComposeProject } from './project.ts';
 import { START_FAILURE } from './publishing.ts';
 
@@ -68,7 +69,9 @@ export class ServiceContainer {
       .getById(this.created.Id)
       .inspect()
       .catch((error: unknown) => {
-        throw new LaunchError(`the container of ${this.member} cannot be inspected: ${errorMessage(error)}`, { cause: error });
+        throw new LaunchError(`the container of ${this.member} cannot be inspected: ${errorMessage(error)}. ${CHECK_ENGINE}`, {
+          cause: error,
+        });
       });
   }
 

@@ -3,6 +3,7 @@
 import type { ContainerRuntimeClient } from 'testcontainers';
 import type { DisconnectControl } from '../../parts.ts';
 import { LaunchError } from '../../running-system.ts';
+import { RESCHEDULE_FAULT } from '../../remedies.ts';
 import type { ContainerFacts, ServiceContainer } from './container.ts';
 
 type Networks = ContainerFacts['NetworkSettings']['Networks'];
@@ -15,9 +16,12 @@ export function disconnectingOf(
   return {
     async disconnect(member) {
       const { Id: id, State: state, HostConfig: config, NetworkSettings: settings } = await containerOf(member).inspect();
-      if (!state.Running) throw new LaunchError(`${member} is not running, so its network cannot be changed`);
+      if (!state.Running)
+        throw new LaunchError(`${member} is not running, so its network cannot be changed. ${RESCHEDULE_FAULT}`);
       if (/^(host$|none$|container:)/.test(config.NetworkMode ?? ''))
-        throw new LaunchError(`${member} cannot be disconnected: its network_mode gives it no network of its own`);
+        throw new LaunchError(
+          `${member} cannot be disconnected: its network_mode gives it no network of its own. Choose another service as the fault's target, or remove network_mode`,
+        );
       left.set(member, { ...left.get(member), ...settings.Networks });
       for (const network of Object.keys(settings.Networks))
         await dockerode.getNetwork(network).disconnect({ Container: id, Force: true });

@@ -108,7 +108,7 @@ function ownVolume(
   if (volume.external) {
     if (isReadOnly) return volume;
     onNote(
-      `the run has a new, empty volume in place of the external volume '${volume.name ?? key}', to which a service may write`,
+      `the run has a new, empty volume in place of the external volume '${volume.name ?? key}', to which a service may write. If the services need data in it, create that with --setup`,
     );
     return { labels: { ...labels } };
   }
@@ -127,7 +127,10 @@ function ownVolume(
  */
 function ownNetwork(key: string, network: ComposeResource, { labels, onNote }: Isolation): ComposeResource {
   const { name = key, external, driver_opts: options = {}, ...rest } = network;
-  if (external) onNote(`the run has a network of its own in place of the external network '${name}'`);
+  if (external)
+    onNote(
+      `the run has a network of its own in place of the external network '${name}', so its services cannot reach other containers on that network. Add any that they need to the compose file`,
+    );
   const { 'com.docker.network.bridge.name': _bridge, ...others } = options;
   return { ...rest, driver_opts: others, labels: { ...rest.labels, ...labels } };
 }

@@ -4,6 +4,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { type ProcessEnd, endingOf, type ProcessHandle } from '../../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../../members/server-process.ts';
 import { indented } from '../../services/service-member.ts';
+import { WAIT_LONGER } from '../../remedies.ts';
 import { ServiceHandle } from './service-handle.ts';
 import type { ServiceContainer } from './container.ts';
 
@@ -52,6 +53,6 @@ export class Job extends ServerProcess {
   protected override problem(outputTail: string, end?: ProcessEnd): string {
     const { withinMs = JOB_WITHIN_MS, logFile } = this.#options;
     const what = end ? `failed (${endingOf(end)})` : `has not ended after ${formatDuration(withinMs)} (readyWithin)`;
-    return `the job ${this.id} ${what}. The end of ${logFile}:\n${indented(outputTail)}`;
+    return `the job ${this.id} ${what}.${end ? '' : ` ${WAIT_LONGER}.`} The end of ${logFile}:\n${indented(outputTail)}`;
   }
 }

@@ -88,7 +88,9 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     .replaceAll(/[^a-z\d]+/g, '-');
   const read = readProject(system, folder, name);
   for (const profile of read.unknownProfiles)
-    onNote(`no service has the profile '${profile}', so only these start: ${Object.keys(read.model.services ?? {}).join(', ')}`);
+    onNote(
+      `no service has the profile '${profile}', so only these start: ${Object.keys(read.model.services ?? {}).join(', ')}. \`docker compose config --profiles\` lists the profiles`,
+    );
   const outline = outlineOf(read.model, system[definition]);
   const problems = outlineProblems(withApp(outline, system), system);
   if (problems.length > 0) throw new LaunchError(problems.join('\n'));
@@ -331,7 +333,9 @@ function chosenFront(
     return ports.length === 0 && (name === service?.name || metrics !== undefined || isAsked);
   });
   if (portless !== undefined)
-    throw new LaunchError(`neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\``);
+    throw new LaunchError(
+      `neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\` in a scenario, or add \`expose\` to it in the compose file`,
+    );
   if (service !== undefined && isGuessed === true)
     onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service (requestsTo) chooses another service`);
   return isApp ? APP : service?.name;

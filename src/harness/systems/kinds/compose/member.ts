@@ -122,7 +122,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   async execute(args: readonly string[]): Promise<CommandEnd> {
     const end = await this.#container.exec(args).catch((error: unknown) => {
       throw new LaunchError(
-        `a set-up command needs a service that keeps running, and cannot run in ${this.id}: ${errorMessage(error)}`,
+        `a set-up command needs a service that keeps running, and cannot run in ${this.id}: ${errorMessage(error)}. Name another service for the command`,
       );
     });
     for (const line of end.output.match(/.+/g) ?? []) this.log(line);
@@ -132,8 +132,10 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Throws LaunchError if the member was already broken, so that the fault that is about to begin is not blamed. */
   assertWasSound(): void {
-    if (launchOutcome(this.#state) === 'given-up') throw new LaunchError(`${this.id} was not ready at the launch`);
-    if (isFinished(this.#state) && !this.isRunning) throw new LaunchError(`${this.id} had already ended by itself`);
+    if (launchOutcome(this.#state) === 'given-up')
+      throw new LaunchError(`${this.id} was not ready at the launch, so no fault can act on it. See why in ${this.logFile}`);
+    if (isFinished(this.#state) && !this.isRunning)
+      throw new LaunchError(`${this.id} had already ended by itself, so no fault can act on it. See why in ${this.logFile}`);
   }
 
   /** Call this before a fault stops the member. A member without a readiness check is back when it listens as it does now. */
@@ -178,7 +180,10 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
       await this.#container.start(() => project.startAlone(this.id));
     }
     const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));
-    if (running === undefined) throw new LaunchError(`the Docker engine did not restart the container of ${this.id}`);
+    if (running === undefined)
+      throw new LaunchError(
+        `the Docker engine did not restart the container of ${this.id}. Check its restart policy in the compose file, and its output in ${this.logFile}`,
+      );
     return (this.#handle = new ServiceHandle(this.#container, running));
   }
 

@@ -109,8 +109,9 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
   const running = longRunning(outline).map(({ name }) => name);
   const stranger = (path: string, name: string, among: readonly string[]): string[] => {
     if (among.includes(name)) return [];
-    if (system.without?.includes(name) === true) return [`${path}: '${name}' is left out by \`without\``];
-    if (all.includes(name)) return [`${path}: '${name}' is a one-off job, or has no replicas`];
+    if (system.without?.includes(name) === true)
+      return [`${path}: '${name}' is left out by \`without\`. Name another service, or do not leave this one out`];
+    if (all.includes(name)) return [`${path}: '${name}' is a one-off job, or has no replicas. Name a service that keeps running`];
     return [
       `${path}: the compose file has no service '${name}', or only in a profile that is not among \`profiles\`. It starts ${all.join(', ') || 'none'}${didYouMean(name, all)}`,
     ];
@@ -122,7 +123,9 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
     ...(system.requestsTo === undefined ? [] : stranger('requestsTo', system.requestsTo, running)),
     ...(system.setup ?? []).flatMap(({ service }) => stranger('setup', service, running)),
     ...strangersIn(system.metrics, {}).flatMap((name) => stranger(`metrics.${name}`, name, running)),
-    ...(running.length === 0 ? ['file: it starts no service that keeps running. Its services may need `profiles`'] : []),
+    ...(running.length === 0
+      ? ['file: the compose file starts no service that keeps running. Its services may need `profiles`']
+      : []),
     ...(twice === undefined ? [] : [`file: two service instances would be called '${twice}': rename that service`]),
     ...outline
       .filter((service) => service.members.length > MAX_MEMBERS)
@@ -136,8 +139,10 @@ function findAppProblems(services: readonly string[], system: ValidComposeFile):
     services.indexOf(APP) !== services.lastIndexOf(APP) &&
       `app: the compose file has a service '${APP}' too. To replace it with the command, leave it out with \`without\``,
     services.length === 1 && 'app: the compose file starts no service beside the application. Its services may need `profiles`',
-    system.network === 'packets' && "network: 'packets' acts only between containers, so it cannot be used with `app`",
-    (count > 1 || job || ports !== undefined) && `services.${APP}: an application on the host cannot have count, job or ports`,
+    system.network === 'packets' &&
+      "network: 'packets' acts only between containers, so it cannot be used with `app`. Use network: 'links', or remove the option",
+    (count > 1 || job || ports !== undefined) &&
+      `services.${APP}: an application on the host cannot have count, job or ports. Remove these options`,
   ].filter((problem) => problem !== false);
 }
 

@@ -62,7 +62,7 @@ export class ComposeProject {
       const free = [...left].filter(([, service]) => sharedWith(service).every(({ other }) => !left.has(other)));
       if (free.length === 0)
         throw new LaunchError(
-          `the services ${[...left.keys()].join(', ')} cannot be created: their network_mode, pid or ipc options form a cycle`,
+          `the services ${[...left.keys()].join(', ')} cannot be created: their network_mode, pid or ipc options form a cycle. Remove one of these references from the compose file`,
         );
       for (const [name, service] of free) {
         left.delete(name);
@@ -99,7 +99,10 @@ export class ComposeProject {
   async containerOf(service: string): Promise<string> {
     const label = [`com.docker.compose.project=${this.name}`, `com.docker.compose.service=${service}`];
     const [found] = await this.engine.container.dockerode.listContainers({ all: true, filters: { label } });
-    if (found === undefined) throw new LaunchError(`Docker Compose did not create a container for the service ${service}`);
+    if (found === undefined)
+      throw new LaunchError(
+        `Docker Compose did not create a container for the service ${service}. Check that \`docker compose create ${service}\` works with your compose file`,
+      );
     return found.Id;
   }
 

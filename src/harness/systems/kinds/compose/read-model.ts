@@ -37,7 +37,10 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   const paths = [source.file].flat().map((file) => resolve(folder, file));
   const envFile = source.envFile === undefined ? undefined : resolve(folder, source.envFile);
   const missing = [...paths, envFile ?? folder].find((path) => !existsSync(path));
-  if (missing !== undefined) throw new MissingError(`there is no file ${missing}`);
+  if (missing !== undefined)
+    throw new MissingError(
+      `there is no file ${missing}. Correct the path of the ${missing === envFile ? 'env' : 'compose'} file`,
+    );
   const [first = folder] = paths;
   const isFolder = paths.length === 1 && statSync(first).isDirectory();
   const directory = isFolder ? first : dirname(first);

@@ -84,7 +84,9 @@ export async function runCommand(
     isPlain ? command.split(' ') : ['sh', '-c', command],
   );
   const { exitCode, output } = await withTimeout(clock, JOB_WITHIN_MS, running, () => {
-    throw new LaunchError(`${subject} has not ended after ${formatDuration(JOB_WITHIN_MS)}`);
+    throw new LaunchError(
+      `${subject} has not ended after ${formatDuration(JOB_WITHIN_MS)}. A set-up command must exit by itself, so it cannot start a server or wait for input`,
+    );
   });
   if (exitCode === 0) return;
   const tail = new LastLines();

@@ -21,7 +21,9 @@ export async function startInOrder(all: readonly Startable[]): Promise<void> {
     await started.get(name)?.promise;
     const problem = await all.find((each) => each.name === name)?.reach(condition);
     if (problem !== undefined && required !== false)
-      throw new LaunchError(`${caller} was not started, because its dependency ${name} ${problem}`);
+      throw new LaunchError(
+        `${caller} was not started, because its dependency ${name} ${problem}. Check the log of ${name}, and depends_on of ${caller} in the compose file`,
+      );
   };
   await Promise.all(
     all.map(async (each) => {

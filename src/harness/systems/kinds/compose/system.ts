@@ -310,7 +310,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
    * @throws LaunchError
    */
   async #up(): Promise<void> {
-    const problem = `the run has not started all services after ${formatDuration(this.#upWithinMs)}: it still waits for a condition in depends_on`;
+    const problem = `the run has not started all services after ${formatDuration(this.#upWithinMs)}: it still waits for a condition in depends_on. Look in the services' logs for a health check that never passes, or a job that never ends`;
     const { project } = this.#options;
     const startables = this.#created.map(({ name, container, start: { needs, isByCompose } }) => ({
       name,

@@ -17,17 +17,19 @@ export async function ownVolumes(engine: ContainerRuntimeClient, { member, creat
   };
   const all = await dockerode.listContainers({ all: true });
   if (all.some(({ HostConfig: { NetworkMode: mode } }) => mode === `container:${created.Id}`))
-    throw new LaunchError(`${member} cannot be wiped: another service uses the network of its container`);
+    throw new LaunchError(
+      `${member} cannot be wiped: another service uses the network of its container. Use the fault crash instead`,
+    );
   const volumes: string[] = [];
   for (const { Type: type, Name: name, Source: source, Destination: place } of created.Mounts.filter(({ RW }) => RW)) {
     const isFolder = lstatSync(source, { throwIfNoEntry: false })?.isDirectory() ?? true;
     if (type === 'bind' && isFolder) refuse(place, 'that is a mounted folder. Mount it read-only, or mount a volume');
     if (type !== 'volume' || name === undefined) continue;
     const users = all.filter(({ Mounts: mounts }) => mounts.some((mount) => mount.Name === name));
-    if (users.length > 1) refuse(place, 'another container has that volume too');
+    if (users.length > 1) refuse(place, 'another container has that volume too. Give the service a volume of its own');
     const { Options: options } = await dockerode.getVolume(name).inspect();
     if (options?.['device'] !== undefined && options['type'] !== 'tmpfs')
-      refuse(place, 'that volume is bound to a folder of the host');
+      refuse(place, "that volume is bound to a folder of the host. Remove the volume's `driver_opts`");
     volumes.push(name);
   }
   return volumes;

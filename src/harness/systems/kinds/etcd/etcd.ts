@@ -44,9 +44,9 @@ export const etcdKind: SystemKind<z.output<typeof schema>> = {
     offers: {
       ...offersOfAlike(system),
       ...offersOfLocalProcesses(),
-      data: 'is not available with etcd: an etcd member that lost its data cannot rejoin; it would have to be removed and replaced',
-      clocks: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set',
-      disks: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail',
+      data: 'is not available with etcd: an etcd member that lost its data cannot rejoin; it would have to be removed and replaced. Use the fault crash instead',
+      clocks: 'is not available with etcd: it needs a Windtunnel node, whose clock can be set. Remove the fault',
+      disks: 'is not available with etcd: it needs a Windtunnel node, whose log can be delayed or made to fail. Remove the fault',
     },
     store: { protocol: 'etcd', warmUp: true },
     needs: [`etcd (${system.binary})`],

@@ -130,7 +130,8 @@ export const externalSchema = deferred(() =>
       refuse(['processes', name], 'is a container too: list it in either processes or containers');
     for (const name of Object.keys(start).filter((each) => !Object.hasOwn(processes, each)))
       refuse(['start', name], 'applies only to a service that is listed in the option processes');
-    for (const name of strangersIn(same.metrics, same.services)) refuse(['metrics', name], 'is not among the services');
+    for (const name of strangersIn(same.metrics, same.services))
+      refuse(['metrics', name], 'is not among the services: use a name from the option services');
     const last = Object.values(same.services).at(-1) ?? [];
     const mayBeOurs = (): boolean => (endpoints ?? same.ca ?? same.tokenFile) !== undefined || last.some(isOwnNodeHere);
     const said = {

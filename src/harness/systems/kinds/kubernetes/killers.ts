@@ -2,6 +2,7 @@
 
 import type { Clock } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { CRASH_BY_DELETION } from '../../remedies.ts';
 import { type ApiAccess, isNotFound, KubernetesError } from './api/api-access.ts';
 import { lastingContainers } from './api/container-state.ts';
 import { NodeKiller, NoShellError, type Shell } from './api/node-killer.ts';
@@ -48,11 +49,11 @@ export class Killers {
     const lack = await (this.#lack ??= lackOfPermissions(this.#options.access, PERMISSIONS));
     if (lack !== undefined) throw new KubernetesError(lack);
     if (node === undefined || !/^[\da-f]{32,}$/.test(id))
-      throw new KubernetesError("the pod's status lacks its node name or container ID");
+      throw new KubernetesError("the pod's status lacks its node name or container ID. Run again when the pod is running");
     const killer = await this.#killerOn(node, life);
     if ((await killer.signal('0', id)) === 0)
       throw new KubernetesError(
-        `the container's processes cannot be signalled from the node ${node}, as in a sandbox such as gVisor`,
+        `the container's processes cannot be signalled from the node ${node}, as in a sandbox such as gVisor. ${CRASH_BY_DELETION}`,
       );
     return () => killer.signal('KILL', id);
   }

@@ -2,7 +2,8 @@ import { withPackage } from '../../../../runtime/optional-package.ts';
 import { kubernetesSchema, podMembers, type ValidKubernetes } from './options.ts';
 import type { SystemKind } from '../../system-kind.ts';
 
-const NOT_IN_PODS = 'is not available with kubernetes: the cluster only kills pods and makes new ones';
+const NOT_IN_PODS =
+  'is not available with kubernetes: the cluster only kills pods and makes new ones. Use the fault crash or restart';
 const CHAOS_MESH = 'needs Chaos Mesh in the cluster: kubernetes({ chaosMesh: true })';
 
 export const kubernetesKind: SystemKind<ValidKubernetes> = {
@@ -29,7 +30,7 @@ export const kubernetesKind: SystemKind<ValidKubernetes> = {
         disks: NOT_IN_PODS,
         network:
           'is not available with kubernetes: its pods reach one another directly. With Chaos Mesh, use the fault disconnect or delay-packets',
-        roles: 'is not available with kubernetes: the leader is unknown',
+        roles: 'is not available with kubernetes: the leader is unknown. Name a service or a member as the target',
         packetFilter:
           'is not available with kubernetes: the run could not confirm that packets were dropped. With Chaos Mesh, use the fault disconnect',
       },

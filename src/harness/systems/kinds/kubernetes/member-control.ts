@@ -77,7 +77,7 @@ export class MemberControl {
     return this.#end(life, 0, async (blow) => {
       const { pod, container, state } = life;
       const processes = await kill();
-      if (processes === 0) throw new LaunchError(`${member.id} had ended before it could be killed`);
+      if (processes === 0) throw new LaunchError(`${member.id} had ended before it could be killed. Its log may say why`);
       blow.isHeldBack = state.life > 0 && clock.wallTime() - (state.startedMs ?? 0) < BACK_OFF_RESET_MS;
       const some = processes === 1 ? 'the only process' : `all ${processes} processes`;
       blow.seen.push(`${some} of the container ${container} in the pod ${nameOf(pod)} got SIGKILL, and no SIGTERM`);
@@ -106,8 +106,11 @@ export class MemberControl {
     }
     await member.told;
     if (isBack()) return;
-    if (member.failedStarts > failedStarts) throw new FailedStartError(`${member.id} ended before it was ready`);
-    throw new InterruptedStartError(`${member.id} was stopped by another fault before it was ready`);
+    if (member.failedStarts > failedStarts)
+      throw new FailedStartError(`${member.id} ended before it was ready. Its log may say why`);
+    throw new InterruptedStartError(
+      `${member.id} was stopped by another fault before it was ready. Leave more time between the faults`,
+    );
   }
 
   /** The member's name and a short reason why it is not ready, for the progress line. Undefined unless `restart` is waiting. */
@@ -141,7 +144,7 @@ export class MemberControl {
   refuseBarePod({ pod }: Life = this.#running(), because = ''): void {
     if (isBare(pod))
       throw new LaunchError(
-        `the pod ${nameOf(pod)} is not deleted, because no controller such as a Deployment would make it again${because}`,
+        `the pod ${nameOf(pod)} is not deleted, because no controller such as a Deployment would make it again${because}. Run the pod in a Deployment or a StatefulSet`,
       );
   }
 
@@ -158,7 +161,7 @@ export class MemberControl {
     if (killers === undefined) this.refuseBarePod(life);
     else if (restartPolicy === 'Never' && isBare(life.pod))
       throw new LaunchError(
-        `${member.id} is not killed, because nothing would restart it: its pod has no controller, and its restartPolicy is Never`,
+        `${member.id} is not killed, because nothing would restart it: its pod has no controller, and its restartPolicy is Never. Run the pod in a Deployment or a StatefulSet`,
       );
     try {
       return killers === undefined ? {} : { kill: await killers.aimAt(life) };
@@ -184,7 +187,9 @@ export class MemberControl {
     this.#blow = blow;
     const limitMs = graceSeconds * 1_000 + REPORT_MS;
     if (!(await service.until(() => life.how !== undefined, limitMs)))
-      throw new LaunchError(`Kubernetes has not reported the exit of ${member.id} after ${formatDuration(limitMs)}`);
+      throw new LaunchError(
+        `Kubernetes has not reported the exit of ${member.id} after ${formatDuration(limitMs)}. Check its node with \`kubectl get nodes\``,
+      );
     await member.told;
     return known(life.how, 'it has ended');
   }

@@ -109,7 +109,8 @@ export class PodMember implements SeenMember {
         this.#outputTail.add(line);
         this.#log.write(stamped(line, wallMs));
       },
-      onProblem: (error) => onNote(`the log of ${this.id} may lack lines: ${errorMessage(error)}`),
+      onProblem: (error) =>
+        onNote(`the log of ${this.id} may lack lines: ${errorMessage(error)}. \`kubectl logs\` may still have them`),
     });
     this.#home = {
       pod,
@@ -186,7 +187,9 @@ export class PodMember implements SeenMember {
     // Do not report an exit that happens before the run has first seen the member ready.
     if (!this.#hasServed) return;
     if (isDeleted && !life.isEndExpected)
-      this.#options.onNote(`the pod ${nameOf(pod)} of ${this.id} was deleted by something other than a fault on it (${how})`);
+      this.#options.onNote(
+        `the pod ${nameOf(pod)} of ${this.id} was deleted by something other than a fault on it (${how}). \`kubectl get events\` in its namespace may say why`,
+      );
     const isFailedStart = !life.isReady && !expected;
     if (isFailedStart) this.failedStarts++;
     this.#tell(() => {
@@ -200,7 +203,9 @@ export class PodMember implements SeenMember {
   #noteSidecars(before: Home, pod: V1Pod): void {
     for (const { name } of lastingContainers(pod))
       if (this.#hasServed && name !== before.container && stateOf(pod, name).life > stateOf(before.pod, name).life)
-        this.#options.onNote(`the sidecar ${name} of ${this.id} restarted, in the pod ${nameOf(pod)}`);
+        this.#options.onNote(
+          `the sidecar ${name} of ${this.id} restarted, in the pod ${nameOf(pod)}. To see why, try kubectl logs --previous ${nameOf(pod)} -c ${name}`,
+        );
   }
 
   #tell(what: () => Happening): void {

@@ -10,6 +10,7 @@ import { containerOf, lastingContainers, stateOf } from './api/container-state.t
 import { isReady, obstacleTo } from './api/pod-state.ts';
 import { nameOf, PodWatch, uidOf } from './api/pod-watch.ts';
 import { LaunchError } from '../../running-system.ts';
+import { WAIT_LONGER } from '../../remedies.ts';
 import type { PodMember } from './member.ts';
 import { getFromPod, metricsPortOf } from './metrics.ts';
 import type { ValidKubernetes } from './options.ts';
@@ -50,7 +51,8 @@ export class PodService {
       labelSelector: this.#labels,
       clock,
       onChange: (pod, isGone) => this.#changed(pod, isGone),
-      onProblem: (problem) => onNote(`exits and restarts of ${name} may have been missed: ${problem}`),
+      onProblem: (problem) =>
+        onNote(`exits and restarts of ${name} may have been missed: ${problem}. Check the restarts with \`kubectl get pods\``),
     });
   }
 
@@ -72,7 +74,7 @@ export class PodService {
     const advice =
       pods.length === 0
         ? 'check the options `labels` and `namespace`, and that the namespace exists'
-        : 'see `count` and `labels`';
+        : "set the service's `count` to the number of its pods, or correct its `labels`";
     if (pods.length !== members.length)
       throw new LaunchError(
         `${name} has ${pods.length} pods with the labels ${this.#labels} in the namespace ${access.namespace}, not ${members.length}: ${advice}`,
@@ -87,7 +89,7 @@ export class PodService {
     const member = late();
     if (member !== undefined)
       throw new LaunchError(
-        `${member.id} is not ready after ${formatDuration(this.readyWithinMs)} (readyWithin): ${this.obstacleTo(member)}`,
+        `${member.id} is not ready after ${formatDuration(this.readyWithinMs)} (readyWithin): ${this.obstacleTo(member)}. ${WAIT_LONGER}`,
       );
   }
 
@@ -144,7 +146,11 @@ export class PodService {
     if (this.#isFound)
       await this.#watch
         .refresh()
-        .catch(() => onNote(`exits and restarts of ${name} may have been missed: the API server did not respond at the end`));
+        .catch(() =>
+          onNote(
+            `exits and restarts of ${name} may have been missed: the API server did not respond at the end. Check the restarts with \`kubectl get pods\``,
+          ),
+        );
     cancel();
     this.#watch.stop();
     await Promise.all(members.map((member) => member.close()));
@@ -161,7 +167,7 @@ export class PodService {
     const own = containerOf(pod, name, settings.container);
     if (own === undefined)
       throw new LaunchError(
-        `the pod ${nameOf(pod)} of ${name} has no container '${container}'${didYouMean(container, names)} (there are ${names.join(', ')})`,
+        `the pod ${nameOf(pod)} of ${name} has no container '${container}'${didYouMean(container, names)} (there are ${names.join(', ')}). Name one of them in the service's option \`container\``,
       );
     if (metrics !== undefined && metricsPortOf(pod, own, metricsPort) === undefined)
       throw new LaunchError(

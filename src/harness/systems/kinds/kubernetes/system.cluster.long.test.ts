@@ -177,7 +177,13 @@ describe.skipIf(!hasCluster || missing.length > 0).concurrent('in a real cluster
         await vi.waitFor(() => expect(storyOf(system)).toEqual(story), PATIENCE);
       }
       await end('agent');
-      await vi.waitFor(() => expect(system.notes).toEqual(['the sidecar agent of api restarted, in the pod api']), PATIENCE);
+      await vi.waitFor(
+        () =>
+          expect(system.notes).toEqual([
+            'the sidecar agent of api restarted, in the pod api. To see why, try kubectl logs --previous api -c agent',
+          ]),
+        PATIENCE,
+      );
       await system.stop();
       expect(storyOf(system)).toEqual(story);
       expect(system.events[3]).toMatchObject({ outputTail: 'api begins\napi gives up' });

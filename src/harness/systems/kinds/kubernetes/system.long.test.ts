@@ -102,7 +102,7 @@ test.each([
     1,
     'api has 0 pods with the labels app=api in the namespace shopp, not 1: check the options `labels` and `namespace`, and that the namespace exists',
   ],
-  ['default', 2, 'not 2: see `count` and `labels`'],
+  ['default', 2, "not 2: set the service's `count` to the number of its pods, or correct its `labels`"],
 ])('another number of pods in %s than %i is refused with its likely cause', async (namespace, count, words) => {
   const valid = kubernetesSchema.parse(kubernetes({ namespace, services: { api: { ...API, count } } }));
   await expect(attachKubernetes({ system: valid, logFolder: folder, clock })).rejects.toThrow(words);

@@ -97,7 +97,7 @@ export class KubernetesSystem implements RunningSystem {
     if (mesh === undefined) return;
     const disturb = async (member: string, disturbance: Disturbance): Promise<Chaos> => {
       const { pod } = this.#member(member);
-      if (pod === undefined) throw new LaunchError(`${member} has no pod`);
+      if (pod === undefined) throw new LaunchError(`${member} has no pod. Schedule the fault for a time when its pod is running`);
       return mesh.disturb(nameOf(pod), disturbance);
     };
     const cutOff = new Map<string, Chaos>();

@@ -104,7 +104,9 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     let returned: unknown;
     try {
       returned = await withTimeout<unknown>(this.clock, service.readyWithin, step(member), () => {
-        throw new Error(`the function took longer than ${formatDuration(service.readyWithin)}`);
+        throw new Error(
+          `the function took longer than ${formatDuration(service.readyWithin)}. If it needs more time, raise the service's readyWithin in the scenario`,
+        );
       });
     } catch (error) {
       throw new LaunchError(`${failure}: ${errorMessage(error)}`, { cause: error });
@@ -159,7 +161,10 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
   async #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
     const { member, service, guard, folder: from } = this.#options;
     const folder = resolve(from, service.cwd === undefined ? '.' : valueFor('cwd', z.string(), service.cwd, member));
-    if (!existsSync(folder)) throw new LaunchError(`${this.id}: there is no folder ${folder} to start in (cwd)`);
+    if (!existsSync(folder))
+      throw new LaunchError(
+        `${this.id}: there is no folder ${folder} to start in (cwd). Create the folder, or correct the service's option \`cwd\``,
+      );
     const variables = { ...this.#environment(mark, folder) };
     Object.assign(variables, profiling?.attach(this.id, { variables }).variables);
     const program = findProgram(args[0] as string, variables['PATH'] ?? '', folder);
@@ -193,7 +198,7 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
 
   #noProgram(program: string, folder: string): string {
     return isAbsolute(program) || program.includes('/')
-      ? `${this.id}: there is no program ${resolve(folder, program)}`
+      ? `${this.id}: there is no program ${resolve(folder, program)}. Build it first, or correct the path in the service's command`
       : `${this.id}: there is no program '${program}' on PATH: install it, or name it by its path`;
   }
 }

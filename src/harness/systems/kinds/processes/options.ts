@@ -158,7 +158,7 @@ function problemsOfPorts({ services, network }: ValidProcesses): { path: string[
     return fixed.flatMap(({ option, number }, at) => {
       const path = ['services', name, ...option];
       if (fixed.findIndex((other) => other.number === number) < at)
-        return [{ path, message: `the port ${number} is given twice` }];
+        return [{ path, message: `the port ${number} is given twice: give each port of the service a different number` }];
       if (count === 1 || network === 'private') return [];
       const advice = "leave it out, or give each an address with processes({ ... }, { network: 'private' })";
       return [{ path, message: `${count} instances cannot share the port ${number}: ${advice}` }];

@@ -61,7 +61,7 @@ function linesOf(path: string): (readonly [string, string])[] {
       throw new ScenarioError([`${path}:${at + 1}: must be a name and a command such as 'web: node server.js', not '${line}'`]);
     return [[name.toLowerCase(), command] as const];
   });
-  if (all.length === 0) throw new ScenarioError([`${path} names no program`]);
+  if (all.length === 0) throw new ScenarioError([`${path} names no program. Add a line such as 'web: node server.js'`]);
   return all;
 }
 
@@ -69,6 +69,8 @@ function readLines(path: string): string[] {
   try {
     return readSavedTextSync(path).split(/\r\n?|\n/);
   } catch (error) {
-    throw new ScenarioError([`cannot read the Procfile: ${errorMessage(error)}`], { cause: error });
+    throw new ScenarioError([`cannot read the Procfile: ${errorMessage(error)}. Check the path that the scenario gives for it`], {
+      cause: error,
+    });
   }
 }

@@ -44,7 +44,7 @@ export function checkNode(version: string): void {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > 24 || (major === 24 && minor >= 15)) return;
   throw new LaunchError(
-    `windtunnel's own store needs Node 24.15 or newer, and this is Node ${version}: install the newest LTS release of Node. To load-test your own service, this version is enough: windtunnel init --http URL`,
+    `windtunnel's own store needs Node 24.15 or newer, and this is Node ${version}: install the newest LTS release of Node. To load-test your own service, this version is enough: npx --no-install windtunnel init --http URL`,
   );
 }
 

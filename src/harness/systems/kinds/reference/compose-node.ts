@@ -42,7 +42,10 @@ export class ComposeNode extends NodeProcess {
   async sayRole(): Promise<void> {
     const { id, http } = this.#options;
     const status = await this.#status();
-    if (status.nodeId !== id) throw new LaunchError(`the node at http://${http} is ${status.nodeId}, not ${id}`);
+    if (status.nodeId !== id)
+      throw new LaunchError(
+        `the node at http://${http} is ${status.nodeId}, not ${id}. Check the node ids and the published ports in the compose file`,
+      );
     if (this.#hasSaidRole) return;
     const { role, term, leaderId } = status;
     this.emit({ type: 'role', role, term, ...(leaderId !== '' && { leader: leaderId }) });
@@ -51,7 +54,7 @@ export class ComposeNode extends NodeProcess {
   async leave(): Promise<string | undefined> {
     const problem = await this.#wake().then(
       () => undefined,
-      (error: unknown) => `${this.id} could not be left running: ${errorMessage(error)}`,
+      (error: unknown) => `${this.id} could not be left running: ${errorMessage(error)}. Start it with 'docker compose up -d'`,
     );
     for (const handle of this.#handles.splice(0)) handle.leave();
     await this.closeLog();
@@ -82,9 +85,12 @@ export class ComposeNode extends NodeProcess {
       const response = await fetch(`http://${http}/readyz`, { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) });
       return (await response.json()) as { nodeId: string; role: Role; term: number; leaderId: string };
     } catch (error) {
-      throw new LaunchError(`${id} runs, but does not respond at http://${http}/readyz: ${errorMessage(error)}`, {
-        cause: error,
-      });
+      throw new LaunchError(
+        `${id} runs, but does not respond at http://${http}/readyz: ${errorMessage(error)}. See why with 'docker compose logs ${id}'`,
+        {
+          cause: error,
+        },
+      );
     }
   }
 }

@@ -107,7 +107,9 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
     );
   const own = nodes.filter((node) => node.project === project);
   if (own.length !== options.nodes)
-    throw new LaunchError(`the scenario is for ${options.nodes} nodes, but the compose project '${project}' has ${own.length}`);
+    throw new LaunchError(
+      `the scenario is for ${options.nodes} nodes, but the compose project '${project}' has ${own.length}. Run with --nodes ${own.length}, or change the compose file`,
+    );
   const place = await enginePlace(engine);
   return own.map((node) => {
     if (node.State === 'paused')
@@ -122,7 +124,7 @@ async function findNodes(engine: ContainerRuntimeClient, options: ComposeCluster
       const port = node.Ports.find(({ PrivatePort, PublicPort }) => PrivatePort === inside && PublicPort !== undefined);
       if (port === undefined)
         throw new LaunchError(
-          `${node.id} of the compose project '${project}' does not publish its port ${inside} on this machine`,
+          `${node.id} of the compose project '${project}' does not publish its port ${inside} on this machine. Add that port to its \`ports\` in the compose file`,
         );
       const host = hostOfPublished(place, port.IP);
       if (host === undefined)

@@ -126,7 +126,7 @@ export class DockerCluster extends NodeCluster {
       await this.#network?.remove(),
     ].filter((problem) => problem !== undefined);
     this.#network = undefined;
-    for (const problem of problems) process.stderr.write(`${problem}; windtunnel doctor --clean removes it\n`);
+    for (const problem of problems) process.stderr.write(`${problem}; npx --no-install windtunnel doctor --clean removes it\n`);
   }
 
   protected placeLinks(plans: readonly LinkPlan[]): readonly LinkPlan[] {

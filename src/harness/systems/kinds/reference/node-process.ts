@@ -8,6 +8,7 @@ import type { EventLog } from '../../members/event-log.ts';
 import { type Happening, LaunchError, type SystemEvent } from '../../running-system.ts';
 import { type ProcessEnd, endingOf, type ProcessHandle } from '../../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../../members/server-process.ts';
+import { RESCHEDULE_FAULT } from '../../remedies.ts';
 
 /** The reports that only Windtunnel nodes send. */
 type NodeReport =
@@ -92,7 +93,7 @@ export class NodeProcess extends ServerProcess {
   /** Sends a clock or disk fault to the node. See Injector. @throws LaunchError */
   async inject(injection: Injection): Promise<InjectionReport> {
     const { input } = this;
-    if (!input) throw new LaunchError(`node ${this.id} is not running, so no fault can be injected into it`);
+    if (!input) throw new LaunchError(`node ${this.id} is not running, so no fault can be injected into it. ${RESCHEDULE_FAULT}`);
     const request = ++this.#lastRequest;
     const answer = Promise.withResolvers<InjectionReport>();
     this.#requests.set(request, answer);
@@ -103,7 +104,7 @@ export class NodeProcess extends ServerProcess {
     input.write(`${JSON.stringify({ request, ...injection })}\n`);
     try {
       const report = await withTimeout(this.clock, INJECT_TIMEOUT_MS, answer.promise, () => {
-        throw new LaunchError(`node ${this.id} did not respond to '${what}' within ${INJECT_TIMEOUT_MS} ms`);
+        throw new LaunchError(`node ${this.id} did not respond to '${what}' within ${INJECT_TIMEOUT_MS} ms. Its log may say why`);
       });
       if (injection.inject === 'none' && injection.of === 'full-disk') this.exitExpected = false;
       return report;
@@ -144,7 +145,8 @@ export class NodeProcess extends ServerProcess {
   }
 
   protected override onExit(how: string): void {
-    for (const { reject: refuse } of this.#requests.values()) refuse(new LaunchError(`node ${this.id} ended (${how})`));
+    for (const { reject: refuse } of this.#requests.values())
+      refuse(new LaunchError(`node ${this.id} ended (${how}). Its log may say why`));
   }
 
   #hearEvent(event: NodeEvent): void {

@@ -88,7 +88,8 @@ const schema = deferred(() =>
     containers: containers.optional(),
     compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
   }).superRefine((system, context) => {
-    const message = 'needs nodes that the run launches: with compose, docker-compose.yml decides how they start';
+    const message =
+      'needs nodes that the run launches: with compose, docker-compose.yml decides how they start. Remove this option, or the option compose';
     for (const name of ['keptLog', 'leaseClockRatio'] as const)
       if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
   }),

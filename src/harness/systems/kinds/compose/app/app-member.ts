@@ -75,7 +75,9 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected deleteData(): never {
-    throw new LaunchError(`${APP} cannot be wiped: it runs in your own folder, and the run deletes nothing there`);
+    throw new LaunchError(
+      `${APP} cannot be wiped: it runs in your own folder, and the run deletes nothing there. Use the fault crash, or wipe another service`,
+    );
   }
 
   protected spawn(): Promise<ProcessHandle> {

@@ -91,7 +91,10 @@ export class AppNetwork {
       this.#isOpen = true;
     } catch (error) {
       const reason = `${errorMessage(error)}\n${this.#program.stderrTail()}`.trim();
-      throw new LaunchError(`the network of ${APP} could not be set up: ${reason}`, { cause: error });
+      throw new LaunchError(
+        `the network of ${APP} could not be set up: ${reason}\nTo run without a private network, use --app-network shared`,
+        { cause: error },
+      );
     }
   }
 

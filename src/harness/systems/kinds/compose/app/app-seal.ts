@@ -38,7 +38,9 @@ export async function checkAppSeal(
   } = system;
   if (app === undefined) return;
   if (statSync(resolve(folder, app.cwd), { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new LaunchError(`${APP}: there is no folder ${resolve(folder, app.cwd)} to start in (cwd)`);
+    throw new LaunchError(
+      `${APP}: there is no folder ${resolve(folder, app.cwd)} to start in (cwd). Create the folder, or correct \`cwd\``,
+    );
   const problem = app.network === 'shared' ? undefined : findNamespaceProblem();
   if (app.network === 'private' && problem !== undefined)
     throw new LaunchError(`${APP} cannot have a private network: ${problem}. Remedy: ${NAMESPACES.remedy}`);

@@ -46,7 +46,11 @@ export function describeOutsideSettings(model: ComposeModel, settings: ProjectSe
     const all = [...found, ...listOutsideOptions(service)].join(', ');
     return all === ''
       ? []
-      : [plain(`${name} has settings that point outside the project: ${all}. The run may read and write there`)];
+      : [
+          plain(
+            `${name} has settings that point outside the project: ${all}. The run may read and write there. If it must not, change these settings for the test`,
+          ),
+        ];
   });
 }
 

@@ -133,7 +133,9 @@ test.each([
 });
 
 describe('settings that point outside', () => {
-  const noteOn = (list: string) => [`api has settings that point outside the project: ${list}. The run may read and write there`];
+  const noteOn = (list: string) => [
+    `api has settings that point outside the project: ${list}. The run may read and write there. If it must not, change these settings for the test`,
+  ];
 
   test.each([
     ['DATABASE_URL', 'postgres://me:secret@pg.invalid:5432/shop?password=a@secret', 'pg.invalid:5432'],

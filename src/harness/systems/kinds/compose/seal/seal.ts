@@ -12,6 +12,7 @@ import {
 } from '../../../docker/links/link-container.ts';
 import { partsOf, withSource } from '../../../docker/mount-parts.ts';
 import { LaunchError } from '../../../running-system.ts';
+import { CHECK_ENGINE } from '../../../remedies.ts';
 import { imageFacts } from '../images.ts';
 import { type ComposeModel, isEngineSocket } from '../model.ts';
 import type { ServiceOutline } from '../outline.ts';
@@ -125,7 +126,7 @@ export class Seal {
 
 function explainHelper(error: unknown): never {
   throw new LaunchError(
-    `Windtunnel could not start its own container that isolates the run from your other containers: ${errorMessage(error)}. Check the Docker engine with windtunnel doctor`,
+    `Windtunnel could not start its own container that isolates the run from your other containers: ${errorMessage(error)}. ${CHECK_ENGINE}`,
     { cause: error },
   );
 }

@@ -93,6 +93,8 @@ describe.skipIf(!hasCluster)('agents that do not start', () => {
   });
 
   test('a namespace that does not exist', async () => {
-    expect(await failure({}, { name: 'nowhere' })).toContain('namespaces "nowhere" not found: kubectl create namespace nowhere');
+    expect(await failure({}, { name: 'nowhere' })).toContain(
+      'namespaces "nowhere" not found. Create it with: kubectl create namespace nowhere',
+    );
   });
 });

@@ -51,7 +51,11 @@ class LimitedConfig extends KubeConfig {
     const met = (): void => over.abort();
     const limit = (limitMs: number): void => {
       const cancel = clock.scheduleBackground(limitMs, () => {
-        overdue.abort(new Error(`the API server did not respond within ${formatDuration(limitMs)}`));
+        overdue.abort(
+          new Error(
+            `the API server did not respond within ${formatDuration(limitMs)}. Check the connection with \`kubectl cluster-info\``,
+          ),
+        );
         met();
       });
       over.signal.addEventListener('abort', cancel);
@@ -90,7 +94,10 @@ export function apiAccess({ context: wanted, namespace }: Place, patience: Patie
   try {
     config.loadFromDefault();
   } catch (error) {
-    throw new KubernetesError(`the kubeconfig cannot be read: ${errorMessage(error)}`, { cause: error });
+    throw new KubernetesError(
+      `the kubeconfig cannot be read: ${errorMessage(error)}. Correct ~/.kube/config, or the file that KUBECONFIG names`,
+      { cause: error },
+    );
   }
   const current = config.getCurrentContext();
   if (current === MADE_UP_CONTEXT)
@@ -100,12 +107,14 @@ export function apiAccess({ context: wanted, namespace }: Place, patience: Patie
   const found = config.getContextObject(context);
   if (found === null) {
     const problem = context ? `has no context '${context}'${didYouMean(context, names)}` : 'has no current context';
-    throw new KubernetesError(`the kubeconfig ${problem} (there are ${names.join(', ') || 'none'})`);
+    throw new KubernetesError(
+      `the kubeconfig ${problem} (there are ${names.join(', ') || 'none'}). Name an existing context, or set the current one with \`kubectl config use-context NAME\``,
+    );
   }
   config.setCurrentContext(context);
   if (config.getCurrentCluster() === null)
     throw new KubernetesError(
-      `the kubeconfig's context '${context}' refers to the cluster '${found.cluster}', which is not defined`,
+      `the kubeconfig's context '${context}' refers to the cluster '${found.cluster}', which is not defined. Add that cluster to the kubeconfig, or choose another context`,
     );
   return { config, context, namespace: namespace ?? found.namespace ?? 'default' };
 }
@@ -133,11 +142,11 @@ function reasonOf(error: unknown, { config, context, namespace }: ApiAccess): st
     const said = messageIn(body) ?? `the API server responded with status ${code}`;
     if (code === 401) return `the cluster does not accept the credentials of the context '${context}': sign in again`;
     if (code === 403) return `${said}. docs/guides/kubernetes.md and agents.md list the permissions that a run needs`;
-    return said.startsWith('namespaces "') ? `${said}: kubectl create namespace ${namespace}` : said;
+    return said.startsWith('namespaces "') ? `${said}. Create it with: kubectl create namespace ${namespace}` : said;
   }
   if (message !== 'fetch failed' && typeof code !== 'string') return message;
   const why = code ?? (cause as NodeJS.ErrnoException | undefined)?.code ?? (cause as Error | undefined)?.message ?? message;
-  return `the API server of the context '${context}' cannot be reached at ${config.getCurrentCluster()?.server} (${why})`;
+  return `the API server of the context '${context}' cannot be reached at ${config.getCurrentCluster()?.server} (${why}). Check that the cluster is running, and that this is the right context`;
 }
 
 /** Returns the message from an error response's body, which is a Kubernetes Status object, as text or already parsed. */

@@ -71,9 +71,12 @@ export class ChaosMesh {
     await answered(access, 'use Chaos Mesh', this.#api.listNamespacedCustomObject({ ...KIND, namespace })).catch(
       (error: Error) => {
         if (!isNotFound(error.cause)) throw error;
-        throw new KubernetesError(`Chaos Mesh is not installed in the cluster of ${access.context}: see chaos-mesh.org`, {
-          cause: error,
-        });
+        throw new KubernetesError(
+          `Chaos Mesh is not installed in the cluster of ${access.context}: see chaos-mesh.org for how to install it`,
+          {
+            cause: error,
+          },
+        );
       },
     );
   }
@@ -127,7 +130,10 @@ export class ChaosMesh {
       if (this.#signal?.aborted === true) throw new KubernetesError(`${problem} before the run was interrupted`);
       return false;
     });
-    if (!hasHeld) throw new KubernetesError(`${problem} within ${LIMIT_MS / 1_000} s${reason()}`);
+    if (!hasHeld)
+      throw new KubernetesError(
+        `${problem} within ${LIMIT_MS / 1_000} s${reason()}. Check that the pods of Chaos Mesh are running, and read their logs`,
+      );
   }
 }
 

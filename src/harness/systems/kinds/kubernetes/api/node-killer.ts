@@ -9,6 +9,7 @@ import { assert } from '../../../../../runtime/assert.ts';
 import { type Clock, every } from '../../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../../runtime/duration.ts';
 import { poll } from '../../../../../runtime/wait.ts';
+import { CRASH_BY_DELETION } from '../../../remedies.ts';
 import { type ApiAccess, answered, KubernetesError } from './api-access.ts';
 import { deletePod } from './pod-deletion.ts';
 import { nameOf } from './pod-watch.ts';
@@ -158,13 +159,19 @@ export class NodeKiller {
       const { running, terminated, waiting } = status?.containerStatuses?.find((each) => each.name === CONTAINER)?.state ?? {};
       if (running !== undefined) return true;
       if (terminated !== undefined)
-        throw new NoShellError(`the pod that sends SIGKILL found no working /bin/sh in its image or on its node`);
-      if (status?.phase === 'Failed') throw new KubernetesError(`the pod ${name} failed: ${status.message}`);
+        throw new NoShellError(
+          `the pod that sends SIGKILL found no working /bin/sh in its image or on its node: name an image that has one in \`crash.image\``,
+        );
+      if (status?.phase === 'Failed')
+        throw new KubernetesError(`the pod ${name} failed: ${status.message}. ${CRASH_BY_DELETION}`);
       if (/Err|BackOff|Invalid/.test(waiting?.reason ?? ''))
-        throw new KubernetesError(`the pod ${name} cannot start: ${waiting?.message}`);
+        throw new KubernetesError(
+          `the pod ${name} cannot start: ${waiting?.message}. Name an image that the node can pull in \`crash.image\``,
+        );
       return false;
     });
-    if (!isRunning) throw new KubernetesError(`the pod ${name} is still not running after ${formatDuration(START_MS)}`);
+    if (!isRunning)
+      throw new KubernetesError(`the pod ${name} is still not running after ${formatDuration(START_MS)}. ${CRASH_BY_DELETION}`);
   }
 
   async #connect(clock: Clock): Promise<void> {
@@ -176,7 +183,8 @@ export class NodeKiller {
       this.#disconnect = undefined;
       stop();
       socket.terminate();
-      for (const { reject } of this.#asked.splice(0)) reject(new KubernetesError(`the pod ${name} did not respond`));
+      for (const { reject } of this.#asked.splice(0))
+        reject(new KubernetesError(`the pod ${name} did not respond. ${CRASH_BY_DELETION}`));
     };
     socket.on('close', () => this.#disconnect?.());
     createInterface(output).on('line', (line) => this.#asked.shift()?.resolve(Number(line)));
@@ -186,7 +194,8 @@ export class NodeKiller {
   }
 
   #ask(line: string): Promise<number> {
-    if (!this.isConnected) return Promise.reject(new KubernetesError(`the connection to the pod ${nameOf(this.#pod)} is lost`));
+    if (!this.isConnected)
+      return Promise.reject(new KubernetesError(`the connection to the pod ${nameOf(this.#pod)} is lost. ${CRASH_BY_DELETION}`));
     const answer = Promise.withResolvers<number>();
     const { signal, met } = this.#access.config.deadline();
     signal.addEventListener('abort', () => this.#disconnect?.());

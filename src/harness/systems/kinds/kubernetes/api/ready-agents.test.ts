@@ -54,7 +54,7 @@ test('errors of the registry and of the API server pass, and each is said once',
 
 test('at the limit, the reason of the last pull is given', async () => {
   await expect(wait(() => BACKING_OFF)).rejects.toThrow(
-    /^after 5m00s \(--agent-start-limit\) only 0 of 1 agents are ready: .*ImagePullBackOff.*429 Too Many Requests$/,
+    /^after 5m00s \(--agent-start-limit\) only 0 of 1 agents are ready: .*ImagePullBackOff.*429 Too Many Requests\nIf the agents only need more time, raise --agent-start-limit$/,
   );
 });
 
@@ -66,5 +66,7 @@ test.each([
   const ended = pod({ containerStatuses: [{ name: 'agent', state: { terminated: { reason, message, exitCode: 1 } } } as never] });
   const said = await wait(() => ended).catch((error: Error) => error.message);
   expect(said).toContain(message);
-  expect((said as string).includes('Is agent:1 an image of this Windtunnel? `windtunnel image`')).toBe(isInDoubt);
+  expect((said as string).includes('Is agent:1 an image of this Windtunnel? `npx --no-install windtunnel image`')).toBe(
+    isInDoubt,
+  );
 });

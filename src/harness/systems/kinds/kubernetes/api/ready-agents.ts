@@ -55,7 +55,9 @@ export async function readyAgents({ job, clock, signal, onStep }: ReadyOptions, 
     return undefined;
   });
   if (all !== undefined) return all;
-  throw new KubernetesError(`after ${formatDuration(job.startLimitMs)} (--agent-start-limit) only ${state}`);
+  throw new KubernetesError(
+    `after ${formatDuration(job.startLimitMs)} (--agent-start-limit) only ${state}\nIf the agents only need more time, raise --agent-start-limit`,
+  );
 }
 
 /**
@@ -82,7 +84,9 @@ function imageAdvice(pods: readonly V1Pod[]): string {
     .flatMap(({ status }) => status?.containerStatuses ?? [])
     .some(({ state }) => state?.terminated !== undefined && state.terminated.reason !== 'OOMKilled');
   const image = pods[0]?.spec?.containers[0]?.image;
-  return hasEnded ? `\nIs ${image} an image of this Windtunnel? \`windtunnel image\` builds one for --agent-image` : '';
+  return hasEnded
+    ? `\nIs ${image} an image of this Windtunnel? \`npx --no-install windtunnel image\` builds one for --agent-image`
+    : '';
 }
 
 function numberOf({ metadata }: V1Pod): number {
