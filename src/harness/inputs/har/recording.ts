@@ -69,17 +69,25 @@ const STATIC_PATH = /\.([cm]?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|[
 /** @throws UsageError */
 export function readRecording(content: string, file: string): Recording {
   const json = attempt((): unknown => JSON.parse(content));
-  if (json === undefined) throw new UsageError(`${file} is not JSON: it is not a HAR file, or it is truncated`);
+  if (json === undefined)
+    throw new UsageError(
+      `${file} is not JSON: it is not a HAR file, or it is truncated. Export it again from the Network tab of the browser's developer tools`,
+    );
   const parsed = z.object({ log: z.object({ entries: z.array(entry) }) }).safeParse(json);
   if (!parsed.success)
-    throw new UsageError(`${file} is not a HAR file: ${parsed.error.issues[0]?.path.join('.') || 'log'} is missing or wrong`);
+    throw new UsageError(
+      `${file} is not a HAR file: ${parsed.error.issues[0]?.path.join('.') || 'log'} is missing or wrong. Export it again from the Network tab of the browser's developer tools`,
+    );
   const all = parsed.data.log.entries.toSorted((a, b) => startOf(a) - startOf(b));
   const wanted = chainsOf(all.filter(({ request }) => /^https?:/i.test(request.url) && URL.canParse(request.url))).filter(
     isWanted,
   );
   const urlOf = ([first]: readonly Entry[]) => new URL((first as Entry).request.url);
   const main = wanted.find(isPage) ?? wanted[0];
-  if (main === undefined) throw new UsageError(`${file} has no request to repeat: static files and failed requests are left out`);
+  if (main === undefined)
+    throw new UsageError(
+      `${file} has no request to repeat: static files and failed requests are left out. Record a visit that loads a page or calls an API`,
+    );
   // Keep the requests to every site that the user has opened or logged in to, such as an identity provider.
   const opened = wanted.filter(
     (chain) => chain === main || isPage(chain) || headerOf((chain[0] as Entry).request, 'authorization') !== '',

@@ -56,7 +56,9 @@ export function chooseCredentials(
   );
   const usable = alternatives.filter((each): each is Credential[] => !each.includes(undefined));
   if (alternatives.length > 0 && usable.length === 0)
-    throw new LeftOutError('its security scheme is not defined or not supported');
+    throw new LeftOutError(
+      'its security scheme is not defined or not supported; define it in the document as a bearer token, Basic authentication or an API key',
+    );
   const costOfOne = (each: Credential) =>
     isAvailable(each) ? 0.1 : hasLogin && each.kind === 'bearer' ? 0.5 : each.place === 'header' ? 1 : 1.5;
   const cost = (each: readonly Credential[]) => sum(each.map(costOfOne));

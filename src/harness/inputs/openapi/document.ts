@@ -21,7 +21,7 @@ const MAX_ALIASES = 10_000;
 const MAX_REDIRECTS = 5;
 /** A large application generates its document at the first request. */
 const TIMEOUT_MS = 120_000;
-const TOO_DEEP = `it is nested more than ${MAX_DEPTH} levels deep`;
+const TOO_DEEP = `it is nested more than ${MAX_DEPTH} levels deep; remove the deeply nested schemas or examples`;
 
 export type DocumentHeaders = Readonly<Record<string, string>>;
 
@@ -70,7 +70,7 @@ export async function readText(place: string | URL, budget: ReadBudget, headers?
     ? (createReadStream(place) as AsyncIterable<Buffer>)
     : await download(place, headers)) {
     budget.bytes -= chunk.length;
-    if (budget.bytes < 0) throw new Error(`it is larger than ${MAX_BYTES >> 20} MiB`);
+    if (budget.bytes < 0) throw new Error(`it is larger than ${MAX_BYTES >> 20} MiB; remove the paths that you do not need`);
     chunks.push(chunk);
   }
   return decodeSavedText(Buffer.concat(chunks));
@@ -103,12 +103,15 @@ async function download(start: URL, given: DocumentHeaders = {}): Promise<AsyncI
     if (response.ok) return response.body ?? [];
     await response.body?.cancel();
     const location = response.headers.get('location');
-    if (location === null) throw new Error(`the server responded with HTTP ${response.status}`);
+    if (location === null)
+      throw new Error(
+        `the server responded with HTTP ${response.status}; check the URL, or save the document and name that file`,
+      );
     url = new URL(location, url);
     if (url.origin !== start.origin)
       throw new Error(`it redirects to another server; to read from there, name ${url.origin}${url.pathname}`);
   }
-  throw new Error(`it redirects more than ${MAX_REDIRECTS} times`);
+  throw new Error(`it redirects more than ${MAX_REDIRECTS} times; save the document, and name that file`);
 }
 
 /** Parses JSON or YAML. @throws Error that says why the text is not a document of a known version */
@@ -117,7 +120,9 @@ export function parseDocument(text: string): JsonObject {
   const document = asObject(parseData(text, createBudget()));
   const version = document['openapi'] ?? document['swagger'];
   if (typeof version !== 'string' && typeof version !== 'number')
-    throw new Error("it is not an OpenAPI document, because it has no field 'openapi' or 'swagger'");
+    throw new Error(
+      "it is not an OpenAPI document, because it has no field 'openapi' or 'swagger'; name the API's description, such as openapi.json",
+    );
   if (!/^[23](\.|$)/.test(String(version))) throw new Error(`its version is ${version}; use OpenAPI 3 or Swagger 2`);
   return document;
 }
@@ -131,7 +136,7 @@ export function parseData(text: string, budget: ReadBudget): unknown {
 
 function parseYaml(text: string): unknown {
   if (text.length > MAX_YAML_LENGTH)
-    throw new Error(`it is not valid JSON, and YAML may have at most ${MAX_YAML_LENGTH >> 20} MiB`);
+    throw new Error(`it is not valid JSON, and YAML may have at most ${MAX_YAML_LENGTH >> 20} MiB; convert the document to JSON`);
   const lines = new LineCounter();
   lines.addNewLine(0);
   const parser = new Parser(lines.addNewLine);
@@ -154,7 +159,8 @@ function parseYaml(text: string): unknown {
 /** Counts what a YAML alias stands for each time that it is used. */
 function checkSize(document: unknown, budget: ReadBudget): void {
   const visit = (value: unknown, depth: number): void => {
-    if (--budget.values < 0) throw new Error(`it has more than ${formatCount(MAX_VALUES)} values`);
+    if (--budget.values < 0)
+      throw new Error(`it has more than ${formatCount(MAX_VALUES)} values; remove the paths that you do not need`);
     if (typeof value !== 'object' || value === null) return;
     if (depth > MAX_DEPTH) throw new Error(TOO_DEEP);
     for (const each of Object.values(value)) visit(each, depth + 1);

@@ -19,5 +19,8 @@ export function describeLeftOut(leftOut: readonly LeftOutOperation[], listsAll =
     return `${members.length} operations are left out: ${reason}. They are ${named.join(', ')}${more}.`;
   });
   if (lines.length === leftOut.length) return lines;
-  return [...lines, `In all, ${leftOut.length} operations are left out. windtunnel run --verbose gives the reason for each.`];
+  return [
+    ...lines,
+    `In all, ${leftOut.length} operations are left out. npx --no-install windtunnel run --verbose gives the reason for each.`,
+  ];
 }

@@ -13,7 +13,7 @@ import { writeScenario } from './standalone-source.ts';
 import { createOpenApiFlow } from './openapi-flow.ts';
 
 const MODULE = fileURLToPath(new URL('../../scenario/scenario.ts', import.meta.url));
-const NOT_OWNED = 'it could change data that the load did not create';
+const NOT_OWNED = 'it could change data that the load did not create; test such requests with a k6 script or a scenario';
 const [STRING, INTEGER] = [{ type: 'string' }, { type: 'integer' }];
 
 const object = (properties, required = Object.keys(properties)) => ({ type: 'object', properties, required });
@@ -281,10 +281,10 @@ test('operations that cannot be filled are listed with the reason', () => {
   };
   expect(reasons(generate(documentOf(paths, { components: { schemas } })))).toEqual({
     'POST /files': expect.stringContaining('other.yaml#/File, which was not read'),
-    'GET /files/{id}': '{id} comes from POST /files, which is left out',
+    'GET /files/{id}': '{id} comes from POST /files, which is left out; give an existing id with --param',
     'POST /loops': expect.stringContaining('requires itself'),
-    'POST /texts': 'it needs a text of more than 10,000 characters',
-    'POST /lists': 'its request needs more than 1,000 values',
+    'POST /texts': 'it needs a text of more than 10,000 characters; lower minLength in the document',
+    'POST /lists': 'its request needs more than 1,000 values; require fewer fields or items in the document',
     'POST /slows': expect.stringContaining('takes too long'),
     'GET /jobs/{id}': 'no operation creates or lists {id}, and it has no example; give one with --param',
     'GET /far': 'it belongs to another server, https://other.example',

@@ -140,7 +140,7 @@ export function createOpenApiFlow(
   }
   if (plan.steps.length === 0)
     throw new UsageError(
-      `the document has no operation${leftOut.length === 0 ? 's' : ` that a flow can call:${listReasons(leftOut)}`}`,
+      `the document has no operation${leftOut.length === 0 ? 's. Name an OpenAPI document that lists some under "paths"' : ` that a flow can call:${listReasons(leftOut)}`}`,
     );
   if (leaveOut.length === 0) given.checkAllUsed();
   const alternatives = written.login?.alternatives ?? [];

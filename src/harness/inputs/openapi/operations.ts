@@ -94,9 +94,10 @@ export function listOperations(
 }
 
 function readOperation(document: JsonObject, schemas: Schemas, path: string, item: JsonObject, method: string): ApiOperation {
-  if (path.length > MAX_PATH_LENGTH) throw new LeftOutError(`its path has more than ${formatCount(MAX_PATH_LENGTH)} characters`);
+  if (path.length > MAX_PATH_LENGTH)
+    throw new LeftOutError(`its path has more than ${formatCount(MAX_PATH_LENGTH)} characters; shorten the path in the document`);
   if (!path.startsWith('/') || /[\\\p{Cc}]|\/(\.|%2e){1,2}([/?#]|$)/iu.test(path))
-    throw new LeftOutError('its path is not valid');
+    throw new LeftOutError('its path is not valid; correct the path in the document');
   const definition: JsonObject = { servers: item['servers'], ...schemas.resolve(item[method]), ...asObject(item[method]) };
   const declared = [...schemas.resolveList(item['parameters']), ...schemas.resolveList(definition['parameters'])].map((each) =>
     readParameter(schemas, each),

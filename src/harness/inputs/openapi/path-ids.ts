@@ -100,8 +100,8 @@ export class PathIds {
     if (guessed !== undefined) return guessed;
     if (creator !== undefined)
       throw new LeftOutError(
-        `{${name}} comes from ${creator.name}, which is left out`,
-        'each needs an id from an operation that is left out',
+        `{${name}} comes from ${creator.name}, which is left out; give an existing id with --param`,
+        'each needs an id from an operation that is left out; give an existing id with --param',
       );
     throw new LeftOutError(
       `no operation creates or lists {${name}}, and it has no example; give one with --param`,

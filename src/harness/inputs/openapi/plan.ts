@@ -22,7 +22,7 @@ import {
   routeOf,
   Routes,
 } from './routes.ts';
-import { LeftOutError } from './schemas.ts';
+import { LeftOutError, USE_OWN_REQUEST } from './schemas.ts';
 import type { Api, FlowStep, IdBinding, PlanContext, RequestRepair } from './steps.ts';
 import { createValueRules } from './value-rules.ts';
 import { isIdName } from './values.ts';
@@ -140,13 +140,16 @@ class Planner {
     const addsObject = isCreator && (target === undefined || routes.findItemId(operation) !== undefined);
     const changesOwnProfile = rules.omitted !== undefined && isProfileUpdate(operation) && credentials.length > 0;
     if (target?.isOwned !== true && !changesOwnProfile && (isDisruptive(operation) || !(addsObject || isRead(operation))))
-      throw new LeftOutError('it could change data that the load did not create');
+      throw new LeftOutError(`it could change data that the load did not create; ${USE_OWN_REQUEST}`);
     const isAboutTarget =
       nounOf(target?.step?.operation.path ?? '') === nounOf(operation.path.replace(/\/(delete|remove|destroy)$/, ''));
     const deletes = isDelete(operation) && isAboutTarget ? target?.step : undefined;
     const rival = deletes === undefined ? this.#findItemDeletion(operation) : this.#deletions.get(deletes);
     if (rival !== undefined)
-      throw new LeftOutError(`${rival.operation.name} deletes the same object`, 'another operation deletes the same object');
+      throw new LeftOutError(
+        `${rival.operation.name} deletes the same object; exclude that operation with --exclude to test this one`,
+        'another operation deletes the same object; choose between them with --exclude',
+      );
 
     // Add a part before it is read, as with PUT /teams/{id}/members/{user}.
     const addsPart =
@@ -212,11 +215,12 @@ function findUnsuitable(operation: ApiOperation): string | undefined {
   const { path, statuses, response } = operation;
   const words = lastSegmentWords(operation);
   if (statuses.includes('101') || response.mediaTypes.join() === 'text/event-stream')
-    return 'it responds with a stream that may not end; use http.stream or openWebSocket';
-  if (/^(login|signin|authenticate)$/.test(words.join(''))) return 'it needs the credentials of an account';
-  if (managesLogin(operation)) return 'it manages logins, and needs values that the document does not describe';
+    return 'it responds with a stream that may not end; use http.stream or openWebSocket in a scenario';
+  if (/^(login|signin|authenticate)$/.test(words.join(''))) return `it needs the credentials of an account; ${USE_OWN_REQUEST}`;
+  if (managesLogin(operation))
+    return `it manages logins, and needs values that the document does not describe; ${USE_OWN_REQUEST}`;
   const lastName = [...path.matchAll(PARAMETER)].at(-1)?.[1] ?? 'id';
   if (!isRead(operation) && /^(rename|move|transfer)$/.test(words.at(-1) ?? '') && !isIdName(lastName))
-    return 'it would rename the object, so that the load could not delete it afterwards';
+    return `it would rename the object, so that the load could not delete it afterwards; ${USE_OWN_REQUEST}`;
   return undefined;
 }

@@ -24,8 +24,13 @@ Size: { enum: [small] }`,
 function checkFlow({ operations, workload, warnings, leftOut }) {
   expect(operations).toEqual(['POST /boxes']);
   expect(workload).toContain("json: { size: 'small' }");
-  expect(warnings).toContain("../../api-private/key.yaml was not read: it is outside the document's folder");
-  expect(leftOut).toContainEqual({ operation: 'POST /bags', reason: 'it refers to missing.yaml, which was not read' });
+  expect(warnings).toContain(
+    "../../api-private/key.yaml was not read: it is outside the document's folder; move it into that folder, or bundle the document into one file",
+  );
+  expect(leftOut).toContainEqual({
+    operation: 'POST /bags',
+    reason: 'it refers to missing.yaml, which was not read; bundle the document into one file',
+  });
 }
 
 test("files in and below the document's folder are read, and the others are named", async () => {
@@ -38,7 +43,9 @@ test("files in and below the document's folder are read, and the others are name
   symlinkSync(`${folder}/api-private/key.yaml`, `${folder}/api/link.yaml`);
   const flow = await readOpenApiFlow(`${folder}/api/api.yaml`, { isTypeScript: true });
   checkFlow(flow);
-  expect(flow.warnings).toContain("../link.yaml was not read: it is outside the document's folder");
+  expect(flow.warnings).toContain(
+    "../link.yaml was not read: it is outside the document's folder; move it into that folder, or bundle the document into one file",
+  );
 });
 
 test('a served document has the same rule', async () => {

@@ -17,7 +17,7 @@ import {
 } from './document.ts';
 
 const MAX_FILES = 10_000;
-const OUTSIDE = "it is outside the document's folder";
+const OUTSIDE = "it is outside the document's folder; move it into that folder, or bundle the document into one file";
 /** The field of the document that gets the files, by their paths from its folder. */
 export const FILES_FIELD = 'x-windtunnel-files';
 
@@ -45,12 +45,13 @@ export async function addReferencedFiles(
   const read = async (url: URL): Promise<unknown> => {
     if (!url.href.startsWith(folder) || /%2f|%5c/i.test(url.href.slice(folder.length))) throw new Error(OUTSIDE);
     if (files.size + unread.size >= MAX_FILES)
-      throw new Error(`the document refers to more than ${formatCount(MAX_FILES)} files`);
+      throw new Error(`the document refers to more than ${formatCount(MAX_FILES)} files; bundle it into one file`);
     const content = parseData(
       await readText(url.protocol === 'file:' ? await locateFile(url, root) : url, budget, headers),
       budget,
     );
-    if (typeof content !== 'object' || content === null) throw new Error('it has no JSON or YAML object');
+    if (typeof content !== 'object' || content === null)
+      throw new Error('it has no JSON or YAML object; correct the file, or the $ref that names it');
     queue.push({ url, content });
     return content;
   };
@@ -73,7 +74,10 @@ export async function addReferencedFiles(
         }
       } catch (error) {
         const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-        unread.set(url.href, { file, reason: isMissing ? 'it does not exist' : errorMessage(error) });
+        unread.set(url.href, {
+          file,
+          reason: isMissing ? 'it does not exist; correct the $ref that names it' : errorMessage(error),
+        });
       }
     }
   return { document: { ...document, [FILES_FIELD]: Object.fromEntries(files) }, unread: [...unread.values()] };
@@ -83,7 +87,7 @@ export async function addReferencedFiles(
 async function locateFile(url: URL, root: URL): Promise<string> {
   const path = await realpath(url);
   if (!path.startsWith(join(dirname(fileURLToPath(root)), sep))) throw new Error(OUTSIDE);
-  if (!(await stat(path)).isFile()) throw new Error('it is not a file');
+  if (!(await stat(path)).isFile()) throw new Error('it is not a file; correct the $ref that names it');
   return path;
 }
 

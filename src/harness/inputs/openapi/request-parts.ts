@@ -84,6 +84,9 @@ function writeBody({ mediaType, schema, example }: ApiBody, rules: ValueRules): 
     if (/urlencoded/i.test(mediaType) || source.includes('new File(')) return { body: ['form', source] };
     return { body: ['body', `multipart(${source})`] };
   }
-  if (!/^['"]/.test(source)) throw new LeftOutError(`its body has the type ${mediaType}, and no example as text`);
+  if (!/^['"]/.test(source))
+    throw new LeftOutError(
+      `its body has the type ${mediaType}, and no example as text; add an example of the body to the document`,
+    );
   return { body: ['body', source], type: mediaType.includes('*') ? 'application/octet-stream' : mediaType };
 }

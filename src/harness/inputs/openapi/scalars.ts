@@ -69,7 +69,9 @@ export class Scalars {
         const value = attempt(() => generateSync(schema, { seed }));
         if (typeof value === 'string' && value !== '' && fits(value, keywords)) return value;
       }
-      throw new LeftOutError(`no value was found that fits the schema of '${name}'; add an example`);
+      throw new LeftOutError(
+        `no value was found that fits the schema of '${name}'; add an example to the document, or give a value with --param`,
+      );
     });
   }
 
@@ -94,7 +96,8 @@ export class Scalars {
         value !== above &&
         value !== below,
     );
-    if (found === undefined) throw new LeftOutError('no number satisfies the minimum and maximum of its schema');
+    if (found === undefined)
+      throw new LeftOutError('no number satisfies the minimum and maximum of its schema; correct these limits in the document');
     return found;
   }
 
@@ -146,7 +149,7 @@ export class Scalars {
       if ((error as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
       if (++this.#slowPatterns > MAX_SLOW_PATTERNS)
         throw new UsageError('the patterns of the document take too long to match; simplify or remove them');
-      throw new LeftOutError(`the pattern ${asText(keywords['pattern'])} takes too long to match`);
+      throw new LeftOutError(`the pattern ${asText(keywords['pattern'])} takes too long to match; simplify it in the document`);
     }
   }
 }
@@ -160,7 +163,7 @@ function formatOf(name: string, keywords: JsonObject): string {
 
 function lengthsOf({ minLength, maxLength }: JsonObject): { minLength: number; maxLength: number } {
   if (Number(minLength) > MAX_LENGTH)
-    throw new LeftOutError(`it needs a text of more than ${formatCount(MAX_LENGTH)} characters`);
+    throw new LeftOutError(`it needs a text of more than ${formatCount(MAX_LENGTH)} characters; lower minLength in the document`);
   return { minLength: Number(minLength) || 0, maxLength: Math.min(Number(maxLength) || MAX_LENGTH, MAX_LENGTH) };
 }
 

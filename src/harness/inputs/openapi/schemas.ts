@@ -9,6 +9,9 @@ const MAX_NESTING = 50;
 /** A small document can refer to a large schema many times, so the work has a limit of its own. A unit is about one field. */
 const MAX_WORK = 5_000_000;
 
+/** The remedy for an operation that a generated load cannot call safely. */
+export const USE_OWN_REQUEST = 'test such requests with a k6 script or a scenario';
+
 /** The reason why an operation is left out of the flow. */
 export class LeftOutError extends Error {
   /** See `LeftOutOperation`. */
@@ -58,7 +61,8 @@ export class Schemas {
     this.spend(1);
     let found = asObject(value);
     for (let hops = 0; typeof found['$ref'] === 'string'; hops++) {
-      if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${found['$ref']} is circular`);
+      if (hops === MAX_NESTING)
+        throw new LeftOutError(`the reference ${found['$ref']} is circular; make that $ref point to a definition`);
       found = this.#target(found['$ref']);
     }
     return found;
@@ -72,7 +76,10 @@ export class Schemas {
     if (known !== undefined) return known;
     // A subtype often includes the base type that lists it as an alternative.
     if (outer.includes(own)) return merge([], own);
-    if (outer.length > MAX_NESTING) throw new LeftOutError(`a schema is composed of more than ${MAX_NESTING} levels`);
+    if (outer.length > MAX_NESTING)
+      throw new LeftOutError(
+        `a schema is composed of more than ${MAX_NESTING} levels; simplify its allOf, oneOf or anyOf in the document`,
+      );
     const alternative = asList(own['oneOf'] ?? own['anyOf']).find((each) => asObject(each)['type'] !== 'null');
     const parts = [typeof own['$ref'] === 'string' ? this.#target(own['$ref']) : undefined, ...asList(own['allOf']), alternative];
     const flat = merge(
@@ -95,8 +102,10 @@ export class Schemas {
   }
 
   #follow(reference: string, hops: number): unknown {
-    if (!reference.startsWith('#')) throw new LeftOutError(`it refers to ${reference}, which was not read`);
-    if (hops === MAX_NESTING) throw new LeftOutError(`the reference ${reference} is circular`);
+    if (!reference.startsWith('#'))
+      throw new LeftOutError(`it refers to ${reference}, which was not read; bundle the document into one file`);
+    if (hops === MAX_NESTING)
+      throw new LeftOutError(`the reference ${reference} is circular; make that $ref point to a definition`);
     this.spend(hops);
     const keys = parsePointer(reference);
     let found: unknown = this.#document;
@@ -109,8 +118,8 @@ export class Schemas {
     if (found !== undefined && reference.startsWith('#/')) return found;
     throw new LeftOutError(
       keys[0] === FILES_FIELD
-        ? `${keys[1]} does not have #/${keys.slice(2).join('/')}`
-        : `the document does not have ${reference}`,
+        ? `${keys[1]} does not have #/${keys.slice(2).join('/')}; add that definition, or correct the $ref`
+        : `the document does not have ${reference}; add that definition, or correct the $ref`,
     );
   }
 }

@@ -43,7 +43,7 @@ export function findUnselected(
   const [included, excluded] = [select('include', include), select('exclude', exclude)];
   const unselected = operations.filter((each) => excluded.has(each) || (include.length > 0 && !included.has(each)));
   if (unselected.length > 0 && unselected.length === operations.length)
-    throw new UsageError('--exclude leaves no operation to call');
+    throw new UsageError('--exclude leaves no operation to call. Remove an --exclude, or make its pattern narrower');
   return new Set(unselected.map(({ name }) => name));
 }
 

@@ -7,7 +7,7 @@ import { listAccessFields } from './login/account-fields.ts';
 import { normalize } from './names.ts';
 import type { ApiOperation } from './operations.ts';
 import { isProfileUpdate, isRead, nounOf, PARAMETER, routeOf } from './routes.ts';
-import { type FlatSchema, LeftOutError } from './schemas.ts';
+import { type FlatSchema, LeftOutError, USE_OWN_REQUEST } from './schemas.ts';
 import type { Api, ChosenId, IdBinding, IdLookup, PlanContext } from './steps.ts';
 import { isIdName, type ValueRules } from './values.ts';
 
@@ -75,7 +75,9 @@ export function createValueRules(
     if (isCreator) {
       const source = scalars.unique(name, schema, undefined);
       if (source === undefined)
-        throw new LeftOutError(`'${name}' allows so few values that a generated one could match an existing object`);
+        throw new LeftOutError(
+          `'${name}' allows so few values that a generated one could match an existing object; ${USE_OWN_REQUEST}`,
+        );
       return choosesId && isInBody
         ? (used.chosenId ??= { variable: names.take(`new ${noun} ${name}`), source }).variable
         : undefined;

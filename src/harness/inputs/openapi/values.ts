@@ -59,8 +59,14 @@ export class ValueWriter {
 
   /** @param given the example of the enclosing body or parameter @throws LeftOutError */
   write(name: string, definition: unknown, given: unknown, depth = 0): string {
-    if (++this.#values > MAX_VALUES) throw new LeftOutError(`its request needs more than ${formatCount(MAX_VALUES)} values`);
-    if (depth > MAX_DEPTH) throw new LeftOutError(`its request is nested more than ${MAX_DEPTH} levels deep, or requires itself`);
+    if (++this.#values > MAX_VALUES)
+      throw new LeftOutError(
+        `its request needs more than ${formatCount(MAX_VALUES)} values; require fewer fields or items in the document`,
+      );
+    if (depth > MAX_DEPTH)
+      throw new LeftOutError(
+        `its request is nested more than ${MAX_DEPTH} levels deep, or requires itself; make a nested field optional in the document`,
+      );
     const schema = this.#rules.schemas.flatten(definition);
     const { type, keywords } = schema;
     const own = this.#rules.findGiven(name, isObject(given) ? 'object' : type, depth);
@@ -233,6 +239,6 @@ function isFile({ type, keywords }: FlatSchema): boolean {
 function literal(value: unknown): string {
   const json = JSON.stringify(value);
   if (json.length > MAX_EXAMPLE_LENGTH)
-    throw new LeftOutError(`an example has more than ${formatCount(MAX_EXAMPLE_LENGTH)} characters`);
+    throw new LeftOutError(`an example has more than ${formatCount(MAX_EXAMPLE_LENGTH)} characters; shorten it in the document`);
   return typeof value === 'string' ? quote(value) : json;
 }

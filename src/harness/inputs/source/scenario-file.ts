@@ -82,7 +82,7 @@ export async function createFile(file: string, text: string): Promise<void> {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') throw new UsageError(`${file} exists already; nothing is overwritten: choose another name`);
     if (code === 'ENOENT' || code === 'ENOTDIR')
-      throw new UsageError(`there is no folder ${dirname(file)} to write ${basename(file)} into`);
-    throw new UsageError(`cannot write ${file}: ${message}`);
+      throw new UsageError(`there is no folder ${dirname(file)} to write ${basename(file)} into. Create the folder first`);
+    throw new UsageError(`cannot write ${file}: ${message}. Choose a path that you can write to`);
   }
 }

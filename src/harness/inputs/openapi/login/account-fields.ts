@@ -4,7 +4,7 @@ import { attempt } from '../../../../runtime/attempt.ts';
 import { asObject } from '../document.ts';
 import { isPasswordName, normalize } from '../names.ts';
 import type { ApiOperation } from '../operations.ts';
-import { LeftOutError, type Schemas } from '../schemas.ts';
+import { LeftOutError, type Schemas, USE_OWN_REQUEST } from '../schemas.ts';
 import { findExample } from '../values.ts';
 
 const MAX_DEPTH = 3;
@@ -56,7 +56,8 @@ function listFields({ body, parameters }: ApiOperation, schemas: Schemas): Accou
 /** Returns the fields of a profile whose change could lock the flow out. @throws LeftOutError if one is required */
 export function listAccessFields(operation: ApiOperation, schemas: Schemas): Set<string> {
   const fields = listFields(operation, schemas).filter(({ name }) => ACCESS_NAMES.test(normalize(name)));
-  if (fields.some(({ isRequired }) => isRequired)) throw new LeftOutError('it would change the credentials of the login');
+  if (fields.some(({ isRequired }) => isRequired))
+    throw new LeftOutError(`it would change the credentials of the login; ${USE_OWN_REQUEST}`);
   return new Set(fields.map(({ name }) => name));
 }
 

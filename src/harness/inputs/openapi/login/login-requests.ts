@@ -42,7 +42,11 @@ export function writeLoginRequests(
   const fitting = offered.filter((each) => each.isEmail === (isEmail ?? each.isEmail));
   const newUser = fitting.find(({ name }) => name === user?.name) ?? fitting[0] ?? offered[0];
   if (registration !== undefined && newUser === undefined)
-    throw new UsageError(plain(`--register: the document describes no user name or e-mail address for ${registration.name}`));
+    throw new UsageError(
+      plain(
+        `--register: the document describes no user name or e-mail address for ${registration.name}. Name the operation that creates an account, or remove --register and set API_USER and API_PASSWORD`,
+      ),
+    );
   const isUserEmail = isEmail ?? newUser?.isEmail ?? false;
 
   const writeRequests = (): string[] => {
@@ -91,7 +95,7 @@ function writeOperation(api: Api, operation: ApiOperation, user: AccountField | 
       api.basePath +
       operation.path.replaceAll(PARAMETER, (_, name: string) => {
         const value = api.given.findText(name);
-        if (value === undefined) throw new LeftOutError(`give {${name}} a value with --param`);
+        if (value === undefined) throw new LeftOutError(`give {${name}} a value with --param ${name}=VALUE`);
         return encodeURIComponent(value);
       });
     const parts = Object.entries({ query, headers }).flatMap(([name, fields]): Field[] =>
