@@ -78,7 +78,7 @@ export class ScriptAddresses {
     const name = service ?? Object.keys(services).find((each) => services[each]?.includes(members[0] ?? ''));
     if (members.length === 0)
       throw reporter.refuse(
-        `the script's requests to ${address} match no service that has a port; the services are ${Object.keys(services).join(', ')}`,
+        `the script's requests to ${address} match no service that has a port; the services are ${Object.keys(services).join(', ')}. Map the address to a service with a port, as in k6Script(path, { addresses: { '${address}': 'SERVICE' } })`,
       );
     if (named === undefined) reporter.note(`the script's requests to ${address} go to ${name ?? 'the system'}`);
     return members;

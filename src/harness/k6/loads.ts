@@ -112,7 +112,9 @@ function readLoad(
       `the executor ${JSON.stringify(executor)} is not available; choose one of ${Object.keys(EXECUTORS).join(', ')}`,
     );
   if (Object.keys(more ?? {}).length > 0)
-    throw new TypeError('options.browser is not available, because Windtunnel drives no browser');
+    throw new TypeError(
+      'options.browser is not available, because Windtunnel drives no browser; remove that scenario from the script',
+    );
   const names = Object.keys({ ...COMMON, ...defaults });
   const unknown = Object.keys(given).find((name) => !names.includes(name));
   if (unknown !== undefined)

@@ -157,7 +157,7 @@ export function readOptions(written: WrittenOptions, problems: string[], notes: 
     const isSet = value !== false && value !== '' && !(typeof value === 'object' && Object.keys(value as object).length === 0);
     if (name === 'dns' && needsOneAddress(value)) notes.push(`options.dns has no effect here: ${RESOLVING}`);
     else if (advice !== undefined && isSet) problems.push(`options.${name} is not available; ${advice}`);
-    else if (WITHOUT_EFFECT.includes(name) && isSet) notes.push(`options.${name} has no effect here`);
+    else if (WITHOUT_EFFECT.includes(name) && isSet) notes.push(`options.${name} has no effect here; you can remove it`);
     else if (!KNOWN.includes(name))
       notes.push(`options.${name} is not an option of k6, and has no effect${didYouMean(name, KNOWN)}`);
   }

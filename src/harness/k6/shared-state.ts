@@ -72,7 +72,8 @@ export class SharedState {
     const known = this.metrics.get(name) ?? kind;
     if (!/^[^{}:]{1,128}$/.test(name))
       throw new TypeError(`the name of a metric must have 1 to 128 letters, digits or '_', not '${name}'`);
-    if (known.type !== kind.type) throw new TypeError(`the metric '${name}' exists already, as a ${known.type}`);
+    if (known.type !== kind.type)
+      throw new TypeError(`the metric '${name}' exists already, as a ${known.type}; give one of the two metrics another name`);
     this.metrics.set(name, known);
   }
 

@@ -45,6 +45,8 @@ export function findCertificate(
   };
   const found = all.find(({ domains }) => domains?.some(matches)) ?? all.find(({ domains }) => !domains?.length);
   if (found === undefined && all.length > 0)
-    reporter.note(`${hostname} gets no client certificate, because no domains of options.tlsAuth name it`);
+    reporter.note(
+      `${hostname} gets no client certificate, because no domains of options.tlsAuth name it; add it to domains if it needs one`,
+    );
   return found && toPemTexts(found);
 }

@@ -51,7 +51,10 @@ function check(user: ScriptUser, value: unknown, conditions: unknown, tags?: Tag
 }
 
 function currentStage({ load, script }: ScriptUser): { readonly index: number; readonly stages: readonly ScriptStage[] } {
-  if (load === undefined || load.stages.length === 0) throw new Error('the current scenario has no stages');
+  if (load === undefined || load.stages.length === 0)
+    throw new Error(
+      'the current scenario has no stages; use the stage functions of k6-utils only with the executor ramping-vus or ramping-arrival-rate',
+    );
   let endMs = load.startTimeMs;
   const index = load.stages.findIndex(({ durationMs }) => script.elapsedMs < (endMs += durationMs));
   return { index: index < 0 ? load.stages.length - 1 : index, stages: load.stages };
@@ -64,7 +67,8 @@ export function utils(user: ScriptUser, specifier: string): Exports {
     check: (value: unknown, conditions: unknown, tags?: Tags) => check(user, value, conditions, tags),
     findBetween(content: string, left: string, right: string, repeat?: boolean) {
       const found = findBetween(content, left, right, repeat);
-      if (found === undefined && noMatch === null) user.note('findBetween has found nothing, and returned null');
+      if (found === undefined && noMatch === null)
+        user.note('findBetween has found nothing, and returned null; check that the text contains both delimiters');
       return found ?? noMatch;
     },
     normalDistributionStages: (users: number, seconds: number, count?: number) =>

@@ -50,7 +50,8 @@ export function findUnsupported(
       const name = propertyName(node) ?? '';
       const missing = isOf(node.object, [...responses]) || waits(node.object) ? MISSING_OF_RESPONSE.get(name) : undefined;
       if (missing !== undefined) refuse(node.property, missing);
-      if (name === 'md4' && isOf(node.object, crypto)) refuse(node.property, 'md4 is not available; md5 and the SHA family are');
+      if (name === 'md4' && isOf(node.object, crypto))
+        refuse(node.property, 'md4 is not available; use md5 or a hash of the SHA family');
     } else if (node.type === 'Property' && isOf(node.key, ['auth']) && node.value.type === 'Literal' && http.length > 0) {
       const missing = missingAuthentication(node.value.value);
       if (missing !== undefined) refuse(node, missing);

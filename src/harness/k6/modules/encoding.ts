@@ -16,7 +16,9 @@ function b64decode(input: unknown, variant?: unknown, format?: unknown): string 
   // Node skips what is not base64. The last character is left out of the comparison, because it may have unused bits.
   const withoutLast = (encoded: string): string => encoded.replace(/[\w+/-](?==*$)/, '.');
   if (withoutLast(toBase64(bytes, variant)) !== withoutLast(text))
-    throw new Error(`b64decode: the input is not base64 of the variant '${typeof variant === 'string' ? variant : 'std'}'`);
+    throw new Error(
+      `b64decode: the input is not base64 of the variant '${typeof variant === 'string' ? variant : 'std'}'; name the right variant as the second argument: 'std', 'rawstd', 'url' or 'rawurl'`,
+    );
   return format === 's' ? bytes.toString() : toArrayBuffer(bytes);
 }
 

@@ -8,7 +8,10 @@ import { SAMPLE_PREFIX } from '../valid-script.ts';
 export function execution(user: ScriptUser): Exports {
   const { script } = user;
   const load = (): ScriptLoad => {
-    if (user.load === undefined) throw new Error('exec.scenario is available only in the function of a scenario');
+    if (user.load === undefined)
+      throw new Error(
+        'exec.scenario is available only in the function of a scenario; read it there, and not in setup(), teardown() or at the top of the script',
+      );
     return user.load;
   };
   const tags = new Proxy(user.tags, { get: (_own, name: string) => user.tagOf(name) });

@@ -21,7 +21,7 @@ export function missingAuthentication(method: unknown): string | undefined {
 export const MISSING_MODULES: readonly (readonly [RegExp, string])[] = [
   [
     /^k6\/(experimental\/)?browser$/,
-    'Windtunnel drives no browser; record the requests of the page, and use windtunnel init --har',
+    'Windtunnel drives no browser; record the requests of the page, and use npx --no-install windtunnel init --har FILE',
   ],
   [/^k6\/experimental\/(fs|csv|streams)$/, 'read the file with open() in a SharedArray, and parse CSV with papaparse'],
   [/^k6\/secrets$/, 'read the value from __ENV, and set it with -e or --env-file'],

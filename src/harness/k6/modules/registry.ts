@@ -85,7 +85,8 @@ function find(specifier: string): BuiltIn | undefined {
 }
 
 function whyMissing(specifier: string): string {
-  if (/^(\.{0,2}\/|file:)/.test(specifier)) return `there is no file '${specifier}'`;
+  if (/^(\.{0,2}\/|file:)/.test(specifier))
+    return `there is no file '${specifier}'; correct the path of the import, which is relative to the importing file`;
   const [, advice] = MISSING_MODULES.find(([pattern]) => pattern.test(specifier)) ?? [];
   const problem = `the module '${/^https?:/.test(specifier) ? shownUrl(specifier) : specifier}' is not available`;
   if (advice !== undefined) return `${problem}; ${advice}`;

@@ -94,7 +94,9 @@ export class ScriptCall {
     const { method, maxSendSize } = this.#target;
     const encoded = usable(() => encodeRequest('the request', method, message));
     if (maxSendSize && encoded.some(({ length }) => length > maxSendSize))
-      throw new TypeError(`the request is larger than maxSendSize, ${maxSendSize} bytes`);
+      throw new TypeError(
+        `the request is larger than maxSendSize, ${maxSendSize} bytes; send a smaller message, or raise maxSendSize in client.connect()`,
+      );
     return encoded.map(frameOf);
   }
 

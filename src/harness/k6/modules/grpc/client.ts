@@ -106,7 +106,10 @@ export class ScriptGrpcClient {
       () => this.invoke('grpc.health.v1.Health/Check', { service }),
       (response) => {
         const { error, message } = response as GrpcResponse;
-        if (error !== null) throw new Error(`the health check failed: ${error.message}`);
+        if (error !== null)
+          throw new Error(
+            `the health check failed: ${error.message}; check that the server implements grpc.health.v1.Health, and knows the service's name`,
+          );
         // The documentation and the types of k6 spell this property differently.
         const { status } = message as { readonly status: string };
         return { status, Status: status };

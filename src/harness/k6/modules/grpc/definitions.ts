@@ -23,7 +23,9 @@ export function loadProto({ files, dataFiles }: SharedState, importPaths: readon
   return remember([...folders, name].join('\0'), () => {
     const path = folders.map((folder) => resolve(folder, name)).find(existsSync);
     if (path === undefined)
-      throw new Error(`there is no file ${name} in ${folders.map((folder) => shortPath(folder) || '.').join(' or ')}`);
+      throw new Error(
+        `there is no file ${name} in ${folders.map((folder) => shortPath(folder) || '.').join(' or ')}; correct the import paths or the file name in client.load()`,
+      );
     const proto = readProtoSync(path, folders);
     // Agents get the files that were opened.
     for (const file of proto.files) dataFiles.open(file, 'b', folders);

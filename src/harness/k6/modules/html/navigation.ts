@@ -24,9 +24,15 @@ export function findSubmission(
 ): Navigation {
   const selected = page.single(formSelector);
   const form = findForms(page.find('*')[ELEMENTS], pageUrl).find(({ element }) => element === selected[ELEMENTS][0]);
-  if (form === undefined) throw new Error(`the response has no form that matches '${formSelector}'`);
+  if (form === undefined)
+    throw new Error(
+      `the response has no form that matches '${formSelector}'; check the response's status, and the formSelector of submitForm()`,
+    );
   const { method, url, entries } = requestOf(form, selected.find(submitSelector)[ELEMENTS][0]);
-  if (url === null) throw new Error(`the action of the form '${formSelector}' is not a URL`);
+  if (url === null)
+    throw new Error(
+      `the action of the form '${formSelector}' is not a URL; send the form with http.post() instead of submitForm()`,
+    );
   const filled = Map.groupBy(
     entries.filter(([, value]) => typeof value === 'string'),
     ([name]) => name,
@@ -42,6 +48,9 @@ export function findSubmission(
 
 export function findLink(page: Selection, pageUrl: string, { selector = 'a[href]', params }: LinkChoice = {}): Navigation {
   const target = page.find(selector).attr('href');
-  if (typeof target !== 'string') throw new Error(`the response has no link that matches '${selector}'`);
+  if (typeof target !== 'string')
+    throw new Error(
+      `the response has no link that matches '${selector}'; check the response's status, and the selector of clickLink()`,
+    );
   return ['GET', new URL(target, pageUrl).href, undefined, params];
 }

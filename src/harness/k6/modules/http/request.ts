@@ -125,7 +125,9 @@ export function prepareRequest(
   user.requireRunning('a request');
   const { options } = user.script;
   const params: Params = typeof given === 'object' && given !== null ? given : NO_PARAMS;
-  for (const name in params) if (!PARAMS.has(name)) user.note(`a request has the parameter '${name}', which k6 ignores too`);
+  for (const name in params)
+    if (!PARAMS.has(name))
+      user.note(`a request has the parameter '${name}', which k6 ignores too; correct its name, or remove it`);
   const missing = missingAuthentication(params.auth);
   if (missing !== undefined) throw user.refuse(missing);
   const { responseType = options.discardResponseBodies ? 'none' : 'text', tags } = params;

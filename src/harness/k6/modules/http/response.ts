@@ -154,7 +154,10 @@ export class ScriptResponse {
         this.#json = JSON.parse(text);
       } catch (error) {
         if (selector !== undefined) return undefined;
-        throw new SyntaxError(`the response with status ${this.status} is not JSON`, { cause: error });
+        throw new SyntaxError(
+          `the response with status ${this.status} is not JSON; check the status and the Content-Type before you call json()`,
+          { cause: error },
+        );
       }
     }
     try {
@@ -179,7 +182,10 @@ export class ScriptResponse {
 
   #text(format: string): string {
     const { body, error } = this;
-    if (body === null) throw new Error(`the response has no body to parse as ${format}${error === '' ? '' : `: ${error}`}`);
+    if (body === null)
+      throw new Error(
+        `the response has no body to parse as ${format}${error === '' ? "; if the script discards bodies, give this request responseType: 'text'" : `: ${error}; check the status before you parse the body`}`,
+      );
     return typeof body === 'string' ? body : Buffer.from(body).toString();
   }
 

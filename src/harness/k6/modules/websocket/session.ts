@@ -141,7 +141,7 @@ export class WebSocketSession {
     this.#endSession();
     const isOrderly = this.#ownCloseCode !== undefined || ORDERLY_CLOSES.includes(code);
     if (!isOrderly && this.#open.isListening)
-      this.#user.note(`a WebSocket to ${this.#url.host} broke, with the close code ${code}`);
+      this.#user.note(`a WebSocket to ${this.#url.host} broke, with the close code ${code}; the server's log may say why`);
     if (!isOrderly) void listener.error(response.error || `websocket: close ${code} ${reason.toString()}`.trim());
     await listener.close(this.#ownCloseCode ?? code, reason.toString());
   }
