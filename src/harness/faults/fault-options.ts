@@ -44,7 +44,10 @@ export function faultProblems(fault: UntimedFault, path: string, everybody: read
 
 function victimProblems({ befalls }: FaultKind, fault: UntimedFault, path: string, everybody: readonly Member[]): string[] {
   if (befalls === undefined) return [];
-  if (everybody.length === 0) return [`${path} (${fault.kind}) acts on members, but the run knows no member of this system`];
+  if (everybody.length === 0)
+    return [
+      `${path} (${fault.kind}) acts on members, but the run knows no member of this system. Let the run start the system, or name its services with external({ services, processes })`,
+    ];
   const { target, between, links } = fault;
   if (between !== undefined) {
     if (target === undefined) return sideProblems(`${path}.between`, between, everybody);
@@ -53,6 +56,7 @@ function victimProblems({ befalls }: FaultKind, fault: UntimedFault, path: strin
   if (target === undefined) return [`${path} needs a target: target: 'leader', or between: ['load', 'leader']`];
   const problems = selectorProblems(`${path}.target`, target, everybody, { one: befalls === 'member' });
   if (problems.length > 0) return problems;
-  if (links === 'peers' && everybody.length === 1) return [`${path}.links cannot be 'peers' in a system of one member`];
+  if (links === 'peers' && everybody.length === 1)
+    return [`${path}.links cannot be 'peers' in a system of one member: use 'clients', or remove the option`];
   return [];
 }

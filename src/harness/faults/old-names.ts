@@ -49,7 +49,7 @@ export function withOldNames(system: FaultSurroundings['system']): Parts & OldNa
   const need = <P extends Part>(part: P): NonNullable<Parts[P]> => {
     const found: Parts[P] = system[part];
     if (found) return found;
-    throw new Error(`this fault needs ${PARTS[part]}`);
+    throw new Error(`this fault needs ${PARTS[part]}. Remove the fault, or run it on a system that supports it`);
   };
   return {
     ...Object.fromEntries(Object.keys(PARTS).map((part) => [part, system[part as Part]])),

@@ -33,7 +33,9 @@ export function checkProblems({ checks: all, loads }: Pick<ScenarioData, 'checks
     if (!/^[A-Za-z][\w-]*$/.test(name))
       return [`checks must be named with letters, digits, '-' and '_', beginning with a letter, not '${name}'`];
     if (known.length === 0)
-      return [`${path} needs recorded operations, which only checked workloads such as 'registers' provide`];
+      return [
+        `${path} needs recorded operations, which only checked workloads such as 'registers' provide. Add a load with such a workload, or remove the check`,
+      ];
     if (check.kind !== 'model') return [];
     if (check.workload === undefined)
       return known.length === 1 ? [] : [`${path}.workload must name the workload to check: ${known.join(' or ')}`];

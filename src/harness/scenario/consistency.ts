@@ -137,7 +137,9 @@ function overlapProblems(scenario: ScenarioData): string[] {
     const other = faults[earlier];
     if (other === undefined) return [];
     const both = meansOne(fault.target ?? 'all', members) ? fault.target : other.target;
-    return [`faults[${at}] must not overlap faults[${earlier}]: ${both} would still be down`];
+    return [
+      `faults[${at}] must not overlap faults[${earlier}]: ${both} would still be down. Change \`at\` or \`duration\`, so that one fault ends before the other begins`,
+    ];
   });
 }
 
@@ -183,7 +185,7 @@ function nemesisProblems(scenario: ScenarioData): string[] {
   if (problems.length === 0 && fromMs + every.longestMs + lasts.longestMs > untilMs) {
     const [room, needed] = [Math.max(0, untilMs - fromMs), every.longestMs + lasts.longestMs].map(formatDuration);
     problems.push(
-      `nemesis must have room for a fault: every and lasts may take ${needed}, but between the warmup and the recovery at the end there are ${room}; let the load last longer`,
+      `nemesis must have room for a fault: nemesis.every and nemesis.lasts together may take ${needed}, but between the warmup and the recovery at the end there are ${room}; let the load last longer`,
     );
   }
   return problems;
@@ -199,7 +201,8 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
       return [
         `${option} needs the option saturation: { p99: '250ms' }, which says up to which response time a rate counts as sustained`,
       ];
-    if (isFaultMetric(name) && kinds.length === 0) return [`${option} measures the effect of faults, but the scenario has none`];
+    if (isFaultMetric(name) && kinds.length === 0)
+      return [`${option} measures the effect of faults, but the scenario has none. Add a fault, or remove the threshold`];
     const [method = '', url] = tags.operation?.split(' ') ?? [];
     const [sender] = ofLoads.find(([, { workload }]) => url !== undefined && 'url' in workload && workload.url === url) ?? [];
     if (sender !== undefined && operations.includes(method) && !operations.includes(tags.operation ?? ''))
@@ -219,5 +222,5 @@ function thresholdProblems({ thresholds, loads, faults, nemesis, saturation }: S
 function unknownName(option: string, what: string, name: string | undefined, known: readonly string[]): string[] {
   if (name === undefined || known.includes(name)) return [];
   const there = [...new Set(known)].join(', ');
-  return [`${option} names the ${what} '${name}', but there are ${there}${didYouMean(name, known)}`];
+  return [`${option} names the ${what} '${name}', which does not exist. Choose from: ${there}${didYouMean(name, known)}`];
 }

@@ -12,7 +12,7 @@ export function dataProblems({ loads, module, basedOn }: ScenarioData): string[]
     if (inputs === undefined) return [];
     if (!hasFunctions(workload) || isChecked(workload))
       return [
-        `loads.${name} has ${inputs.data ? 'data' : 'files'}, but its workload has no function that gets them, such as run or request`,
+        `loads.${name} has ${inputs.data ? 'data' : 'files'}, but its workload has no function that gets them, such as run or request. Use a workload with such a function, or remove that option`,
       ];
     return Object.entries(inputs.data ?? {}).flatMap(([key, { file, order }]) => {
       if (order !== 'once') return [];

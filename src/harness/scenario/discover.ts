@@ -27,6 +27,7 @@ import type { SummaryInput } from './script/handle-summary.ts';
 import { isScriptReference } from './script/k6-script.ts';
 import { isK6Script } from '../k6/recognise.ts';
 import type { ScriptScenario } from './script/to-scenario.ts';
+import { USE_SCENARIO_FILE } from './remedies.ts';
 
 /** Matches scenario modules: TypeScript in a checkout, JavaScript in the built package. Excludes declarations and tests. */
 const MODULE = /^(?!.*\.(?:d|test)\.[cm]?[jt]s$)(.+)\.[jt]s$/;
@@ -128,7 +129,8 @@ export async function systemIn(path: string): Promise<SystemData> {
 /** Returns the scenario's own checks from its module. Throws ScenarioError. */
 export async function checksOf({ name, module, checks }: ValidScenario): Promise<Readonly<Record<string, Check>>> {
   if (Object.keys(checks).length === 0) return {};
-  if (module === undefined) throw new ScenarioError([`${name}: checks require a scenario that is loaded from a file`]);
+  if (module === undefined)
+    throw new ScenarioError([`${name}: checks require a scenario that is loaded from a file. ${USE_SCENARIO_FILE}`]);
   return (await scenarioIn(module)).checks ?? {};
 }
 
@@ -178,7 +180,9 @@ async function importScenario(path: string, origin: string, variants: readonly s
     throw new ScenarioError([`${origin}: basedOn must be the path of a scenario's module, such as './my.scenario.ts'`]);
   const own = await realpath(path);
   if (variants.includes(own))
-    throw new ScenarioError([`${origin}: basedOn is circular: the scenario is based on itself, directly or through others`]);
+    throw new ScenarioError([
+      `${origin}: basedOn is circular: the scenario is based on itself, directly or through others. Let basedOn name a scenario that defines its own system and loads`,
+    ]);
   const file = resolve(dirname(own), exported.basedOn);
   const base = await importScenario(file, `${origin}: basedOn ${exported.basedOn}`, [...variants, own]);
   // A variant is one of many runs, or has rules of its own, so it does not write the script's summary over that of another run.
@@ -223,7 +227,12 @@ async function filesByName(folder: string): Promise<Map<string, string>> {
   try {
     files = await readdir(folder);
   } catch (error) {
-    throw new ScenarioError([`cannot read the folder of scenarios ${folder}: ${errorMessage(error)}`], { cause: error });
+    throw new ScenarioError(
+      [
+        `cannot read the folder of scenarios ${folder}: ${errorMessage(error)}. Check that the folder exists, or give the path of a scenario file`,
+      ],
+      { cause: error },
+    );
   }
   return new Map(
     files.flatMap((file) => {

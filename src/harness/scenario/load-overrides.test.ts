@@ -49,5 +49,7 @@ test('chosen loads start at once, without the thresholds of the others', () => {
   const { loads, thresholds, totalDurationMs } = withOverrides(scenario, { loads: ['write'] });
   expect([Object.keys(loads), totalDurationMs]).toEqual([['write'], 60_000]);
   expect(thresholds.map(({ metric }) => metric)).toEqual(['response_time', 'response_time{load:write}']);
-  expect(() => withOverrides(scenario, { loads: ['wrte'] })).toThrow("--load names 'wrte', but there are read, write");
+  expect(() => withOverrides(scenario, { loads: ['wrte'] })).toThrow(
+    "--load names 'wrte', but there is no such load. The loads are read, write",
+  );
 });

@@ -40,7 +40,7 @@ export function withChosenLoads<T extends ScenarioData>(scenario: T, names: read
   const unknown = names.find((name) => !all.includes(name));
   if (unknown !== undefined)
     throw new ScenarioError([
-      `${scenario.name}: --load names '${unknown}', but there are ${all.join(', ')}${didYouMean(unknown, all)}`,
+      `${scenario.name}: --load names '${unknown}', but there is no such load. The loads are ${all.join(', ')}${didYouMean(unknown, all)}`,
     ]);
   const chosen = Object.entries(scenario.loads).filter(([name]) => names.includes(name));
   const workloads = chosen.map(([, { workload }]) => workload);
@@ -89,7 +89,9 @@ export function resizeLoad(path: string, given: ValidLoad, overrides: LoadOverri
   if (vus === undefined) return load;
   const resized = executorOf(load).withUsers?.(load, vus) as ValidLoad | undefined;
   if (resized === undefined)
-    throw new ScenarioError([`${path} has the executor ${load.executor}, whose number of users --vus cannot change`]);
+    throw new ScenarioError([
+      `${path} has the executor ${load.executor}, whose number of users --vus cannot change. Remove --vus, and set the number in the load's options`,
+    ]);
   return resized;
 }
 

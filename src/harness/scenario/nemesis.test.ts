@@ -134,7 +134,7 @@ describe('what the nemesis plans', () => {
     // The beginning stays the same.
     expect(longer.slice(0, 11)).toEqual(drawn(of, 1));
     expect(() => withOverrides(of, { durationMs: 15_000 })).toThrow(
-      'random: nemesis must have room for a fault: every and lasts may take 12.0s, but between the warmup and the recovery at the end there are 10.0s',
+      'random: nemesis must have room for a fault: nemesis.every and nemesis.lasts together may take 12.0s, but between the warmup and the recovery at the end there are 10.0s',
     );
   });
 });
@@ -176,7 +176,7 @@ describe('a nemesis that cannot be is refused', () => {
       { ...good, until: '118s' },
       'nemesis.until must be at most 1m57s, not 1m58s: the scenario lasts 2m00s, and the system gets its last 3.0s to recover',
     ],
-    [{ ...good, until: '13s' }, 'nemesis must have room for a fault: every and lasts may take 12.0s'],
+    [{ ...good, until: '13s' }, 'nemesis must have room for a fault: nemesis.every and nemesis.lasts together may take 12.0s'],
     [{ ...good, seed: -1 }, 'nemesis.seed must be a whole number from 0'],
     [{ ...good, lats: 1 } as Nemesis, "nemesis has no option 'lats'; did you mean 'lasts'?"],
   ])('%j', (nemesis, message) => {

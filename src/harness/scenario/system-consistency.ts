@@ -8,7 +8,10 @@ import type { ScenarioData } from './valid-scenario.ts';
 export function impossibleOn(system: SystemData, kind: string): string | undefined {
   const { name, offers } = factsOf(system);
   return faultKind(kind)
-    .needs.map((part) => offers[part] ?? `is not available with ${name}: it needs ${PARTS[part]}`)
+    .needs.map(
+      (part) =>
+        offers[part] ?? `is not available with ${name}: it needs ${PARTS[part]}. Choose another kind of fault, or another system`,
+    )
     .find((offer) => offer !== true);
 }
 

@@ -7,7 +7,10 @@ export function phaseProblems({ thresholds, faults, nemesis, warmupMs }: Scenari
   return thresholds.flatMap(({ metric, selector: { tags } }) => {
     const { phase = 'baseline' } = tags;
     if (phase === 'baseline' || (phase === 'warmup' ? warmupMs > 0 : hasFaults)) return [];
-    const why = phase === 'warmup' ? 'the scenario has no warm-up: set warmup' : 'the scenario has no faults';
+    const why =
+      phase === 'warmup'
+        ? 'the scenario has no warm-up: set warmup'
+        : "the scenario has no faults: add a fault, or remove the tag 'phase'";
     return [`thresholds['${metric}'] names the phase '${phase}', but ${why}`];
   });
 }

@@ -195,7 +195,9 @@ export function parseMetric(text: string): MetricSelector {
   if ((name === 'counter' || name === 'rate' || name === 'trend') && tags.name === undefined)
     throw new ThresholdError(`'${text}' needs the tag 'name' to select a ${name}: write for example '${name}{name:orders}'`);
   if (name === 'errors' && tags.outcome === 'ok')
-    throw new ThresholdError(`'${text}' can never match: the tag 'outcome' of an error is always 'fail' or 'info'`);
+    throw new ThresholdError(
+      `'${text}' can never match: the tag 'outcome' of an error is always 'fail' or 'info'. Use one of these, or remove the tag`,
+    );
   return { name, tags };
 }
 
@@ -294,10 +296,11 @@ export function percentileWarning({ aggregation }: ThresholdExpression): string 
 
 /** Returns a reason if a threshold cannot have `abortOnFail` because it can be evaluated only after the run. */
 export function liveProblem({ name }: MetricSelector, { aggregation, operator }: ThresholdExpression): string | undefined {
-  if (name === 'operations_lost') return 'lost writes are known only when the run is over';
-  if (name === 'drain_time') return 'the time to finish background work is known only after the load';
-  if (name === 'calls') return 'the calls of a request are counted only after the run';
-  if (name === 'metric' || isResourceMetric(name)) return 'the metrics of services are judged only after the run';
+  if (name === 'operations_lost') return 'lost writes are known only when the run is over. Remove abortOnFail';
+  if (name === 'drain_time') return 'the time to finish background work is known only after the load. Remove abortOnFail';
+  if (name === 'calls') return 'the calls of a request are counted only after the run. Remove abortOnFail';
+  if (name === 'metric' || isResourceMetric(name))
+    return 'the metrics of services are judged only after the run. Remove abortOnFail';
   if (!isFaultMetric(name) || (aggregation.kind === 'max' && (operator === '<' || operator === '<='))) return undefined;
   return `for fault metrics, only an upper limit on the maximum, such as 'max<3000', can be judged during the run. Use such a limit, or remove abortOnFail`;
 }
@@ -316,7 +319,8 @@ function parseAggregation(name: string, argument: string | undefined, text: stri
       throw new ThresholdError(`'${text}': a percentile is a number from 0 to 100, as in p(99.9), not '${argument ?? ''}'`);
     return { kind: 'percentile', percentile };
   }
-  if (argument !== undefined) throw new ThresholdError(`'${text}': the aggregation ${name} takes no argument`);
+  if (argument !== undefined)
+    throw new ThresholdError(`'${text}': the aggregation ${name} takes no argument; write it without parentheses`);
   return { kind: name };
 }
 

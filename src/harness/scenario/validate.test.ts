@@ -188,7 +188,7 @@ describe('an invalid scenario is refused by path and value', () => {
     [
       ['thresholds'],
       { 'response_time{load:register}': ['p(99)<1'] },
-      "names the load 'register', but there are registers; did you mean 'registers'?",
+      "names the load 'register', which does not exist. Choose from: registers; did you mean 'registers'?",
     ],
     [
       ['thresholds'],
@@ -204,7 +204,7 @@ describe('an invalid scenario is refused by path and value', () => {
     [
       ['thresholds'],
       { 'errors{operation:wirte}': ['count==0'] },
-      "thresholds['errors{operation:wirte}'] names the operation 'wirte', but there are read, write, cas; did you mean 'write'?",
+      "thresholds['errors{operation:wirte}'] names the operation 'wirte', which does not exist. Choose from: read, write, cas; did you mean 'write'?",
     ],
     [
       ['thresholds'],
@@ -239,7 +239,7 @@ describe('an invalid scenario is refused by path and value', () => {
 
   test('there is no follower to crash in a cluster of one node', () => {
     const alone = having(having(crash, ['faults', 0, 'target'], 'follower'), ['system'], reference({ nodes: 1 }));
-    expect(problemsOf(alone)).toEqual(["steady: faults[0].target cannot be 'follower': n1 is the only member"]);
+    expect(problemsOf(alone)).toEqual(["steady: faults[0].target cannot be 'follower': n1 is the only member. Use 'n1' instead"]);
     expect(problemsOf(having(crash, ['system'], reference({ nodes: 1 })))).toEqual([]);
   });
 

@@ -281,7 +281,7 @@ function withSystem(
   const refused = (who: string) => ({
     system: own,
     wrong: [
-      `${name}: --nodes applies only to a reference cluster or etcd that the run starts: ${who} has a fixed number of members`,
+      `${name}: --nodes applies only to a reference cluster or etcd that the run starts: ${who} has a fixed number of members. Remove --nodes`,
     ],
   });
   if (nodes !== undefined && !takes('nodes')) return refused(kind);

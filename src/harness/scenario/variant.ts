@@ -27,7 +27,10 @@ export function varied(base: Scenario<string, string>, variant: Variant<string>,
   };
   if (!isObject(base) || !isObject(base.loads)) refuse(`basedOn must name a scenario with loads, but ${basedOn} has no loads`);
   const system = ['system', 'target', 'cluster'].find((option) => option in own);
-  if (system !== undefined) refuse(`${system} cannot be combined with basedOn: the system is that of ${basedOn}`);
+  if (system !== undefined)
+    refuse(
+      `${system} cannot be combined with basedOn: the system is that of ${basedOn}. Remove ${system} here, or change it in that file`,
+    );
   if (loads !== undefined && !isObject(loads)) refuse('loads must be an object with a name for each load');
 
   const changed = ([name, changes]: [string, unknown]): [string, Options] => {

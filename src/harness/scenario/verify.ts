@@ -63,7 +63,8 @@ export class Verification {
   #check(name: string, holds: unknown, details: unknown): boolean {
     const problem = findConditionProblem('check', name, holds);
     if (problem !== undefined) throw new TypeError(problem);
-    if (typeof name !== 'string' || name.trim() === '') throw new TypeError('the first argument of check is the name of a rule');
+    if (typeof name !== 'string' || name.trim() === '')
+      throw new TypeError("the first argument of check is the name of a rule, as in check('no order is lost', lost === 0)");
     if (!this.#rules.has(name) && this.#rules.size >= MAX_RULES)
       throw new RangeError(
         `verify has more than ${MAX_RULES} checks; put ids into the third argument of check, and not into its name`,

@@ -6,6 +6,7 @@ import { executors } from '../workloads/executors/registry.ts';
 import { type Workload, workloadKinds } from '../workloads/registry.ts';
 import type { Scenario } from './scenario.ts';
 import { hasFunctions, type ValidScenario } from './valid-scenario.ts';
+import { USE_SCENARIO_FILE } from './remedies.ts';
 
 /** Imports the scenario's module, and returns the workloads that contain functions, by load name. Throws ScenarioError. */
 export async function workloadsWithFunctions(scenario: ValidScenario): Promise<ReadonlyMap<string, Workload>> {
@@ -13,7 +14,9 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
   if (names.length === 0) return new Map();
   const { module } = scenario;
   if (module === undefined)
-    throw new ScenarioError([`${scenario.name}: a workload with functions requires a scenario that is loaded from a file`]);
+    throw new ScenarioError([
+      `${scenario.name}: a workload with functions requires a scenario that is loaded from a file. ${USE_SCENARIO_FILE}`,
+    ]);
   const { loads } = await importScenario(module);
   return new Map(
     names.map((name) => {
@@ -29,7 +32,8 @@ export async function workloadsWithFunctions(scenario: ValidScenario): Promise<R
 
 /** Imports the scenario's module, and returns the unvalidated scenario with its functions. Throws ScenarioError. */
 export async function writtenScenario({ name, module }: ValidScenario): Promise<Scenario> {
-  if (module === undefined) throw new ScenarioError([`${name}: a scenario with functions must be loaded from a file`]);
+  if (module === undefined)
+    throw new ScenarioError([`${name}: a scenario with functions must be loaded from a file. ${USE_SCENARIO_FILE}`]);
   return importScenario(module);
 }
 
@@ -37,7 +41,9 @@ export async function writtenScenario({ name, module }: ValidScenario): Promise<
 export async function loadOwnKinds({ name, module, loads }: ValidScenario): Promise<void> {
   if (Object.values(loads).every(({ executor, workload }) => executors.has(executor) && workloadKinds.has(workload.kind))) return;
   if (module === undefined)
-    throw new ScenarioError([`${name}: a custom executor or workload requires a scenario that is loaded from a file`]);
+    throw new ScenarioError([
+      `${name}: a custom executor or workload requires a scenario that is loaded from a file. ${USE_SCENARIO_FILE}`,
+    ]);
   await importScenario(module);
 }
 

@@ -60,5 +60,5 @@ export const corruptFile = defineFault({
 function nothingDamaged(member: string, pattern: string, all: readonly string[]): string {
   if (all.length === 0) return keepsDataElsewhere(member);
   const more = all.length > MAX_FILES ? `, and ${plural(all.length - MAX_FILES, 'more file')}` : '';
-  return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MAX_FILES).join(', ')}${more}`;
+  return `no file of ${member} matches '${pattern}' and has data: there are ${all.slice(0, MAX_FILES).join(', ')}${more}. Change the fault's option \`files\` to match one of them`;
 }

@@ -70,11 +70,13 @@ export const partition = defineNetworkFault({
     if (members.length < FEWEST_MEMBERS[shape])
       problems.push(`${path}.shape '${shape}' needs at least ${FEWEST_MEMBERS[shape]} members, not ${members.length}`);
     if (target !== undefined && shape !== 'one-way')
-      problems.push(`${path}.target has no meaning for the shape '${shape}', which chooses the members itself`);
+      problems.push(`${path}.target has no meaning for the shape '${shape}', which chooses the members itself: remove target`);
     else if (shape === 'one-way')
       problems.push(...selectorProblems(`${path}.target`, target ?? 'leader', members, { one: true }));
     if (clients && WITHOUT_MAJORITY.includes(shape))
-      problems.push(`${path}.clients has no meaning for the shape '${shape}', which leaves no member without a majority`);
+      problems.push(
+        `${path}.clients has no meaning for the shape '${shape}', which leaves no member without a majority: remove clients`,
+      );
     return problems;
   },
   onPackets: { mechanisms: ({ mode }) => (mode === 'cut' ? [PACKET_FILTER, PACKET_REFUSAL, SOCKET_RESETS] : [PACKET_FILTER]) },

@@ -46,5 +46,5 @@ export const tableLock = defineFault({
 function explainMiss(table: string, readings: readonly DirectionReading[]): string {
   const seen = new Set(readings.flatMap(({ last }) => last.calls?.statements ?? []).flatMap(({ tables }) => tables));
   const names = [...seen].slice(0, MAX_NAMED_TABLES).join(', ') || 'no table';
-  return `no statement named the table ${table} during it. The statements so far have named ${names}`;
+  return `no statement named the table ${table} during it. The statements so far have named ${names}. Set the fault's option \`table\` to a table that the load uses`;
 }

@@ -41,8 +41,14 @@ describe('a target', () => {
       'apj',
       "faults[0].target must be one of leader, follower, random, all, majority, minority, db, api, db-1, db-2, db-3, api-1, api-2, cache, not 'apj'; did you mean 'api'?",
     ],
-    ['leader of api', "faults[0].target cannot be 'leader of api': the run does not know which member leads api"],
-    ['minority of api', "faults[0].target cannot be 'minority of api': a majority of 2 is all of them"],
+    [
+      'leader of api',
+      "faults[0].target cannot be 'leader of api': the run does not know which member leads api. Name a member instead, such as 'api-1'",
+    ],
+    [
+      'minority of api',
+      "faults[0].target cannot be 'minority of api': a majority of 2 is all of them. Name one member instead, such as 'api-1'",
+    ],
   ])('%s is refused', (target, message) => {
     expect(faultProblems({ kind: 'crash', target }, 'faults[0]', SHOP)).toEqual([message]);
   });

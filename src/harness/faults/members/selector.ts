@@ -80,9 +80,13 @@ export function selectorProblems(
   }
   const cannot = `${path} cannot be '${selector}'`;
   if ((role === 'leader' || role === 'follower') && !pool.some(({ hasRoles }) => hasRoles))
-    return [`${cannot}: the run does not know which member leads ${servicesOf(pool).join(', ')}`];
-  if (role === 'follower' && pool.length === 1) return [`${cannot}: ${pool[0]?.id} is the only member`];
-  if (role === 'minority' && pool.length <= 2) return [`${cannot}: a majority of ${pool.length} is all of them`];
+    return [
+      `${cannot}: the run does not know which member leads ${servicesOf(pool).join(', ')}. Name a member instead, such as '${pool[0]?.id}'`,
+    ];
+  if (role === 'follower' && pool.length === 1)
+    return [`${cannot}: ${pool[0]?.id} is the only member. Use '${pool[0]?.id}' instead`];
+  if (role === 'minority' && pool.length <= 2)
+    return [`${cannot}: a majority of ${pool.length} is all of them. Name one member instead, such as '${pool[0]?.id}'`];
   return [];
 }
 

@@ -125,7 +125,11 @@ function describeUnreadLinks(readings: readonly DirectionReading[]): string[] {
         `the traffic from ${from} to ${to} is encrypted, so faults on requests do not apply to it: connect without TLS in the test`,
       ];
     const isOnlyOther = calls?.protocols.length === 1 && calls.protocols[0] === 'other';
-    return isOnlyOther ? [`the traffic from ${from} to ${to} is not HTTP or gRPC, so faults on requests do not apply to it`] : [];
+    return isOnlyOther
+      ? [
+          `the traffic from ${from} to ${to} is not HTTP or gRPC, so faults on requests do not apply to it. Use a network fault such as latency or reset instead`,
+        ]
+      : [];
   });
 }
 

@@ -4,7 +4,8 @@
 import type { FaultWindow } from '../../result/schema.ts';
 import type { SystemFacts } from '../../systems/system-kind.ts';
 
-const ADVICE = "A connection stays with one pod: use more at a time, or new ones (the header 'connection: close')";
+const ADVICE =
+  "A connection stays with one pod: use more connections at a time, or open a new one for each request with the header 'connection: close'";
 
 /** Adds a warning to the proof if no request failed and the affected service has other members. */
 export function withUnseenLoad(fault: FaultWindow, facts: Pick<SystemFacts, 'members' | 'hidesRouting'>): FaultWindow {

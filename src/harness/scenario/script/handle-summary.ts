@@ -55,7 +55,9 @@ export async function handleSummary(script: LoadedScript, input: SummaryInput): 
         input.print(`${writer} wrote ${path}`, 'stderr');
       }
     } catch (error) {
-      notes.push(`${writer} could not write ${path}: ${errorMessage(error)}`);
+      notes.push(
+        `${writer} could not write ${path}: ${errorMessage(error)}. Check that the path is writable, and that the content is text or bytes`,
+      );
     }
   }
   return notes;

@@ -69,13 +69,18 @@ export async function expandScript(scenario: Scenario, module: string, origin: s
   const entries = Object.entries<unknown>(scenario.loads);
   const [reference, second] = entries.map(([, load]) => load).filter(isScriptReference);
   if (reference === undefined || second !== undefined)
-    throw new ScenarioError([`${origin}: a scenario can take loads from only one k6 script`]);
+    throw new ScenarioError([
+      `${origin}: a scenario can take loads from only one k6 script. Merge the scripts, or write one scenario for each`,
+    ]);
   const { k6Script: file, ...options } = reference;
   const unknown = Object.keys(options).find((name) => name !== 'env' && name !== 'addresses');
   if (unknown !== undefined)
     throw new ScenarioError([`${origin}: k6Script has no option '${unknown}'; it has env and addresses`]);
   const path = resolve(dirname(module), file);
-  if (!existsSync(path)) throw new ScenarioError([`${origin}: k6Script names ${shortPath(path)}, which does not exist`]);
+  if (!existsSync(path))
+    throw new ScenarioError([
+      `${origin}: k6Script names ${shortPath(path)}, which does not exist. Correct the path, which is relative to the scenario file`,
+    ]);
   const loaded = await loadScript(path, options);
   const loads = Object.fromEntries(entries.filter(([, load]) => !isScriptReference(load))) as Scenario['loads'];
   const twice = loaded.loads.find(({ name }) => name in loads);
