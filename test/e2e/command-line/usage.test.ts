@@ -223,7 +223,7 @@ describe('invalid configurations: exit 104, the option named', () => {
       'errors{code:deadline-exceded}',
       /names the code 'deadline-exceded', which no error has; did you mean 'deadline-exceeded'\?/,
     ],
-    ['errors{operation:ad}', /names the operation 'ad', but there are add; did you mean 'add'\?/],
+    ['errors{operation:ad}', /names the operation 'ad', which does not exist\. Choose from: add; did you mean 'add'\?/],
     ['recovered', /thresholds\['recovered'\] measures the effect of faults, but the scenario has none/],
   ])('a threshold on %s', async (metric, message) => {
     const expression = metric.startsWith('errors') ? 'count<1' : 'max<1';
