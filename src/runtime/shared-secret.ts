@@ -23,11 +23,16 @@ const SHORTEST = 16;
  */
 export async function readSecret(path: string): Promise<string> {
   const text = await readSavedText(path).catch((error: Error) => {
-    throw new SecretError(`cannot read the secret in ${path}: ${error.message}`, { cause: error });
+    throw new SecretError(
+      `cannot read the secret in ${path}: ${error.message}. Name a readable file that holds a secret of at least ${SHORTEST} characters`,
+      { cause: error },
+    );
   });
   const secret = text.trim();
   if (secret.length < SHORTEST)
-    throw new SecretError(`the secret in ${path} has ${secret.length} characters; it needs at least ${SHORTEST}`);
+    throw new SecretError(
+      `the secret in ${path} has ${secret.length} characters; it needs at least ${SHORTEST}. Generate a longer one, for example with \`openssl rand -hex 32\``,
+    );
   return secret;
 }
 

@@ -29,7 +29,10 @@ export function jaegerOverHttp(endpoint: string, timeoutMs: number): SpanExporte
 /** Creates the UDP exporter. UDP has no acknowledgements: an export fails only if sending fails or the port has no listener. */
 export async function jaegerOverUdp(host: string, port: number, timeoutMs: number): Promise<SpanExporter> {
   // The exporter would use this variable instead of the given host and port.
-  if (process.env['OTEL_EXPORTER_JAEGER_ENDPOINT']) throw new Error('unset OTEL_EXPORTER_JAEGER_ENDPOINT to send over UDP');
+  if (process.env['OTEL_EXPORTER_JAEGER_ENDPOINT'])
+    throw new Error(
+      'unset OTEL_EXPORTER_JAEGER_ENDPOINT to send over UDP, because that variable overrides the address of Jaeger',
+    );
   const agent = { host, port, socketType: isIPv6(host) ? 'udp6' : 'udp4' } as const;
   const senders = new Senders(agent, timeoutMs);
   // Only a connected socket learns that the port has no listener, and the exporter does not connect its sockets.

@@ -133,7 +133,10 @@ export async function createExporter(destination: TraceDestination, timeoutMs = 
 async function appendAtOnce(path: string, bytes: Uint8Array): Promise<void> {
   await using file = await open(path, 'a');
   const { bytesWritten } = await file.write(bytes);
-  if (bytesWritten < bytes.length) throw new Error(`only ${bytesWritten} of ${bytes.length} bytes could be written to ${path}`);
+  if (bytesWritten < bytes.length)
+    throw new Error(
+      `only ${bytesWritten} of ${bytes.length} bytes could be written to ${path}; check that the disk has free space`,
+    );
 }
 
 function loadJaeger() {
@@ -190,6 +193,8 @@ function urlOf(text: string, where: string): URL {
   try {
     return new URL(where);
   } catch {
-    throw new TraceDestinationError(`'${shownText(text)}': '${shownUrl(where)}' is not an address; for example otlp=${OTLP_URL}`);
+    throw new TraceDestinationError(
+      `'${shownText(text)}': '${shownUrl(where)}' is not an address; write for example otlp=${OTLP_URL}`,
+    );
   }
 }
