@@ -168,12 +168,12 @@ export function parseInvocation<Specs extends OptionSpecs>(
     const unknown = /Unknown option '(-[^']*)'/.exec(errorMessage(error))?.[1];
     const ambiguous = /Option '(?:-\w, )?(--[^ ']+).*' argument is ambiguous/.exec(errorMessage(error))?.[1];
     if (ambiguous !== undefined)
-      throw new UsageError(`${ambiguous} needs a value; one that begins with '-' is written ${ambiguous}=-...`);
+      throw new UsageError(`${ambiguous} needs a value; if the value begins with '-', write ${ambiguous}=-...`);
     if (unknown === undefined) throw new UsageError(errorMessage(error).split('\n', 1)[0]);
     const flags = Object.keys(command.options).map((name) => `--${name}`);
     const instead = command.elsewhere?.[unknown];
     const hint = instead === undefined ? didYouMeanFlag(unknown, flags) : `; write ${instead}`;
-    const help = `windtunnel ${command.name ?? 'COMMAND'} --help${command.everyday === undefined ? '' : ' all'}`;
+    const help = `npx --no-install windtunnel ${command.name ?? 'COMMAND'} --help${command.everyday === undefined ? '' : ' all'}`;
     throw new UsageError(`unknown option '${unknown}'${hint || `; ${help} lists the options`}`);
   }
 }
@@ -282,7 +282,7 @@ export function optionNames<Specs extends OptionSpecs>(options: Specs): OptionNa
 /** Reads a file that an option names. @throws UsageError */
 export function readNamedFile(path: string): Promise<string> {
   return readSavedText(path).catch((error: Error) => {
-    throw new UsageError(`cannot read ${path}: ${error.message}`);
+    throw new UsageError(`cannot read ${path}: ${error.message}. Name a file that exists and that you may read`);
   });
 }
 

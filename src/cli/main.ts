@@ -59,7 +59,9 @@ async function load(name: string): Promise<Command> {
   const entry = COMMANDS.find((each) => each.name === name);
   if (entry !== undefined) return { ...entry, ...(await entry.load()) };
   const names = COMMANDS.map((each) => each.name);
-  throw new UsageError(`unknown command '${name}'${didYouMean(name, names)} (windtunnel --help lists the commands)`);
+  throw new UsageError(
+    `unknown command '${name}'${didYouMean(name, names)} (npx --no-install windtunnel --help lists the commands)`,
+  );
 }
 
 export function allCommands(): Promise<Command[]> {
@@ -78,5 +80,5 @@ function describe(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return `the disk is full (${error.message}). Free some space, or choose other folders with --results and TMPDIR`;
-  return `unexpected error: ${error.message} (set WINDTUNNEL_DEBUG=1 for the stack)`;
+  return `unexpected error: ${error.message}\nRun the command again with WINDTUNNEL_DEBUG=1 to see the stack. If it points to your own code, fix that. Otherwise report it as a bug in Windtunnel, with the command and the stack.`;
 }

@@ -18,7 +18,10 @@ export function outliveReaders(): void {
       if (READER_IS_GONE.has(error.code ?? '') || failed.has(stream)) return;
       failed.add(stream);
       const other = stream === stdout ? stderr : stdout;
-      if (!failed.has(other)) other.write(`windtunnel: ${name} cannot be written: ${error.message}\n`);
+      if (!failed.has(other))
+        other.write(
+          `windtunnel: ${name} cannot be written: ${error.message}. Redirect it to another file, or free some disk space\n`,
+        );
     });
   }
   process.once('exit', () => {

@@ -24,7 +24,7 @@ export function reportsOf(invocation: Invocation<{ reporter: typeof REPORTER_OPT
     const reporter = REPORTERS.find((each) => each.name === name);
     if (reporter === undefined)
       throw new UsageError(`--reporter takes one of ${names.join(', ')}, not '${name}'${didYouMean(name, names)}`);
-    if (file === '') throw new UsageError(`--reporter ${word} names no file`);
+    if (file === '') throw new UsageError(`--reporter ${word} names no file: write --reporter ${name}=FILE`);
     if (basename(file ?? '') === 'run.json')
       throw new UsageError(`--reporter ${word}: the name run.json is reserved for results; choose another`);
     const place = isPrinted({ reporter, file }) ? 'standard output' : file === undefined ? `the file of ${name}` : resolve(file);

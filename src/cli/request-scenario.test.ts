@@ -136,9 +136,9 @@ test.each([
   [['--vu', '5'], "unknown option '--vu'; did you mean '--vus'?"],
   [['--josn'], "unknown option '--josn'; did you mean '--json'?"],
   [['--users', '5'], "unknown option '--users'; write --vus"],
-  [['--no'], "unknown option '--no'; windtunnel http --help"],
-  [['--trace-time'], "unknown option '--trace-time'; windtunnel http --help"],
-  [['--quiet'], "unknown option '--quiet'; windtunnel http --help all lists the options"],
+  [['--no'], "unknown option '--no'; npx --no-install windtunnel http --help"],
+  [['--trace-time'], "unknown option '--trace-time'; npx --no-install windtunnel http --help"],
+  [['--quiet'], "unknown option '--quiet'; npx --no-install windtunnel http --help all lists the options"],
 ])('%j is answered with what to write', (args, message) => {
   expect(() => parseInvocation({ ...http, name: 'http' }, args)).toThrow(message);
 });

@@ -45,10 +45,16 @@ export class NodeProcess implements TestedNode {
     this.#fail = (problem) => onFailure(new MaelstromError(`${id} ${problem}`.trimEnd()));
     const onLine = (line: string, isCut: boolean): void => {
       if (this.#isStopped) return;
-      if (isCut) return this.#fail(`printed a line of more than ${LONGEST_MESSAGE} characters: ${line.slice(0, 200)}`);
+      if (isCut)
+        return this.#fail(
+          `printed a line of more than ${LONGEST_MESSAGE} characters: ${line.slice(0, 200)}. Send smaller messages, and end each with a newline`,
+        );
       const packet = packetOf(line);
       if (packet !== undefined) hear(packet);
-      else this.#fail(`printed a line that is not a message: ${line.slice(0, 200)}`);
+      else
+        this.#fail(
+          `printed a line that is not a message: ${line.slice(0, 200)}. Print only JSON messages on standard output, and logs on standard error`,
+        );
     };
     void readLines(stdout, onLine, LONGEST_MESSAGE);
     void ended.then(async (end) => {
@@ -61,7 +67,8 @@ export class NodeProcess implements TestedNode {
   static async start(options: NodeProcessOptions): Promise<NodeProcess> {
     const [name = ''] = options.command;
     const program = findProgram(name, process.env['PATH'] ?? '', process.cwd());
-    if (program === undefined) throw new MaelstromError(`cannot find the program ${name}`);
+    if (program === undefined)
+      throw new MaelstromError(`cannot find the program ${name}: install it on the PATH, or give its path`);
     const mark = `maelstrom-${process.pid}-${options.id}`;
     const node = new NodeProcess(options, program, mark);
     const { pid } = node.#body;
@@ -71,7 +78,10 @@ export class NodeProcess implements TestedNode {
 
   receive(packet: Packet): void {
     const { stdin } = this.#body;
-    if (stdin.writableLength > MAX_UNREAD) this.#fail(`does not read its input: more than ${MAX_UNREAD >> 20} MiB wait for it`);
+    if (stdin.writableLength > MAX_UNREAD)
+      this.#fail(
+        `does not read its input: more than ${MAX_UNREAD >> 20} MiB wait for it. The program must keep reading standard input`,
+      );
     else stdin.write(`${JSON.stringify(packet)}\n`);
   }
 

@@ -53,7 +53,7 @@ async function runningCluster(data: string): Promise<RunningCluster> {
   const file = await readFile(path, 'utf8').catch(() => undefined);
   if (file === undefined) {
     throw new UsageError(
-      `no cluster is running here (${path} is missing); start one with 'windtunnel cluster up', or name one with --data or --endpoints`,
+      `no cluster is running here (${path} is missing); start one with 'npx --no-install windtunnel cluster up', or name one with --data or --endpoints`,
     );
   }
   return JSON.parse(file) as RunningCluster;

@@ -45,7 +45,9 @@ Examples:
     if ((cert === undefined) !== (key === undefined)) throw new UsageError('--tls-cert and --tls-key must be given together');
     const isLocal = /^(localhost|127\.[\d.]+|\[::1\]):/.test(listen);
     if (!isLocal && cert === undefined && !flag(invocation, 'insecure'))
-      throw new UsageError(`an agent at ${listen} needs --tls-cert and --tls-key, or --insecure in a closed network`);
+      throw new UsageError(
+        `an agent at ${listen} needs --tls-cert and --tls-key, or --insecure in a closed network, because other machines can reach it`,
+      );
     const tokenFile = text(invocation, 'token-file');
     const token = tokenFile === undefined ? await userSecret(process.env) : await readSecret(tokenFile);
     const idleLimit = text(invocation, 'idle-limit');
@@ -59,7 +61,9 @@ Examples:
       idleLimitMs: idleLimit === undefined ? undefined : parseDuration(idleLimit),
       onRun: (line) => process.stderr.write(`${line}\n`),
     }).catch((error: Error) => {
-      throw new UsageError(`cannot listen at ${listen}: ${error.message}`);
+      throw new UsageError(
+        `cannot listen at ${listen}: ${error.message}. Give --listen an address of this machine with a free port`,
+      );
     });
     using interruption = catchInterrupts(() => {});
     process.stderr.write(`agent on ${listen.replace(/:\d+$/, '')}:${server.port}; Ctrl-C ends it\n`);

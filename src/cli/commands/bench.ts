@@ -72,7 +72,7 @@ export const bench: CommandDefinition<typeof OPTIONS> = {
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(
-        `bench takes no arguments, not '${invocation.positionals.join(' ')}'; single scenarios are run with 'windtunnel run NAME'`,
+        `bench takes no arguments, not '${invocation.positionals.join(' ')}'; to run a single scenario, use 'npx --no-install windtunnel run NAME'`,
       );
     }
     const rounds = wholeNumber(invocation, 'rounds', 3, 50);
@@ -117,7 +117,9 @@ function observerPlan(invocation: BenchInvocation, observerRounds: number): Comm
     ...optionNames(SYSTEM_OPTIONS),
   ]);
   if (stray !== undefined)
-    throw new UsageError(`--${stray} cannot be used with --observer-cost, which runs its own load on local processes`);
+    throw new UsageError(
+      `--${stray} cannot be used with --observer-cost, which runs its own load on local processes. Leave out --${stray}`,
+    );
   return {
     seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
     scenarios: [],

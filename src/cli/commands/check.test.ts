@@ -62,7 +62,7 @@ describe('several files', () => {
     const [good, bad, torn] = [file('good.edn', GOOD), file('bad.edn', BAD), file('torn.edn', '[{:process')];
     expect(await run(good)).toBe(0);
     expect(await run(torn, join(folder, 'missing'), good)).toBe(1);
-    expect(err).toMatch(/torn.edn:1: .*\n.*no such file: .*missing/);
+    expect(err).toMatch(/torn.edn:1: .*\n {2}Correct the file.*histories\.md.*\n.*no such file: .*missing/);
     expect(out).toMatch(/good.edn: valid \(register, 2 of 2 operations succeeded, /);
     expect(await run(torn, file('nothing.edn', '[]'))).toBe(96);
     expect(await run(torn, bad, good)).toBe(95);

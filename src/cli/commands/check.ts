@@ -102,7 +102,9 @@ function write(path: string, content: string): void {
   try {
     writeFileSync(path, content);
   } catch (error) {
-    throw new UsageError(`cannot write ${path}: ${errorMessage(error)}`);
+    throw new UsageError(
+      `cannot write ${path}: ${errorMessage(error)}. Give --html a file in a folder that exists and that you may write to`,
+    );
   }
 }
 
@@ -138,7 +140,9 @@ async function historiesOf(word: string): Promise<string[]> {
   // Skip run.json, which every result folder has, including folders without histories.
   const found = findHistories(path).filter((file) => file === path || basename(file) !== 'run.json');
   if (found.length > 0) return found;
-  throw new UsageError(`no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file`);
+  throw new UsageError(
+    `no history in ${path}: it has no history.edn, history.txt, history-*.jsonl or other EDN or JSON file. Name the file of recorded operations, or the result of a scenario that checks correctness`,
+  );
 }
 
 /** Yields verdicts in file order. Checks several files in parallel, or shows progress if there is only one file. */

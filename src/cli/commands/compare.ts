@@ -72,13 +72,15 @@ Examples:
   async run(invocation) {
     const [base, ...heads] = invocation.positionals;
     if (base === undefined || heads.length === 0)
-      throw new UsageError(`compare takes two results or more, not '${invocation.positionals.join(' ')}'`);
+      throw new UsageError(
+        `compare takes two results or more, not '${invocation.positionals.join(' ')}'. For example: npx --no-install windtunnel compare main HEAD`,
+      );
     const format = choice(invocation, 'format', FORMATS, 'text');
     const root = text(invocation, 'results') ?? resultsFolder();
     const scope = { filter: text(invocation, 'filter'), skip: list(invocation, 'skip') };
     if (asksForResilience(invocation)) {
       if (scope.filter !== undefined || scope.skip.length > 0)
-        throw new UsageError('--filter and --skip do not apply to results of windtunnel resilience');
+        throw new UsageError('--filter and --skip do not apply to results of windtunnel resilience: leave them out');
       return compareMatrices(invocation, root, format);
     }
     const found: FoundRuns[] = [];
@@ -139,5 +141,7 @@ function compareAny(base: AnySide, head: AnySide, scope: ComparisonScope): Compa
   if ('figures' in base && 'figures' in head) return compareRecordings(base, head, scope.filter);
   if ('runs' in base && 'runs' in head) return compareRuns(base, head, scope);
   const ids = [base, head].map((side) => ('runs' in side ? side.runs[0] : side).id);
-  throw new UsageError(`${ids.join(' and ')} cannot be compared: only one of them is a result of Windtunnel`);
+  throw new UsageError(
+    `${ids.join(' and ')} cannot be compared: only one of them is a result of Windtunnel. Name two results of Windtunnel, or two files of another benchmark runner`,
+  );
 }

@@ -18,7 +18,7 @@ test('doctor tells what killed runs have left in the temporary folder, and --cle
       return { ...(await running.ended), out: running.out(), err: running.err() };
     };
     expect((await doctor()).out).toMatch(
-      /^! temporary folder .*: killed runs have left a folder there; windtunnel doctor --clean/m,
+      /^! temporary folder .*: killed runs have left a folder there; npx --no-install windtunnel doctor --clean/m,
     );
     const cleaned = await doctor('--clean');
     expect(cleaned.code, cleaned.err).toBe(0);

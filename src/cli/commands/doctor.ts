@@ -76,7 +76,9 @@ async function clean(): Promise<number> {
     remove: () => rm(name, { recursive: true, force: true }),
   }));
   const { leftovers, images } = await findInEngine().catch((error: unknown) => {
-    process.stderr.write(`could not list containers: ${errorMessage(error)}\n`);
+    process.stderr.write(
+      `could not list containers: ${errorMessage(error)}. Make sure that 'docker ps' works, and run this command again\n`,
+    );
     return { leftovers: [], images: [] };
   });
   const all = [...folders, ...leftovers, ...images];
@@ -88,7 +90,7 @@ async function clean(): Promise<number> {
       process.stdout.write(`removed the ${what}\n`);
     } catch (error) {
       failed++;
-      process.stderr.write(`the ${what} could not be removed: ${errorMessage(error)}\n`);
+      process.stderr.write(`the ${what} could not be removed: ${errorMessage(error)}. Remove it yourself\n`);
     }
   }
   if (all.length === 0) process.stdout.write('nothing was left behind\n');
@@ -103,7 +105,11 @@ async function examineEngine(): Promise<Finding> {
     if (leftovers.length === 0) return { what, value };
     const kinds = Object.entries(Object.groupBy(leftovers, ({ kind }) => kind));
     const counts = kinds.map(([kind, some]) => plural(some.length, kind)).join(', ');
-    return { what, value, warning: `killed runs and failed builds have left ${counts}; windtunnel doctor --clean removes them` };
+    return {
+      what,
+      value,
+      warning: `killed runs and failed builds have left ${counts}; npx --no-install windtunnel doctor --clean removes them`,
+    };
   } catch (error) {
     return { what, value: `none, so no --target docker (${errorMessage(error)})` };
   }
@@ -124,7 +130,10 @@ function examineTemporaryFolder(): Finding {
   const { length } = abandonedFolders();
   if (length === 0) return finding;
   const folders = length === 1 ? 'a folder' : `${length} folders`;
-  return { ...finding, warning: `killed runs have left ${folders} there; windtunnel doctor --clean removes what they left` };
+  return {
+    ...finding,
+    warning: `killed runs have left ${folders} there; npx --no-install windtunnel doctor --clean removes what they left`,
+  };
 }
 
 async function examine(): Promise<Finding[]> {
@@ -138,7 +147,9 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'processor',
       value: `${cpuModel}, ${cores} of ${cpus().length} cores`,
-      ...(cores < 2 && { warning: 'the load generator and your system need at least 2 cores together' }),
+      ...(cores < 2 && {
+        warning: 'the load generator and your system need at least 2 cores together; measure on a machine with more cores',
+      }),
     },
     { what: 'kernel', value: kernel },
     { what: 'Node', value: nodeVersion },
@@ -154,7 +165,9 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'memory free',
       value: `${Math.round(freemem() / 2 ** 20)} MiB`,
-      ...(freemem() < 2 ** 30 && { warning: 'the reference cluster needs 1 GiB' }),
+      ...(freemem() < 2 ** 30 && {
+        warning: 'the reference cluster needs 1 GiB of free memory; close other programs before you run it',
+      }),
     },
     {
       what: 'load average',
@@ -164,12 +177,16 @@ async function examine(): Promise<Finding[]> {
     {
       what: 'noise',
       value: `the same test computation took up to ${noise.toFixed(2)} times as long as usual (p99 / median)`,
-      ...(noise > 1.5 && { warning: 'other programs share the CPU; expect wide confidence intervals' }),
+      ...(noise > 1.5 && {
+        warning: 'other programs share the CPU; expect wide confidence intervals, or stop those programs before you measure',
+      }),
     },
     {
       what: 'fdatasync',
       value: `${formatDuration(fsync)} median`,
-      ...(fsync > 10 && { warning: 'every durable write waits this long for the disk' }),
+      ...(fsync > 10 && {
+        warning: 'every durable write waits this long for the disk; use a faster disk to measure a system that writes much',
+      }),
     },
     { what: 'valgrind', value: (await valgrindVersion()) ?? 'none, so no --instructions' },
     examineTemporaryFolder(),

@@ -111,7 +111,7 @@ Examples:
   windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
   async run(invocation) {
     if (flag(invocation, 'validate') && invocation.positionals.length > 0)
-      throw new UsageError('--validate measures benchmarks, so it takes no system or scenario');
+      throw new UsageError('--validate measures benchmarks, so it takes no system or scenario: leave out those arguments');
     if (flag(invocation, 'validate')) return runValidation(invocation);
     for (const name of ['gates', 'from'] as const)
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} requires --validate`);
@@ -125,7 +125,9 @@ Examples:
     const injection = injectionOf(invocation);
     const instructions = flag(invocation, 'instructions');
     if (instructions && injection !== undefined && injection.kind !== 'work')
-      throw new UsageError(`--instructions can only --inject work, not ${injection.kind}`);
+      throw new UsageError(
+        `--instructions can only --inject work, not ${injection.kind}: write --inject work:20%, or leave out --instructions`,
+      );
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
     const minChange = readMinChange(invocation);
@@ -209,7 +211,7 @@ function subjectsOf(invocation: GateInvocation, inputs: Inputs) {
   if (commands.some((command) => command.trim() === ''))
     throw new UsageError('--command takes a shell command, not an empty string');
   if (commands.length > 0 && text(invocation, 'inject') !== undefined)
-    throw new UsageError('--inject cannot slow down the benchmarks of a --command');
+    throw new UsageError('--inject cannot slow down the benchmarks of a --command: leave out one of the two flags');
   if (isOff && commands.length === 0) {
     for (const name of ['filter', 'inject'] as const)
       if (text(invocation, name) !== undefined) throw new UsageError(`--${name} cannot be used with --benchmarks off`);

@@ -87,7 +87,9 @@ Examples:
   async run(invocation) {
     const [address, method, ...more] = invocation.positionals;
     if (address === undefined || method === undefined)
-      throw new UsageError('grpc takes an address and a method: windtunnel grpc localhost:50051 package.Service/Method');
+      throw new UsageError(
+        'grpc takes an address and a method: npx --no-install windtunnel grpc localhost:50051 package.Service/Method',
+      );
     if (more.length > 0) throw new UsageError(`grpc takes one address and one method, not also '${more.join("', '")}'`);
     return runRequests(await grpcRequest(address, method, invocation), invocation);
   },

@@ -85,7 +85,7 @@ describe('what there is nothing of', () => {
     expect(await windtunnelHere('history', '--results', root, '-m', 'nonsense')).toEqual({
       code: 1,
       out: '',
-      err: "windtunnel: none of the 13 results has a metric with 'nonsense' in its name\n",
+      err: "windtunnel: none of the 13 results has a metric with 'nonsense' in its name: give --metric a shorter part of the name, or leave it out to see all metrics\n",
     });
   });
 });

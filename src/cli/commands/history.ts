@@ -82,7 +82,9 @@ Examples:
     const since = ref === undefined ? undefined : { ref, commits: await listCommitsSince(process.cwd(), ref) };
     const trends = trendsOf(current, { refused, graph, machine, since, skip, ...(metric !== undefined && { metric }) });
     if (trends.series.length === 0 && metric !== undefined)
-      throw new UsageError(`none of the ${runs.length} results has a metric with '${metric}' in its name`);
+      throw new UsageError(
+        `none of the ${runs.length} results has a metric with '${metric}' in its name: give --metric a shorter part of the name, or leave it out to see all metrics`,
+      );
     const { code } = judgeQuestions(trends.questions ?? []);
     const out = process.stdout;
     const html = text(invocation, 'html');
@@ -109,6 +111,10 @@ async function readNamed(paths: readonly string[]): Promise<LoadedResults> {
 
 async function readAll(root: string): Promise<LoadedResults> {
   const [ofRuns, ofGates] = [await listRuns(root), await listGates(root)];
-  if (ofRuns.length + ofGates.length === 0) throw new ResultError('missing', `no results in ${root} yet`);
+  if (ofRuns.length + ofGates.length === 0)
+    throw new ResultError(
+      'missing',
+      `no results in ${root} yet: record one with npx --no-install windtunnel run, or name another folder with --results`,
+    );
   return readEach<Recorded>([...ofRuns, ...ofGates], (path) => (ofRuns.includes(path) ? readRun(path) : readGate(path)));
 }

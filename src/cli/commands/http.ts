@@ -85,10 +85,10 @@ export function urlIn(invocation: HttpInvocation): string {
   if (url?.startsWith('curl ') === true) throw new UsageError('paste the curl command without quotes around it');
   if (flag(invocation, 'silent') && more.some((word) => /^\d\w*:\d/.test(word)))
     throw new UsageError("-s is --silent, as in curl; for k6's -s, write --stage");
-  if (url === undefined) throw new UsageError('http takes a URL: windtunnel http http://localhost:3000/');
+  if (url === undefined) throw new UsageError('http takes a URL: npx --no-install windtunnel http http://localhost:3000/');
   if (url.startsWith('@'))
     throw new UsageError(
-      `http takes one URL, and does not read URLs from '${shownUrl(url)}'; for several, write a scenario with a mix`,
+      `http takes one URL, and does not read URLs from '${shownUrl(url)}'; for several, write a scenario with a mix, or repeat --url: npx --no-install windtunnel run http://localhost:3000 --url /a --url /b`,
     );
   if (more.length > 0) throw new UsageError(`http takes one URL, not also '${more.map((word) => shownUrl(word)).join("', '")}'`);
   return url;

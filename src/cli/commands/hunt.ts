@@ -88,7 +88,9 @@ Examples:
   async run(invocation) {
     const inputs = await readInputs(invocation);
     if (inputs.kind === 'scenarios' && inputs.names.length !== 1)
-      throw new UsageError('hunt takes one scenario: a compose file, the path of a module, or a name from windtunnel run --list');
+      throw new UsageError(
+        'hunt takes one scenario: a compose file, the path of a module, or a name from npx --no-install windtunnel run --list',
+      );
     refuseRunningSystem(inputs, 'hunt starts and breaks a fresh system for each try');
     const { ratePerSecond: rate, vus, warmupMs: warmup, timeoutMs: timeout } = findSizeOverrides(inputs);
     const [resized] = Object.entries({ rate, vus, warmup, timeout }).find(([, value]) => value !== undefined) ?? [];
@@ -131,6 +133,6 @@ function newFileOf(invocation: HuntInvocation): string | undefined {
   scenarioNameOf(file, '--save');
   if (!/\.m?ts$/.test(file)) throw new UsageError(`--save writes TypeScript: the name must end in .ts, unlike '${file}'`);
   if (existsSync(file)) throw new UsageError(`${file} exists already; nothing is overwritten: choose another name`);
-  if (!existsSync(dirname(file))) throw new UsageError(`there is no folder ${dirname(file)} for --save`);
+  if (!existsSync(dirname(file))) throw new UsageError(`there is no folder ${dirname(file)} for --save: create it first`);
   return resolve(file);
 }

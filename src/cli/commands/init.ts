@@ -105,7 +105,9 @@ async function requestOf(invocation: InitInvocation): Promise<Requested | undefi
   if (address === undefined) return undefined;
   const method = invocation.positionals.find((word) => /^[\w.]+[/.]\w+$/.test(word) && !/\.[cm]?[jt]s$/.test(word));
   if (method === undefined)
-    throw new UsageError(`--grpc takes a method as well: windtunnel init --grpc ${address} package.Service/Method`);
+    throw new UsageError(
+      `--grpc takes a method as well: npx --no-install windtunnel init --grpc ${address} package.Service/Method`,
+    );
   const args = proto === undefined ? [] : [`--proto=${proto}`];
   return { ...of(await grpcRequest(address, method, parseInvocation(grpc, args))), method };
 }

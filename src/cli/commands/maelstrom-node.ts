@@ -17,7 +17,10 @@ export const maelstromNode: CommandDefinition<typeof OPTIONS> = {
     const cancel = every(systemClock, TICK_MS, () => node.tick());
     for await (const line of createInterface({ input: process.stdin })) {
       const packet = packetOf(line);
-      if (packet === undefined) process.stderr.write(`not a message: ${line}\n`);
+      if (packet === undefined)
+        process.stderr.write(
+          `this line of standard input is not a message: ${line}. Send one JSON object a line, with src, dest and body\n`,
+        );
       else node.receive(packet);
     }
     cancel();

@@ -39,7 +39,7 @@ test('a program that does not speak the protocol is named, with its last words',
   const program = join(folder, 'talks.cjs');
   writeFileSync(program, `console.log('listening on port 80')\nprocess.stdin.resume()`);
   expect(await errorOf('talks', process.execPath, program)).toMatch(
-    /^n\d printed a line that is not a message: listening on port 80$/,
+    /^n\d printed a line that is not a message: listening on port 80\. Print only JSON messages on standard output, and logs on standard error$/,
   );
   writeFileSync(program, `console.error('no disk'); process.exit(3)`);
   const message = await errorOf('ends', process.execPath, program);

@@ -34,7 +34,7 @@ Examples:
   windtunnel query --json "select * from t"`,
   async run(invocation) {
     const [sql, ...params] = invocation.positionals;
-    if (sql === undefined) throw new UsageError("query takes SQL: windtunnel query 'select 1'");
+    if (sql === undefined) throw new UsageError("query takes SQL: npx --no-install windtunnel query 'select 1'");
     const timeoutMs = parseDuration(text(invocation, 'timeout') ?? TIMEOUT);
     if (timeoutMs <= 0) throw new UsageError('--timeout must be above 0');
     const cluster = await clusterOf(invocation);

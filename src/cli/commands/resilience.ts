@@ -145,7 +145,7 @@ Examples:
     };
     if (order.reports.some(({ reporter }) => reporter.name === 'openmetrics'))
       throw new UsageError(
-        'resilience cannot write the format openmetrics: use windtunnel report on the result folder of one tested failure',
+        'resilience cannot write the format openmetrics: use npx --no-install windtunnel report on the result folder of one tested failure',
       );
     await prepareFiles(order.reports);
     const { carryOutResilience } = await import('../../harness/explore/resilience/command/carry-out.ts');

@@ -173,7 +173,9 @@ More examples:
       );
     const replacing = inputs.kind === 'described' ? firstGiven(invocation, ['target', 'nodes', 'links']) : undefined;
     if (replacing !== undefined)
-      throw new UsageError(`--${replacing} changes the system of a scenario, not a compose file or a URL`);
+      throw new UsageError(
+        `--${replacing} changes the system of a scenario, not a compose file or a URL: leave out --${replacing}`,
+      );
     const overrides = {
       loads: invocation.options['load']?.flatMap((names) => names.split(',')),
       ...findSizeOverrides(inputs),

@@ -94,9 +94,15 @@ Examples:
 async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
-  if (program === undefined) throw new StackError(`Docker Compose is not installed, so ${file} cannot be run here`);
+  if (program === undefined)
+    throw new StackError(
+      `Docker Compose is not installed, so ${file} cannot be run here. Install Docker with its Compose plugin, and run this command again`,
+    );
   const end = await startProgram([...program, '-f', file, ...args], { stdio: ['ignore', 2, 2] }).ended;
-  if (end.code !== 0) throw new StackError(`'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}`);
+  if (end.code !== 0)
+    throw new StackError(
+      `'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}. Docker's output above has the reason; if a port is taken, choose another with stack up --port`,
+    );
 }
 
 /** Polls the stack until all programs respond or the timeout passes. Resolves with which of them respond. */

@@ -24,7 +24,8 @@ import { layOutRecords } from '../../harness/result/storage/layout.ts';
 export async function runValidation(invocation: GateInvocation): Promise<number> {
   const from = text(invocation, 'from');
   const stray = from === undefined ? firstGiven(invocation, ['base', 'head', 'inject', 'shard']) : undefined;
-  if (stray !== undefined) throw new UsageError(`--validate measures HEAD against itself: it takes no --${stray}`);
+  if (stray !== undefined)
+    throw new UsageError(`--validate measures HEAD against itself: it takes no --${stray}. Leave out --${stray}`);
   if (flag(invocation, 'instructions')) return runInstructionsValidation(invocation);
   if (from !== undefined) {
     const recorded = await readValidations(from);

@@ -55,7 +55,10 @@ export async function runInstructionsValidation(invocation: GateInvocation): Pro
       await writeWhole(pathOf(soFar), (file) => file.writeFile(layOutRecords(soFar, 'tries')));
     },
   });
-  if (validation.tries.length === 0) note('no try has ended');
+  if (validation.tries.length === 0)
+    note(
+      'no comparison finished, so there is nothing to report: run --validate again with a longer --budget, or a narrower --filter',
+    );
   else {
     print(validation);
     process.stdout.write(`\n${shortPath(pathOf(validation))}\n`);

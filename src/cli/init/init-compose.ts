@@ -23,7 +23,9 @@ export async function initFromCompose(invocation: InitInvocation): Promise<numbe
   const outline = outlineOf(model);
   const running = longRunning(outline);
   if (running.length === 0)
-    throw new UsageError(`${files.join(' with ')} starts no service that keeps running: its services may need --compose-profile`);
+    throw new UsageError(
+      `${files.join(' with ')} starts no service that keeps running: its services may need --compose-profile NAME, with a name from their \`profiles\``,
+    );
   const { file, name, module } = chooseNewFile(positionals, asScenarioName(basename(directory)) || 'compose');
   const { source, load } = composeSource({
     name,

@@ -56,7 +56,7 @@ function copyExample(name: string, { programs = [], packages = [], other }: Need
     // The examples are ES modules, whatever the type of the user's project.
     if (!existsSync(join(target, 'package.json'))) writeFileSync(join(target, 'package.json'), '{ "type": "module" }\n');
   } catch (error) {
-    throw new UsageError(`cannot write ${target}: ${errorMessage(error)}`);
+    throw new UsageError(`cannot write ${target}: ${errorMessage(error)}. Run init in a folder that you may write to`);
   }
   const [, command] = /^((?:\w+=\S+ )*npx --no-install .*?) *(?:#.*)?$/m.exec(readme) ?? [];
   return [

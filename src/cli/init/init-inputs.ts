@@ -17,7 +17,8 @@ export async function initFromInputs(inputs: DescribedInputs, files: readonly st
   if (findSizeOverrides(inputs).ratePerSecond !== undefined)
     throw new UsageError('a scenario cannot change the rate of a script: give --rate to the command that runs the scenario');
   const missing = system.kind === 'compose' ? system.files.find((path) => !existsSync(path)) : undefined;
-  if (missing !== undefined) throw new UsageError(`there is no file ${missing}`);
+  if (missing !== undefined)
+    throw new UsageError(`there is no file ${missing}: give the path of your compose file, starting from the current folder`);
   const options = { isTypeScript: file.endsWith('ts'), say: printNote, maySplit: true };
   const resolved = await resolveInputs(inputs, { ...options, leavesOut: 'failing' }).catch(async (error: unknown) => {
     const canSkipTrial = error instanceof ExpectedError && error.exitCode !== EXIT.interrupted;

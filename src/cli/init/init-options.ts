@@ -36,5 +36,7 @@ export function refuseOtherFlags(invocation: InitInvocation, form: string | unde
   if (other === undefined) return;
   if (form !== undefined && (other in OWN_OPTIONS || other === 'har' || other === 'openapi'))
     throw new UsageError(`init takes --${form} or --${other}, not both`);
-  throw new UsageError(`--${other} requires a system and a load, as in: windtunnel init compose.yaml --url /orders`);
+  throw new UsageError(
+    `--${other} requires a system and a load, as in: npx --no-install windtunnel init compose.yaml --url /orders`,
+  );
 }

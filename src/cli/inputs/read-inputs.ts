@@ -60,7 +60,7 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
   if (scenario !== undefined && system !== undefined) {
     const hint = /^\d/.test(scenario)
       ? 'If it was meant for the flag before it, that flag takes no value: see --help'
-      : 'A scenario has its own system';
+      : 'A scenario has its own system, so name only one of the two';
     throw new UsageError(
       `${shownUrl(system)} cannot be combined with ${scenario}, which is not a k6 script, OpenAPI document or HAR file. ${hint}`,
     );
@@ -68,7 +68,9 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
   if (scenario !== undefined) {
     const other = flagged[0] ?? loads.find(({ kind }) => kind !== 'script');
     if (other !== undefined)
-      throw new UsageError(`--${other.kind} requires a compose file or a URL: the scenario ${scenario} has its own load`);
+      throw new UsageError(
+        `--${other.kind} requires a compose file or a URL: the scenario ${scenario} has its own load. Leave out --${other.kind}, or change the load in that scenario`,
+      );
   }
   if (system === undefined && loads.every(({ kind }) => kind === 'script')) {
     const names = [...invocation.positionals, ...flagged.flatMap(({ values }) => values)];
@@ -180,7 +182,10 @@ async function readRunning(invocation: InputInvocation, given: string | undefine
   if (url === null) throw new UsageError(`'${shownUrl(address)}' is not a URL such as http://localhost:3000`);
   if (url.username + url.password !== '') throw new UsageError('give the credentials with --user NAME:PASSWORD, not in the URL');
   const stray = firstGiven(invocation, optionNames(COMPOSE_OPTIONS));
-  if (stray !== undefined) throw new UsageError(`--${stray} requires a compose file: ${url.origin} is already running`);
+  if (stray !== undefined)
+    throw new UsageError(
+      `--${stray} requires a compose file: ${url.origin} is already running. Leave out --${stray}, or name the compose file in place of the URL`,
+    );
   if (load === undefined) {
     const traffic = await readTraffic(invocation, { kind: 'url', values: [url.pathname + url.search] });
     return { system: { kind: 'running', baseUrl: url.origin }, traffic };
@@ -189,7 +194,7 @@ async function readRunning(invocation: InputInvocation, given: string | undefine
   const baseUrl = url.origin + url.pathname.replace(/\/+$/, '');
   if (load.kind === 'script' && baseUrl !== `http://${url.host}`)
     throw new UsageError(
-      `a script chooses its own scheme and paths. Run it alone, and set the variable that it reads: windtunnel run ${value} -e BASE_URL=${baseUrl}`,
+      `a script chooses its own scheme and paths. Run it alone, and set the variable that it reads: npx --no-install windtunnel run ${value} -e BASE_URL=${baseUrl}`,
     );
   return { system: { kind: 'running', baseUrl }, traffic: await readTraffic(invocation, load) };
 }
@@ -211,7 +216,8 @@ async function readTraffic(invocation: InputInvocation, { kind, values }: NamedL
     throw new UsageError(`--${stray} applies only to --url; leave it out, because --${kind} defines its own requests`);
   const [path = ''] = values;
   const isFile = existsSync(path) && !isFolder(path);
-  if (kind !== 'openapi' && !isFile) throw new UsageError(`--${kind} names ${path}, which is not a file`);
+  if (kind !== 'openapi' && !isFile)
+    throw new UsageError(`--${kind} names ${path}, which is not a file: correct the path, which starts from the current folder`);
   if (kind === 'script') return { kind, path };
   const { headers = {} } = await readRequest(invocation);
   if (kind === 'har') return { kind, path, headers };

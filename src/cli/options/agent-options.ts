@@ -38,7 +38,7 @@ export async function agentsOf(invocation: Invocation<typeof AGENT_OPTIONS>, loa
     if (stray !== undefined) throw new UsageError(`--${stray} ${reason}`);
   };
   if (text(invocation, 'on') !== undefined) {
-    refuse(['agent-token-file', 'agent-ca'], 'cannot be used with --on, which gives its agents a token');
+    refuse(['agent-token-file', 'agent-ca'], 'cannot be used with --on, which gives its agents a token: leave it out');
     return podsOf(invocation, loadMs);
   }
   refuse(optionNames(KUBERNETES_OPTIONS), 'requires --on kubernetes');
@@ -51,7 +51,7 @@ export async function agentsOf(invocation: Invocation<typeof AGENT_OPTIONS>, loa
   const wrong = endpoints.find((each) => !/^.+:\d+$/.test(each));
   if (wrong !== undefined) throw new UsageError(`--agents takes addresses such as 10.0.0.5:7480, not '${wrong}'`);
   const twice = endpoints.find((each, at) => endpoints.indexOf(each) !== at);
-  if (twice !== undefined) throw new UsageError(`--agents names ${twice} twice`);
+  if (twice !== undefined) throw new UsageError(`--agents names ${twice} twice: list each agent once`);
   const [tokenFile, ca] = [text(invocation, 'agent-token-file'), text(invocation, 'agent-ca')];
   const access = {
     token: tokenFile === undefined ? await userSecret(process.env) : (await readNamedFile(tokenFile)).trim(),

@@ -21,7 +21,9 @@ test('comments, exports, quotes and values of several lines are read', async () 
 });
 
 test('a line that is no assignment is named, without its text', async () => {
-  await expect(variablesOf('A="1\n2"\nPASSWORD: secret\nB=2\n')).rejects.toThrow(/^line 3 of \S+ is not NAME=VALUE$/);
+  await expect(variablesOf('A="1\n2"\nPASSWORD: secret\nB=2\n')).rejects.toThrow(
+    /^line 3 of \S+ is not NAME=VALUE: correct the line, or begin it with # to make it a comment$/,
+  );
 });
 
 test.each([

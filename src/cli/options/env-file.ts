@@ -80,7 +80,10 @@ function parseEnvFile(saved: string, path: string): Map<string, string> {
   const [entry, variables] = [new RegExp(ENTRY, 'y'), new Map<string, string>()];
   for (let at = 0; at < text.length; at = entry.lastIndex) {
     const found = entry.exec(text);
-    if (found === null) throw new UsageError(`line ${text.slice(0, at).split('\n').length} of ${path} is not NAME=VALUE`);
+    if (found === null)
+      throw new UsageError(
+        `line ${text.slice(0, at).split('\n').length} of ${path} is not NAME=VALUE: correct the line, or begin it with # to make it a comment`,
+      );
     const [, name, value = ''] = found;
     if (name !== undefined) variables.set(name, unquote(value.trim()));
   }

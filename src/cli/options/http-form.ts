@@ -68,7 +68,8 @@ function valueOf(
         `--form ${name}=... may only have ';type=' and ';filename=' after its value; to send a ';', write --form-string`,
       );
   }
-  if (/[\r\n]/.test(type ?? '')) throw new UsageError(`--form ${name}=... has a line break in its type`);
+  if (/[\r\n]/.test(type ?? ''))
+    throw new UsageError(`--form ${name}=... has a line break in its type: write the type on one line, such as ;type=image/png`);
   return { sign, value: unquoted(value), type, filename };
 }
 

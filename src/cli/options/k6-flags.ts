@@ -137,7 +137,9 @@ export async function prepareScriptOutput(invocation: Invocation<typeof K6_FLAGS
   const { summaryMode, logOutput } = readJobSettings(variables);
   if (typeof logOutput === 'object')
     await appendFile(logOutput.path, '').catch((error: unknown) => {
-      throw new UsageError(`cannot write the log ${logOutput.path}: ${errorMessage(error)}`);
+      throw new UsageError(
+        `cannot write the log ${logOutput.path}: ${errorMessage(error)}. Give --log-output a file in a folder that you may write to`,
+      );
     });
   return { isQuiet: isQuiet || parseSwitch(variables['K6_QUIET']), summaryMode };
 }

@@ -95,7 +95,7 @@ function serviceSpansOf(
   const [ports, readFrom] = [text(invocation, 'receive'), text(invocation, 'read-traces')];
   if (isOff && (ports ?? readFrom) !== undefined)
     throw new UsageError(
-      `--${ports === undefined ? 'read-traces' : 'receive'} needs tracing, which --traces off, OTEL_SDK_DISABLED or OTEL_TRACES_EXPORTER=none has turned off`,
+      `--${ports === undefined ? 'read-traces' : 'receive'} needs tracing, which --traces off, OTEL_SDK_DISABLED or OTEL_TRACES_EXPORTER=none has turned off. Remove that setting`,
     );
   if (readFrom !== undefined && !/^https?:$/.test(URL.parse(readFrom)?.protocol ?? ''))
     throw new UsageError(
