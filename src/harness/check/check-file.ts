@@ -135,7 +135,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
   const { operations, succeeded } = progress.evidence;
   const worst = worstOf(results) ?? 'valid';
   const isThin = worst === 'valid' && succeeded < operations * MIN_SUCCESSES;
-  const reason = `only ${succeeded.toLocaleString('en-US')} of ${operations.toLocaleString('en-US')} operations succeeded`;
+  const reason = `only ${succeeded.toLocaleString('en-US')} of ${operations.toLocaleString('en-US')} operations succeeded, which is too few for a verdict. Fix the cause of the failures, and record the history again`;
   const summary = results.map((result) => summaryOf(result)).join('\n');
   return {
     path,
@@ -242,7 +242,7 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
     nil === undefined && question.nilReadIsUnknown && nilReads > 0 ? nilReadsWords(nilReads) : undefined,
     history.skipped.note,
     named &&
-      `the operations of process ${describeValue(named)} were left out, because only processes with a numeric id count as clients`,
+      `the operations of process ${describeValue(named)} were left out, because only processes with a numeric id count as clients. If it is a client, give it a number`,
   ];
   const operations = examination.sink instanceof OperationList ? examination.sink.operations : [];
   const atTheEnd = () => [appends?.verdict(), replicas?.verdict(operations)].filter((verdict) => verdict !== undefined);

@@ -72,7 +72,8 @@ function onlyTested({ model, results }: CheckedFile, isPromised: boolean): Check
     const counts = countsOf(result);
     if (model !== 'set' || result.checker !== 'set' || (counts['reads'] ?? 0) > 1) return [result];
     if (!isPromised) return [];
-    const reason = 'no read of the set succeeded during the load';
+    const reason =
+      'no read of the set succeeded during the load, so the order of reads and adds could not be checked. Let the load read the set too, or run it for longer';
     return [result.verdict === 'valid' ? { checker: result.checker, counts, verdict: 'unknown', reason } : result];
   });
 }

@@ -9,6 +9,9 @@ import { refusalOf, reportOf } from './output/report.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { formatCount, plural } from '../../runtime/numbers.ts';
 
+const FORMAT_ADVICE =
+  "  Correct the file, or the program that wrote it. Windtunnel's docs/reference/histories.md describes the format.\n";
+
 export interface Judgement {
   readonly report: CheckedHistory;
   /** Human-readable text, with a final newline. */
@@ -25,16 +28,20 @@ export async function judge(path: string, options: Omit<CheckFileOptions, 'clock
   } catch (error) {
     if (options.signal?.aborted === true) throw error;
     const message = messageOf(path, error);
-    return { report: refusalOf(path, message), text: `windtunnel: ${message}\n` };
+    return { report: refusalOf(path, message), text: `windtunnel: ${message}\n${isMalformed(error) ? FORMAT_ADVICE : ''}` };
   }
+}
+
+function isMalformed(error: unknown): boolean {
+  return error instanceof Error && ['HistoryFormatError', 'HistoryStructureError'].includes(error.name);
 }
 
 function messageOf(path: string, error: unknown): string {
   const { name, message, code, stack } = error as NodeJS.ErrnoException;
-  if (code === 'ENOENT') return `no such file: ${path}`;
+  if (code === 'ENOENT') return `no such file: ${path}. Name a history file, or 'latest' for the newest result`;
   if (name === 'HistoryFormatError') return message;
   if (error instanceof ExpectedError || code !== undefined) return `${path}: ${message}`;
-  return `${path}: unexpected error: ${process.env['WINDTUNNEL_DEBUG'] === undefined ? message : stack}`;
+  return `${path}: unexpected error: ${process.env['WINDTUNNEL_DEBUG'] === undefined ? `${message}. This may be a bug in Windtunnel: run again with WINDTUNNEL_DEBUG=1, and report it with the stack` : stack}`;
 }
 
 function describe(checked: CheckedFile, durationMs: number): string {

@@ -57,7 +57,7 @@ export async function runOwnCheck(
 
 async function inTime(check: CheckFunction, operations: readonly CheckedOperation[], { clock, timeLimitMs }: Limits) {
   return withTimeout(clock, timeLimitMs, check(operations), () => {
-    throw new Error(`the check took longer than ${formatDuration(timeLimitMs)}`);
+    throw new Error(`the check took longer than ${formatDuration(timeLimitMs)}: make its function faster, or shorten the load`);
   });
 }
 

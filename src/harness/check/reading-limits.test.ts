@@ -39,7 +39,8 @@ test('the time limit ends the wait for a pipe that nobody writes to', async () =
   expect(await checking).toMatchObject({
     verdict: 'unknown',
     format: 'unread',
-    reason: 'the time limit of 2.0s was reached while reading the history',
+    reason:
+      'the time limit of 2.0s was reached while reading the history. To allow more time, use npx --no-install windtunnel check with a longer --time-limit',
   });
 });
 

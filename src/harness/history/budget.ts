@@ -34,7 +34,7 @@ const RESIDENT_EVERY = 16;
 
 /** Estimated heap that a checker needs for each operation. */
 const BYTES_PER_OPERATION = 500;
-const MORE_HEAP = 'NODE_OPTIONS=--max-old-space-size=MIB allows more';
+const MORE_HEAP = 'NODE_OPTIONS=--max-old-space-size=MIB allows more, with a number of mebibytes in place of MIB';
 
 /**
  * Checks that the heap has room for a checker to process these operations.
@@ -109,7 +109,9 @@ export class Budget {
 
   #expire(): void {
     this.#timeout.abort(
-      new BudgetError(`the time limit of ${formatDuration(this.#timeLimitMs)} was reached while reading the history`),
+      new BudgetError(
+        `the time limit of ${formatDuration(this.#timeLimitMs)} was reached while reading the history. To allow more time, use npx --no-install windtunnel check with a longer --time-limit`,
+      ),
     );
   }
 }

@@ -149,7 +149,9 @@ async function* decompressed(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffe
   }
   // zlib silently stops at a zero byte after its data. A crash can leave such a hole in a file.
   if (arrived > gunzip.bytesWritten)
-    throw new CompressionError('the file has extra bytes after its gzip data, so it may be damaged');
+    throw new CompressionError(
+      'the file has extra bytes after its gzip data, so it may be damaged. Copy or compress the history again',
+    );
 }
 
 /** Peeks at a stream. Returns its first chunk, with at least `length` bytes if available, and the whole stream including it. */

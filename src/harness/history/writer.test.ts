@@ -162,7 +162,10 @@ describe('writer and reader', () => {
     };
     const writer = await HistoryWriter.open(path, { model: 'set' }, { chunkSize: 1, create: () => Promise.resolve(full) });
     await settle();
-    const failure = { code: 'history_write', message: `cannot write ${path}: ENOSPC: no space left on device` };
+    const failure = {
+      code: 'history_write',
+      message: `cannot write ${path}: ENOSPC: no space left on device. Free some disk space, or choose another folder with --results`,
+    };
     expect(() => writer.append(INVOKE)).toThrow(expect.objectContaining(failure));
     await expect(writer.drained()).rejects.toMatchObject(failure);
     await expect(writer.close()).rejects.toMatchObject(failure);

@@ -84,7 +84,10 @@ export class HistoryWriter {
     try {
       file = await (options.create ?? createOnDisk)(path);
     } catch (error) {
-      throw new HistoryWriteError(`cannot create ${path}: ${errorMessage(error)}`, { cause: error });
+      throw new HistoryWriteError(
+        `cannot create ${path}: ${errorMessage(error)}. Give --results a folder that you may write to`,
+        { cause: error },
+      );
     }
     const writer = new HistoryWriter(path, file, options);
     writer.#add(JSON.stringify({ windtunnel: 'history', version: 1, ...header }));
@@ -107,7 +110,7 @@ export class HistoryWriter {
     const line = JSON.stringify({ index: this.#count, ...event, value: event.value ?? null });
     if (this.#buffered + line.length > 2 * this.#maxBuffered) {
       throw new HistoryWriteError(
-        `${this.path}: the disk is too slow to record the operations; ${this.#buffered} characters are waiting to be written`,
+        `${this.path}: the disk is too slow to record the operations; ${this.#buffered} characters are waiting to be written. Lower the load, or give --results a folder on a faster disk`,
       );
     }
     this.#count++;
@@ -182,6 +185,9 @@ export class HistoryWriter {
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= new HistoryWriteError(`cannot write ${this.path}: ${errorMessage(error)}`, { cause: error });
+    this.#failure ??= new HistoryWriteError(
+      `cannot write ${this.path}: ${errorMessage(error)}. Free some disk space, or choose another folder with --results`,
+      { cause: error },
+    );
   }
 }

@@ -215,7 +215,11 @@ function holderOf(row: number, operation: Operation): Holder {
   if (typeof leaseMs !== 'number' || !(leaseMs > 0))
     throw new HistoryStructureError(index, `leaseMs must be a number above 0, not ${describeValue(leaseMs)}`);
   const hasLease = leaseMs < Infinity;
-  if (hasLease && Number.isNaN(returnedNs)) throw new HistoryStructureError(index, 'an acquire with a lease needs timeNs');
+  if (hasLease && Number.isNaN(returnedNs))
+    throw new HistoryStructureError(
+      index,
+      'an acquire with a lease needs timeNs: add that field, the time in nanoseconds, to its events',
+    );
   return {
     row,
     token: output === true ? undefined : output,

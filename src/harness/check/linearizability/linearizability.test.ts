@@ -175,14 +175,19 @@ describe('unknown', () => {
 
   test('the time is up', async () => {
     const result = await check(HARD, { clock: new TickingClock(), timeLimitMs: 20 });
-    expect(result).toMatchObject({ verdict: 'unknown', reason: 'the checker reached no verdict within 20.0ms for 1 of 1 keys' });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      reason:
+        'the checker reached no verdict within 20.0ms for 1 of 1 keys. To allow more time, use npx --no-install windtunnel check with a longer --time-limit',
+    });
   });
 
   test('the memory is used up', async () => {
     const result = await check(HARD, { maxCacheBytes: 1_000_000 });
     expect(result).toMatchObject({
       verdict: 'unknown',
-      reason: 'key (only one): the checker has more possible orders to try than fit in 1 MiB',
+      reason:
+        'key (only one): the checker has more possible orders to try than fit in 1 MiB. Record the history with fewer clients or more keys',
     });
   });
 

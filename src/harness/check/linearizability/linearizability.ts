@@ -154,7 +154,9 @@ class Check {
         if (this.#clock.now() >= this.#deadline && (at + 1 < waiting.length || next.length > 0)) {
           const left = this.#partitions.length - this.#partitionsDone;
           const limit = formatDuration(this.#timeLimitMs);
-          return this.#unknown(`the checker reached no verdict within ${limit} for ${left} of ${this.#partitions.length} keys`);
+          return this.#unknown(
+            `the checker reached no verdict within ${limit} for ${left} of ${this.#partitions.length} keys. To allow more time, use npx --no-install windtunnel check with a longer --time-limit`,
+          );
         }
       }
       waiting = next;
@@ -167,7 +169,7 @@ class Check {
     const limit = `${Math.round(this.#maxCacheBytes / 1024 / 1024)} MiB`;
     const others = this.#abandoned.length === 1 ? '' : ` and ${this.#abandoned.length - 1} more`;
     return this.#unknown(
-      `key ${first.key ?? '(only one)'}${others}: the checker has more possible orders to try than fit in ${limit}`,
+      `key ${first.key ?? '(only one)'}${others}: the checker has more possible orders to try than fit in ${limit}. Record the history with fewer clients or more keys`,
     );
   }
 
