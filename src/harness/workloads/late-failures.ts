@@ -65,7 +65,7 @@ export class LateFailures<Operation> implements StrayErrorOwner {
   notes(): string[] {
     if (this.#uncounted === undefined) return [];
     return [
-      `a function of loads.${this.#load} threw after the load had ended, so no statistic counts the error: ${this.#uncounted.message}`,
+      `a function of loads.${this.#load} threw after the load had ended, so no statistic counts the error: ${this.#uncounted.message}. Await all work that the function starts`,
     ];
   }
 }

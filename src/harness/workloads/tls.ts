@@ -60,7 +60,7 @@ export function tlsOptionsAt(place: string, tls: ValidTls, texts: PemTexts = {})
       (files.key as Buffer | string | undefined)?.includes('ENCRYPTED') === true;
     const isLocked =
       isGarbled || /bad decrypt|mac verify failure|bad password|interrupted or cancelled/.test(errorMessage(error));
-    const problem = `the ${pfx === undefined ? 'key' : 'PFX file'} ${passphrase === undefined ? 'needs a' : 'has another'} passphrase`;
+    const problem = `the ${pfx === undefined ? 'key' : 'PFX file'} ${passphrase === undefined ? 'needs a' : 'has another'} passphrase: give the right one as tls.passphrase in a scenario, or with \`http --pass\``;
     throw new ScenarioError([`${place}: ${isLocked ? problem : errorMessage(error)}`], { cause: error });
   }
 }

@@ -94,7 +94,10 @@ function figuresOf(readings: readonly RunnerReading[], source: string): Pick<Fig
         reason: `print the line 'Unit ${reading.unit} better=lower', or better=higher, so that this unit can be compared`,
       });
     else if (!values.every((value) => value >= 0 && value < Infinity))
-      throw new ResultError('invalid', `${source}: '${id}' has a value that is negative or not finite`);
+      throw new ResultError(
+        'invalid',
+        `${source}: '${id}' has a value that is negative or not finite. Correct that benchmark, and run it again`,
+      );
     else {
       const { unit, label, isMemory, factor } = scale;
       const own = reading.interval95?.map((end) => end * factor) as [number, number] | undefined;

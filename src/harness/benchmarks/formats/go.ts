@@ -26,7 +26,11 @@ export const go: Format = {
     const { lines, settings, directions } = linesOf(text);
     if (lines.length === 0) return undefined;
     const failure = FAILURE.exec(text)?.[0];
-    if (failure !== undefined) throw new ResultError('invalid', `the benchmarks failed: ${failure.trim()}`);
+    if (failure !== undefined)
+      throw new ResultError(
+        'invalid',
+        `the benchmarks failed: ${failure.trim()}. Fix that failure of go test, and run them again`,
+      );
     // With -cpu 1,2 the GOMAXPROCS suffix tells benchmarks apart. If all names have the same suffix, it only describes the
     // machine, and is removed.
     const isOfMachine = new Set(lines.map(({ name }) => PROCESSORS.exec(name)?.[0])).size === 1;

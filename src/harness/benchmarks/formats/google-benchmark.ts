@@ -50,7 +50,11 @@ function readingsOf(benchmark: string, entries: readonly z.infer<typeof entry>[]
   const repetitions = entries.filter((each) => each.aggregate_name === undefined);
   const measured = repetitions.length > 0 ? repetitions : entries.filter((each) => each.aggregate_name === 'median');
   return measured.flatMap((each) => {
-    if (each.real_time === null) throw new ResultError('invalid', `the time of '${benchmark}' is not a finite number`);
+    if (each.real_time === null)
+      throw new ResultError(
+        'invalid',
+        `the time of '${benchmark}' is not a finite number. Correct that benchmark, and run it again`,
+      );
     const values = { [each.time_unit]: each.real_time, 'B/s': each.bytes_per_second, 'items/s': each.items_per_second };
     return Object.entries(values).flatMap(([unit, value]) =>
       typeof value === 'number' ? [{ benchmark, unit, values: [value] }] : [],

@@ -29,15 +29,24 @@ export async function readRecorded(path: string): Promise<Run | Recording> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined || file.isDirectory() || basename(path) === 'run.json') return readRun(path);
   if (file.size > MAX_OUTPUT_BYTES)
-    throw new ResultError('unreadable', `${path} is larger than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
+    throw new ResultError(
+      'unreadable',
+      `${path} is larger than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB, which is the limit for a file of benchmark results. Record fewer benchmarks in one file`,
+    );
   const text = await readSavedText(path).catch((cause: unknown) => {
-    throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}`, { cause });
+    throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}. Name a file that you may read`, {
+      cause,
+    });
   });
   if (text.trim() === '' || /"schema": *"windtunnel-/.test(text)) return readRun(path);
   const read = readFigures(text, path);
   if (read === undefined)
     throw new ResultError('not-a-result', `${path} is not a result of Windtunnel, nor of another runner: ${formatAdvice(text)}`);
-  if (read.figures.length === 0) throw new ResultError('empty', `${path} has no benchmark`);
+  if (read.figures.length === 0)
+    throw new ResultError(
+      'empty',
+      `${path} has no benchmark. Record it again, and make sure that the runner's filter matches a benchmark`,
+    );
   // The modification time is the last resort, because a copy or a checkout changes it.
   const [, year, month, day, hour = '00', minute = '00', second = '00', named] = DATED.exec(basename(path)) ?? [];
   const times = [read.time ?? '', `${year}-${month}-${day}T${hour}:${minute}:${second}Z`].map((time) => Date.parse(time));

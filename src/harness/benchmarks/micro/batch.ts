@@ -104,7 +104,9 @@ export async function calibrate(
     const elapsedMs = clock.now() - startMs;
     // Fail here, or tinybench would sample forever, because it stops only when its samples add up to its budget.
     if (elapsedMs === 0 && calls === MAX_CALLS)
-      throw new Error(`${calls} calls took no time: the benchmark's work may have been optimised away`);
+      throw new Error(
+        `${calls} calls took no time: the benchmark's work may have been optimised away. Return the result of the work from the benchmark's function`,
+      );
     recent.push(callsPerSample(calls, elapsedMs, sampleMs));
     if (recent.length > 5) recent.shift();
     // A batch of microseconds predicts one of milliseconds badly, so grow the batch at most tenfold at a time.

@@ -48,7 +48,11 @@ test('a glob names files or folders, and packages may have suites of one name', 
 
 test.each([
   ['a name that is none', "export default { name: 'My Suite', prepare() {} };", 'calls its suite "My Suite"'],
-  ['no prepare', "export default { name: 'x', benchmarks: [] };", 'has a suite without prepare()'],
+  [
+    'no prepare',
+    "export default { name: 'x', benchmarks: [] };",
+    'has a suite without prepare(): add that function, and let it return { benchmarks: [...] }',
+  ],
   ['code that throws', "throw new Error('at the door'); export default {};", 'cannot be loaded: at the door'],
 ])('%s costs only its file, which is named', async (_, text, message) => {
   await put('bench/bad.js', text);
@@ -67,7 +71,7 @@ test('of two suites of one name the second is refused', async () => {
   const { suites, errors } = await discoverSuites(folder);
   expect([suites.length, errors.map(({ message }) => message)]).toEqual([
     1,
-    ["bench/two.js calls its suite 'same', as bench/one.js does"],
+    ["bench/two.js calls its suite 'same', as bench/one.js does: rename one of the two suites"],
   ]);
 });
 

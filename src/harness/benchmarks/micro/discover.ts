@@ -78,7 +78,11 @@ export async function benchmarkFiles(
     isForVitest(file) &&
     findRoot(project, dirname(join(project, file))).root === project;
   const files = [...new Set([...usual.filter((file) => !isExcluded(file)), ...(configured ?? [])])].sort();
-  for (const file of usual.filter(isExcluded)) skipped.push({ file, reason: "vitest's configuration leaves it out" });
+  for (const file of usual.filter(isExcluded))
+    skipped.push({
+      file,
+      reason: "vitest's configuration leaves it out: to measure it, change benchmark.include or benchmark.exclude there",
+    });
   for (const file of await modulesOf(project, LIKELY_PATTERNS, BUILT)) {
     // In a checkout of Windtunnel, the runner in this folder looks like a benchmark.
     const isRunner = file.startsWith('src/harness/benchmarks/micro/');
@@ -158,7 +162,8 @@ export async function discoverSuites(project: string, patterns?: readonly string
         continue;
       }
       const other = suites.get(suite.name);
-      if (other !== undefined) throw new SuiteError(path, `calls its suite '${suite.name}', as ${other.path} does`);
+      if (other !== undefined)
+        throw new SuiteError(path, `calls its suite '${suite.name}', as ${other.path} does: rename one of the two suites`);
       suites.set(suite.name, { suite, path });
     } catch (error) {
       if (!(error instanceof SuiteError)) throw error;

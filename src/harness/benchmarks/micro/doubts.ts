@@ -45,6 +45,6 @@ export async function countTwice({ count }: Pick<ReadyBenchmark, 'count'>): Prom
   const [first, second] = [await count(), await count()];
   if (isDeepStrictEqual(first, second)) return first;
   throw new Error(
-    `the benchmark's count() must be deterministic, but returned ${JSON.stringify(first)} and then ${JSON.stringify(second)}`,
+    `the benchmark's count() must be deterministic, but returned ${JSON.stringify(first)} and then ${JSON.stringify(second)}. Make it independent of time, randomness and earlier calls`,
   );
 }

@@ -39,7 +39,11 @@ export function kindOf(path: string): FileKind {
   if (imports.includes('vitest') || text.includes('import.meta.vitest')) return { is: 'vitest', text };
   const runner = imports.find((name) => UNSUPPORTED.has(name)) ?? /\bDeno\.bench\b/.exec(text)?.[0];
   if (runner !== undefined)
-    return { is: 'unsupported', text, reason: `it uses ${runner}; only vitest, tinybench and mitata are supported` };
+    return {
+      is: 'unsupported',
+      text,
+      reason: `it uses ${runner}; only vitest, tinybench and mitata are supported. Port the file to one of them to measure it`,
+    };
   if (usesGlobals(text)) return { is: 'vitest', text };
   return { is: hasDefault ? 'suite' : 'unknown', text };
 }

@@ -123,7 +123,7 @@ export function withCurrentIds<T extends Result | { readonly schema: 'foreign' }
         ids.set(id, current ?? `${id}@0.1`);
         if (current === undefined)
           notes.add(
-            `${id} of version 0.1 is not compared, because its new name could be any of ${candidates[0]?.map((each) => each.id).join(', ')}`,
+            `${id} of version 0.1 is not compared, because its new name could be any of ${candidates[0]?.map((each) => each.id).join(', ')}. Record the older commit again with this version`,
           );
         else if (current !== id)
           notes.add(`${id} of version 0.1 is read as ${current}${old.length > 1 ? ', by its order in the file' : ''}`);

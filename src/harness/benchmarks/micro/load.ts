@@ -83,7 +83,11 @@ async function runForeign({ project, file, forbidden }: BenchmarkFile, kind: Fil
     ? 'vitest 5 exports no bench(), so take it from the context of a test'
     : 'install vitest in this project';
   if (isJsx)
-    return leaveOut(kind.is === 'script' ? 'JSX is compiled only in files for vitest' : `JSX needs vitest itself: ${advice}`);
+    return leaveOut(
+      kind.is === 'script'
+        ? 'JSX is compiled only in files for vitest: move the JSX out of this file, or write its benchmarks with vitest'
+        : `JSX needs vitest itself: ${advice}`,
+    );
   const option = isForVitest && DECISIVE_OPTIONS.exec(readTextOrEmpty(root.configuration))?.[0];
   if (option) throw new Error(`${option} in ${relative(project, root.configuration ?? '')} needs vitest itself: ${advice}`);
   hookModules({ root: project, forbidden });
@@ -150,7 +154,11 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
     return { ...empty, suite: current, formerSuite: former, benchmarks, isReusable: kind.is === 'suite' };
   }
   const isSilent = found.length + offers.notes.size === 0 && NAMED_BENCHMARK.test(basename(file));
-  const notes = isSilent ? ['it exports no suite, and runs no benchmark of vitest, tinybench or mitata'] : [...offers.notes];
+  const notes = isSilent
+    ? [
+        'it exports no suite, and runs no benchmark of vitest, tinybench or mitata. Add a benchmark to the file, or rename the file if it is not meant to have one',
+      ]
+    : [...offers.notes];
   const former = findFormerNames(found);
   const benchmarks = nameBenchmarks(found).map((each, at) => ({
     ...each,

@@ -41,7 +41,11 @@ export async function measure(id: string, benchmark: Benchmark, options: Measure
   const onAbort = () => stop.abort(signal.reason);
   signal.addEventListener('abort', onAbort, { once: true });
   const cancel = clock.schedule(timeLimitMs, () =>
-    stop.abort(new Error(`the benchmark did not finish within ${timeLimitMs} ms`)),
+    stop.abort(
+      new Error(
+        `the benchmark did not finish within ${timeLimitMs} ms. Make one call do less work, and look for a promise that never settles`,
+      ),
+    ),
   );
   try {
     if (signal.aborted) return undefined;

@@ -104,12 +104,12 @@ test('what cannot be supported is refused by name, and what is not run is listed
     'web/vitest.config.js': 'export default { resolve: { alias: {} } };',
   });
   expect(outcomesOf(await project.measure())).toEqual([
-    "many/parse: failed: tinybench's option concurrency: 'task' is not supported: calls are measured one by one",
+    "many/parse: failed: tinybench's option concurrency: 'task' is not supported: calls are measured one by one. Remove that option",
     'mock.bench.js: failed: mock.bench.js cannot be loaded: vi.mock needs vitest itself: install vitest in this project',
     expect.stringContaining('alias in web/vitest.config.js needs vitest itself'),
     "benchmarks/far.js: skipped: it is not in bench/, and not named *.bench.*: add --benchmarks 'benchmarks/far.js'",
-    'bench/old.js: skipped: it uses benchmark; only vitest, tinybench and mitata are supported',
-    'empty.bench.js: skipped: it exports no suite, and runs no benchmark of vitest, tinybench or mitata',
+    'bench/old.js: skipped: it uses benchmark; only vitest, tinybench and mitata are supported. Port the file to one of them to measure it',
+    'empty.bench.js: skipped: it exports no suite, and runs no benchmark of vitest, tinybench or mitata. Add a benchmark to the file, or rename the file if it is not meant to have one',
     'page.bench.tsx: skipped: JSX needs vitest itself: install vitest in this project',
   ]);
 });

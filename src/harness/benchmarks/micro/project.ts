@@ -52,7 +52,10 @@ export async function measureProject(project: string, options: ProjectOptions): 
     if (!canContain({ name: listed.suite, formerName: listed.formerSuite }, filter)) passedOver.push(listed.suite);
     if (listed.benchmarks.length === 0) continue;
     if (steps.some(({ name }) => name === listed.suite))
-      broken.push({ file, reason: `${file} calls its suite '${listed.suite}', as another file does` });
+      broken.push({
+        file,
+        reason: `${file} calls its suite '${listed.suite}', as another file does: rename one of the two suites`,
+      });
     else steps.push({ name: listed.suite, run: (own) => measureFile(project, file, listed, own) });
   }
   const results: Microbenchmark[] = [];
@@ -119,7 +122,9 @@ async function runJob(
   let outcome = undefined as { readonly error?: string } | undefined;
   const startTimer = (): Cancel =>
     systemClock.schedule(limitMs, () => {
-      outcome ??= { error: `${job.file} made no progress within ${limitMs} ms` };
+      outcome ??= {
+        error: `${job.file} made no progress within ${limitMs} ms. Look in it for an endless loop, or a promise that never settles`,
+      };
       child.kill('SIGKILL');
     });
   let cancelTimer = startTimer();

@@ -35,7 +35,7 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
     return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true };
   }
   const { operation, operationsPerCall = 1, setUp } = benchmark;
-  if (typeof operation !== 'function') throw new TypeError(`operation must be a function, not ${typeof operation}`);
+  if (typeof operation !== 'function') throw new TypeError(`a benchmark's operation must be a function, not ${typeof operation}`);
   if (!Number.isInteger(operationsPerCall) || operationsPerCall < 1)
     throw new RangeError(`operationsPerCall must be an integer >= 1, not ${operationsPerCall}`);
   await setUp?.();
@@ -49,7 +49,9 @@ export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyB
   if (benchmark.kind === 'sync' && isPromise) {
     // Handle a rejection here, or it would be unhandled and end the process.
     await Promise.resolve(result).catch(() => undefined);
-    throw new TypeError("the benchmark is declared 'sync', but it returned a promise: only starting the work would be measured");
+    throw new TypeError(
+      "the benchmark is declared 'sync', but it returned a promise: only starting the work would be measured. Give it kind: 'async'",
+    );
   }
   await result;
   return { kind: benchmark.kind ?? (isPromise ? 'async' : 'sync'), operation, operationsPerCall, count, isProcess: false };
@@ -79,6 +81,9 @@ async function runCommand({ command, environment }: ProcessBenchmark, onOutput?:
   if (onOutput) program.child.stdout?.setEncoding('utf8').on('data', onOutput);
   const end = await program.ended;
   if (end.code === 0) return end.code;
-  if (end.startError !== undefined) throw new Error(`'${command.join(' ')}' cannot be started: ${end.startError.message}`);
+  if (end.startError !== undefined)
+    throw new Error(
+      `'${command.join(' ')}' cannot be started: ${end.startError.message}. Install the program, or correct the benchmark's command`,
+    );
   throw new Error(`'${command.join(' ')}' ended with ${describeEnd(end)}: ${program.stderrTail()}`);
 }

@@ -288,7 +288,10 @@ describe('failures', () => {
     while (!progress.isDone) await clock.advanceAsync(500);
     const results = await running;
     expect(results.map(({ id, error }) => [id, error])).toEqual([
-      ['s/hanging', 'the benchmark did not finish within 3000 ms'],
+      [
+        's/hanging',
+        'the benchmark did not finish within 3000 ms. Make one call do less work, and look for a promise that never settles',
+      ],
       ['s/work', undefined],
     ]);
     expect(clock.pendingTimers).toBe(0);

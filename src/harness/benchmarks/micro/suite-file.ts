@@ -59,6 +59,7 @@ function checked(path: string, suite: Partial<Suite>): Pick<Suite, 'prepare'> {
       path,
       `calls its suite ${JSON.stringify(name)}: a name must consist of lower case letters, digits and '-'`,
     );
-  if (typeof prepare !== 'function') throw new SuiteError(path, 'has a suite without prepare()');
+  if (typeof prepare !== 'function')
+    throw new SuiteError(path, 'has a suite without prepare(): add that function, and let it return { benchmarks: [...] }');
   return { prepare: () => prepare.call(suite) };
 }

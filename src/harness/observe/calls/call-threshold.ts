@@ -43,11 +43,16 @@ export function observeCalls(
     const called = [...new Set(counted.dependencies.map(({ to }) => to))].join(', ');
     return {
       note:
-        called === '' ? 'no query or call between the services was seen' : `no call went to ${tags.member}, only to ${called}`,
+        called === ''
+          ? 'no query or call between the services was seen; load a route that calls a dependency, or remove this threshold'
+          : `no call went to ${tags.member}, only to ${called}; name one of those in the threshold's tag \`member\``,
     };
   }
   const unread = dependencies.find((each) => each.unread !== undefined);
-  if (unread !== undefined) return { note: `the calls from ${unread.from} to ${unread.to} were not seen` };
+  if (unread !== undefined)
+    return {
+      note: `the calls from ${unread.from} to ${unread.to} were not seen; choose another dependency with the threshold's tag \`member\``,
+    };
   const [gap] = counted.gaps ?? [];
   if (gap !== undefined && tags.member === undefined)
     return { note: `some calls were not seen, because ${gap.reason}; choose a dependency with the tag \`member\`` };
@@ -57,10 +62,13 @@ export function observeCalls(
   if (missing !== undefined)
     return {
       note: counted.hasPass
-        ? `${missing.name} succeeded too rarely in the survey to count its calls`
+        ? `${missing.name} succeeded too rarely in the survey to count its calls; fix its failures first`
         : `${missing.name} nearly always overlapped other requests, so its calls could not be counted; add --count-calls`,
     };
-  if (requests.length === 0) return { note: 'no such request has succeeded' };
+  if (requests.length === 0)
+    return {
+      note: "no such request has succeeded; compare the threshold's tags with the routes in the report, and fix their failures",
+    };
   const count = ({ calls }: SingleRequest): number => calls.filter((call) => isCounted(call) && isCalled(call)).length;
   const aggregate = (counts: readonly number[]): number =>
     kind === 'avg' ? sum(counts) / counts.length : quantileOf(counts, kind === 'min' ? 0 : kind === 'med' ? 0.5 : 1);

@@ -44,7 +44,13 @@ export async function withDiagnosis(
     const file = result.traces?.file;
     return diagnose(result, file === undefined ? new Map() : await readTraces(join(folder, file)), log, calls, surveyed);
   } catch (error) {
-    return { ...result, notes: [...(result.notes ?? []), `the search for causes failed: ${errorMessage(error)}`] };
+    return {
+      ...result,
+      notes: [
+        ...(result.notes ?? []),
+        `the search for causes failed: ${errorMessage(error)}. The measured figures are not affected. Report this as a bug in Windtunnel`,
+      ],
+    };
   }
 }
 

@@ -194,7 +194,9 @@ describe('the calls of a route', () => {
     const observe = (traffic, tags) => observeCalls(traffic.analyse().counted, tags, { kind: 'max' });
     const alone = every(500, (r) => r.transaction(() => three(r)).call('GET ?', 1, REDIS));
     expect([observe(alone, {}), observe(alone, { member: 'db' })]).toEqual([{ observed: 4 }, { observed: 3 }]);
-    expect(observe(alone, { member: 'pg' })).toEqual({ note: 'no call went to pg, only to db, cache' });
+    expect(observe(alone, { member: 'pg' })).toEqual({
+      note: "no call went to pg, only to db, cache; name one of those in the threshold's tag `member`",
+    });
     expect(observe(every(50, three), {})).toEqual({ note: expect.stringContaining('add --count-calls') });
   });
 

@@ -69,7 +69,7 @@ function aboutStart({ sample, steps }: Evidence): Question[] {
   return [
     {
       sentence: `why the slowest requests, which took ${time(coldMs)}, were the first ones. The system may have been cold`,
-      wouldTell: 'A warm-up would tell.',
+      wouldTell: 'To find out, run again with a warm-up, such as --warmup 10s.',
     },
   ];
 }

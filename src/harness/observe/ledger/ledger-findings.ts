@@ -118,9 +118,9 @@ function quoteError({ effect: { from } }: LedgerEntry, { logPatterns = [], membe
 /** Work that was not done gives only a lower bound, which is a value only if it misses the limit. */
 export function observeDrainTime(ledger: LedgerResult | undefined, expression: ThresholdExpression): Observation {
   if (ledger === undefined || ledger.entries.length === 0)
-    return { note: 'no link saw background work that follows the requests in a steady ratio' };
+    return { note: `no background work was seen that makes a steady number of writes for each request. ${USE_VERIFY}` };
   if (ledger.drainMs !== undefined) return { observed: ledger.drainMs };
-  const note = `some work was not seen to be done ${formatDuration(ledger.waitedMs)} after the load`;
+  const note = `some work was not seen to be done ${formatDuration(ledger.waitedMs)} after the load; look for errors in the worker's output, or lower the rate`;
   const isMissed =
     expression.operator.startsWith('<') &&
     !holds(ledger.waitedMs, expression) &&

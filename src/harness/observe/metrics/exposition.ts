@@ -45,7 +45,9 @@ export function parseExposition(text: string | Iterable<string>): Family[] {
       continue;
     }
     if (++count > MAX_SAMPLES)
-      throw new ExpositionError(`the metrics have more than ${MAX_SAMPLES} series, which is the limit for one scrape`);
+      throw new ExpositionError(
+        `the metrics have more than ${MAX_SAMPLES} series, which is the limit for one scrape. Expose fewer series`,
+      );
     if (line.length > LONGEST_SAMPLE)
       throw new ExpositionError(
         `the metrics have a line of more than ${LONGEST_SAMPLE} characters, which is the limit: ${JSON.stringify(line.slice(0, 60))}`,

@@ -58,7 +58,7 @@ export function growthFigure({ members, periods, endMs, expression }: FigureQues
   if (doubts.length > 0)
     return { observed: least / unit, bound: 'at least', note: firstOf(doubts), ...(!isDecided && { undecided: true }) };
   if (isDecided) return { observed: likely / unit };
-  const note = `the metric grew by between ${least} and ${most}: it was not scraped exactly at the phase's start and end, so the exact value is unknown`;
+  const note = `the metric grew by between ${least} and ${most}: it was not scraped exactly at the phase's start and end, so the exact value is unknown. Set the threshold on the whole run, or outside that range`;
   return { observed: least / unit, bound: 'at least', note, undecided: true };
 }
 
@@ -108,7 +108,7 @@ export function levelFigure(question: FigureQuestion): Observation | undefined {
     return { ...(Number.isFinite(level) && { observed: level }), ...(bound && { bound }), note: firstOf(gaps), undecided: true };
   if (Number.isFinite(level)) return { observed: level, ...(bound && { bound, note: firstOf(gaps) }) };
   // run.json cannot store infinity.
-  const note = `the service reported an infinite value for this metric, so the ${kind} is ${level}`;
+  const note = `the service reported an infinite value for this metric, so the ${kind} is ${level}; correct the metric in the service`;
   return holds(level, expression) && !Number.isNaN(level) ? { observed: Math.sign(level) * Number.MAX_VALUE, note } : { note };
 }
 

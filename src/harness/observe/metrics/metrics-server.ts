@@ -44,7 +44,10 @@ export async function serveMetrics({ host, port }: ListenAddress, listen: Listen
   });
   const at = (number: number) => `${host.includes(':') ? `[${host}]` : host}:${number}`;
   const actual = await listen(server, port, host).catch((error: Error) => {
-    throw new MetricsServerError(`cannot serve metrics on ${at(port)}: ${error.message}`, { cause: error });
+    throw new MetricsServerError(
+      `cannot serve metrics on ${at(port)}: ${error.message}. Choose another address with --metrics-port; port 0 picks a free one`,
+      { cause: error },
+    );
   });
   return Object.assign(state, {
     url: `http://${at(actual)}/metrics`,

@@ -36,7 +36,10 @@ export async function readMetrics(
   let bytes = 0;
   for await (const chunk of response.body ?? []) {
     bytes += chunk.length;
-    if (bytes > LARGEST_ANSWER_BYTES) throw new ExpositionError(`${path} is larger than ${LARGEST_ANSWER_BYTES >> 20} MiB`);
+    if (bytes > LARGEST_ANSWER_BYTES)
+      throw new ExpositionError(
+        `${path} is larger than ${LARGEST_ANSWER_BYTES >> 20} MiB, which is the limit for one scrape. Expose fewer series`,
+      );
     chunks.push(chunk);
   }
   return parseExposition(linesOf(Buffer.concat(chunks)));

@@ -158,7 +158,7 @@ export class MetricsRecorder {
 
   get #tooManySeries(): string {
     const { series, seriesCharacters } = this.#limits;
-    return `the target exceeded a limit for one run: more than ${series} different series, or more than ${seriesCharacters} characters in their names and labels`;
+    return `the target exceeded a limit for one run: more than ${series} different series, or more than ${seriesCharacters} characters in their names and labels. Leave ids out of labels`;
   }
 
   /**
@@ -195,7 +195,7 @@ export class MetricsRecorder {
     this.#bytes += Buffer.byteLength(text);
     if (this.#bytes <= this.#limits.bytes) this.#stream.write(text);
     else
-      this.#problem = `the metrics file has reached its size limit of ${this.#limits.bytes / 2 ** 20} MiB, so later metrics are not recorded`;
+      this.#problem = `the metrics file has reached its size limit of ${this.#limits.bytes / 2 ** 20} MiB, so later metrics are not recorded. Expose fewer series, or shorten the run`;
   }
 }
 
@@ -231,9 +231,13 @@ export async function* recordLines(path: string): AsyncGenerator<RecordLine> {
 
 function checkHead(head: RecordLine | undefined, path: string): void {
   if (head === undefined || !('format' in head) || head.format !== FORMAT)
-    throw new MetricsRecordError(`${path} is not a metrics record: its first line lacks "format": "${FORMAT}"`);
+    throw new MetricsRecordError(
+      `${path} is not a metrics record: its first line lacks "format": "${FORMAT}". Restore the file, or repeat the run`,
+    );
   if (head.version !== VERSION)
-    throw new MetricsRecordError(`${path} has version ${head.version}, and this Windtunnel reads version ${VERSION}`);
+    throw new MetricsRecordError(
+      `${path} has version ${head.version}, and this Windtunnel reads version ${VERSION}. Read it with the version of Windtunnel that wrote it`,
+    );
 }
 
 /** @throws MetricsRecordError */
@@ -252,6 +256,8 @@ function parseLine(line: string, path: string, at: number): RecordLine {
   try {
     return JSON.parse(line.trim()) as RecordLine;
   } catch (error) {
-    throw new MetricsRecordError(`${path}:${at + 1} is not JSON: ${errorMessage(error)}`, { cause: error });
+    throw new MetricsRecordError(`${path}:${at + 1} is not JSON: ${errorMessage(error)}. Restore the file, or repeat the run`, {
+      cause: error,
+    });
   }
 }

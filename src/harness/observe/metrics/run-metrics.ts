@@ -106,6 +106,9 @@ export class RunMetrics {
     const { problem } = this.#record;
     if (problem !== undefined) this.notes.push(`${METRICS_FILE} ends early: ${problem}`);
     for (const silent of this.#scraper.silent)
-      if (silent.job !== NODE_JOB) this.notes.push(`${silent.instance} never responded with metrics: ${silent.problem}`);
+      if (silent.job !== NODE_JOB)
+        this.notes.push(
+          `${silent.instance} never responded with metrics: ${silent.problem}. Let it serve Prometheus metrics, or correct the address (in a scenario, the option metrics)`,
+        );
   }
 }

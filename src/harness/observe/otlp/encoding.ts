@@ -43,9 +43,12 @@ export function decodeRequest(signal: Signal, body: Buffer, format: Format): unk
     return type.toObject(type.decode(body), { longs: LONGS[signal] });
   } catch (error) {
     // Any error here is the sender's: the body is truncated, not protobuf, or nested too deeply.
-    throw new OtlpError(`the request body is not an ${name} in protobuf (${body.length} bytes): ${errorMessage(error)}`, {
-      cause: error,
-    });
+    throw new OtlpError(
+      `the request body is not an ${name} in protobuf (${body.length} bytes): ${errorMessage(error)}. Send it with an OTLP exporter of OpenTelemetry`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

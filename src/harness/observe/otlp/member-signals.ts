@@ -65,7 +65,9 @@ export class MemberSignals {
         this.#options.onMetrics(member, {
           atMs,
           answer: isTooMuch
-            ? { problem: `the service sent more than ${MAX_SAMPLES} metric series, which is the limit` }
+            ? {
+                problem: `the service sent more than ${MAX_SAMPLES} metric series, which is the limit. Leave ids out of attributes`,
+              }
             : { families, tookMs: 0 },
         });
       }
@@ -98,7 +100,9 @@ export class MemberSignals {
         .slice(0, 64) || 'unknown_service';
     if (this.#strangers.size < MAX_STRANGERS) this.#strangers.add(name);
     if (this.#strangers.has(name)) return name;
-    onNote(`more than ${MAX_STRANGERS} services sent metrics or logs; those of the others were left out`);
+    onNote(
+      `more than ${MAX_STRANGERS} services sent metrics or logs; those of the others were left out. Let only the services under test export to this run`,
+    );
     return undefined;
   }
 

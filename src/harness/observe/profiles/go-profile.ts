@@ -63,8 +63,8 @@ export async function profileGo({ origins, stem, clock, leftMs, findFile, ended,
   const why = [...problems].map(([origin, problem]) => `${origin}: ${problem}`).join('; ');
   const problem =
     durationMs === 0
-      ? `the member does not serve /debug/pprof/profile (${why})`
-      : `a request for a part of the profile failed (${why})`;
+      ? `the member does not serve /debug/pprof/profile (${why}). If it is a Go program, import net/http/pprof and serve it there`
+      : `a request for a part of the profile failed (${why}). Run again for a whole profile`;
   const isWhole = durationMs > 0 && !problems.has(candidates[0] ?? '');
   return { runtime: 'go', samples: pieces.flat(), files, durationMs, ...(!isWhole && { problem }) };
 }

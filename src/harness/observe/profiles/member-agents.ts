@@ -53,7 +53,8 @@ export class MemberAgents {
       memoryBytes < each.minMemoryBytes ? 'large' : 'fitting',
     );
     const needs = large.map(({ title, minMemoryBytes }) => `${formatBytes(minMemoryBytes)} for ${title}`).join(', ');
-    if (large.length > 0) this.#leftOut = `its memory limit is ${formatBytes(memoryBytes)}, and a profile needs ${needs}`;
+    if (large.length > 0)
+      this.#leftOut = `its memory limit is ${formatBytes(memoryBytes)}, and a profile needs ${needs}. Raise that limit`;
     const extended = fitting.map(
       (each) => [each.variable, each.extend(variables[each.variable] ?? '', join(mountPath, each.name))] as const,
     );
@@ -79,12 +80,15 @@ export class MemberAgents {
     const context = { ...given, readFile: (name: string) => this.#read(name) };
     const problems = this.#listStates().flatMap(({ runtime: { title }, state }) => {
       if (state.startsWith('failed: ')) return `the profiler for ${title} could not run: ${safeLine(state.slice(8), MAX_REASON)}`;
-      return state === 'idle' ? [] : 'one of its processes wrote no profile, because it was killed or blocked';
+      return state === 'idle'
+        ? []
+        : 'one of its processes wrote no profile, because it was killed or blocked. Profile a run without faults, or lower the load';
     });
     const processes = this.#list('json').flatMap(({ runtime, name }) => {
       try {
         const written = JSON.parse(this.#read(name)) as { readonly isTruncated?: boolean };
-        if (written.isTruncated === true) problems.push('one of its processes reached the limit for samples');
+        if (written.isTruncated === true)
+          problems.push('one of its processes reached the limit for samples. Profile a shorter run');
         const profile = runtime.read(written, context);
         return [
           {

@@ -21,9 +21,12 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
     const having = meant.filter(({ figures }) => figures[figure] !== undefined);
     if (meant.length === 0 && all.length > 0)
       return {
-        note: `there are no resource figures for '${tags.member}'; they exist for ${all.map(({ member }) => member).join(', ')}`,
+        note: `there are no resource figures for '${tags.member}'; they exist for ${all.map(({ member }) => member).join(', ')}. Name one of those in the threshold's tag \`member\``,
       };
-    if (having.length === 0) return { note: `${metric} of ${tags.member ?? 'the members'} is not known: it comes from ${from}` };
+    if (having.length === 0)
+      return {
+        note: `${metric} of ${tags.member ?? 'the members'} is not known: it comes from ${from}. Remove the threshold, or set it on a service that has this figure`,
+      };
 
     const periods = phases.filter(({ phase }) => (tags.phase === undefined ? phase !== 'warmup' : phase === tags.phase));
     const figures = having.flatMap(({ member, at, figures: { [figure]: values = [] } }) => {
@@ -39,7 +42,8 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
     const sign = expression.operator.startsWith('>') ? 1 : -1;
     const worstFirst = figures.toSorted((a, b) => sign * (a.observed - b.observed));
     const worst = worstFirst.find(({ observed }) => !holds(observed, expression)) ?? worstFirst[0];
-    if (worst === undefined) return { note: 'that period is too short, because resources are read only once a second' };
+    if (worst === undefined)
+      return { note: 'that period is too short, because resources are read only once a second; make it last several seconds' };
     return { observed: worst.observed, ...(meant.length > 1 && { note: `of ${worst.member}` }) };
   };
 }

@@ -122,7 +122,13 @@ describe('a threshold', () => {
     ['cpu{member:api}', 'min>0.1', { observed: 0.2, note: 'of api-1' }],
     ['cpu{member:api-1,phase:warmup}', 'max<1', { observed: 1.9 }],
     ['memory{member:api-1}', 'rate<1', { observed: 200 }],
-    ['memory{member:web}', 'max<1', { note: "there are no resource figures for 'web'; they exist for api-1, api-2, db" }],
+    [
+      'memory{member:web}',
+      'max<1',
+      {
+        note: "there are no resource figures for 'web'; they exist for api-1, api-2, db. Name one of those in the threshold's tag `member`",
+      },
+    ],
     ['heap', 'max<1', { note: expect.stringContaining('heap of the members is not known') as string }],
   ])('%s %s', (metric, text, expected) => {
     const { name, tags } = parseMetric(metric);

@@ -26,7 +26,7 @@ export function readTlsOptions({ tlsFiles, skipsVerification }: PushSettings): T
     try {
       return readFileSync(path);
     } catch (error) {
-      throw new ExpectedError(`--out cannot read ${path}: ${errorMessage(error)}`);
+      throw new ExpectedError(`--out cannot read ${path}: ${errorMessage(error)}. Name a file that exists and that you may read`);
     }
   };
   const files = Object.entries(tlsFiles).flatMap(([name, path]) => (path === undefined ? [] : [[name, read(path)] as const]));

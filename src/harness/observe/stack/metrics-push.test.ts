@@ -71,7 +71,9 @@ test('a slow receiver gets the latest scrape, then the end of the target, and fa
   slow.resolve('timed out');
   await ended;
   expect(sent).toEqual([['up 0 at 1'], ['hits 3 at 3', 'up 1 at 3', 'scrape_duration_seconds 0.001 at 3'], ['up NaN at 4']]);
-  expect(push.problem).toBe('1 of 3 pushes of metrics to there failed: timed out');
+  expect(push.problem).toBe(
+    '1 of 3 pushes of metrics to there failed: timed out. Dashboards may have gaps: make sure that the receiver stays up during the run',
+  );
 });
 
 describe('finding the receiver', () => {

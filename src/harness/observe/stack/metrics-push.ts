@@ -44,7 +44,8 @@ export class MetricsPush {
   /** Describes the failed pushes, such as '2 of 60 pushes of metrics to ... failed: ...'. Undefined if all succeeded. */
   get problem(): string | undefined {
     return (
-      this.#problem && `${this.#failed} of ${this.#sent} pushes of metrics to ${this.#receiver.shown} failed: ${this.#problem}`
+      this.#problem &&
+      `${this.#failed} of ${this.#sent} pushes of metrics to ${this.#receiver.shown} failed: ${this.#problem}. Dashboards may have gaps: make sure that the receiver stays up during the run`
     );
   }
 

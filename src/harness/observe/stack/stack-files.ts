@@ -47,7 +47,9 @@ export async function writeStack(stack: Stack): Promise<void> {
       for (let parent = dirname(name); parent !== '.'; parent = dirname(parent)) await chmod(join(folder, parent), 0o755);
     }
   } catch (error) {
-    throw new StackError(`the stack was not written to ${folder}: ${errorMessage(error)}`, { cause: error });
+    throw new StackError(`the stack was not written to ${folder}: ${errorMessage(error)}. Name a folder that you may write to`, {
+      cause: error,
+    });
   }
 }
 

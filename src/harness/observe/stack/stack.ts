@@ -68,9 +68,12 @@ export async function writeStackNote(path: string, stack: Stack): Promise<void> 
     await mkdir(dirname(path), { recursive: true });
     await writeWhole(path, (file) => file.writeFile(`${JSON.stringify(stack, null, 2)}\n`));
   } catch (error) {
-    throw new StackError(`runs will not find the monitoring stack, because ${path} was not written: ${errorMessage(error)}`, {
-      cause: error,
-    });
+    throw new StackError(
+      `runs will not find the monitoring stack, because ${path} was not written: ${errorMessage(error)}. Set WINDTUNNEL_STACK to a path that you may write to`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

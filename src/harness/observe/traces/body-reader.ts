@@ -96,7 +96,10 @@ export class BodyReader {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE')
         throw new Refusal(413, `a request may have at most ${unpackedBytes} bytes when unpacked: send smaller batches`);
-      throw new OtlpError(`the request body is not gzip (${packed.length} bytes): ${errorMessage(error)}`, { cause: error });
+      throw new OtlpError(
+        `the request body is not gzip (${packed.length} bytes): ${errorMessage(error)}. Compress it, or leave out the header that says gzip`,
+        { cause: error },
+      );
     }
   }
 }

@@ -65,7 +65,7 @@ export class Distribution {
     }
     if (!isSound || bucket > BUCKETS)
       throw new Error(
-        `a stored latency distribution is invalid: its counts must fit ${BUCKETS} histogram buckets, but it is: [${[first, ...rest].join(', ')}]`,
+        `a stored latency distribution is invalid: its counts must fit ${BUCKETS} histogram buckets, but it is: [${[first, ...rest].join(', ')}]. Restore the result's file, or repeat the run`,
       );
     return distribution;
   }

@@ -12,27 +12,34 @@ import { ResultError } from './error.ts';
  */
 export async function readChecked<T>(path: string, schema: z.ZodType<T>, what: string): Promise<T> {
   const text = await readSavedText(path).catch((cause: NodeJS.ErrnoException) => {
-    if (cause.code === 'ENOENT') throw new ResultError('missing', `no ${what} at ${path}`, { cause });
-    throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}`, { cause });
+    if (cause.code === 'ENOENT') throw new ResultError('missing', `no ${what} at ${path}: correct the path`, { cause });
+    throw new ResultError('unreadable', `${path} cannot be read: ${errorMessage(cause)}. Name a file that you may read`, {
+      cause,
+    });
   });
   const checked = schema.safeParse(parseJson(text, path));
   if (checked.success) return checked.data;
-  throw new ResultError('invalid', `${path} is not a valid ${what}: ${problems(checked.error)}`);
+  throw new ResultError(
+    'invalid',
+    `${path} is not a valid ${what}: ${problems(checked.error)}. Correct those fields, or make the file again`,
+  );
 }
+
+const REMEDY = 'Correct the file, or repeat the command that wrote it';
 
 /** @throws ResultError empty, truncated or not-json */
 export function parseJson(text: string, file: string): unknown {
-  if (text.trim() === '') throw new ResultError('empty', `${file} is empty`);
+  if (text.trim() === '') throw new ResultError('empty', `${file} is empty. ${REMEDY}`);
   try {
     return JSON.parse(text);
   } catch (error) {
     const reason = (error as SyntaxError).message.replaceAll(/\s+/g, ' ');
     if (isCutOff(text.trimEnd(), reason)) {
-      throw new ResultError('truncated', `${file} is cut off after ${Buffer.byteLength(text)} bytes (${reason})`, {
+      throw new ResultError('truncated', `${file} is cut off after ${Buffer.byteLength(text)} bytes (${reason}). ${REMEDY}`, {
         cause: error,
       });
     }
-    throw new ResultError('not-json', `${file} is not JSON: ${reason}`, { cause: error });
+    throw new ResultError('not-json', `${file} is not JSON: ${reason}. ${REMEDY}`, { cause: error });
   }
 }
 

@@ -164,7 +164,10 @@ describe('reading', () => {
 
   test('what is not there is missing', async () => {
     const nowhere = await failure(readRun(join(folder, 'nowhere')));
-    expect([nowhere.code, nowhere.message]).toEqual(['missing', `no result at ${join(folder, 'nowhere')}`]);
+    expect([nowhere.code, nowhere.message]).toEqual([
+      'missing',
+      `no result at ${join(folder, 'nowhere')}. Name the folder of a run, or 'latest' for the newest`,
+    ]);
     await mkdir(join(folder, 'unfinished'));
     const unfinished = await failure(readRun(join(folder, 'unfinished')));
     expect([unfinished.code, unfinished.message.includes('may not have finished')]).toEqual(['missing', true]);
@@ -172,7 +175,9 @@ describe('reading', () => {
 
   test('of many problems the first three are named', async () => {
     const error = await readChanged((text) => text.replaceAll('"outcome": "ok"', '"outcome": "good"'));
-    expect(error.message).toMatch(/scenarios\[0\]\.statistics\[0\]\.outcome: .*; and \d+ more$/);
+    expect(error.message).toMatch(
+      /scenarios\[0\]\.statistics\[0\]\.outcome: .*; and \d+ more\. Restore the file, or repeat the run$/,
+    );
   });
 });
 

@@ -54,7 +54,7 @@ export async function writeRun(folder: string, run: Run): Promise<string> {
   if (!checked.success) {
     throw new ResultError(
       'not-written',
-      `${path} was not written, because the result does not fit its schema: ${problems(checked.error)}`,
+      `${path} was not written, because the result does not fit its schema: ${problems(checked.error)}. Report this as a bug in Windtunnel`,
     );
   }
   // The user's configuration stays exact; measurements are rounded.
@@ -72,7 +72,10 @@ export async function readRun(path: string): Promise<Run> {
   const value = parseJson(await readSavedText(file), file);
   const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
   if (typeof value !== 'object' || Array.isArray(value) || schema !== 'windtunnel-run') {
-    throw new ResultError('not-a-result', `${file} is not a result of Windtunnel: it lacks "schema": "windtunnel-run"`);
+    throw new ResultError(
+      'not-a-result',
+      `${file} is not a result of Windtunnel: it lacks "schema": "windtunnel-run". Name the folder of a run, or its run.json`,
+    );
   }
   if (typeof version === 'number' && version > SCHEMA_VERSION) {
     throw new ResultError(
@@ -88,18 +91,26 @@ export async function readRun(path: string): Promise<Run> {
   }
   const checked = runSchema.safeParse(value);
   if (checked.success) return checked.data;
-  throw new ResultError('invalid', `${file} does not fit its schema (was it edited?): ${problems(checked.error)}`);
+  throw new ResultError(
+    'invalid',
+    `${file} does not fit its schema (was it edited?): ${problems(checked.error)}. Restore the file, or repeat the run`,
+  );
 }
 
 /** Returns the path of run.json, given the file or its folder. @throws ResultError 'missing' */
 async function runFile(path: string): Promise<string> {
   const candidate = await stat(path).catch((error: unknown) => {
-    throw new ResultError('missing', `no result at ${path}`, { cause: error });
+    throw new ResultError('missing', `no result at ${path}. Name the folder of a run, or 'latest' for the newest`, {
+      cause: error,
+    });
   });
   if (!candidate.isDirectory()) return path;
   const file = join(path, RUN_FILE);
   const inside = await stat(file).catch(() => undefined);
   if (inside === undefined)
-    throw new ResultError('missing', `no ${RUN_FILE} in the folder ${path}: the run may not have finished`);
+    throw new ResultError(
+      'missing',
+      `no ${RUN_FILE} in the folder ${path}: the run may not have finished. Repeat the run, or name another result`,
+    );
   return file;
 }

@@ -59,12 +59,16 @@ export async function findRuns(spec: string, root: string, options: FindOptions)
   const results = await listResults(root, file);
   if (spec === 'latest') {
     const newest = results[0];
-    if (newest === undefined) throw new ResultError('missing', `no results in ${root} yet`);
+    if (newest === undefined)
+      throw new ResultError(
+        'missing',
+        `no results in ${root} yet: record one with npx --no-install windtunnel run, or give the path of a result`,
+      );
     return { paths: [join(root, newest.name, file)] };
   }
   if (results.some(({ name }) => name === spec)) return { paths: [join(root, spec, file)] };
   if ((await stat(spec).catch(() => undefined)) !== undefined)
-    return { paths: [await required(spec, file, `no ${file} in the folder ${spec}`)] };
+    return { paths: [await required(spec, file, `no ${file} in the folder ${spec}: name the folder of one finished run`)] };
   if (basename(spec) === 'latest') return findRuns('latest', dirname(spec) === '.' ? root : dirname(spec), options);
   const paths = (await ofCommit(spec, root, results, options)).map(({ name }) => join(root, name, file));
   return { paths: paths as [string, ...string[]], isCommit: true };

@@ -35,7 +35,7 @@ export class ClientCrashes {
     );
     const times = this.#count === 1 ? 'once' : `${this.#count} times`;
     return [
-      `clients of loads.${this.#load} threw an unhandled error between operations ${times}, and were replaced: ${errors.join('; ')}`,
+      `clients of loads.${this.#load} threw an unhandled error between operations ${times}, and were replaced: ${errors.join('; ')}. Handle such errors in the client, for example with a listener for 'error'`,
     ];
   }
 }

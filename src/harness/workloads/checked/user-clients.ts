@@ -133,7 +133,10 @@ class UserClients implements Driver<Call> {
     } catch (error) {
       if (error instanceof ScenarioError) throw error;
       const { code, message } = failureOf(error);
-      const reason = error instanceof OutOfTime ? `it took longer than ${formatDuration(SETUP_TIMEOUT_MS)}` : message || code;
+      const reason =
+        error instanceof OutOfTime
+          ? `it took longer than ${formatDuration(SETUP_TIMEOUT_MS)}. Make sure that the client can reach the system, and that its promises settle`
+          : message || code;
       throw new ScenarioError([`${path} could not be set up: ${reason}`], { cause: error });
     }
   }

@@ -86,9 +86,14 @@ export class EventStream {
     this.#headers = headers;
     const coding = /gzip|deflate|br|zstd/i.exec(String(headers['content-encoding']))?.[0];
     if (coding !== undefined)
-      throw Object.assign(new Error(`the stream is compressed with ${coding}, so its events cannot be timed`), {
-        code: INVALID_RESPONSE,
-      });
+      throw Object.assign(
+        new Error(
+          `the stream is compressed with ${coding}, so its events cannot be timed: turn off the server's compression for this route`,
+        ),
+        {
+          code: INVALID_RESPONSE,
+        },
+      );
     const type = String(headers['content-type']);
     const { format = /text\/event-stream/i.test(type) ? 'sse' : /json/i.test(type) ? 'lines' : 'pieces' } = this.#options;
     if (format === 'sse') this.#readServerSentEvents();

@@ -22,7 +22,7 @@ export function withoutIds(path: string): string {
 export function bodyOf({ json, form, body }: RequestOptions): HttpBody | undefined {
   if (body !== undefined) {
     const found = httpBodyOf(body);
-    if (found === undefined) throw unsendable('the body is neither text, bytes, a stream, a form nor JSON');
+    if (found === undefined) throw unsendable('the body is neither text, bytes, a stream, a form nor JSON: pass one of those');
     return json === undefined ? found : { ...found, type: 'application/json' };
   }
   if (json !== undefined && form !== undefined) throw unsendable('a request can have json or form, not both');

@@ -11,7 +11,7 @@ export function isCounted<Event>(counts: (event: Event) => unknown, event: Event
   const result = counts(event);
   if (!(result instanceof Promise)) return Boolean(result);
   result.catch(() => undefined);
-  throw new TypeError('the function counts must not be async');
+  throw new TypeError('the function counts must not be async: return true or false directly');
 }
 
 export class StreamTimes {

@@ -282,7 +282,8 @@ export class FunctionDriver implements Driver<NumberedAction> {
   async #execute(...statement: Parameters<FlowContext['execute']>): ReturnType<FlowContext['execute']> {
     const { store, shared } = this.#context;
     if (store?.protocol === 'etcd') {
-      const problem = 'execute needs a system that speaks SQL, and this one is etcd: use the endpoints of the context';
+      const problem =
+        'execute needs a system that speaks SQL, and this one is etcd: use the endpoints of the context with an etcd client of your own';
       throw Object.assign(new Error(problem), { code: 'no-sql', maybeApplied: false });
     }
     const { execute } = await shared((await (this.#sql ??= import('../sql/driver.ts'))).connectSql);

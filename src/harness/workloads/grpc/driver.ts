@@ -92,7 +92,10 @@ async function prepare(
 ): Promise<Prepared> {
   const channels = serversOf(workload, endpoints, members).map((endpoint) => transport.channelTo(endpoint));
   const [channel] = channels;
-  if (channel === undefined) throw new ScenarioError([`loads.${load}.workload is for gRPC servers, but the system has none`]);
+  if (channel === undefined)
+    throw new ScenarioError([
+      `loads.${load}.workload is for gRPC servers, but the system has none: name one with external({ endpoints: ['host:port'] })`,
+    ]);
   const { services, source } = await describeServices(load, workload, transport, channel);
   const method = findMethod(workload.method, services, source, `loads.${load}.workload.method`);
   return {

@@ -24,7 +24,10 @@ export function decodeMessage(bytes: Uint8Array, { message, types }: MessageType
     const decoded = fromBinary(message, bytes, { readUnknownFields: false });
     return toJson(message, decoded, { alwaysEmitImplicit: true, registry: lenient(types) });
   } catch (cause) {
-    throw new Error(`the reply is not a valid ${message.typeName}: ${errorMessage(cause)}`, { cause });
+    throw new Error(
+      `the reply is not a valid ${message.typeName}: ${errorMessage(cause)}. Use the same .proto file as the server`,
+      { cause },
+    );
   }
 }
 

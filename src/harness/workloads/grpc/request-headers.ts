@@ -25,11 +25,13 @@ export function encodeMetadata(metadata: Readonly<Record<string, unknown>>): Rec
   return Object.fromEntries(
     entries.map(([key, given]) => {
       if (!/^(:authority|[\w!#$%&'*+.^`|~-]+)$/.test(key))
-        throw new ScenarioError([`the metadata key '${key}' is not a valid name of a header`]);
+        throw new ScenarioError([
+          `the metadata key '${key}' is not a valid name of a header: use lower case letters, digits, '_', '.' and '-'`,
+        ]);
       const encode = (value: unknown): string => {
         const text = String(value);
         if (/[\r\n]/.test(text) || text.includes('\0'))
-          throw new ScenarioError([`the value of the metadata '${key}' has a line break or a zero byte`]);
+          throw new ScenarioError([`the value of the metadata '${key}' has a line break or a zero byte: remove that character`]);
         // gRPC sends binary values without base64 padding.
         return key.endsWith('-bin') ? text.replace(/=+$/, '') : text;
       };

@@ -104,6 +104,11 @@ function demandingHttp2(callback: buildConnector.Callback): buildConnector.Callb
       return;
     }
     socket.destroy();
-    callback(Object.assign(new Error('the server does not speak HTTP/2'), { code: 'NO_HTTP2' }), null);
+    callback(
+      Object.assign(new Error('the server does not speak HTTP/2: leave out the option http2, or the flag of that name'), {
+        code: 'NO_HTTP2',
+      }),
+      null,
+    );
   };
 }

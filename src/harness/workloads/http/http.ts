@@ -32,7 +32,9 @@ export const http: WorkloadKind<HttpWorkload, z.output<typeof schema>, ValidHttp
           ];
     });
     if (/^\w+:\/\/[^/?#]*@/.test(url))
-      problems.push(`${path}.url must have no name and password, which are sent as the Authorization header`);
+      problems.push(
+        `${path}.url must have no name and password, which are sent as the Authorization header: remove them from the URL, and set that header`,
+      );
     if (!url.startsWith('/') && service !== undefined)
       problems.push(`${path}.url must be a path on the service '${service}', not '${shownUrl(url)}'`);
     if (url.startsWith('/') && service === undefined && httpEndpoints?.length === 0)

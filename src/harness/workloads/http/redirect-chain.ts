@@ -75,7 +75,7 @@ export class RedirectChain {
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
       throw new Error(
-        `a redirect with ${status} asks for the body again, but the body was a stream, which can be sent only once`,
+        `a redirect with ${status} asks for the body again, but the body was a stream, which can be sent only once: request the final URL directly`,
       );
     this.#count++;
     this.#target = {

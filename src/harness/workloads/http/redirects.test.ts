@@ -194,7 +194,8 @@ describe.each([
     expect(await post(307)).toMatchObject({
       outcome: 'fail',
       code: 'REDIRECT_FAILED',
-      message: 'a redirect with 307 asks for the body again, but the body was a stream, which can be sent only once',
+      message:
+        'a redirect with 307 asks for the body again, but the body was a stream, which can be sent only once: request the final URL directly',
       exchange: { status: 307 },
     });
     expect(await post(303, 307, 200)).toMatchObject({ outcome: 'ok', received: ['POST  a', 'GET', 'GET'] });

@@ -17,7 +17,10 @@ export function urlsOf(workload: ValidHttp, { load, httpEndpoints, services }: D
     : [url];
   const urls = texts.map((text) => {
     const parsed = URL.parse(text);
-    if (parsed === null) throw new ScenarioError([`loads.${load}.workload.url: '${shownUrl(text)}' is not a URL`]);
+    if (parsed === null)
+      throw new ScenarioError([
+        `loads.${load}.workload.url: '${shownUrl(text)}' is not a URL. Write a path such as '/items', or a URL such as 'http://localhost:3000/items'`,
+      ]);
     return parsed;
   });
   const [first, ...others] = urls;

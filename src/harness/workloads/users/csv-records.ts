@@ -54,7 +54,7 @@ export class RecordReader {
     const value = this.#quoted();
     this.#skipLayout();
     if (this.#isCellEnd(this.at)) return value;
-    if (this.#trims) throw new QuoteError('the quotation marks are wrong (CSV_NON_TRIMABLE_CHAR_AFTER_CLOSING_QUOTE)');
+    if (this.#trims) throw new QuoteError('text follows a closing quotation mark');
     // The quotation marks are part of the value, as in "Best" offers.
     return `"${value}"${this.#unquoted()}`;
   }

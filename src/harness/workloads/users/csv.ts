@@ -187,7 +187,8 @@ function headerAt(lines: readonly Line[]): number {
  * numbers.
  */
 function checkNames(names: readonly string[], line: number, filledColumns: readonly boolean[]): void {
-  const advice = 'name the line of the header with headerLine, or the columns of a file without one with columns';
+  const advice =
+    'set the option headerLine to the number of the line with the names, or list the names in the option columns if the file has none';
   if (names.some((name) => /^[^\s@]+@[^\s@]+\.\w+$/.test(name)) || isNumeric(names))
     throw new Error(`line ${line} looks like values, not like names of columns: ${advice}`);
   const nameless = names.findIndex((name, column) => name === '' && column > 0 && filledColumns[column]);

@@ -86,9 +86,11 @@ export function readLoadFiles(load: string, { data = {}, files = {} }: ValidLoad
 function checkFile(path: string): Stats {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) throw new Error(`there is no file ${path}; paths start from the folder of the scenario`);
-  if (!found.isFile()) throw new Error('the path is not a regular file');
+  if (!found.isFile()) throw new Error('the path is not a regular file: name a file, not a folder or a pipe');
   if (found.size > MAX_BYTES)
-    throw new Error(`the file has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MAX_BYTES / 2 ** 20} MiB`);
+    throw new Error(
+      `the file has ${Math.ceil(found.size / 2 ** 20)} MiB; the limit is ${MAX_BYTES / 2 ** 20} MiB. Use a smaller file`,
+    );
   return found;
 }
 

@@ -69,7 +69,7 @@ describe('CSV', () => {
     [`${CLEAN}Total: 2\n`, 'line 4 has 1 value, but there are 3 columns'],
     [`${CLEAN}011,"Bo,Rome\n`, 'after line 3, a quotation mark is never closed'],
     ['a,b\r\n"1\r\n2",3\r\n4\r\n', 'line 4 has 1 value'],
-    ['a, b\n"1" 2, 3\n', 'after line 1, the quotation marks are wrong'],
+    ['a, b\n"1" 2, 3\n', 'after line 1, text follows a closing quotation mark'],
     [CLEAN.slice(13), 'line 1 looks like values'],
     ['ann@shop.example,hunter2\nbo@shop.example,hunter3\n', 'line 1 looks like values'],
     [`${CLEAN}Total,,\n`, 'line 4 looks like a row of totals, and not like data'],

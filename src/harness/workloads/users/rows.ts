@@ -43,10 +43,10 @@ export interface Rows {
 export function readContent(file: Buffer, options: RowOptions): FileContent {
   const { format = /\.(jsonl|ndjson)$/i.test(options.file) ? 'jsonl' : /\.json$/i.test(options.file) ? 'json' : 'csv' } = options;
   const misplaced = format === 'csv' ? undefined : OF_CSV.find((option) => options[option] !== undefined);
-  if (misplaced !== undefined) throw new Error(`the option ${misplaced} is for CSV, but the file is JSON`);
+  if (misplaced !== undefined) throw new Error(`the option ${misplaced} is for CSV, but the file is JSON: remove that option`);
   const bytes = toUtf8(file, options.encoding);
   const first = skipBlanks(bytes, 0);
-  if (first === bytes.length) throw new Error('the file has no rows');
+  if (first === bytes.length) throw new Error('the file has no rows: add at least one row of data');
   // A JSON array may have been saved with the extension of JSON Lines.
   const isList = format === 'json' || /^\[\s*[{\r\n]/.test(bytes.toString('utf8', first, first + 1_024));
   const content =
@@ -55,7 +55,8 @@ export function readContent(file: Buffer, options: RowOptions): FileContent {
       : isList
         ? readJson(bytes)
         : { bytes, starts: indexJsonLines(bytes) };
-  if (('list' in content ? content.list : content.starts).length === 0) throw new Error('the file has no rows');
+  if (('list' in content ? content.list : content.starts).length === 0)
+    throw new Error('the file has no rows: add at least one row of data');
   return content;
 }
 
@@ -92,7 +93,9 @@ function readJson(bytes: Buffer): FileContent {
   } catch (error) {
     const starts = attempt(() => indexJsonLines(bytes));
     if (starts !== undefined) return { bytes, starts };
-    throw new Error(`the file is not JSON: ${withoutQuote(error)}`, { cause: error });
+    throw new Error(`the file is not JSON: ${withoutQuote(error)}. Correct it, or set the option format to 'csv' or 'jsonl'`, {
+      cause: error,
+    });
   }
   if (Array.isArray(value)) return { list: value };
   const lists = typeof value === 'object' && value !== null ? Object.values(value).filter(Array.isArray) : [];
@@ -112,7 +115,10 @@ function indexJsonLines(bytes: Buffer): Uint32Array {
     try {
       JSON.parse(text);
     } catch (error) {
-      throw new Error(`line ${line} is not a single JSON value: ${withoutQuote(error)}`, { cause: error });
+      throw new Error(
+        `line ${line} is not a single JSON value: ${withoutQuote(error)}. Write one whole JSON value on each line`,
+        { cause: error },
+      );
     }
     starts[count++] = at;
   }

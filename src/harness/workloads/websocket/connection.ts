@@ -193,7 +193,7 @@ function isMatch(matches: Matches, message: WebSocketMessage): boolean {
     // Refuse an async function, because its promise is truthy and would match every message.
     if (!(verdict instanceof Promise)) return Boolean(verdict);
     verdict.catch(() => undefined);
-    throw new TypeError('a function that matches messages must not be async');
+    throw new TypeError('a function that matches messages must not be async: return true or false directly');
   } catch (error) {
     throw coded(CHECK_FAILED, errorMessage(error));
   }

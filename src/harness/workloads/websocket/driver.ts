@@ -54,7 +54,9 @@ export class WebSocketDriver implements Driver<NumberedAction> {
     const servers = serversOf(workload, context.httpEndpoints, context.services);
     const urls = url.startsWith('/') ? servers.map((server) => `ws://${server}${url}`) : [url];
     if (urls.length === 0)
-      throw new ScenarioError([`loads.${context.load}.workload.url is a path, but the system has no HTTP servers`]);
+      throw new ScenarioError([
+        `loads.${context.load}.workload.url is a path, but the system has no HTTP servers: give a whole URL, such as ws://localhost:3000/chat`,
+      ]);
     const tls = workload.tls && tlsOptionsOf(context.load, workload.tls);
     this.#workload = workload;
     this.#context = context;

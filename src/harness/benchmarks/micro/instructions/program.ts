@@ -37,15 +37,22 @@ function instructionsOf(batch: () => unknown): number {
   getPriority();
   dumps += 2;
   if (!existsSync(pathOfDump(dumps)))
-    throw new Error(`instructions cannot be counted, because callgrind finds no symbols in ${process.execPath}`);
+    throw new Error(
+      `instructions cannot be counted, because callgrind finds no symbols in ${process.execPath}. Use a build of Node that is not stripped, such as the one from nodejs.org`,
+    );
   if (existsSync(pathOfDump(dumps + 1)))
-    throw new Error('the benchmark calls os.getPriority, which --instructions reserves to mark where counting begins and ends');
+    throw new Error(
+      'the benchmark calls os.getPriority, which --instructions reserves to mark where counting begins and ends. Remove that call, or leave out --instructions',
+    );
   const file = openSync(pathOfDump(dumps), 'r');
   const length = readSync(file, head);
   closeSync(file);
   const from = head.subarray(0, length).indexOf('\nsummary: ');
   const [, total] = /^\nsummary: (\d+)/.exec(head.toString('latin1', from, from + 40)) ?? [];
-  if (total === undefined) throw new Error("callgrind's output file has no summary line with the instruction count");
+  if (total === undefined)
+    throw new Error(
+      "callgrind's output file has no summary line with the instruction count. Run again, or leave out --instructions to measure times",
+    );
   return Number(total);
 }
 
@@ -61,7 +68,10 @@ async function switchOnCallgrind(): Promise<void> {
   const { child, ended } = startProgram(['vgdb', ...args], { stdio: 'ignore' });
   while (child.exitCode === null && child.signalCode === null) await new Promise((resolve) => setImmediate(resolve));
   const end = await ended;
-  if (end.code !== 0) throw new Error(`vgdb, a part of valgrind, failed: ${describeEnd(end)}`);
+  if (end.code !== 0)
+    throw new Error(
+      `vgdb, a part of valgrind, failed: ${describeEnd(end)}. Reinstall valgrind, or leave out --instructions to measure times`,
+    );
 }
 
 async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
@@ -82,7 +92,10 @@ async function count(benchmark: ReadyBenchmark): Promise<CountAnswer> {
 async function answer(): Promise<CountAnswer> {
   primeLoops();
   const loaded = await loadBenchmark(job.project, job.file, job.name, job.checkout);
-  if (loaded === undefined) throw new Error(`${job.file} did not define the benchmark '${job.name}' when it was loaded again`);
+  if (loaded === undefined)
+    throw new Error(
+      `${job.file} did not define the benchmark '${job.name}' when it was loaded again: define the same benchmarks on every load`,
+    );
   try {
     return await count(loaded.benchmark);
   } finally {

@@ -98,10 +98,13 @@ async function start(work: Work, values: Arguments): Promise<Started> {
   const stop = async () => void (await generator.next());
   const yielded: Yielded = typeof value === 'function' ? { bench: value } : (value ?? {});
   const operation = yielded.bench ?? yielded.manual;
-  if (operation === undefined) throw new Error("the benchmark's generator yielded nothing to measure");
+  if (operation === undefined)
+    throw new Error("the benchmark's generator yielded nothing to measure: yield the function to time, as in yield () => work()");
   if (Number(yielded.concurrency ?? values['concurrency'] ?? 1) > 1) {
     await stop();
-    throw new Error("mitata's concurrency is not supported: calls are measured one by one");
+    throw new Error(
+      "mitata's concurrency is not supported: calls are measured one by one. Remove concurrency from the benchmark",
+    );
   }
   const timing = (operation.length > 0 || yielded.manual !== undefined) && {
     timeCalls: (calls: number) => timeWithParameters(operation, yielded, calls),

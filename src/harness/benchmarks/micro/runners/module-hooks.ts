@@ -101,5 +101,7 @@ function isWithin(url: string | undefined, folder: string | undefined): boolean 
 
 function refuseForbidden(specifier: string, url: string): void {
   if (!isWithin(url, place?.forbidden) || isWithin(url, place?.root)) return;
-  throw new Error(`'${specifier}' is ${fileURLToPath(url)}, which belongs to the working tree and not to the commit`);
+  throw new Error(
+    `'${specifier}' is ${fileURLToPath(url)}, which belongs to the working tree and not to the commit. Import it by a relative path, so that each commit uses its own copy`,
+  );
 }

@@ -18,7 +18,7 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
   const { exit } = process as { exit: typeof process.exit };
   process.exit = (code = process.exitCode) => {
     if (Number(code ?? 0) === 0) stopped.resolve({});
-    else stop(new Error(`the file called process.exit(${code})`));
+    else stop(new Error(`the file called process.exit(${code}), which reports a failure. Run the file by itself to see why`));
     throw new Exit();
   };
   process.on('uncaughtException', stop);
@@ -30,7 +30,9 @@ export async function runScript(file: string): Promise<{ readonly default?: unkn
   try {
     const module = await Promise.race([stopped.promise, load()]).catch((error: unknown) => {
       if (!offers.runners.has('mitata') || offers.count === 0 || !(error instanceof TypeError)) throw error;
-      offers.notes.add(`mitata's run() returns no results here, and the file then stopped: ${errorMessage(error)}`);
+      offers.notes.add(
+        `mitata's run() returns no results here, and the file then stopped: ${errorMessage(error)}. Move the code that reads those results out of the benchmark file`,
+      );
       return {};
     });
     // Hand over the benchmarks that the file declared but never ran, or ran with `runSync`, which cannot wait for a measurement.

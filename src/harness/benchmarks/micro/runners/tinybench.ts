@@ -85,7 +85,9 @@ function durationIn(result: unknown): unknown {
 /** Calls the hooks in tinybench's order: once around a warm-up of one call, then for the run. */
 export async function startTask(bench: BenchOptions, task: Task, operation: () => unknown, given: Hooks = {}): Promise<Started> {
   if (typeof bench.concurrency === 'string')
-    throw new Error(`tinybench's option concurrency: '${bench.concurrency}' is not supported: calls are measured one by one`);
+    throw new Error(
+      `tinybench's option concurrency: '${bench.concurrency}' is not supported: calls are measured one by one. Remove that option`,
+    );
   const hooks = () => task.opts ?? given;
   const begin = async (mode: Mode) => {
     await bench.setup?.(task, mode);

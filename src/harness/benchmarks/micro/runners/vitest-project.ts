@@ -56,7 +56,10 @@ export function findRoot(project: string, folder: string): VitestRoot {
 export function entryOf({ folder }: Vitest, name: string): string {
   let target = manifestIn(folder).exports?.[name];
   while (typeof target === 'object') target = target['import'] ?? target['default'];
-  if (target === undefined) throw new Error(`the vitest in ${folder} is not supported: it lacks vitest${name.slice(1)}`);
+  if (target === undefined)
+    throw new Error(
+      `the vitest in ${folder} is not supported: it lacks vitest${name.slice(1)}. Reinstall vitest, or update Windtunnel`,
+    );
   return pathToFileURL(join(folder, target)).href;
 }
 

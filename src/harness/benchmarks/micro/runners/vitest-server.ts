@@ -124,7 +124,9 @@ let running: { readonly client: Socket; worker?: Worker } | undefined;
 /** @param entry the program that vitest up to version 3 would fork */
 function makeWorker({ execArgv = [], env, serialization = 'advanced' }: ForkOptions, entry?: string): Worker {
   if (running === undefined || running.worker !== undefined)
-    throw new Error('vitest requested a second worker for one file, which is not supported');
+    throw new Error(
+      "vitest requested a second worker for one file, which is not supported. Run the benchmarks with vitest's default pool options",
+    );
   send(running.client, { is: 'fork', entry, flags: execArgv, env: { ...env } });
   return (running.worker = new Worker(running.client, serialization !== 'advanced'));
 }
@@ -193,7 +195,9 @@ async function start(): Promise<Instance> {
 function refuseForbidden(id: string): void {
   const { project, forbidden } = wanted;
   if (forbidden !== undefined && id.startsWith(forbidden + sep) && !id.startsWith(project + sep))
-    throw new Error(`${id} belongs to the working tree and not to the commit`);
+    throw new Error(
+      `${id} belongs to the working tree and not to the commit. Import it by a relative path, so that each commit uses its own copy`,
+    );
 }
 
 /**
@@ -235,7 +239,12 @@ async function carryOut(request: Exclude<ToServer, { do: 'relay' }>, client: Soc
   return {
     is: 'ended',
     failures: [...state.getFiles([file]).flatMap(failuresOf), ...state.getUnhandledErrors().map((error) => failureOf(error))],
-    notes: others.length === 0 ? [] : [`it belongs to several projects of vitest, and runs only in '${project.config.name}'`],
+    notes:
+      others.length === 0
+        ? []
+        : [
+            `it belongs to several projects of vitest, and runs only in '${project.config.name}'. To choose another project, exclude the file from this one`,
+          ],
   };
 }
 
@@ -245,7 +254,8 @@ function refuseUnsupported({ browser, benchmark, runner: own }: Configuration): 
     own !== undefined && own !== runner && 'runner',
     benchmark?.provider !== undefined && 'benchmark.provider',
   ].find(Boolean);
-  if (refused) throw new Error(`vitest's option ${refused} is not supported`);
+  if (refused)
+    throw new Error(`vitest's option ${refused} is not supported: remove it from the configuration that the benchmarks use`);
 }
 
 function failuresOf({ id, tasks, result }: Task): Failure[] {

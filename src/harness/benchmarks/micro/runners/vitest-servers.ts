@@ -133,7 +133,11 @@ async function converse<Result>(
 ): Promise<Result> {
   const socket = connect(path);
   const talk = { ...Promise.withResolvers<Result>(), socket };
-  socket.on('error', (error) => talk.reject(new Error(`vitest cannot be reached: ${error.message}`)));
+  socket.on('error', (error) =>
+    talk.reject(
+      new Error(`vitest cannot be reached: ${error.message}. Run 'vitest bench' to see whether vitest works in this project`),
+    ),
+  );
   socket.on('close', () => talk.reject(new Error("vitest ended early; run 'vitest bench' to see its error")));
   receive(socket, (message) => onMessage(message, talk));
   send(socket, first);

@@ -87,7 +87,10 @@ export async function submitForm(
     entries: defaults,
   } = requestOf(form, chooseButton(form, label), findPageEncoding(page));
   if (url === null || !/^https?:$/.test(url.protocol))
-    throw unsent(`${step} has a form whose action is not an http or https URL`, FORM_NOT_FOUND);
+    throw unsent(
+      `${step} has a form whose action is not an http or https URL: send its request yourself, with http.post`,
+      FORM_NOT_FOUND,
+    );
   const entries = [...fillIn(defaults, values, step), ...fieldsOf('add', add)];
   const { origin } = new URL(page.url);
   const headers = {
@@ -109,7 +112,10 @@ export async function submitForm(
 }
 
 function refused(observation: string): Error {
-  return Object.assign(new Error(`${observation}, so it was not accepted`), { code: 'FORM_REFUSED' });
+  return Object.assign(
+    new Error(`${observation}, so it was not accepted. Correct the values that you fill in, or log in first`),
+    { code: 'FORM_REFUSED' },
+  );
 }
 
 function asksForPassword(page: Page): boolean {

@@ -135,7 +135,7 @@ export class LoginSession {
       const grant = readGrant(reply, this.#name.toLowerCase());
       if (grant === undefined)
         throw new NoGrantError(
-          `${new URL(reply.url).pathname} responded with HTTP ${reply.status}, but with no token and no cookie`,
+          `${new URL(reply.url).pathname} responded with HTTP ${reply.status}, but with no token and no cookie: make sure that this is the login's route`,
         );
       this.#grant = { ...grant, scheme: grant.scheme ?? this.#scheme ?? (await this.#findScheme(grant)) };
       this.#renewAtMs = startMs + grant.lifetimeMs * RENEW_AFTER;
