@@ -172,7 +172,7 @@ test('a file that cannot be loaded, one that ends the process, and a helper cost
   expect(common.map(({ id }) => id)).toEqual(['work/loop']);
   expect(broken.filter(({ side }) => side === 'head').map(({ error }) => error)).toEqual([
     expect.stringContaining('bench/a.ts cannot be loaded: Cannot find module'),
-    'bench/b.ts cannot be loaded: the file called process.exit(3)',
+    'bench/b.ts cannot be loaded: the file called process.exit(3), which reports a failure. Run the file by itself to see why',
     'bench/c.ts: the process of head ended (SIGKILL)',
     'bench/x.ts: no database',
   ]);

@@ -85,7 +85,7 @@ describe.each(VERSIONS)('vitest %s', (version) => {
       'shop/малый-row-it: ok',
       'shop/大-row-it: ok',
       expect.stringMatching(/^src\/broken.bench.js: failed: src\/broken.bench.js cannot be loaded: .*nowhere/),
-      "src/old.bench.js: skipped: vitest's configuration leaves it out",
+      "src/old.bench.js: skipped: vitest's configuration leaves it out: to measure it, change benchmark.include or benchmark.exclude there",
     ]);
     // Once for all files. vitest 5 runs it for the root, and again for its project of benchmarks.
     expect(project.read('global.log')).toBe(isNew ? 'up up downdown' : 'up down');

@@ -57,7 +57,9 @@ test('names a pool that began TLS before the load, and lets no threshold pass on
     byName: [],
   });
   expect(calls.notes).toEqual(['calls from api to db were not seen, because they use TLS. Connect without TLS.']);
-  expect(observeCalls(calls.analyse().counted, {}, { kind: 'max' })).toEqual({ note: 'the calls from api to db were not seen' });
+  expect(observeCalls(calls.analyse().counted, {}, { kind: 'max' })).toEqual({
+    note: "the calls from api to db were not seen; choose another dependency with the threshold's tag `member`",
+  });
 });
 
 test('lets no threshold on all calls pass while a service has no link', async () => {
@@ -68,7 +70,10 @@ test('lets no threshold on all calls pass while a service has no link', async ()
   calls.beginLoad(0);
   await calls.endLoad();
   const notes = [{}, { member: 'db' }].map((tags) => observeCalls(calls.analyse().counted, tags, { kind: 'max' }).note);
-  expect(notes).toEqual([expect.stringContaining('queue belongs to a cluster'), 'no such request has succeeded']);
+  expect(notes).toEqual([
+    expect.stringContaining('queue belongs to a cluster'),
+    "no such request has succeeded; compare the threshold's tags with the routes in the report, and fix their failures",
+  ]);
 });
 
 test('warns if the links were the limit for more than a moment, or have failed', async () => {
