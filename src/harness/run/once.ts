@@ -97,16 +97,18 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   };
   if (!(await passes('setup'))) return false;
   const loads = Object.entries(drivers.loads ?? scenario.loads);
+  const nameLoad = (name: string): string => theLoad(name, scenario).replace('the ', '');
   const all = [...(drivers.byLoad?.values() ?? [])];
   for (const driver of all)
     driver.watchFailures?.(({ load }, failure) => {
       isGood = false;
-      printFailure(`load ${load} threw an error outside its iteration`, failure, print);
+      printFailure(`${nameLoad(load)} threw an error outside its iteration`, failure, print);
     });
   await calls?.begin();
   for (const [at, [name, load]] of loads.entries())
     for (const operation of operationsOf(name, load, random, { index: at, of: loads.length })) {
       if (signal.aborted) break;
+      print(nameLoad(name));
       const isOk = await carryOut(operation, drivers, options, single);
       ended.push({ operation: operation.operation, outcome: isOk ? 'ok' : 'fail', count: 1 });
       isGood &&= isOk;
@@ -143,7 +145,6 @@ async function carryOut(
   { clock, signal, print }: OnceOptions,
   single: SingleRequests | undefined,
 ): Promise<boolean> {
-  print(theLoad(operation.load).replace('the ', ''));
   const startMs = clock.now();
   const interrupted = Promise.withResolvers<Answer>();
   const interrupt = () => {

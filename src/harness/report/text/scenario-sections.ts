@@ -36,6 +36,7 @@ import { sum } from '../../../runtime/sum.ts';
 import { thresholdTable } from './verdict/threshold-table.ts';
 import { timelineChart } from './figures/timeline-chart.ts';
 import { growthTable, warnOfEmptyLists } from './causes/data-growth.ts';
+import { labelLoad } from './load-labels.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -336,7 +337,7 @@ function errors(scenario: ScenarioResult, style: Style, width: number): string[]
   if (all.length === 0) return [];
   const phases = phasesOfFailures(all);
   const rows = all.map(({ load, code, outcome, count, phases: counts }, at): (Cell | string)[] => [
-    load === undefined || load === all[at - 1]?.load ? '' : load,
+    load === undefined || load === all[at - 1]?.load ? '' : labelLoad(load, scenario),
     code,
     { text: CERTAINTY[outcome], paint: outcome === 'info' ? style.doubtful : style.faint },
     formatCount(count),

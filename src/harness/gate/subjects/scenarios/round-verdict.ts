@@ -33,9 +33,9 @@ export function checkSide(side: Side, result: ScenarioResult, accepted: readonly
   const [silent] = isExcused ? [] : loadsWithoutSuccess(result);
   if (silent !== undefined && side === 'base') {
     const cause = mostFrequentFailure(result, silent.load);
-    throw new ExperimentError(`${name}: ${noSuccessWords(silent)}${cause === undefined ? '' : `, most with ${cause}`}`);
+    throw new ExperimentError(`${name}: ${noSuccessWords(silent, result)}${cause === undefined ? '' : `, most with ${cause}`}`);
   }
-  const failures = silent === undefined ? describeFailures(result) : noSuccessWords(silent);
+  const failures = silent === undefined ? describeFailures(result) : noSuccessWords(silent, result);
   if (failures !== undefined && !isExcused) return `${name}: ${failures}`;
   // The gate judges times, so a late generator spoils a round even if it gave the run only a warning.
   const disturbance = result.invalid[0] ?? result.lateness?.[0];

@@ -45,9 +45,9 @@ export function findRestartReason(scenario: ValidScenario, sides: readonly Scena
   if (hooks?.verify === true) return 'it verifies business rules';
   if (Object.keys(checks).length > 0 || loads.some(([, { workload }]) => isChecked(workload))) return 'it checks correctness';
   const uneven = loads.find(([, load]) => !isConstant(levelled(load, scenario)) || load.startTimeMs > 0);
-  if (uneven !== undefined) return `${theLoad(uneven[0])} is not constant from start to end`;
+  if (uneven !== undefined) return `${theLoad(uneven[0], scenario)} is not constant from start to end`;
   const withRows = loads.find(([, { inputs }]) => usesUpRows(inputs));
-  if (withRows !== undefined) return `${theLoad(withRows[0])} uses up its rows of data`;
+  if (withRows !== undefined) return `${theLoad(withRows[0], scenario)} uses up its rows of data`;
   const whole = thresholds.find((threshold) => !isLeftToComparison(threshold) && !holdsInEveryTurn(threshold));
   const ofScript = scenario.script?.thresholds.find((threshold) => scopeInScript(threshold) === 'run');
   const text = whole ? `${whole.metric} ${whole.threshold}` : ofScript && `${ofScript.metric} ${ofScript.threshold}`;
@@ -92,7 +92,9 @@ export function withConstantLoads(scenario: ValidScenario): { readonly scenario:
   const notes = loads.flatMap(([name, load]) => {
     const { users, ratePerSecond } = executorOf(load).demand(load);
     const size = ratePerSecond === undefined ? plural(users, 'user') : `${formatRate(ratePerSecond)} iterations a second`;
-    return load === scenario.loads[name] ? [] : [`The turns hold ${theLoad(name)} at ${size}. --restart runs it as written.`];
+    return load === scenario.loads[name]
+      ? []
+      : [`The turns hold ${theLoad(name, scenario)} at ${size}. --restart runs it as written.`];
   });
   return { scenario: { ...scenario, loads: Object.fromEntries(loads), saturation: undefined }, notes };
 }

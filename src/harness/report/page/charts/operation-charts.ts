@@ -10,6 +10,8 @@ import { markup, type Part } from '../html/markup.ts';
 import { onLog } from './scenario-charts.ts';
 import type { ScenarioContext } from '../parts/scenario-context.ts';
 import { seriesStyle } from './shades.ts';
+import { showUrlNumber } from '../../text/load-labels.ts';
+import { findUrlRoute } from '../../../result/shown-names.ts';
 
 /**
  * Shows the charts by operation. Absent if the scenario has only one operation. An operation has the same colour in every chart.
@@ -48,7 +50,7 @@ export function operationsPart(scenario: ScenarioResult, { charts, group }: Scen
       height: 190,
       at: Array.from({ length }, (_, at) => ((at + 0.5) * intervalMs) / 1_000),
       series: operations.map((each, number) => ({
-        label: `${hasLoads ? `${each.load}: ` : ''}${nameOf(each)}`,
+        label: showUrlNumber(findUrlRoute(each.load, scenario) ?? `${hasLoads ? `${each.load}: ` : ''}${nameOf(each)}`),
         ...seriesStyle(number),
         values: Array.from({ length }, (_, at) => shown(each[of][at])),
       })),

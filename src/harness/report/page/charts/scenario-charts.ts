@@ -19,7 +19,8 @@ import {
 import type { ChartData, ChartRequest, ChartSeries, ColourName, Moments } from '../client/chart-data.ts';
 import { seriesStyle } from './shades.ts';
 import { violationMs } from '../parts/violation-part.ts';
-import { showLoad, showOperation } from '../../../result/shown-names.ts';
+import { showOperation } from '../../../result/shown-names.ts';
+import { labelLoad, type LoadContext } from '../../text/load-labels.ts';
 
 /** Minimum value on a log axis: one microsecond, in milliseconds. */
 const MIN_MS = 0.001;
@@ -85,7 +86,12 @@ export function pointsEvery(scenario: ScenarioResult, each: number): Point[] {
  * Response time and throughput. Empty for less than two whole seconds.
  * @param requests requests with traces on the page
  */
-export function timeCharts(points: readonly Point[], group: number, requests: readonly KeptTrace[]): ChartData[] {
+export function timeCharts(
+  points: readonly Point[],
+  group: number,
+  requests: readonly KeptTrace[],
+  context: LoadContext,
+): ChartData[] {
   if (points.length < 2) return [];
   const at = points.map((point) => point.at);
   const common = { x: 'time', at, group } as const;
@@ -103,7 +109,7 @@ export function timeCharts(points: readonly Point[], group: number, requests: re
         .map((name) => series(name, name, 'line', points, (point) => worst(point, name)))
         .filter(({ values }) => values.some((value) => value !== null)),
     ],
-    requests: requests.flatMap(requestOf),
+    requests: requests.flatMap((each) => requestOf(each, context)),
   };
   return [
     ...(hasTimes ? [responseTime] : []),
@@ -126,9 +132,12 @@ export function timeCharts(points: readonly Point[], group: number, requests: re
 }
 
 /** Returns a dot for a slow or failed request, at the time when it ended. */
-function requestOf({ traceId, keptFor, load, operation, phase, outcome, startMs, responseMs }: KeptTrace): ChartRequest[] {
+function requestOf(
+  { traceId, keptFor, load, operation, phase, outcome, startMs, responseMs }: KeptTrace,
+  context: LoadContext,
+): ChartRequest[] {
   if (phase === 'warmup' || !keptFor.some((reason) => MARKED.has(reason))) return [];
-  const took = `${showOperation(operation)} of ${showLoad(load)}, ${formatDuration(responseMs)}`;
+  const took = `${showOperation(operation)} of ${labelLoad(load, context)}, ${formatDuration(responseMs)}`;
   return [
     {
       trace: traceId,

@@ -5,14 +5,19 @@ import type { ScenarioResult, Second } from '../../../result/schema.ts';
 import type { ChartData } from '../client/chart-data.ts';
 import { type Point, rate } from './scenario-charts.ts';
 import { seriesStyle } from './shades.ts';
+import { labelLoad } from '../../text/load-labels.ts';
 
 /** Returns the chart of active users, with a line for each load if there are several. Empty if no user was seen. */
-export function userCharts({ users = [] }: ScenarioResult, points: readonly Point[], group: number): ChartData[] {
+export function userCharts({ users = [], configuration }: ScenarioResult, points: readonly Point[], group: number): ChartData[] {
   const peaks = (all: typeof users): number[] =>
     points.map(({ seconds }) => Math.max(...seconds.map((second) => sum(all, ({ counts }) => valueAt(counts, second)))));
   const total = peaks(users);
   if (points.length < 2 || !total.some(Boolean)) return [];
-  const ofLoads = users.map((each, number) => ({ label: each.load, ...seriesStyle(number + 1), values: peaks([each]) }));
+  const ofLoads = users.map((each, number) => ({
+    label: labelLoad(each.load, { configuration }),
+    ...seriesStyle(number + 1),
+    values: peaks([each]),
+  }));
   const series = [{ label: 'active', colour: 'a', style: 'area', values: total } as const, ...(users.length > 1 ? ofLoads : [])];
   return [
     { title: 'Users', x: 'time', unit: 'count', scale: 'linear', height: 100, group, at: points.map(({ at }) => at), series },

@@ -14,6 +14,7 @@ import { blockTable } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
 import { showLoad, showOperation } from '../../../result/shown-names.ts';
+import { labelLoad } from '../../text/load-labels.ts';
 
 /** With more rows than this, the table of latencies leaves single routes to the table of routes. */
 const MAX_LATENCY_ROWS = 60;
@@ -97,7 +98,7 @@ export function errorPart(scenario: ScenarioResult): Part {
   const hasLoads = all.some(({ load }) => load !== undefined);
   const rows = all.map(({ load, code, outcome, count, phases: counts, sample, stack }) => ({
     cells: [
-      ...(hasLoads ? [load ?? ''] : []),
+      ...(hasLoads ? [labelLoad(load ?? '', scenario)] : []),
       code,
       CERTAINTY[outcome],
       formatCount(count),

@@ -33,7 +33,7 @@ export function networkPart(scenario: ScenarioResult, { charts, group, mostPoint
     charts.add(chart, 'bytes a second'),
   );
   return markup`<section class="part network"><h3>Network</h3>${figures(facts)}
-<div class="columns tables">${blockTable('Timings', timingTable(network))}${blockTable('Statuses', statusTable(network))}</div>${transfer}</section>`;
+<div class="columns tables">${blockTable('Timings', timingTable(scenario))}${blockTable('Statuses', statusTable(network))}</div>${transfer}</section>`;
 }
 
 function statusTable(network: readonly NetworkResult[]): Table {

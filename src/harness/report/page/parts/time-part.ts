@@ -20,7 +20,7 @@ export function timePart(scenario: ScenarioResult, context: ScenarioContext, tra
   const each = points[0]?.seconds.length ?? 1;
   const noun = subjectNoun(scenario);
   // A trace covers a whole iteration, so its dot belongs in the chart of iterations.
-  const drawings = timeCharts(points, group, shown === scenario ? traces : []).map((chart) =>
+  const drawings = timeCharts(points, group, shown === scenario ? traces : [], scenario).map((chart) =>
     chart.unit === 'ms'
       ? charts.add(chart, latencyNote(shown, noun, each, chart))
       : charts.add(chart, `${noun}s a second`, anchorOf(number, 'throughput')),
@@ -39,7 +39,7 @@ export function iterationPart(scenario: ScenarioResult, context: ScenarioContext
   const points = pointsOf(scenario, mostPoints);
   if (scenario.requestTimeline === undefined || points.length < 2) return undefined;
   const noun = operationNoun(scenario);
-  const drawings = timeCharts(points, group, traces).map((chart) => {
+  const drawings = timeCharts(points, group, traces, scenario).map((chart) => {
     const small = { ...chart, height: 190, named: false };
     if (chart.unit !== 'ms') return charts.add({ ...small, title: `Throughput of ${noun}s` }, `${noun}s a second`);
     return charts.add(

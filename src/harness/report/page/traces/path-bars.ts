@@ -9,6 +9,7 @@ import { type CriticalPath, type PathPart, type PathShare, PHASES, type Scenario
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { meaningOf } from './part-meanings.ts';
 import { dataTable } from '../html/tables.ts';
+import { labelLoad, type LoadContext } from '../../text/load-labels.ts';
 
 type Breakdowns = Pick<ScenarioTraces, 'criticalPaths' | 'failedPaths'>;
 /** A breakdown with the name of its bar: a percentile, or an error code. */
@@ -26,7 +27,7 @@ const MIN_WIDTH = 4;
 const MIN_SHARE = 0.005;
 
 /** Returns a figure for each load and phase, except the warm-up. */
-export function pathBars(traces: Breakdowns): Part {
+export function pathBars(traces: Breakdowns, context?: LoadContext): Part {
   const bars = barsOf(traces);
   const classOf = partClasses(traces);
   const loads = [...new Set(bars.map(({ load }) => load))];
@@ -34,7 +35,9 @@ export function pathBars(traces: Breakdowns): Part {
     PHASES.flatMap((phase) =>
       [false, true].flatMap((hasFailed) => {
         const own = bars.filter((bar) => bar.load === load && bar.phase === phase && bar.hasFailed === hasFailed);
-        const title = [...(loads.length > 1 ? [load] : []), phase, ...(hasFailed ? ['failed'] : [])].join(', ');
+        const title = [...(loads.length > 1 ? [labelLoad(load, context)] : []), phase, ...(hasFailed ? ['failed'] : [])].join(
+          ', ',
+        );
         return own.length === 0 ? [] : [pathFigure(title, own, classOf)];
       }),
     ),

@@ -13,6 +13,7 @@ import { type Markup, markup, type Part, trusted } from '../html/markup.ts';
 import { type PartClass, partClasses, pathBars } from './path-bars.ts';
 import { waterfall } from './waterfall.ts';
 import { showOperation } from '../../../result/shown-names.ts';
+import { labelLoad } from '../../text/load-labels.ts';
 
 /** The spans of a scenario's trace file, by trace id. */
 export type ScenarioSpans = ReadonlyMap<string, readonly ReceivedSpan[]>;
@@ -27,7 +28,7 @@ export interface TraceContext {
 const OUTSIDE: ReadonlySet<string | undefined> = new Set(['generator', 'network']);
 const MIN_OUTSIDE_SHARE = 0.5;
 
-export function pathPart({ traces }: ScenarioResult): Part {
+export function pathPart({ traces, configuration }: ScenarioResult): Part {
   if (traces === undefined) return undefined;
   // Without spans of the system, the bars would only divide the time among the generator, the network and `other`.
   const explains = (path: Pick<CriticalPath, 'phase' | 'shares' | 'exceptions'>): boolean =>
@@ -36,7 +37,7 @@ export function pathPart({ traces }: ScenarioResult): Part {
       path.shares.some(({ part, kind, share }) => part !== 'other' && (!OUTSIDE.has(kind) || share >= MIN_OUTSIDE_SHARE)));
   if (![...traces.criticalPaths, ...(traces.failedPaths ?? [])].some(explains)) return undefined;
   return markup`<section class="part"><h3>Where the time went <span class="note">from the scheduled instant to the end; bars are to scale within a figure</span></h3>
-${pathBars(traces)}</section>`;
+${pathBars(traces, { configuration })}</section>`;
 }
 
 /** Shows the traces that `shownTraces` chose. The section is folded until a reader or a link opens it. */
@@ -76,7 +77,7 @@ export function shownTraces(scenario: ScenarioResult, { spans, mostBytes }: Trac
   const shown: { readonly kept: KeptTrace; readonly part: Markup }[] = [];
   let bytes = 0;
   for (const kept of byUse(list, linked)) {
-    const part = details(kept, spans, absolute, hasLoads, { linkOf, classOf });
+    const part = details(kept, spans, absolute, hasLoads ? labelLoad(kept.load, scenario) : undefined, { linkOf, classOf });
     bytes += part.text.length;
     if (bytes > mostBytes) break;
     shown.push({ kept, part });
@@ -121,12 +122,12 @@ function details(
   kept: KeptTrace,
   all: ScenarioSpans,
   faults: readonly FaultWindow[],
-  hasLoads: boolean,
+  loadLabel: string | undefined,
   { linkOf, classOf }: { readonly linkOf: (traceId: string) => Part; readonly classOf: PartClass },
 ): Markup {
-  const { traceId, keptFor, load, operation, phase, outcome, code, startMs, responseMs, serviceMs, missing = [] } = kept;
+  const { traceId, keptFor, operation, phase, outcome, code, startMs, responseMs, serviceMs, missing = [] } = kept;
   const trace = assemble(traceId, plainDeep(all.get(traceId) ?? []));
-  return markup`<details class="trace" id="${`trace-${traceId}`}"><summary><strong>${formatDuration(responseMs)}</strong> ${showOperation(operation)}${hasLoads && ` of ${load}`} <span class="reasons">${keptFor.map((reason) => markup`<span>${reason}</span>`)}</span> <span class="note">${phase}, at ${formatDuration(Math.max(0, startMs))}${outcome !== 'ok' && `, ${code ?? outcome}`}${missing.length > 0 && ', incomplete'}</span></summary>
+  return markup`<details class="trace" id="${`trace-${traceId}`}"><summary><strong>${formatDuration(responseMs)}</strong> ${showOperation(operation)}${loadLabel !== undefined && ` of ${loadLabel}`} <span class="reasons">${keptFor.map((reason) => markup`<span>${reason}</span>`)}</span> <span class="note">${phase}, at ${formatDuration(Math.max(0, startMs))}${outcome !== 'ok' && `, ${code ?? outcome}`}${missing.length > 0 && ', incomplete'}</span></summary>
 <p class="note">${missing.length === 0 && markup`<strong>${mostOf(sharesOfTrace(trace))}</strong>, `}sent after ${formatDuration(Math.max(0, responseMs - serviceMs))}, trace ${linkOf(traceId)}</p>
 ${missing.length > 0 && markup`<p class="bad">Missing: ${missing.join('; ')}</p>`}${trace.spans.length > 0 ? waterfall(trace, faults, classOf) : markup`<p class="note">None of its spans are in the file.</p>`}</details>`;
 }

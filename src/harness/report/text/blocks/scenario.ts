@@ -8,7 +8,6 @@ import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
-import { findUrlRoute } from '../../../result/shown-names.ts';
 import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
@@ -41,6 +40,7 @@ import {
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from './phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
+import { labelLoad } from '../load-labels.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -220,7 +220,7 @@ function shownFailures(scenario: ScenarioResult): FailureRow[] {
 function failureName({ load, code, outcome }: FailureRow, scenario: ScenarioResult): string {
   const { loads = [], script } = scenario;
   const isUncertain = outcome === 'info' && script === undefined;
-  return `${code}${loads.length > 1 && load !== undefined ? ` in ${findUrlRoute(load, scenario) ?? load}` : ''}${isUncertain ? ', maybe applied' : ''}`;
+  return `${code}${loads.length > 1 && load !== undefined ? ` in ${labelLoad(load, scenario)}` : ''}${isUncertain ? ', maybe applied' : ''}`;
 }
 
 /** Lists the findings. Open questions are added only if a threshold on speed was missed. */

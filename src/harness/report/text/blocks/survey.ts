@@ -8,6 +8,7 @@ import { RANK } from '../layout/fit-screen.ts';
 import { namesInShort } from '../verdict/reasons.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
 import { quote } from './phrase.ts';
+import { showUrlNumber } from '../load-labels.ts';
 
 /** A figure of the table. The screen, Markdown and the page share these. */
 export interface SurveyColumn {
@@ -69,7 +70,7 @@ function rankRoutes({ routes }: SurveyResult): SurveyedRoute[] {
 /** Returns a function that names a route. It adds the load if several loads have that route. */
 function createRouteLabels({ routes }: SurveyResult): (route: SurveyedRoute) => string {
   const byName = Map.groupBy(routes, ({ name }) => name);
-  return ({ load, name }) => ((byName.get(name)?.length ?? 0) > 1 ? `${load}: ${name}` : name);
+  return ({ load, name }) => ((byName.get(name)?.length ?? 0) > 1 ? `${showUrlNumber(load)}: ${name}` : name);
 }
 
 /** Says why a route has no figures, or none that are exact. */

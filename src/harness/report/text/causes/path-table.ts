@@ -14,6 +14,7 @@ import { formatCount, formatLatency, formatPercent, plural } from '../../../../r
 import { pathNotes } from './path-notes.ts';
 import { type Cell, hang, shownLength, type Style, table, wrapFacts } from '../layout/text.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
+import { labelLoad } from '../load-labels.ts';
 
 /** Phases and percentiles that the terminal shows. The page also shows the other phases and p99.9. */
 const PHASES_SHOWN: readonly Phase[] = ['baseline', 'fault'];
@@ -31,7 +32,7 @@ const MAX_HEAD_WIDTH = 24;
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
 
 /** Returns the tables of where the time went. Empty if nothing was traced. */
-export function pathTable({ traces }: ScenarioResult, style: Style, width: number): string[] {
+export function pathTable({ traces, configuration }: ScenarioResult, style: Style, width: number): string[] {
   if (traces === undefined) return [];
   const { criticalPaths, failedPaths = [] } = traces;
   const all = [...criticalPaths, ...failedPaths];
@@ -51,7 +52,7 @@ export function pathTable({ traces }: ScenarioResult, style: Style, width: numbe
       head: path.code,
     }));
     return [
-      ...(loads.length > 1 ? [`  ${style.faint(load)}`] : []),
+      ...(loads.length > 1 ? [`  ${style.faint(labelLoad(load, { configuration }))}`] : []),
       ...loadTable(ok, '', style, width),
       ...loadTable(failed, 'failed, ', style, width),
     ];

@@ -8,6 +8,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { FLOW_NAME } from './figure-row.ts';
 import { FEW_LEGEND, FEW_MARK } from './headline.ts';
 import { type Cell, shownLength, type Style, table, wrap } from '../layout/text.ts';
+import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 /**
  * Width in characters that the table needs besides its labels: with response and service time side by side, and with only one of
@@ -63,7 +64,8 @@ export function groupsOf({
   statistics: all,
   steps = [],
   loads: results = [],
-}: Pick<ScenarioResult, 'statistics' | 'steps' | 'loads'>): Group[] {
+  ...context
+}: Pick<ScenarioResult, 'statistics' | 'steps' | 'loads'> & LoadContext): Group[] {
   const ok = all.filter(({ outcome }) => outcome === 'ok');
   const loads = [...new Set(all.map(({ load }) => load))];
   /**
@@ -84,12 +86,12 @@ export function groupsOf({
     ...(loads.length > 1 ? loads : []).flatMap((load) => [
       named(
         'load',
-        load,
+        labelLoad(load, context),
         all.filter((each) => each.load === load),
       ),
       {
         group: 'load',
-        label: `${load} (fault)`,
+        label: `${labelLoad(load, context)} (fault)`,
         statistics: ok.filter((each) => each.load === load && each.phase === 'fault'),
       },
     ]),

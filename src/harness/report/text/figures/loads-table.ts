@@ -5,11 +5,12 @@ import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
 import { markCount, plainTable, type Row, type Table } from '../blocks/block.ts';
 import { quote } from '../blocks/phrase.ts';
 import { theLoad } from '../../../result/shown-names.ts';
+import { labelLoad } from '../load-labels.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
-export function loadsTable({ loads = [] }: ScenarioResult): Table {
+export function loadsTable({ loads = [], configuration }: ScenarioResult): Table {
   const rows = (loads.length < 2 ? [] : loads).map(({ load, ok, ended, failed, dropped, okPerSecond }): Row['cells'] => [
-    { text: quote(load), tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful' },
+    { text: quote(labelLoad(load, { configuration })), tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful' },
     formatCount(ok),
     formatCount(ended),
     markCount(failed, 'bad'),

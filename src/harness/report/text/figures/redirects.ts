@@ -3,6 +3,7 @@
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 const MAX_NAMED = 3;
 
@@ -11,7 +12,8 @@ export function redirectedLoads({
   network = [],
   loads = [],
   subjects = [],
-}: Pick<ScenarioResult, 'network' | 'loads' | 'subjects'>): string[] {
+  ...context
+}: Pick<ScenarioResult, 'network' | 'loads' | 'subjects'> & LoadContext): string[] {
   return network.flatMap(({ load, redirects }) => {
     if (redirects === undefined || redirects.endings.length === 0) return [];
     // Sound flows follow redirects all the time, so the verdict decides when to warn of theirs.
@@ -24,7 +26,7 @@ export function redirectedLoads({
       .map(({ place, count }) => (endings.length === 1 ? place : `${place} (${formatCount(count)})`));
     const where = `${places.join(', ')}${endings.length > MAX_NAMED ? ' and elsewhere' : ''}`;
     return [
-      `${requests === 1 ? 'the request' : share}${loads.length > 1 ? ` of ${load}` : ''} ended at ${where}, and the outcome there was counted; if that is a login page, the session is not accepted`,
+      `${requests === 1 ? 'the request' : share}${loads.length > 1 ? ` of ${labelLoad(load, context)}` : ''} ended at ${where}, and the outcome there was counted; if that is a login page, the session is not accepted`,
     ];
   });
 }

@@ -9,6 +9,7 @@ import { showFixedRequests, showRow } from '../../../result/shown-names.ts';
 import type { FigureRow } from './figure-row.ts';
 import { figureRows, toRow } from './figure-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
+import { showUrlNumber } from '../load-labels.ts';
 
 export interface RouteRow extends FigureRow {
   readonly surveyed?: SurveyedRoute | undefined;
@@ -58,7 +59,7 @@ function joinRoutes(scenario: ScenarioResult, fixed: ReadonlyMap<string, string>
   const byName = Map.groupBy(all.values(), ({ load, name }) => fixed.get(load) ?? name);
   return [...all].map(([key, { load, name }]) => {
     const prefix = (byName.get(name)?.length ?? 0) > 1 ? `${load}: ` : '';
-    const label = fixed.get(load) ?? prefix + showRow('request', name, scenario);
+    const label = showUrlNumber(fixed.get(load) ?? prefix + showRow('request', name, scenario));
     const figures = timed.get(key) ?? { load, name, count: 0, failed: 0, perSecond: 0, okPerSecond: 0, timed: 0, inWarmUp: 0 };
     const dropped = fixed.has(load) ? loads.find((each) => each.load === load)?.dropped : 0;
     return {

@@ -12,6 +12,7 @@ import { operationNoun } from '../figures/figure-row.ts';
 import { FEW_MARK, percentileText, phaseWords } from '../figures/headline.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import { kneeWords } from '../figures/saturation-table.ts';
+import { labelLoad } from '../load-labels.ts';
 
 /**
  * Returns at most one sentence on each of these topics: faults, fsyncs, an outage, failures, and speed. The sentence on speed
@@ -141,7 +142,7 @@ function slownessWords(scenario: ScenarioResult, needsCause: boolean): string | 
   const entryOf = (of: Headline['phase']) =>
     headline.find((entry) => entry.phase === of && entry.load === (hasLoads ? load : undefined));
   const isP99 = slowest.bucket === 'p99';
-  const of = hasLoads ? ` of the load '${load}'` : '';
+  const of = hasLoads ? ` of the load '${labelLoad(load, scenario)}'` : '';
   const [own, before] = [entryOf(phase), phase === 'fault' ? entryOf('baseline') : undefined];
   const took = isP99 && own !== undefined ? p99Words(own) : formatDuration(slowest.responseMs);
   const compared = isP99 && before?.p99 !== undefined ? ` (${p99Words(before)} before)` : '';
