@@ -10,7 +10,7 @@ import { USUAL } from './choices.ts';
 const SEARCH: PlannedQuestion = { topic: 'search', name: 'the search' };
 const FAULT_KIND = 'fault kind';
 const UNDECIDED = 'undecided';
-const MORE_FAULTS = 'Raise --budget, choose other kinds with --faults, or use a load that reaches the members.';
+const MORE_FAULTS = 'Raise --budget, choose other kinds with --faults, or use a load that reaches the services.';
 
 /** Kinds that the user has not named are only sampled, as far as the budget goes. */
 export function planHunt(kinds: readonly string[] = []): PlannedQuestion[] {

@@ -89,7 +89,7 @@ function nothingLines(hunt: Hunt, style: Style, width: number): string[] {
     ...(isBlind
       ? hang(
           '  ',
-          'No response was checked, only that members survive and operations recover. Use a checked workload, check or verify.',
+          'No response was checked, only that services survive and operations recover. Use a checked workload, check or verify.',
           width,
         ).map(style.doubtful)
       : []),

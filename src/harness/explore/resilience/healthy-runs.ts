@@ -96,7 +96,8 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     return { ...common, survey, run };
   };
 
-  if (earlier === undefined) session.onProgress('finding the dependencies in a healthy run');
+  if (earlier === undefined)
+    session.onProgress(`finding the dependencies in a healthy run, with ${formatDuration(LOAD_MS)} of load`);
   let surveyed = await attempt(LOAD_MS);
   for (const waitMs of WAITS_MS) {
     if (surveyed.mayWorkLater !== true || session.signal.aborted) break;

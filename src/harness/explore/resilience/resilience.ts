@@ -23,7 +23,7 @@ import { checkSelections, NO_REPLICAS } from './check-selections.ts';
 import { answerMatrix, type MatrixPlan, NOT_RUN, UNTESTED, withoutRows } from './questions.ts';
 
 const NO_DEPENDENCY =
-  "no connection between members was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
+  "no connection between services was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
 export async function testResilience(session: ResilienceSession): Promise<Matrix> {
@@ -142,7 +142,7 @@ function columnsOf(rows: readonly MatrixRow[], { operations, assertions }: Surve
 }
 
 function describeStart(startMs: number): string {
-  return `The operations worked only ${formatDuration(startMs)} after all members counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
+  return `The operations worked only ${formatDuration(startMs)} after all services counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
 }
 
 function describeUnconnected(service: string): string {

@@ -85,7 +85,7 @@ export function whyTableUnused(
     ({ to, forwardedTo = [], role }) => [to, ...forwardedTo].includes(database) && role === undefined,
   );
   if (sent.some(mayUse)) return undefined;
-  return `${plural(route.requests, 'single request')} ran no statement on the table \`${table}\``;
+  return `${plural(route.requests, 'single request')} ran no query on the table \`${table}\``;
 }
 
 /** Returns the services of `fronts` to which a load may send its requests. */

@@ -49,7 +49,10 @@ export async function findUnaffected(all: readonly CommonBenchmark[], options: A
       if (hidden !== undefined) throw new Error(`the file system of the temporary folder records no reads of ${hidden.path}`);
       const files = Map.groupBy(left, (each) => each.files.head);
       left = [];
-      for (const [file, benchmarks] of files) left.push(...(await unaffectedIn(file, benchmarks, changed, options)));
+      for (const [at, [file, benchmarks]] of [...files].entries()) {
+        onStep(`checking whether ${file} is affected, ${at + 1} of ${files.size}`);
+        left.push(...(await unaffectedIn(file, benchmarks, changed, options)));
+      }
     }
     if (left.length > 0 && left.length === all.length) options.onUnread?.(sources);
     return left;
@@ -74,7 +77,6 @@ async function unaffectedIn(
   changed: readonly ChangedPath[],
   options: AffectedOptions,
 ): Promise<CommonBenchmark[]> {
-  options.onStep(`checking whether ${file} is affected`);
   const keyOf = ({ id, names }: CommonBenchmark) => names?.head ?? id.slice(id.indexOf('/') + 1);
   await using cleanup = new AsyncDisposableStack();
   // Use fresh servers, because Vite reads a module only once.

@@ -37,6 +37,7 @@ import { thresholdTable } from './verdict/threshold-table.ts';
 import { timelineChart } from './figures/timeline-chart.ts';
 import { growthTable, warnOfEmptyLists } from './causes/data-growth.ts';
 import { labelLoad } from './load-labels.ts';
+import { countInstances } from './causes/member-format.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -78,7 +79,7 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
   const facts = [
     `${target} system`,
     // An external system has no member count, because only its address is known.
-    ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
+    ...(nodes.length === 0 ? [] : [countInstances(nodes)]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
     `seed ${seed}`,

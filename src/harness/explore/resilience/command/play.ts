@@ -36,7 +36,7 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
       .map(([name, url]) => ({ name, url }));
   };
   /** The duration of each run in progress, by its folder. */
-  const running = new Map<string, number>();
+  const running = new Map<string, RunningSystem>();
   let cancelProgress: Cancel | undefined;
   let hasSpans = false;
   let hasRows = false;
@@ -49,8 +49,8 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
       // Tracing costs CPU time in every run, so rows are traced only if the survey has shown that somebody would gain from it.
       const keepsTraces = !hasRows || hasSpans || answers?.jaeger === true;
       if (running.size === 0)
-        cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () => say(describeRunning(running) + drain));
-      running.set(path, durationMs);
+        cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () => say(describeRunning(running, common.clock.now()) + drain));
+      running.set(path, { startMs: common.clock.now(), durationMs });
       try {
         const played = await playVariant(variant, {
           ...common,
@@ -70,9 +70,16 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
   };
 }
 
-function describeRunning(running: ReadonlyMap<string, number>): string {
-  const longest = formatDuration(Math.max(...running.values()));
+interface RunningSystem {
+  readonly startMs: number;
+  readonly durationMs: number;
+}
+
+function describeRunning(running: ReadonlyMap<string, RunningSystem>, nowMs: number): string {
+  const all = [...running.values()];
+  const longest = formatDuration(Math.max(...all.map(({ durationMs }) => durationMs)));
+  const elapsed = formatDuration(nowMs - Math.min(...all.map(({ startMs }) => startMs)));
   return running.size === 1
-    ? `  still running: the system starts, and is loaded for ${longest}`
-    : `  still running: ${running.size} systems, of which the longest is loaded for ${longest}`;
+    ? `  still running after ${elapsed}: the system starts, and is loaded for ${longest}`
+    : `  still running after ${elapsed}: ${running.size} systems, of which the longest is loaded for ${longest}`;
 }

@@ -22,7 +22,7 @@ const EFFECTS_OF_WAITING = ['spreads', 'hangs'];
 export const tableLock: Failure = {
   name: 'table-lock',
   summary:
-    "the statements on one busy table wait for up to 11 s, unless the database's timeouts end them. Only for PostgreSQL and MySQL",
+    "the queries on one busy table wait for up to 11 s, unless the database's timeouts end them. Only for PostgreSQL and MySQL",
   actsOn: 'link',
   isOutage: true,
   imitates: () => 'a migration that locks one table',
@@ -30,7 +30,7 @@ export const tableLock: Failure = {
   appliesTo: (dependency, survey) => maySpeak(listDatabases('lock'), dependency, survey),
   whyLeftOut: (dependency, survey) =>
     chooseTable(dependency, survey) === undefined
-      ? whyNoCalls(dependency, survey, 'no regular statements on a table were seen')
+      ? whyNoCalls(dependency, survey, 'no regular queries on a table were seen')
       : undefined,
   whyUntested: whyStatementsCut,
   plan: (row, { survey, timeoutMs }) => ({

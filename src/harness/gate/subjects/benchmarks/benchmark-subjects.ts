@@ -26,7 +26,7 @@ export async function listBenchmarkSubjects(context: GateContext, given: GateLis
   await using _servers = serveVitest();
   const projects = { base: trees.base.project, head: trees.head.project, checkout: trees.checkout };
   if (context.shareSuites) await shareHeadSuites(projects, context.patterns);
-  context.onStep('listing the benchmarks of both');
+  context.onStep('listing the benchmarks of both commits');
   const list = await listBenchmarks(projects, context, { clock, signal, random: random.fork('list'), core: undefined });
   const lists = withListedIds(given, list.both, (note) => context.onNote?.(note));
   const isOurs = (id: string) => isInShard(id, shard);
@@ -126,14 +126,14 @@ async function profileSlower(
 ): Promise<GateSubject[]> {
   const surroundings = { clock, signal, random, core: cores[0] };
   const subjects: GateSubject[] = [];
+  const slower = judged.filter(({ verdict, measure }) => verdict === 'slower' && measure === 'time');
   for (const subject of judged) {
-    const benchmark =
-      subject.verdict === 'slower' && subject.measure === 'time' && benchmarks.find(({ id }) => id === subject.id);
+    const benchmark = slower.includes(subject) && benchmarks.find(({ id }) => id === subject.id);
     if (!benchmark || signal.aborted) {
       subjects.push(subject);
       continue;
     }
-    onStep(`profiling ${subject.id}`);
+    onStep(`profiling ${subject.id}, ${slower.indexOf(subject) + 1} of ${slower.length}`);
     const taken = await benchmark
       .profile({ base: subject.base ?? 0, head: subject.head ?? 0 }, surroundings)
       .catch((error: unknown) => withoutProfile(error, signal));

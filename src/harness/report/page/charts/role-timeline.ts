@@ -113,7 +113,7 @@ function roleTable(roles: readonly RoleChange[]): Markup {
   const left = roles.length - LISTED;
   return markup`<div class="scroll tall" tabindex="0" role="region" aria-label="Numbers: roles"><table>
 <caption>Roles</caption>
-<thead><tr><th scope="col">at</th><th scope="col">member</th><th scope="col">role</th><th scope="col" class="n">term</th></tr></thead>
+<thead><tr><th scope="col">at</th><th scope="col">instance</th><th scope="col">role</th><th scope="col" class="n">term</th></tr></thead>
 <tbody>${roles.slice(0, LISTED).map(({ atMs, node, role, term }) => markup`<tr><th scope="row">${atMs < 0 ? 'before the start' : formatDuration(atMs)}</th><td>${node}</td><td>${role}</td><td class="n">${term}</td></tr>`)}</tbody>
 </table>${left > 0 && markup`<p class="note">${formatCount(left)} more are in run.json.</p>`}</div>`;
 }

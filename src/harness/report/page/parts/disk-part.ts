@@ -11,7 +11,7 @@ export function diskPart(scenario: ScenarioResult, charts: Part): Part {
   const finding = neverSyncedWords(scenario);
   return markup`<section class="part"><h3>Disks <span class="note">${simulatedWords(simulatedDisks)}</span></h3>
 ${finding !== undefined && markup`<div class="alarm doubtful" role="note"><p><strong>never synced</strong> ${finding}</p></div>`}
-<div class="columns">${blockTable('Fsyncs of each member', fsyncTable(simulatedDisks))}${charts}</div></section>`;
+<div class="columns">${blockTable('Fsyncs of each service', fsyncTable(simulatedDisks))}${charts}</div></section>`;
 }
 
 export function memberFailurePart({ casualties = [] }: ScenarioResult): Part {

@@ -34,7 +34,7 @@ export function memberMetricsPart({ memberMetrics = [] }: ScenarioResult, { char
   };
   return [
     gallery(
-      'Members',
+      'Service metrics',
       'metrics that they report',
       memberMetrics.filter(({ name }) => !isOfRuntime(name)),
     ),

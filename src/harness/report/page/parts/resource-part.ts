@@ -86,8 +86,8 @@ export function resourcePart(scenario: ScenarioResult, { charts, group, number, 
     );
   const sources = [...new Set(all.map(({ source }) => SOURCES[source]))].join(' and ');
   const limits = all.flatMap(limitWords);
-  return markup`<section class="part"><h3>Resources <span class="note">of the members, from ${sources}</span></h3>
-${blockTable('What each member used', resourceTable(scenario))}
+  return markup`<section class="part"><h3>Resources <span class="note">of the services, from ${sources}</span></h3>
+${blockTable('What each service used', resourceTable(scenario))}
 ${limits.length > 0 && markup`<p class="note">Limits: ${limits.join('; ')}.</p>`}
 <div class="columns">${drawings}${machine}</div></section>`;
 }

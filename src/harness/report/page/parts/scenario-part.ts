@@ -87,7 +87,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
     ['operations', subjectNoun(scenario) === 'request' ? 'By request' : 'By operation', operationsPart(scenario, context)],
     ['iterations', TITLES[operationNoun(scenario)], iterationPart(scenario, context, traces.kept)],
     ['latency', 'Latency', [heatMapSection(requests, context), latencyPart(scenario), percentilePart(requests, context)]],
-    ['members', 'Members', memberMetricsPart(scenario, context)],
+    ['members', 'Service metrics', memberMetricsPart(scenario, context)],
     ['disks', 'Disks', diskPart(scenario, drawn(fsyncCharts(scenario, context.group), context))],
     ['traces', 'Traces', tracePart(scenario, link, context.traces, traces)],
     ['instrument', 'Instrument', !isUnderWay && instrumentPart(scenario, context)],
@@ -209,7 +209,7 @@ function totalsPart(scenario: ScenarioResult): Markup {
     ],
     ['duration', formatDuration(durationMs)],
     ['warm-up', warmUpWords(scenario)],
-    ['members', nodes.length === 0 ? undefined : String(nodes.length)],
+    ['instances', nodes.length === 0 ? undefined : String(nodes.length)],
     ['system', scenario.memberNetwork === 'private' ? `${target}, on a private network` : target],
     ['seed', String(seed)],
   ])}${conditions !== undefined && markup`<p class="note">${conditions}</p>`}</section>`;

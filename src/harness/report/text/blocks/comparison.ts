@@ -196,7 +196,7 @@ function allocationsTable(shown: readonly Allocation[]): Table {
     columns: [textColumn(), ...['BASE', 'HEAD', 'ratio'].map(numberColumn)],
     rows: shown.map(({ benchmark, base, head }) => ({
       cells: [quote(benchmark), formatBytes(base), formatBytes(head), base === 0 ? '–' : ratioText(head / base)],
-      foldedUnder: 'Allocated per operation (measured, not gated)',
+      foldedUnder: 'Allocated per operation (only reported)',
     })),
   };
 }

@@ -41,6 +41,7 @@ import { figureBlocks } from './figures.ts';
 import { phrase, quote } from './phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 import { labelLoad } from '../load-labels.ts';
+import { countInstances } from '../causes/member-format.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -110,7 +111,7 @@ function scenarioFacts({ durationMs, seed, nodes, network = [], simulatedDisks, 
     formatDuration(durationMs),
     ...(pass === undefined ? [] : [pass]),
     `seed ${seed}`,
-    ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
+    ...(nodes.length === 0 ? [] : [countInstances(nodes)]),
     ...(simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(connections === 0 ? [] : [plural(connections, 'connection')]),
     ...(bytesReceived === 0 ? [] : [`${formatBytes(bytesReceived)} received`]),

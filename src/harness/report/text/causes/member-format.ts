@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import type { LogPattern, MemberFigure, MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { formatBytes, formatCount, formatShare } from '../../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 
 type Known = readonly [number, ...number[]];
@@ -49,4 +49,9 @@ export function logTimesWords({ count, firstMs, lastMs, around }: LogPattern): s
   const when = first === last ? `at ${first}` : `from ${first} to ${last}`;
   const often = `${count === 1 ? 'once' : `${formatCount(count)} times`} ${when}`;
   return around === undefined ? often : `${often}, ${around.why} around ${around.what}`;
+}
+
+/** Returns '2 services', or '3 instances' if some names are numbered, as those of replicas and of a cluster's nodes are. */
+export function countInstances(ids: readonly string[]): string {
+  return plural(ids.length, ids.some((id) => /\d$/.test(id)) ? 'instance' : 'service');
 }

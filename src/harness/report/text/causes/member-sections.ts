@@ -19,7 +19,7 @@ const MAX_ON_SCREEN = 2;
 export function resourceTable(scenario: ScenarioResult): Table {
   const { heads, rows } = resourceRows(scenario);
   return plainTable(
-    'members',
+    'services',
     heads,
     rows.map(([member = '', ...cells]) => [quote(member), ...cells]),
   );

@@ -86,13 +86,17 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
   const slower = byWorsening.find(({ verdict }) => verdict === 'slower');
   const suspect = byWorsening.find((each) => looksMuchSlower(each) || (looksDifferent(each) && worseningOf(each) > 1));
   if (moreFailures.length > 0) {
-    const and = slower === undefined ? 'failures are not gated' : `${timesSlower(slower)}; neither is gated`;
+    const and = slower === undefined ? 'failures are only reported' : `${timesSlower(slower)}; both are only reported`;
     return { symbol: '!', mood: 'bad', words: `many more requests fail; ${and}` };
   }
   const risen = new Set(requests.flatMap(({ verdict, quantity }) => (verdict === 'more' ? QUANTITY_WORDS[quantity].worse : [])));
   if (risen.size > 0)
-    return { symbol: '!', mood: 'bad', words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; not gated` };
-  if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are not gated` };
+    return {
+      symbol: '!',
+      mood: 'bad',
+      words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; this is only reported`,
+    };
+  if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are only reported` };
   if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
     return { symbol: '?', mood: 'doubtful', words: 'no regression found, but the times cannot be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))

@@ -18,7 +18,7 @@ const OUTCOMES: ReadonlyMap<number, string> = new Map([
 
 /** More specific words for the exit code 99. */
 const FAILURES: ReadonlyMap<Reason['kind'], string> = new Map([
-  ['casualty', 'a member did not survive'],
+  ['casualty', 'a service did not survive'],
   ['not-recovered', 'the system did not recover'],
   ['still-waiting', 'the system did not recover'],
   ['stopped-working', 'the system stopped working'],
