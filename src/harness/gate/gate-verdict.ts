@@ -33,7 +33,10 @@ export function concludeGate(result: MeasuredGate, plan: GatePlan & Pick<GateRul
   // Other gates may share the file, so an entry without a match is pointed out only beside an open question.
   const unmatched = (gate.exit.code === EXIT.invalid ? (plan.gaps ?? []) : [])
     .filter((gap) => !names.some((name) => matchesThreshold(name, gap)))
-    .map(({ benchmark }) => `The accepted gap '${benchmark}' matches nothing in this gate.`);
+    .map(
+      ({ benchmark }) =>
+        `The accepted gap '${benchmark}' matches nothing in this gate. Correct its name in results/accepted.json, or remove it if no other gate needs it.`,
+    );
   return unmatched.length === 0 ? gate : { ...gate, warnings: [...(gate.warnings ?? []), ...unmatched] };
 }
 

@@ -22,7 +22,7 @@ async function problemOf({ metric, selector }: Threshold, { name, loads, system 
   const { code, load, outcome } = selector.tags;
   if (code === undefined) return undefined;
   const option = `${name}: thresholds['${metric}']`;
-  if (code.length > LONGEST.code) return `${option} names a code of more than ${LONGEST.code} characters`;
+  if (code.length > LONGEST.code) return `${option} names a code of more than ${LONGEST.code} characters. Use a shorter code`;
   const isMeant = codesMeantBy(code);
   if (isMeant(CUT_OFF)) return undefined;
   const [all, others] = [new Set<string>(), new Set<string>()];

@@ -44,10 +44,14 @@ export function checkGrowable(scenario: ValidScenario, { command }: GrowthOption
   const [risk] = systemKind(system).describeRisks?.(system, folderOf(scenario.basedOn ?? scenario.module)) ?? [];
   if (risk !== undefined) throw new UsageError(`--grow is refused, because it could add data outside the project: ${risk}`);
   if (Object.values(loads).every(({ workload }) => isChecked(workload)))
-    throw new UsageError(`--grow skips loads that check consistency, and ${name} has no other load`);
+    throw new UsageError(
+      `--grow skips loads that check consistency, and ${name} has no other load. Add one, or leave out --grow`,
+    );
   if (command === undefined) return;
   if (system.kind !== 'compose-file')
-    throw new UsageError('--grow-with requires a compose file, in whose service the command runs');
+    throw new UsageError(
+      '--grow-with requires a compose file, in whose service the command runs. Without one, use --grow, which repeats the writes of the load',
+    );
   if (!services.includes(command.service))
     throw new UsageError(`--grow-with: there is no service '${command.service}'. The services are: ${services.join(', ')}`);
 }

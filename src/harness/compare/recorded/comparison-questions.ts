@@ -152,6 +152,6 @@ function answerCount(asked: PlannedQuestion, { benchmark, count, base, head, ver
   if (verdict === 'undecided')
     return { ...asked, answer: 'not answered', reason: `${asked.name}: ${reason}`, remedy: RECORD_AGAIN };
   if (verdict !== 'more') return { ...asked, answer: 'held' };
-  const rise = `${benchmark}: ${perOperation(base)} ${count} an operation became ${perOperation(head)}`;
+  const rise = `${benchmark}: ${perOperation(base)} ${count} per operation became ${perOperation(head)}`;
   return { ...asked, answer: 'failed', exitCode: EXIT.regression, summary: 'regression', reason: rise };
 }

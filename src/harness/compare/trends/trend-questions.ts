@@ -86,7 +86,7 @@ function findUnplacedChange(
   if (branch !== undefined) return undefined;
   const lastOld = points.findLastIndex(({ commit = '' }) => hashes.has(commit) && !isRecent(commit));
   const found = changes.find(({ at }, change) => at > lastOld && judgeStep(trend, change) === 'worse');
-  return found && `got worse at ${points[found.at]?.id}, whose commit git does not know`;
+  return found && `got worse at ${points[found.at]?.id}, whose commit git does not know: run history in a full clone`;
 }
 
 /** A scenario or benchmark that always fails has no series of times that could have a gap. */

@@ -133,9 +133,9 @@ async function survey(
   const { choices, notDrawn } = await onThisMachine(valid, wanted);
   const isUsual = order.kinds?.includes(USUAL) ?? valid.nemesis === undefined;
   const harsh = isUsual ? harshKinds(valid, wanted) : [];
-  const reason = `a sound system may break under them; ask with --faults ${USUAL},${harsh[0]}`;
+  const reason = `a correct system may break under them; add them with --faults ${USUAL},${harsh[0]}`;
   const newer = kindsOfLargerSeeds(target, order, wanted);
-  const seedReason = `a seed this small repeats the hunts of earlier releases; leave out --seed, or ask with --faults ${USUAL},${newer[0]}`;
+  const seedReason = `a seed this small repeats the hunts of earlier releases; leave out --seed, or add them with --faults ${USUAL},${newer[0]}`;
   // With --faults the user wants no other kinds of faults, so the scenario's own fault schedule is not run.
   const asWrittenUpToMs = order.kinds === undefined ? Math.max(AS_WRITTEN_ALWAYS_MS, order.budgetMs * AS_WRITTEN_SHARE) : 0;
   return {

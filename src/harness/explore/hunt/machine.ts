@@ -31,7 +31,7 @@ export async function onThisMachine(
     else
       notDrawn.push({
         kind: choice.kind,
-        reason: `this machine lacks ${lack?.mechanism.name}; windtunnel doctor has the remedy`,
+        reason: `this machine lacks ${lack?.mechanism.name}; npx --no-install windtunnel doctor has the remedy`,
       });
   }
   return { choices, notDrawn };

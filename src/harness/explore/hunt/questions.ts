@@ -64,9 +64,14 @@ function answerSearch({ status, tries, failure }: Hunt): Question {
  * the members had to survive it, and the operations to recover. Checks are enough only if no fault was planned.
  */
 function findMissingEvidence(tries: readonly HuntTry[]): { readonly reason: string; readonly remedy?: string } | undefined {
-  if (tries.some(({ outcome }) => outcome === 'failed')) return { reason: 'a try has failed without a finding' };
+  if (tries.some(({ outcome }) => outcome === 'failed'))
+    return { reason: 'a try has failed without a finding', remedy: 'hunt.json has the details of each try.' };
   const passed = tries.filter(({ outcome }) => outcome === 'passed');
-  if (passed.length === 0) return { reason: 'no try counted', remedy: 'Raise --budget, or remove what makes tries INVALID.' };
+  if (passed.length === 0)
+    return {
+      reason: 'no try counted, because none ended with a valid result',
+      remedy: 'Raise --budget, or remove what makes tries INVALID.',
+    };
   if (listProvenKinds(passed).length > 0) return undefined;
   if (tries.some(({ planned }) => planned.length > 0))
     return { reason: 'no fault had an observed effect in a try that counted', remedy: MORE_FAULTS };

@@ -51,7 +51,9 @@ export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
     result: { ledger },
   } = evidence;
   if (ledger === undefined)
-    return survey.effects.length === 0 ? [] : [`In ${rowId(row)}, no link read the calls, so background work was not judged.`];
+    return survey.effects.length === 0
+      ? []
+      : [`In ${rowId(row)}, the calls between the services could not be read, so background work was not judged.`];
   const { entries, waitedMs, drainMs = 0 } = ledger;
   const open = selectWorst(entries, ({ missing, unsure }) => missing + unsure).flatMap((each) => {
     const [{ effect, missing, expected }, excuse] = [each, whyLossExcused(each, evidence)];

@@ -40,7 +40,7 @@ export function checkSelections(
               : words.some((word) => word === 'worker-stop' || word === 'worker-kill')
                 ? '; the healthy run showed no background write that follows each request'
                 : '';
-        return `--only '${text}' selects no row: there are ${rows.map(rowId).join(', ')}${why}`;
+        return `--only '${text}' selects no row. The rows are: ${rows.map(rowId).join(', ')}${why}`;
       }),
     ...optional
       .filter(
@@ -49,12 +49,12 @@ export function checkSelections(
       )
       .map(
         ({ text }) =>
-          `optional '${text}' names no dependency: there are ${survey.dependencies.map(({ from, to }) => `${from}:${to}`).join(', ')}`,
+          `optional '${text}' names no dependency. The dependencies are: ${survey.dependencies.map(({ from, to }) => `${from}:${to}`).join(', ')}`,
       ),
     ...[...optional, ...accept].flatMap(({ text, operation }) =>
       operation === undefined || names.includes(operation)
         ? []
-        : [`'${text}' names no operation: there are ${columns.join(', ')}${didYouMean(operation, columns)}`],
+        : [`'${text}' names no operation. The operations are: ${columns.join(', ')}${didYouMean(operation, columns)}`],
     ),
   ];
   if (problems.length > 0) throw new ScenarioError(problems);

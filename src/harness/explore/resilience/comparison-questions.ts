@@ -71,8 +71,7 @@ function answerRow(id: string, base: Resilience, head: Resilience): Question[] {
         ...asked,
         answer: 'not answered',
         reason,
-        remedy:
-          'Run windtunnel resilience on BASE with this failure included, or run windtunnel resilience --accept on HEAD for this weakness.',
+        remedy: 'Run resilience on BASE with this failure included, or run it on HEAD with --accept for this weakness.',
       };
     });
   const why = whyUntested(now);
@@ -87,5 +86,9 @@ function leaveOpen(asked: PlannedQuestion, why: string, head: Resilience): Quest
   if (head.status !== 'complete') return { ...open, reason: '' };
   const reason = `HEAD did not test ${asked.name}: ${why}`;
   if (accepted !== undefined) return { ...open, reason, accepted };
-  return { ...open, reason, remedy: `Run resilience on HEAD again. Its --accept can name what may stay ${UNTESTED}.` };
+  return {
+    ...open,
+    reason,
+    remedy: `Run resilience on HEAD again. To allow a row that cannot be tested, add --accept ${UNTESTED}:ROW to that command.`,
+  };
 }

@@ -58,7 +58,8 @@ export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | 
     ({ before, isStep }) => !isStep && countCalls(before).failed > Math.max(1, UNHEALTHY * before.length),
   );
   if (sick !== undefined) return `\`${sick.name}\` failed before the fault: ${describeFailures(sick.before)}`;
-  if (operations.every(({ before }) => countCalls(before).succeeded === 0)) return 'no request succeeded before the fault';
+  if (operations.every(({ before }) => countCalls(before).succeeded === 0))
+    return 'no request succeeded before the fault: raise --warmup if the system starts slowly';
   // The first iteration of a flow also logs in, so it takes longer than those of the survey.
   if (fault.proof.beforeAnySuccess === true) return 'no iteration had succeeded before the fault: raise --warmup';
   const slow = operations.find(({ calls, before }) => {
@@ -99,7 +100,7 @@ export function whyTooShort(evidence: RowEvidence): string | undefined {
 export function whyIncomplete(evidence: RowEvidence): string | undefined {
   const { row, operations, resumeMs } = evidence;
   if (resumeMs === undefined && operations.every(({ during }) => during.length === 0))
-    return 'no request was sent during the failure';
+    return 'no request was sent during the failure: raise --rate';
   return row.failure.whyUntested?.(evidence) ?? whyNoLedger(evidence);
 }
 

@@ -35,7 +35,7 @@ const MAX_SPOILED_RUNS = 2;
 
 /** The observation for which a row needs each kind of longer run. */
 const SIGNS: Readonly<Record<LongerRun, string>> = {
-  watchesLonger: 'requests still failed or got no reply when the run ended, so a longer run must show whether that lasts',
+  watchesLonger: 'requests still failed or got no response when the run ended, so a longer run must show whether that lasts',
   watchesLongest: 'the caller had not recovered when the run ended, so a longer run must show whether it ever does',
   failsTwice: 'the caller held more resources after the failure, so a second failure must show whether it leaks them',
 };
@@ -67,14 +67,19 @@ export function judgeRun(evidence: RowEvidence): JudgedRun {
   const invalid = whyInvalid(evidence, !excused.has('unproven'));
   if (invalid !== undefined) return { evidence, detected: certain, needs: [], problem: invalid };
   if (wasOverloaded)
-    return { evidence, detected, needs, problem: 'the machine was too busy to tell a weakness from its own delays' };
+    return {
+      evidence,
+      detected,
+      needs,
+      problem: 'the machine was too busy to tell a weakness from its own delays: stop other work on it, or lower --rate',
+    };
   // `whyInvalid` has reported every reason of the kind 'invalid' that is not about a proof.
   const isExcused = ({ kind }: Reason): boolean => excused.has('unproven') && (kind === 'invalid' || kind === 'unproven-fault');
   const doubts = unnamedReasons(evidence, detected).filter((reason) => !blamesSystem(reason) && !isExcused(reason));
   if (doubts.some(({ kind }) => kind === 'recovery-unknown')) needs.push('watchesLonger');
   const [doubt] = doubts.map((reason) =>
     reason.kind === 'recovery-unknown' && evidence.mayRecoverLater
-      ? 'the operations still failed when the load ended, and a back-off may take longer'
+      ? 'the operations still failed when the load ended, and a back-off may take longer: raise --recovery to wait for it'
       : (describeReason(reason, evidence.result) ?? reason.kind),
   );
   const isClean = detected.length === 0 && needs.every((need) => need === 'control' || need === 'counted');
@@ -135,7 +140,7 @@ export function decideRow(runs: readonly JudgedRun[], openNeed: LongerRun | unde
   // A run that asks for the longest watch may only have been too short.
   const spoiled = runs.filter((run) => run.problem !== undefined && !run.needs.includes('watchesLongest'));
   const canRepeat = runs.length < MAX_RUNS && spoiled.length < MAX_SPOILED_RUNS;
-  const doubt = open && `one run showed '${open.detector.kind}', and no other confirmed it`;
+  const doubt = open && `one run showed '${open.detector.kind}', and no other confirmed it: run this row again with --only`;
   const unfinished =
     openNeed === undefined ? doubt : `${SIGNS[openNeed]}${lastProblem === undefined ? '' : `, but ${lastProblem}`}`;
   const problem = tested.length === 0 ? lastProblem : unfinished;

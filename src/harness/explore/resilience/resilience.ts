@@ -73,7 +73,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
   const named = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
   const selected = named.filter((row) => whyLeftOut(row) === undefined);
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
-  if (chosen.length === 0) throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}`]);
+  if (chosen.length === 0)
+    throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}. Skip fewer rows`]);
   session.onProgress(`found ${survey.dependencies.map(({ from, to }) => `${from} -> ${to}`).join(', ') || 'no dependency'}`);
   for (const text of describeHealthyWork(survey, run.result)) addNote(text);
   if (chosen.some(({ failure }) => failure.loadLevel !== 'light')) await rates.chooseOwn();

@@ -43,7 +43,8 @@ export async function findUnaffected(all: readonly CommonBenchmark[], options: A
       const changed = await findChangedPaths(trees.base.folder, trees.head.folder, equal, signal);
       if (pass === 0) sources = changed.filter(isSourceFile).map(({ path }) => path);
       if (pass > 0 && changed.every(({ path }) => seen.has(path))) break;
-      if (pass === MAX_PASSES) throw new Error('they keep writing new files');
+      if (pass === MAX_PASSES)
+        throw new Error('they keep writing new files, so the gate cannot tell which of them a change affects');
       for (const { path } of changed) seen.add(path);
       const hidden = changed.find((each) => SIDES.some((side) => each[side] && !showsReads(join(trees[side].folder, each.path))));
       if (hidden !== undefined) throw new Error(`the file system of the temporary folder records no reads of ${hidden.path}`);

@@ -181,7 +181,10 @@ export class Generator {
   #checkSilence(): void {
     const silentMs = this.#clock.now() - this.#heardAtMs;
     if (silentMs <= this.#silenceLimitMs) return;
-    if (this.#wasSilent) this.#fail(`did not respond for ${formatDuration(silentMs)}: its event loop is blocked`);
+    if (this.#wasSilent)
+      this.#fail(
+        `did not respond for ${formatDuration(silentMs)}: its event loop is blocked. Look for an endless loop or a blocking call in the load's code`,
+      );
     this.#wasSilent = true;
   }
 

@@ -121,7 +121,9 @@ export function saturationProblems({ outcome, knee, steps }: Saturation, thresho
   if (knee !== undefined && !undecided) return [];
   const next = steps.find(({ rate, generator }) => generator !== undefined && (knee === undefined || rate > knee));
   const known =
-    knee === undefined ? 'the knee is unknown' : `the highest sustainable rate is only known to be at least ${knee}/s`;
+    knee === undefined
+      ? 'the highest sustainable rate is unknown'
+      : `the highest sustainable rate is only known to be at least ${knee}/s`;
   return [
     `the load generator, not the system, was the limit at ${next?.rate ?? 0}/s (${next?.generator ?? 'late'}): ${known}; use more generators or a faster machine`,
   ];

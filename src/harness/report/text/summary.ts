@@ -112,9 +112,11 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
     ...failures.flatMap(({ id, error }) => hang('    ', `${id}: ${error ?? 'no reason given'}`, width).map(style.bad)),
     `  ${style.faint('± is the 95% interval of the median')}`,
     ...(all.some(({ status }) => status === 'idle')
-      ? hang('  ', 'no work: a call takes as long as one that does nothing. Perhaps it was optimised away.', width).map(
-          style.faint,
-        )
+      ? hang(
+          '  ',
+          'no work: a call takes as long as one that does nothing. Perhaps it was optimised away: return its result.',
+          width,
+        ).map(style.faint)
       : []),
   ];
 }

@@ -34,7 +34,7 @@ export async function prepareFiles(reports: readonly Report[]): Promise<void> {
     try {
       // Refuse anything but a regular file, because writing the report would replace the link or device.
       if ((await lstat(file).catch(() => undefined))?.isFile() === false)
-        throw new Error('the path is a folder, a link or a device');
+        throw new Error('the path is a folder, a link or a device: name a regular file');
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, '');
       await rm(file);

@@ -142,7 +142,10 @@ export class RunTraces implements Observer {
     for (const { host, port } of receive)
       await collection.listenAt(host, port).catch(async (error: unknown) => {
         await traces[Symbol.asyncDispose]();
-        throw new ConfigurationError(`--receive cannot listen at ${host}:${port}: ${errorMessage(error)}`, { cause: error });
+        throw new ConfigurationError(
+          `--receive cannot listen at ${host}:${port}: ${errorMessage(error)}. Choose a free port on an address of this machine`,
+          { cause: error },
+        );
       });
     return traces;
   }

@@ -413,7 +413,7 @@ function skipProblems(
   if (isAborted) return [];
   if (nemesis !== undefined && carriedOut <= faults.length)
     return [
-      `the nemesis carried out no fault: ${skipped.length > 0 ? `all ${skipped.length} were skipped` : 'the scheduled faults left it no time'}`,
+      `the nemesis carried out no fault: ${skipped.length > 0 ? `all ${skipped.length} were skipped` : 'the scheduled faults left it no time. Try a longer --duration'}`,
     ];
   if (nemesis === undefined && carriedOut === 0 && skipped.length > 0)
     return [`every fault was skipped: ${[...new Set(skipped.map(({ kind, reason }) => `${kind}: ${reason}`))].join('; ')}`];

@@ -42,7 +42,7 @@ export async function loadTarget(
   const { isLaunched, offers, name, services, members } = factsOf(valid.system);
   if (valid.script?.onlyThresholds === true)
     throw new ScenarioError([
-      `${origin} is a k6 script, which starts no system: use windtunnel resilience compose.yaml --script ${origin}, or a scenario with k6Script()`,
+      `${origin} is a k6 script, which starts no system: use npx --no-install windtunnel resilience compose.yaml --script ${origin}, or a scenario with k6Script()`,
     ]);
   if (!isLaunched || offers.network !== true || services.length === 0)
     throw new ScenarioError([
@@ -71,7 +71,8 @@ export async function loadTarget(
   const parseRows = (option: 'only' | 'skip'): RowSelector[] =>
     order[option].map((text) => {
       const selector = parseSelector(text, `--${option}`, rowWords);
-      if (selector.operation !== undefined) throw new ScenarioError([`--${option} '${text}' must name rows, and no operation`]);
+      if (selector.operation !== undefined)
+        throw new ScenarioError([`--${option} '${text}' must name rows, and no operation: remove the '=' and what follows it`]);
       return selector;
     });
   return {

@@ -9,7 +9,8 @@ const RULE_REMEDY =
 export const wrongResults: WeaknessDetector = {
   kind: 'wrong-results',
   harm: 'wrong-data',
-  remedy: 'The page of the run shows the operations that contradict each other. windtunnel hunt can shrink the case.',
+  remedy:
+    'The page of the run shows the operations that contradict each other. `npx --no-install windtunnel hunt` can look for a smaller case.',
   names: (reason) => reason.kind === 'violation' && reason.check !== undefined,
   detect({ row, result }) {
     const violated = result.checks.filter(({ verdict }) => verdict === 'violated');

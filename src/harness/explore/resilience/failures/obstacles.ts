@@ -6,7 +6,7 @@ import type { Dependency } from '../row-plan.ts';
 import type { RunEvidence } from '../run-evidence.ts';
 import type { Survey } from '../survey.ts';
 
-const UNREAD = 'the link cannot read this protocol, so its writes cannot be told from its reads';
+const UNREAD = 'Windtunnel cannot read this protocol, so its writes cannot be told from its reads';
 
 /** Returns why a link showed no calls that a failure could change. @param plainReason the reason if the link is not encrypted */
 export function whyNoCalls(dependency: Dependency, survey: Survey, plainReason: string): string {
@@ -37,4 +37,4 @@ export function whyNoOpenConnection({ isShortLived }: Dependency): string | unde
   return isShortLived === true ? 'the caller keeps no connection open' : undefined;
 }
 
-export const ON_PACKETS = 'faults act on packets here, and not on links';
+export const ON_PACKETS = 'this row needs proxies between the services, but faults act on packets here';

@@ -6,7 +6,8 @@ import type { Failure } from '../failure.ts';
 import { tookMs } from '../operations.ts';
 import { type RunEvidence, unanswered } from '../run-evidence.ts';
 
-const NO_PACKETS = "--drop-packets needs the switch, but the run had links. The run's notes say why";
+const NO_PACKETS =
+  "--drop-packets had no effect, because the traffic went through proxies, which cannot drop packets. The run's notes say why";
 
 export const silent: Failure = {
   name: 'silent',

@@ -71,7 +71,10 @@ export async function listBenchmarks(
     const edited = !texts[0].equals(texts[1]);
     const isUnclear = (before.twins ?? after.twins) !== undefined && (edited || before.twins !== after.twins);
     if (isUnclear)
-      skipped.push({ file: after.file, reason: `${after.id} has the name of another benchmark, so it cannot be paired` });
+      skipped.push({
+        file: after.file,
+        reason: `${after.id} has the name of another benchmark, so it cannot be paired: rename one of them`,
+      });
     else
       both.push({
         id: after.id,
@@ -256,7 +259,9 @@ type Work = Extract<BenchmarkReply, { is: 'checked-work' }>;
 function requireWork(base: Work, head: Work): void {
   if (head.doubt === undefined) return;
   if (base.doubt !== undefined || areWithin(ALIKE, base.nanoseconds, head.nanoseconds))
-    throw new IdleError('the benchmark takes no time in either commit: its work may have been optimised away');
+    throw new IdleError(
+      'the benchmark takes no time in either commit: its work may have been optimised away. Return its result from the function',
+    );
   throw new BenchmarkProcessError(`in head: ${head.doubt}`);
 }
 

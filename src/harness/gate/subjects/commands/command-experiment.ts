@@ -182,7 +182,9 @@ function experimentOf(name: string, metrics: readonly Metric[], run: (side: Side
     return metrics.map(({ id }) => {
       const figure = figures.get(id);
       if (figure === undefined)
-        throw new ExperimentError(`in ${side}: ${name} reported the benchmark '${id}' in an earlier round, but not in this one`);
+        throw new ExperimentError(
+          `in ${side}: ${name} reported the benchmark '${id}' in an earlier round, but not in this one. It must report the same names each time`,
+        );
       return figure.value;
     });
   };

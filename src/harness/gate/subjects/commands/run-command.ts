@@ -94,7 +94,8 @@ export async function runCommand(command: string, options: CommandOptions): Prom
 async function written(path: string): Promise<string> {
   const file = await stat(path).catch(() => undefined);
   if (file === undefined) return '';
-  if (file.size > MAX_OUTPUT_BYTES) throw new ExperimentError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
+  if (file.size > MAX_OUTPUT_BYTES)
+    throw new ExperimentError(`the command wrote more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB: let it run fewer benchmarks`);
   return readSavedText(path);
 }
 

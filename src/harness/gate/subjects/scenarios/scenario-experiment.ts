@@ -148,7 +148,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const { omitted } = this.#metrics;
     const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
     const asked = { topic: 'scenario', name: this.id, figure: 'further figures' };
-    if (omitted > 0) answers.push({ ...asked, answer: 'not answered', reason, remedy: 'Give its requests fewer names.' });
+    if (omitted > 0)
+      answers.push({
+        ...asked,
+        answer: 'not answered',
+        reason,
+        remedy: 'Give one name to requests that differ only in a value (`name`, or `tags.name` in k6).',
+      });
     return [...answers, ...listUncompared(this.#scenario, this.#hasTurns)];
   }
 

@@ -41,11 +41,11 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
   const module = scenario.basedOn ?? scenario.module;
   if (scenario.script !== undefined && !isLaunched)
     throw new BenchmarkProcessError(
-      `the k6 script ${scenario.name} cannot be gated by itself, because it starts no system. Name a compose file too, or gate a scenario that has a system such as processes({...}) and loads: k6Script('./load.js'); see docs/guides/coming-from-k6.md`,
+      `the gate cannot run the k6 script ${scenario.name} by itself, because it starts no system. Name a compose file too, or gate a scenario that has a system such as processes({...}) and loads: k6Script('./load.js'); see docs/guides/coming-from-k6.md`,
     );
   if (comesFrom !== 'folder' || module === undefined)
     throw new BenchmarkProcessError(
-      `the scenario ${scenario.name} cannot be gated: its system (${name}) is the same for both commits; processes({...}) and compose(FILE, ...) start what each commit has`,
+      `the gate cannot run the scenario ${scenario.name}: its system (${name}) is the same for both commits. Name a compose file, or use processes({...}), so that each commit starts its own code`,
     );
   if (systemKind(scenario.system).relocate !== undefined) await copyIgnoredEnvFiles(trees);
   const path = relative(trees.checkout, module);
@@ -78,14 +78,16 @@ async function copyIgnoredEnvFiles({ checkout, base, head }: Trees): Promise<voi
 /** Returns a side's own version of the system of a scenario outside the repository, such as a generated one. */
 function relocateSystem({ name, system }: ValidScenario, module: string, trees: Trees, side: Side): ScenarioSide {
   const systemFolder = trees[side].folder;
-  const refuse = (reason: string) => new BenchmarkProcessError(`the scenario ${name} cannot be gated: ${reason}`);
+  const refuse = (reason: string) => new BenchmarkProcessError(`the gate cannot run the scenario ${name}: ${reason}`);
   const moved = systemKind(system).relocate?.(system, dirname(module), (original) => {
     const path = relative(trees.checkout, realPath(original));
-    if (path.startsWith('..')) throw refuse(`${original} is outside the repository`);
+    if (path.startsWith('..')) throw refuse(`${original} is outside the repository. Move it inside, and commit it`);
     if (!existsSync(join(systemFolder, path)))
-      throw refuse(`each side starts its own ${path}, and ${side.toUpperCase()} has none`);
+      throw refuse(
+        `each side starts its own ${path}, and ${side.toUpperCase()} has none. Commit the file first, and compare commits that both have it`,
+      );
     return join(systemFolder, path);
   });
-  if (moved === undefined) throw refuse(`${module} is outside the repository`);
+  if (moved === undefined) throw refuse(`${module} is outside the repository. Move it inside, and commit it`);
   return { system: resolved(moved, side.toUpperCase(), { folder: systemFolder }), systemFolder };
 }

@@ -94,7 +94,7 @@ export function withConstantLoads(scenario: ValidScenario): { readonly scenario:
     const size = ratePerSecond === undefined ? plural(users, 'user') : `${formatRate(ratePerSecond)} iterations a second`;
     return load === scenario.loads[name]
       ? []
-      : [`The turns hold ${theLoad(name, scenario)} at ${size}. --restart runs it as written.`];
+      : [`The gate holds ${theLoad(name, scenario)} at ${size}. --restart runs it as written.`];
   });
   return { scenario: { ...scenario, loads: Object.fromEntries(loads), saturation: undefined }, notes };
 }

@@ -109,7 +109,9 @@ function checkSize(paths: readonly string[]): void {
   const bytes = sum(files, (file) => file.bytes);
   if (bytes <= MAX_BYTES) return;
   const size = `${(bytes / 2 ** 20).toFixed(1)} MiB, but the limit for agents is ${MAX_BYTES / 2 ** 20} MiB`;
-  throw new GeneratorError(`the scenario's files total ${size}; the largest is ${files[0]?.path}`);
+  throw new GeneratorError(
+    `the scenario's files total ${size}; the largest is ${files[0]?.path}. Make it smaller, or run without agents`,
+  );
 }
 
 /**

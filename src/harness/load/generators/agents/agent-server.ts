@@ -63,7 +63,10 @@ export class AgentServer {
     const begin = (stream: Stream) => {
       const [authorization] = stream.metadata.get('authorization');
       if (!mayCall(authorization?.toString(), token)) {
-        stream.emit('error', { code: status.UNAUTHENTICATED, details: 'the token does not match that of the agent' });
+        stream.emit('error', {
+          code: status.UNAUTHENTICATED,
+          details: 'the token does not match that of the agent: give the run --agent-token-file with the token of that agent',
+        });
         return;
       }
       const peer = stream.getPeer();

@@ -26,7 +26,7 @@ export function observeFaults(
     return {
       note:
         faults.length === 0
-          ? 'no such fault took place'
+          ? 'no such fault took place. Add the fault to the scenario, or remove this threshold'
           : "no fault caused an election. Use a longer fault with target: 'leader'",
     };
   const observed = combine(readings, expression.aggregation);

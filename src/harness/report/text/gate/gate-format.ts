@@ -255,7 +255,10 @@ function scenarioText({
       ? `fresh systems of either side in every round, because ${restartedBecause}`
       : `both systems take turns of ${formatDuration(turnMs)} at the same load${slicedRounds === undefined ? '' : ', in short slices'}`;
   const compared = measures.flatMap((measure) => MEASURE_NAMES[measure] ?? []).join(', ') || 'nothing';
-  const rest = omitted === undefined ? '' : ` Not judged: ${plural(omitted, 'further figure')}; give requests fewer names.`;
+  const rest =
+    omitted === undefined
+      ? ''
+      : ` Not judged: ${plural(omitted, 'further figure')}; give one name to requests that differ only in a value.`;
   const untimed = measures.join() === 'failures' ? ' Times and costs are not compared while so many requests fail.' : '';
   return `Scenario ${name}: ${countedRoutes > 0 ? `${counted}; ` : ''}${how}. Compared: ${compared}.${untimed}${rest}`;
 }

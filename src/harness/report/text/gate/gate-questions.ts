@@ -94,7 +94,7 @@ function answerCounts({ counts }: MeasuredGate, summary: string): Question[] {
   return counts.map(({ benchmark, count, base, head, verdict }) => {
     const asked = { topic: COUNT_TOPIC, name: `${benchmark} ${count}` };
     if (verdict !== 'more') return { ...asked, answer: 'held' };
-    const reason = `${benchmark}: ${perOperation(base)} ${count} an operation became ${perOperation(head)}`;
+    const reason = `${benchmark}: ${perOperation(base)} ${count} per operation became ${perOperation(head)}`;
     return { ...asked, answer: 'failed', exitCode: EXIT.regression, summary, reason };
   });
 }

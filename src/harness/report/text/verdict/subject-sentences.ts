@@ -33,7 +33,7 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
     if (scenario.script?.onlyThresholds === true) return never;
     return reason.isCaught === true
       ? `${never}, and the flow caught the errors. To fail the run, set a threshold on ${subject.kind === 'request' ? 'requests_failed' : `operations_failed{operation:${subject.name}}`}`
-      : `${never}, which is too few attempts to fail the run`;
+      : `${never}, which is too few attempts to fail the run. A longer --duration gives more attempts`;
   }
   if (reason.kind === 'too-many-failures') {
     const often = `${name} failed too often: ${countFailures(reason, scenario)}, and the default allows ${formatShare(reason.allowed)}`;
@@ -43,8 +43,8 @@ export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioR
   const fault = nameFault(reason.fault, scenario);
   if (reason.kind === 'still-waiting')
     return reason.exitCode === EXIT.thresholds
-      ? `${name} did not recover after ${fault}: nothing succeeded any more, and every user was still waiting for a response after the recovery time`
-      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. So that they try again, lower the timeout of their requests (--timeout, operationTimeout, or AbortSignal.timeout for fetch)`;
+      ? `${name} did not recover after ${fault}: nothing succeeded any more, and every user was still waiting for a response after the recovery time. Look for a call without a timeout in the service`
+      : `it is unknown whether ${name} recovered after ${fault}: every user was still waiting for a response from the time of the fault. To let them try again, lower the timeout of their requests (--timeout, operationTimeout, or AbortSignal.timeout for fetch)`;
   const counts = countFailures(reason, scenario, 'after');
   return reason.workedAgainMs === undefined
     ? `${name} did not recover after ${fault}: ${counts}`
@@ -61,7 +61,7 @@ export function describeNoProgress({ subject, period: at, exitCode }: ReasonOf<'
   const fault = scenario.faults.findLastIndex(({ endMs }) => endMs <= startMs);
   const problem = phase === 'after' && fault >= 0 ? `did not recover after ${nameFault(fault, scenario)}` : 'made no progress';
   return exitCode === EXIT.passed
-    ? `the load ended too soon to tell whether ${nameSubject(subject, scenario)} is stuck: ${counts}`
+    ? `the load ended too soon to tell whether ${nameSubject(subject, scenario)} is stuck: ${counts}. Try a longer --duration`
     : `${nameSubject(subject, scenario)} ${problem}: ${counts}. To allow that, set ${allowance(subject, scenario)}`;
 }
 

@@ -39,7 +39,7 @@ export function answerRoute(scenario: string, route: CountedRoute, readings: Pas
       'Repair the request, or leave it out.',
     );
   if (SIDES.some((each) => readings[each].isTruncated))
-    return open('the system made more calls than a link keeps', 'Look for a loop of calls, or test with less data.');
+    return open('the system made more calls than the gate can record', 'Look for a loop of calls, or test with less data.');
   if (SIDES.some((each) => readings[each].sent.some(({ outcome }) => outcome === 'abandoned')))
     return open(
       'the system may still have worked on a request that got no response',
@@ -47,7 +47,10 @@ export function answerRoute(scenario: string, route: CountedRoute, readings: Pas
     );
   return base.requests.length + head.requests.length === 0
     ? exclude(asked, `the load never sends ${name} alone, so its calls cannot be told from those of other requests`)
-    : open(`its requests to ${commit} overlapped with others`, 'Send it in a load of its own.');
+    : open(
+        `its requests to ${commit} overlapped with others`,
+        'Send it in a load of its own, or after the previous request has ended.',
+      );
 }
 
 /** Lists the routes that only the warm-up has sent, such as a login. */

@@ -64,12 +64,13 @@ const TOTALS: Partial<Record<CountChange['quantity'], CountChange['quantity']>> 
   'repeated statements': 'statements',
   'repeated calls': 'calls',
 };
-const LOOP_REMEDY = 'Make the link readable, or list the rise in results/accepted.json.';
+const LOOP_REMEDY =
+  'Let the gate read these calls, for example by turning TLS off for the test, or list the rise in results/accepted.json.';
 const OPEN_RANGE = {
   verdict: 'undecided',
   fewSamples: true,
   reason:
-    "the count is open, because a timer or a job makes the same calls. These are BASE's lowest and HEAD's highest possible value",
+    "the count is uncertain, because a timer or a job makes the same calls. These are BASE's lowest and HEAD's highest possible value",
   remedy: 'Turn that timer or job off in the tested system, or move it to a service of its own.',
 } as const;
 const NO_ROUNDS: GateRatios = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
@@ -259,7 +260,7 @@ function findLimit(
 
 function describeLinks({ readings, unreadLinks }: CountContext): string[] {
   if (!readings.base.hasLinks && !readings.head.hasLinks)
-    return ['Only response bytes were counted, because no link reads calls to another service.'];
+    return ['Only response bytes were counted, because no calls to another service could be read.'];
   return unreadLinks.map((link) => describeUnreadLink(link, readings));
 }
 

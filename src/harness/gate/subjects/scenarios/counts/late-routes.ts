@@ -113,6 +113,6 @@ export function leaveUncounted({ name }: Pick<LateRoute, 'name'>): Question {
     figure: 'counts',
     answer: 'not answered',
     reason: `${name} was not counted, because no single request reached it`,
-    remedy: 'Send it more often.',
+    remedy: 'Send it in every iteration of the load.',
   };
 }

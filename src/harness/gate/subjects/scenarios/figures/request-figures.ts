@@ -64,7 +64,7 @@ export function overallFigures(scenario: ValidScenario, result?: ScenarioResult,
 export function inTurns(figure: Figure, scenario: ValidScenario, turnMs: number): Figure {
   const leastChange = /^p9\d$/.test(figure.name) ? MIN_TAIL_CHANGE : MIN_SERVICE_CHANGE;
   const isTooShort = (arrivalsPerSecond(scenario) * turnMs) / 1_000 < (figure.samples?.needed ?? 0);
-  const notRequired = 'a turn is too short for it. A threshold on it gets a row of its own';
+  const notRequired = 'each turn of the load is too short to measure it. A threshold on it gets a row of its own';
   return { ...figure, rule: { ...figure.rule, leastChange, ...(isTooShort && { notRequired }) } };
 }
 
