@@ -42,7 +42,7 @@ const renderAgainstBase = (head: Run) =>
 
 test('a large slowdown opens the comparison, with the part that grew', () => {
   const text = renderAgainstBase(runOf(SLOW));
-  expect(text).toMatch(/^ {2}! up to 1[01] times slower; times are not gated \(exit code 0\)$/m);
+  expect(text).toMatch(/^ {2}! up to 1[01] times slower; times are only reported \(exit code 0\)$/m);
   expect(text).toContain('    - `steady` p99 +95.0ms: 92.0ms in `pricing: GET /`\n');
   expect(text).not.toMatch(/✓|p90/);
 });
@@ -65,7 +65,7 @@ test('many more failures open the comparison, also where no threshold forbids th
   const text = (base: Run, head: Run) =>
     renderComparison(comparisonSchema.parse(compareRuns(base, head)), { colour: false, width: 140 });
   expect(text(failing(0), failing(320))).toContain(
-    '! many more requests fail; failures are not gated (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
+    '! many more requests fail; failures are only reported (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
   );
   expect(text(failing(0), failing(320, SLOW))).toMatch(/! many more requests fail; up to 1[01] times slower; neither/);
   expect(text(failing(400), failing(600))).toContain('! many more');

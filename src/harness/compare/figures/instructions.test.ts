@@ -43,7 +43,7 @@ describe('recorded counts', () => {
 
   test('fail a comparison with 1 % more, also on another processor', () => {
     const { exit } = comparisonSchema.parse(compareRuns(run(1_000), run(1_010, { cpuModel: 'another' })));
-    expect(exit).toEqual({ code: 94, reasons: ['a/b: 1000 instructions an operation became 1010'] });
+    expect(exit).toEqual({ code: 94, reasons: ['a/b: 1000 instructions per operation became 1010'] });
     expect(compareRuns(run(1_000), run(1_002)).exit.code).toBe(0);
   });
 

@@ -335,7 +335,7 @@ describe('deterministic counts', () => {
       ['messages', 'more'],
       ['appends', 'same'],
     ]);
-    expect(exit).toEqual({ code: 94, reasons: ['raft/propose: 4 messages an operation became 4.01'] });
+    expect(exit).toEqual({ code: 94, reasons: ['raft/propose: 4 messages per operation became 4.01'] });
   });
 
   test('fewer, as many, and as many of more operations are none', () => {

@@ -131,7 +131,7 @@ test("a finding has its caller's new error, and the settings of drivers that any
 
 test('--drop-packets accuses nobody if the run had links', async () => {
   const model = { ...during('orders', HANGS), dropsPackets: true };
-  expect(await judge('silent', model)).toMatch(/^--drop-packets needs the switch/);
+  expect(await judge('silent', model)).toMatch(/^--drop-packets had no effect/);
   const { rows, variants } = await testModel(['silent'], { ...model, isOnPackets: true });
   expect([variants.at(-1)?.preferLinks, rows[0]?.outcome, rows[0]?.imitates]).toEqual([
     false,
@@ -141,5 +141,5 @@ test('--drop-packets accuses nobody if the run had links', async () => {
 });
 
 test('a protocol that links cannot read is not said to have no writes', async () => {
-  await expect(testModel(['lost-response'], { isUnread: true })).rejects.toThrow('the link cannot read this protocol');
+  await expect(testModel(['lost-response'], { isUnread: true })).rejects.toThrow('Windtunnel cannot read this protocol');
 });

@@ -407,10 +407,12 @@ test.for([
 });
 
 test('a selector that fits nothing is refused after the survey', async () => {
-  await expect(testModel(['idle'])).rejects.toThrow("--only 'idle' selects no row: there are api:db:slow, ");
-  await expect(testModel([], { optional: ['api'] })).rejects.toThrow("optional 'api' names no dependency: there are api:db");
+  await expect(testModel(['idle'])).rejects.toThrow("--only 'idle' selects no row. The rows are: api:db:slow, ");
+  await expect(testModel([], { optional: ['api'] })).rejects.toThrow(
+    "optional 'api' names no dependency. The dependencies are: api:db",
+  );
   await expect(testModel([], { accept: ['hangs=GET /order'] })).rejects.toThrow(
-    'names no operation: there are GET /orders, GET /price; did you mean',
+    'names no operation. The operations are: GET /orders, GET /price; did you mean',
   );
 });
 

@@ -157,7 +157,7 @@ describe('the exit code', () => {
     ['96 when something may be much slower', gateOf([same, unsure]), 96, ['a/b is undecided: fewer than 10 rounds']],
     ['94 when one is slower', gateOf([same, slower(1.15, [1.1, 1.2])]), 94, ['a/b is slower: x1.15']],
     ['0 when that is accepted', gateOf([accept(slower(1.15, [1.1, 1.2]), [ENTRY])]), 0, []],
-    ['94 when a count rose', gateOf([same], { counts: [more] }), 94, ['a/b: 4 messages an operation became 5']],
+    ['94 when a count rose', gateOf([same], { counts: [more] }), 94, ['a/b: 4 messages per operation became 5']],
     ['96 when it must be known', gateOf([same, harmless], {}, true), 96, ['a/b is undecided: fewer than 10 rounds']],
     ['105 when it was interrupted', gateOf([same], { status: 'interrupted' }), 105, ['interrupted before the end']],
     ['1 when one failed', gateOf([slower(1, [1, 1], { verdict: 'failed', reason: 'in head: x' })]), 1, ['a/b failed in head: x']],

@@ -193,7 +193,7 @@ describe('a generator in trouble', () => {
     const nothing = await saturate({ serviceMs: 20, trouble: () => ({ eventLoopDelay: { p99: 80, max: 90 } }) });
     expect(nothing.outcome).toBe('generator-limited');
     expect(saturationProblems(nothing, [])).toEqual([
-      'the load generator, not the system, was the limit at 100/s (event loop late by 80.0ms): the knee is unknown; use more generators or a faster machine',
+      'the load generator, not the system, was the limit at 100/s (event loop late by 80.0ms): the highest sustainable rate is unknown; use more generators or a faster machine',
     ]);
   });
 

@@ -139,7 +139,7 @@ describe('the page of a comparison', () => {
 
   test('begins with a slowdown, and keeps text as text', () => {
     const words = wordsOf(page.slice(page.indexOf('<main'), page.indexOf('<script')));
-    expect(words).toMatch(/^ ! up to 10 times slower; times are not gated exit code 0 read p50: 1\.10ms → 11\.0ms \(x10\)/);
+    expect(words).toMatch(/^ ! up to 10 times slower; times are only reported exit code 0 read p50: 1\.10ms → 11\.0ms \(x10\)/);
     expect(words).toContain('p99 11.0ms x10.0 1.10ms in the base');
     expect(page).not.toContain('<img');
   });

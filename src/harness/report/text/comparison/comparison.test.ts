@@ -97,11 +97,11 @@ function comparison(more: Partial<Comparison> = {}): Comparison {
         answer: 'failed',
         exitCode: 94,
         summary: 'regression',
-        reason: 'raft/propose: 4 messages an operation became 4.01',
+        reason: 'raft/propose: 4 messages per operation became 4.01',
       },
       { topic: COUNT_TOPIC, name: 'node/append-64 fsyncs', answer: 'held' },
     ],
-    exit: { code: 94, reasons: ['raft/propose: 4 messages an operation became 4.01'] },
+    exit: { code: 94, reasons: ['raft/propose: 4 messages per operation became 4.01'] },
     ...more,
   };
 }

@@ -73,7 +73,7 @@ test.each([
   [{ ms: 150 }, '`GET /orders` p50: 10.0ms → 150ms (x15)'],
   [{ ms: 150, queries: 21 }, '`GET /orders`: 1 → 21 queries, of which 20 are `SELECT items`'],
   [{ queries: 2 }, '✓ no regression found (exit code 0)\n    `GET /orders`: 1 → 2 queries'],
-  [{ bytes: 20_480 }, '! larger response; not gated'],
+  [{ bytes: 20_480 }, '! larger response; this is only reported'],
   [{ failed: 100 }, '`GET /orders` failures: 0% → 25.0%'],
 ])('compare begins with the change %j', (change, words) => {
   const comparison = comparisonSchema.parse(compareRuns(runWith(), runWith(change)));
