@@ -43,7 +43,7 @@ describe('exit codes', () => {
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(/actor\/tell-batch +86\.4ns +9\.00us +x104 .* slower/);
     expect(out).toContain('1 deterministic count, the same');
-    expect(out).toContain('! up to 104 times slower; times are not gated (exit code 0)');
+    expect(out).toContain('! up to 104 times slower; times are only reported (exit code 0)');
   });
 
   test('96 for a run that was killed, which proves nothing', async () => {
@@ -55,7 +55,7 @@ describe('exit codes', () => {
   test('94 when a deterministic count rose', async () => {
     const { code, out } = await windtunnelHere('compare', base, await result('more', withMessages(41)));
     expect(code).toBe(94);
-    expect(out).toContain('✗ regression (exit code 94)\n    - actor/ask: 4 messages an operation became 4.1\n');
+    expect(out).toContain('✗ regression (exit code 94)\n    - actor/ask: 4 messages per operation became 4.1\n');
     expect((await windtunnelHere('compare', base, await result('fewer', withMessages(39)))).code).toBe(0);
   });
 });

@@ -41,7 +41,7 @@ test('twice the work is slower, a message more is a regression, and a reviewed f
   expect(code).toBe(94);
   expect(result).toMatchObject({ added: ['work/fresh'], removed: ['work/old'], exit: { code: 94 } });
   expect(result.subjects).toMatchObject([{ id: 'work/loop', verdict: 'slower' }]);
-  expect(result.exit.reasons).toContain('work/loop: 4 messages an operation became 4.1');
+  expect(result.exit.reasons).toContain('work/loop: 4 messages per operation became 4.1');
   const { first, rerun } = result.subjects[0] as Gate['subjects'][number];
   expect(first.ratio).toBeGreaterThan(1.3);
   expect(first.rounds.length).toBeGreaterThanOrEqual(4);
@@ -56,7 +56,7 @@ test('twice the work is slower, a message more is a regression, and a reviewed f
   const again = await gate(repository, '--base', 'HEAD~1', '--head', 'HEAD');
   expect(again.result.subjects).toMatchObject([{ verdict: 'accepted', acceptance }]);
   // The count does not depend on time, and is not accepted.
-  expect([again.code, again.result.exit.reasons]).toEqual([94, ['work/loop: 4 messages an operation became 4.1']]);
+  expect([again.code, again.result.exit.reasons]).toEqual([94, ['work/loop: 4 messages per operation became 4.1']]);
 
   expect(repository.git('worktree', 'list').split('\n')).toHaveLength(1);
   expect(leftovers()).toEqual(there);
