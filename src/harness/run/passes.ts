@@ -16,6 +16,8 @@ import type { RunScenarioOptions } from './run-options.ts';
 import { observeScenario, runScenario } from './run.ts';
 import { failedResult } from './scenario-result.ts';
 import type { GrowthOptions } from './growth-pass.ts';
+import { formatDuration } from '../../runtime/duration.ts';
+import { withOverrides } from '../scenario/validate.ts';
 
 /** Chooses the size of a generated load from the survey. */
 export interface LoadFit {
@@ -51,11 +53,37 @@ async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promis
   const { print: _, ...silent } = options;
   const result = await runScenario(
     played,
-    passes === 'survey' ? { ...silent, agents: undefined, onSurvey, startedSystem } : options,
+    passes === 'survey' ? { ...silent, agents: undefined, startedSystem, ...fitShortLoad(played, given) } : options,
   );
   const asked = new Set(planQuestions(played).map(questionKey));
   const leftOut = planQuestions(scenario).filter((each) => !asked.has(questionKey(each)));
   return { ...result, ...(leftOut.length > 0 && { leftOut }) };
+}
+
+/** Returns the options that give the survey's short load the rate that the timed pass would have had. */
+function fitShortLoad(
+  short: ValidScenario,
+  { fit, onSurvey, onResize }: PassOptions,
+): Pick<RunScenarioOptions, 'onSurvey' | 'resizeLoads'> {
+  let survey: SurveyResult | undefined;
+  const findRate = ({ loads }: ValidScenario): number => Number(Object.values(loads)[0]?.['rate'] ?? 0);
+  return {
+    onSurvey(record) {
+      survey = record;
+      onSurvey(record);
+    },
+    resizeLoads() {
+      const fitted = survey && fit?.resize(short, survey).scenario;
+      if (fitted === undefined || findRate(fitted) >= findRate(short)) return undefined;
+      const timeoutMs = Math.max(short.operationTimeoutMs, fitted.operationTimeoutMs);
+      const resized = withOverrides(fitted, { durationMs: short.totalDurationMs, timeoutMs });
+      onResize?.(
+        resized,
+        `The system is too slow for the usual rate, so the load starts one iteration every ${formatDuration(1_000 / findRate(fitted))}. --rate overrides this.`,
+      );
+      return resized;
+    },
+  };
 }
 
 async function runBothPasses(

@@ -16,6 +16,7 @@ import type { HandedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
 
 export interface ScenarioProgress {
   readonly elapsedMs: number;
@@ -80,6 +81,8 @@ export interface RunScenarioOptions {
   readonly keepsLinks?: boolean;
   /** If given, the routes are surveyed before the load, and this function gets the record as soon as it is known. */
   readonly onSurvey?: ((survey: SurveyResult) => void) | undefined;
+  /** Called after the survey. If it returns a scenario, fresh generators run the loads of that one on the same system. */
+  readonly resizeLoads?: (() => ValidScenario | undefined) | undefined;
   /** The survey that another system has had. Its calls become those of this run. */
   readonly surveyed?: SurveyPass | undefined;
   /** A system of this scenario that runs already, and that the run stops. Default: the run starts one. */

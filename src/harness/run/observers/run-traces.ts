@@ -177,6 +177,8 @@ export class RunTraces implements Observer {
   }
 
   watch({ generators }: LaunchedRun): LoadWatch {
+    // The load may have other generators than the survey had.
+    this.#ids = [...new Set([...this.#ids, ...generators.operationIds])];
     const sources = [...generators.spans.map(generatorSource), ...this.#memberSpans.map(otlpSource)];
     this.#sources = new SpanSources(sources, (spans) => this.#collection.add(spans));
     return { begin: (load) => this.#begin(load), traced: (event, trace, phase) => this.#ended(event, trace, phase) };

@@ -28,6 +28,7 @@ import type { HandedSystem, StartedSystem } from '../started-system.ts';
 import { checkClientSources } from './client-check.ts';
 import { withLeader } from './with-leader.ts';
 import { startWithProfiler } from './with-profiler.ts';
+import { assert } from '../../../runtime/assert.ts';
 
 /** @param cleanup gets the steps that stop everything */
 export async function launchRun(
@@ -61,10 +62,26 @@ export async function launchRun(
   await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
   for (const observer of observers) await observer.prepare?.(run);
-  const warmUp = await warmUpSystem(run);
+  const resized = signal.aborted ? undefined : options.resizeLoads?.();
+  const ready = resized === undefined ? run : await replaceGenerators(run, resized, settings, cleanup);
+  const warmUp = await warmUpSystem(ready);
   await options.beforeLoad?.();
   onStep('load', 'loading');
-  return { ...run, warmUp };
+  return { ...ready, warmUp };
+}
+
+/** A generator gets its loads when it starts, so other rates need new generators. */
+async function replaceGenerators(
+  run: LaunchedRun,
+  scenario: ValidScenario,
+  settings: ObserverSettings,
+  cleanup: AsyncDisposableStack,
+): Promise<LaunchedRun> {
+  assert(scenario.hooks?.setup !== true && scenario.script === undefined, 'resized loads need no state of the old generators');
+  await run.generators.close();
+  const generators = await startGenerators(scenario, run.folder, run.options, run, run.agents, settings);
+  cleanup.defer(() => generators.terminate());
+  return { ...run, scenario, generators };
 }
 
 function adoptSystem({ logFolder, ...started }: HandedSystem, folder: string, cleanup: AsyncDisposableStack): StartedSystem {
