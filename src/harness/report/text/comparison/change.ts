@@ -124,7 +124,9 @@ export function changeSentence(change: Change): Phrase {
 
 /** Describes a cause for one request, as in '`SELECT ...` 200us → 31ms'. */
 export function causePhrase(cause: GateCause): Phrase {
-  const { unit, base, head } = cause;
+  const { kind, unit, base, head } = cause;
+  if (unit === 'ms' && base === 0 && (kind === 'statement' || kind === 'call'))
+    return phrase`${nameCause(cause)} is a new ${kind === 'statement' ? 'query' : 'call'}, and takes ${formatNanoseconds(head * 1e6)}`;
   const values = [base, head]
     .map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value)))
     .join(' → ');

@@ -7,6 +7,7 @@ import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { type CountedRoute, countRequests, type RouteSide } from './counted-routes.ts';
+import { sum } from '../../../../../runtime/sum.ts';
 
 /** A call is named if its time grew by this factor, and by this share of the growth of the request. */
 const MIN_FACTOR = 1.5;
@@ -26,7 +27,8 @@ export function findSlowerCalls(route: CountedRoute): GateCause[] {
     // A busy machine delays some requests, but hardly all, so the fastest ones must differ too.
     const isSlower = head > MIN_FACTOR * base && Math.min(...after) > MIN_FACTOR * Math.min(...before);
     if (kind === 'connect' || !isSlower || head - base < MIN_SHARE * (afterMs - beforeMs)) return [];
-    return [{ kind, name, service: to, unit: 'ms', base, head }];
+    // Reports call a query new if BASE has 0. So one that only a few requests of BASE made gets its mean.
+    return [{ kind, name, service: to, unit: 'ms', base: base || sum(before) / before.length, head }];
   });
   return selectLargest(causes);
 }
