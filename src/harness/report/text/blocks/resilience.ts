@@ -31,8 +31,8 @@ export interface ShownCell {
   readonly text: string;
 }
 
-/** Heading of the column with the weaknesses that belong to no operation. */
-const MEMBERS = 'the service itself';
+/** Heading of the column with the weaknesses that belong to no operation, such as a leak or a worker's lost writes. */
+const OTHER_EFFECTS = 'other effects';
 /** Limit for an operation's name in the matrix of a narrow terminal. */
 const MAX_NAME_LENGTH = 30;
 const MAX_BRIEF_LINES = 3;
@@ -47,8 +47,8 @@ const TONES: Readonly<Record<ShownCell['mark'], Tone | undefined>> = {
 const EMOJIS: Readonly<Record<Outcome['symbol'], Emoji>> = { '✓': '✅', '✗': '❌', '!': '☑️', '?': '❔' };
 
 export function matrixHeadings({ operations, rows }: Resilience): string[] {
-  const hasMembers = rows.some(({ weaknesses }) => weaknesses.some(({ operation }) => operation === undefined));
-  return hasMembers ? [...operations, MEMBERS] : [...operations];
+  const hasOthers = rows.some(({ weaknesses }) => weaknesses.some(({ operation }) => operation === undefined));
+  return hasOthers ? [...operations, OTHER_EFFECTS] : [...operations];
 }
 
 /** Returns one cell for each of `matrixHeadings`. */
@@ -281,7 +281,7 @@ export function resilienceComparisonBlocks({ base, head, changes, questions = []
   const counts = [...Map.groupBy(changes, ({ verdict }) => verdict)].map(
     ([verdict, same]) => `${plural(same.length, 'cell')} ${verdict === 'unknown' ? 'not comparable' : verdict}`,
   );
-  const items = changes.map(({ row, operation = MEMBERS, base: before, head: after, verdict }): Item => {
+  const items = changes.map(({ row, operation = OTHER_EFFECTS, base: before, head: after, verdict }): Item => {
     const marker = CHANGE_MARKERS[verdict];
     return {
       marker,
