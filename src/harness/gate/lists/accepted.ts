@@ -12,6 +12,7 @@ import { ResultError } from '../../result/storage/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/documents/gate.ts';
 import { idWithPath, spellingsOf } from '../../result/shown-names.ts';
 import type { Tree } from '../trees/trees.ts';
+import { findRatioToAccept } from '../../report/text/gate/gate-format.ts';
 
 /** The gate cannot determine whether an accepted slowdown applies. */
 class AcceptanceError extends ExpectedError {
@@ -87,10 +88,11 @@ export async function lapsedAcceptances(accepted: readonly Acceptance[], head: T
  * measurements would pass more easily.
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
-  const { verdict, better, first, id } = subject;
+  const { verdict, better, id } = subject;
+  const measured = findRatioToAccept(subject);
   const hasRisen = verdict === 'slower' || (verdict === 'undecided' && subject.counted !== undefined);
-  if (!hasRisen || first.ratio === undefined) return subject;
-  const slowdown = slowdownOf(first.ratio, better);
+  if (!hasRisen || measured === undefined) return subject;
+  const slowdown = slowdownOf(measured, better);
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   const acceptance =
     acceptances.find(

@@ -75,6 +75,11 @@ describe('findings', () => {
     expect(listGrowthFindings(dataGrowth.parse(await grow(read))).map(({ kind }) => kind)).toEqual(kinds);
   });
 
+  test('do not blame a database for its health checks during a slow request', async () => {
+    const growth = await grow((size) => ({ api: 1 + size / 10, db: size < 10_000 ? 0.3 : 40 }));
+    expect(listGrowthFindings(growth).map(({ kind, service }) => [kind, service])).toEqual([['growing-cost', 'api']]);
+  });
+
   test('name the table and the line', async () => {
     const [{ sentence }] = listGrowthFindings(await grow(quadratic));
     expect(sentence).toMatch(/grows faster than `orders`.*95% of it is in `mergeRows` \(`export.js:41`\)/);
@@ -150,6 +155,21 @@ describe('the gate', () => {
   ])('judges %s', async (_, base, head, expected) => {
     const { changes, question } = await compare({ base, head });
     expect([changes.map((each) => `${each.question.figure} ${each.verdict}`), question.answer]).toEqual([expected, 'held']);
+  });
+
+  test('gives no ratio if a value is 0, and such a rise can still be accepted', async () => {
+    const [none, some] = [() => ({ rows: 0, items: 1 }), (size) => ({ rows: size, items: 1 })];
+    const [rise, fall] = [
+      await compare({ base: none, head: some }),
+      await compare({ base: scan, head: (size) => ({ db: size > 10 ? 0 : 0.3 }) }),
+    ];
+    expect([...rise.changes, ...fall.changes].map(({ first }) => first.ratio)).toEqual([undefined, undefined]);
+    const accept = (ratio) => ({ acceptances: [{ benchmark: rise.changes[0].id, ratio, reason: 'a report' }] });
+    expect([accept(10_000), accept(100), { minChange: 0.5 }].map((rules) => cannotPass(rise, rules))).toEqual([
+      false,
+      true,
+      true,
+    ]);
   });
 
   test('skips the timed load only after a failure that nothing excuses', async () => {

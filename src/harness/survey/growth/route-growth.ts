@@ -6,6 +6,7 @@ import { findSeries, type GrowthSeries, isGrowing, type RouteGrowth } from '../.
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import { findShape, MIN_RISE, MIN_SIZES } from './shape.ts';
 import type { RouteAtSize, SizeReading } from './size-reading.ts';
+import { dropSideEffects } from './side-effects.ts';
 
 const COUNTS: readonly (readonly [GrowthSeries['quantity'], (figures: RouteFigures) => number | undefined])[] = [
   ['queries', ({ links }) => sum(links, ({ calls }) => calls.median)],
@@ -51,10 +52,7 @@ function summariseRoute(
   const measured = selectMeasured(course);
   const [last, next] = [measured.at(-1), course[measured.length]?.route];
   const plain = listSeries(measured);
-  const series = plain.map((each): GrowthSeries => {
-    const shape = findShape(sizes, each);
-    return { ...each, ...(shape && { shape }) };
-  });
+  const series = addShapes(sizes, plain);
   const used = new Set([...(last?.calls.values() ?? [])].flatMap((call) => [...tablesOf(call.name)]));
   const tables = [...used].filter((table) => grown.has(table));
   const hasFailed = last !== undefined && next !== undefined && next.failed > 0 && next.failed === next.sent;
@@ -72,6 +70,19 @@ function summariseRoute(
     ...(hasFailed && { failed: { size: sizes[measured.length] ?? 0, failure: next.failure ?? '' } }),
     ...(open !== undefined && { open }),
   };
+}
+
+/** CPU time whose rise may be only background work keeps its values, but gets no shape. */
+function addShapes(sizes: readonly number[], all: readonly GrowthSeries[]): GrowthSeries[] {
+  const judged = dropSideEffects(all, ({ quantity, values }) =>
+    quantity === 'CPU time' && isGrowing({ shape: findShape(sizes, { quantity, values }) })
+      ? (values.at(-1) ?? 0) - Math.min(...values)
+      : NaN,
+  );
+  return all.map((each) => {
+    const shape = judged.includes(each) ? findShape(sizes, each) : undefined;
+    return { ...each, ...(shape && { shape }) };
+  });
 }
 
 function listSeries(measured: readonly RouteAtSize[]): GrowthSeries[] {

@@ -19,7 +19,16 @@ import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
-import { adviceText, findMargin, gateCounts, injectionText, methodText, treeText, unaffectedTexts } from '../gate/gate-format.ts';
+import {
+  adviceText,
+  findMargin,
+  gateCounts,
+  injectionText,
+  methodText,
+  treeText,
+  unaffectedTexts,
+  findRatioToAccept,
+} from '../gate/gate-format.ts';
 import { COUNT_TOPIC, gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
@@ -153,9 +162,10 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
 /** Shows the entry of accepted.json for the largest regression. CI often measures a merge commit, so the user names the commit. */
 function acceptancePhrase(gate: Gate): Phrase {
   const { subject, direction } = findLargest(gateChanges(gate)) ?? {};
-  if (direction !== 'worse' || subject?.first.ratio === undefined) return '';
+  if (direction !== 'worse' || subject === undefined) return '';
   // The next gate measures another ratio, so the entry allows the worse end of the interval.
-  const ratio = subject.first.interval?.[subject.better === 'lower' ? 1 : 0] ?? subject.first.ratio;
+  const ratio = subject.first.interval?.[subject.better === 'lower' ? 1 : 0] ?? findRatioToAccept(subject);
+  if (ratio === undefined) return '';
   const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(showId(subject.id)) : subject.id)}, "ratio": ${Number(ratio.toPrecision(3))}, "reason": "…", "commit": "…" }]`;
   return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
 }

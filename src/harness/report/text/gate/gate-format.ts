@@ -270,3 +270,8 @@ function shardText({ index, of }: NonNullable<Gate['shard']>): string {
 export function injectionText({ injected }: Gate): string | undefined {
   return injected && `HEAD was made slower on purpose: ${injected.kind}, ${Math.round(100 * injected.share)} %.`;
 }
+
+/** Returns the number that the `ratio` of an entry in accepted.json limits. Growth from 0 has no ratio, so that is HEAD's value. */
+export function findRatioToAccept({ first, withData, measure, head }: GateSubject): number | undefined {
+  return first.ratio ?? (withData !== undefined && measure !== 'failures' ? head : undefined);
+}

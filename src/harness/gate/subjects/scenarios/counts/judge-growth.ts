@@ -22,14 +22,13 @@ import { nameRoute } from './count-questions.ts';
 import type { GrowthOptions } from '../../../../run/growth-pass.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
+import { dropSideEffects } from '../../../../survey/growth/side-effects.ts';
 
 /**
  * A growing value fails at the first multiple of BASE's if its shape is worse too, and else at the second. The commits are measured
  * one after the other, so a smaller difference in CPU time may be the machine's.
  */
 const FACTOR = { worseShape: 2, sameShape: 3 };
-/** A generous limit on what an idle service uses. PostgreSQL with a health check each second was seen to add a tenth of this. */
-const MAX_BACKGROUND_CORES = 0.1;
 
 const UNITS = {
   queries: { measure: 'calls', unit: 'per operation' },
@@ -102,7 +101,10 @@ function judgeGrowth(
     measured: { ...(base && { base }), head },
     changes: pairs.flatMap((pair) => [
       ...judgeFailure(pair),
-      ...dropSideEffects(pair.head.series.flatMap((series) => judgeSeries(pair, series, thresholds))),
+      ...dropSideEffects(
+        pair.head.series.flatMap((series) => judgeSeries(pair, series, thresholds)),
+        findCpuGain,
+      ),
     ]),
     question: answerGrowth(
       scenario,
@@ -165,13 +167,8 @@ function judgeFailure({ name, base, head }: RoutePair): GateSubject[] {
   ];
 }
 
-/**
- * A request that computes for longer also collects more background work of the other services, such as their health checks. So a
- * change of CPU time is left out beside a much larger one in the same direction.
- */
-function dropSideEffects(rows: readonly GateSubject[]): GateSubject[] {
-  const gainOf = ({ measure, base = 0, head = 0 }: GateSubject): number => (measure === 'cpu' ? head - base : NaN);
-  return rows.filter((row) => !rows.some((other) => (MAX_BACKGROUND_CORES * gainOf(other)) / gainOf(row) > 1));
+function findCpuGain({ measure, base = 0, head = 0 }: GateSubject): number {
+  return measure === 'cpu' ? head - base : NaN;
 }
 
 function judgeSeries(
@@ -213,7 +210,13 @@ function judgeSeries(
       reason: `up to size ${formatCount(size)}, it is ${nameShape(before.shape)} in BASE and ${nameShape(after.shape)} in HEAD${isSlower ? describeCause(head, whole) : ''}`,
       base: before.value,
       head: after.value,
-      first: { rounds: [], judged: 0, pSlower: 1, pFaster: 1, ratio: (after.value || 1) / (before.value || 1) },
+      first: {
+        rounds: [],
+        judged: 0,
+        pSlower: 1,
+        pFaster: 1,
+        ...(before.value > 0 && after.value > 0 && { ratio: after.value / before.value }),
+      },
       withData: { size, ...(place && { place }) },
     },
   ];
