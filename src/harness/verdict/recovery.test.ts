@@ -160,7 +160,7 @@ describe('an operation that hangs', () => {
 
   test('and began after the fault shows that the system did not recover', () => {
     expect(judge(hanging({ in: RECOVERY }))).toEqual([
-      '99 the load a did not recover after the crash of db at 5.0s: nothing succeeded any more, and every user was still waiting for a response after the recovery time',
+      '99 the load a did not recover after the crash of db at 5.0s: nothing succeeded any more, and every user was still waiting for a response after the recovery time. Look for a call without a timeout in the service',
     ]);
     expect(judge(hanging({ in: AFTER, failed: 4 }))).toEqual([
       expect.stringMatching(/^99 .* 4 of 4 operations failed \(cut-off\)/),

@@ -42,7 +42,7 @@ describe('a subject that never succeeded', () => {
   test('gives a warning if it was tried rarely, or only during a fault', () => {
     const allowed = { operations_failed: 'rate<0.5' };
     expect(judge([list, { ...buy, failed: 4 }], allowed)).toEqual([
-      '0 `buy` never succeeded: 4 of 4 operations failed (HTTP_500), which is too few attempts to fail the run',
+      '0 `buy` never succeeded: 4 of 4 operations failed (HTTP_500), which is too few attempts to fail the run. A longer --duration gives more attempts',
     ]);
     expect(codes([list, { ...list, in: AFTER }, { ...buy, in: CRASH }], allowed, { faults: [CRASH] })).toEqual([0]);
   });

@@ -67,7 +67,9 @@ test('many more failures open the comparison, also where no threshold forbids th
   expect(text(failing(0), failing(320))).toContain(
     '! many more requests fail; failures are only reported (exit code 0)\n    - `steady`: 32.0% of requests failed, 0% before',
   );
-  expect(text(failing(0), failing(320, SLOW))).toMatch(/! many more requests fail; up to 1[01] times slower; neither/);
+  expect(text(failing(0), failing(320, SLOW))).toMatch(
+    /! many more requests fail; up to 1[01] times slower; both are only reported/,
+  );
   expect(text(failing(400), failing(600))).toContain('! many more');
   expect(renderComparisonMarkdown(compareRuns(failing(0), failing(20)))).toMatch(/^\*\*Windtunnel ⚠️ many more/);
   for (const [base, head] of [

@@ -18,7 +18,7 @@ import { describeCosts } from './figures/fault-cost.ts';
 import { findingLines } from './causes/finding-lines.ts';
 import { loadsTable, noSuccessWords } from './figures/loads-table.ts';
 import { latencyTable } from './figures/latency-table.ts';
-import { formatCount, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
+import { formatCount, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { hottestLines, logLines, resourceTable } from './causes/member-sections.ts';
 import { describeLinkCost } from './figures/link-cost.ts';
 import { networkTable } from './figures/network-table.ts';

@@ -4,10 +4,13 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatRate } from '../../../../runtime/numbers.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
 import { type Phrase, phrase, quoteName, series } from '../blocks/phrase.ts';
+import { showUrlNumber } from '../load-labels.ts';
 
 /** Describes one growth, such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'. */
 export function growthPhrase({ scenario, load, phase, bucket, baseMs, headMs, parts }: Growth): Phrase {
-  const where = [scenario, ...(load === undefined ? [] : [load]), ...(phase === 'baseline' ? [] : [phase])].join(' ');
+  const where = [scenario, ...(load === undefined ? [] : [showUrlNumber(load)]), ...(phase === 'baseline' ? [] : [phase])].join(
+    ' ',
+  );
   const grown = parts.map(({ part, calls, ...own }) => {
     const place = part === 'other' ? 'that no span accounts for' : phrase`in ${quoteName(part)}`;
     const more = calls === undefined ? '' : ` (${formatRate(calls[1])} calls, ${formatRate(calls[0])} before)`;
