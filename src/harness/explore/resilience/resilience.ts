@@ -23,7 +23,7 @@ import { checkSelections, NO_REPLICAS } from './check-selections.ts';
 import { answerMatrix, type MatrixPlan, NOT_RUN, UNTESTED, withoutRows } from './questions.ts';
 
 const NO_DEPENDENCY =
-  "no connection between members was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
+  "no connection between services was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
 export async function testResilience(session: ResilienceSession): Promise<Matrix> {
@@ -73,7 +73,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
   const named = all.filter((row) => session.only.length === 0 || isAmong(row, session.only));
   const selected = named.filter((row) => whyLeftOut(row) === undefined);
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
-  if (chosen.length === 0) throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}`]);
+  if (chosen.length === 0)
+    throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}. Skip fewer rows`]);
   session.onProgress(`found ${survey.dependencies.map(({ from, to }) => `${from} -> ${to}`).join(', ') || 'no dependency'}`);
   for (const text of describeHealthyWork(survey, run.result)) addNote(text);
   if (chosen.some(({ failure }) => failure.loadLevel !== 'light')) await rates.chooseOwn();
@@ -142,7 +143,7 @@ function columnsOf(rows: readonly MatrixRow[], { operations, assertions }: Surve
 }
 
 function describeStart(startMs: number): string {
-  return `The operations worked only ${formatDuration(startMs)} after all members counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
+  return `The operations worked only ${formatDuration(startMs)} after all services counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
 }
 
 function describeUnconnected(service: string): string {

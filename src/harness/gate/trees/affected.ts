@@ -43,13 +43,17 @@ export async function findUnaffected(all: readonly CommonBenchmark[], options: A
       const changed = await findChangedPaths(trees.base.folder, trees.head.folder, equal, signal);
       if (pass === 0) sources = changed.filter(isSourceFile).map(({ path }) => path);
       if (pass > 0 && changed.every(({ path }) => seen.has(path))) break;
-      if (pass === MAX_PASSES) throw new Error('they keep writing new files');
+      if (pass === MAX_PASSES)
+        throw new Error('they keep writing new files, so the gate cannot tell which of them a change affects');
       for (const { path } of changed) seen.add(path);
       const hidden = changed.find((each) => SIDES.some((side) => each[side] && !showsReads(join(trees[side].folder, each.path))));
       if (hidden !== undefined) throw new Error(`the file system of the temporary folder records no reads of ${hidden.path}`);
       const files = Map.groupBy(left, (each) => each.files.head);
       left = [];
-      for (const [file, benchmarks] of files) left.push(...(await unaffectedIn(file, benchmarks, changed, options)));
+      for (const [at, [file, benchmarks]] of [...files].entries()) {
+        onStep(`checking whether ${file} is affected, ${at + 1} of ${files.size}`);
+        left.push(...(await unaffectedIn(file, benchmarks, changed, options)));
+      }
     }
     if (left.length > 0 && left.length === all.length) options.onUnread?.(sources);
     return left;
@@ -74,7 +78,6 @@ async function unaffectedIn(
   changed: readonly ChangedPath[],
   options: AffectedOptions,
 ): Promise<CommonBenchmark[]> {
-  options.onStep(`checking whether ${file} is affected`);
   const keyOf = ({ id, names }: CommonBenchmark) => names?.head ?? id.slice(id.indexOf('/') + 1);
   await using cleanup = new AsyncDisposableStack();
   // Use fresh servers, because Vite reads a module only once.

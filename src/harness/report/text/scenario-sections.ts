@@ -18,7 +18,7 @@ import { describeCosts } from './figures/fault-cost.ts';
 import { findingLines } from './causes/finding-lines.ts';
 import { loadsTable, noSuccessWords } from './figures/loads-table.ts';
 import { latencyTable } from './figures/latency-table.ts';
-import { formatCount, formatRate, formatShare, plural } from '../../../runtime/numbers.ts';
+import { formatCount, formatRate, formatShare } from '../../../runtime/numbers.ts';
 import { hottestLines, logLines, resourceTable } from './causes/member-sections.ts';
 import { describeLinkCost } from './figures/link-cost.ts';
 import { networkTable } from './figures/network-table.ts';
@@ -36,6 +36,8 @@ import { sum } from '../../../runtime/sum.ts';
 import { thresholdTable } from './verdict/threshold-table.ts';
 import { timelineChart } from './figures/timeline-chart.ts';
 import { growthTable, warnOfEmptyLists } from './causes/data-growth.ts';
+import { labelLoad } from './load-labels.ts';
+import { countInstances } from './causes/member-format.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -77,7 +79,7 @@ function heading(scenario: ScenarioResult, style: Style, width: number): string[
   const facts = [
     `${target} system`,
     // An external system has no member count, because only its address is known.
-    ...(nodes.length === 0 ? [] : [plural(nodes.length, 'member')]),
+    ...(nodes.length === 0 ? [] : [countInstances(nodes)]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
     `seed ${seed}`,
@@ -336,7 +338,7 @@ function errors(scenario: ScenarioResult, style: Style, width: number): string[]
   if (all.length === 0) return [];
   const phases = phasesOfFailures(all);
   const rows = all.map(({ load, code, outcome, count, phases: counts }, at): (Cell | string)[] => [
-    load === undefined || load === all[at - 1]?.load ? '' : load,
+    load === undefined || load === all[at - 1]?.load ? '' : labelLoad(load, scenario),
     code,
     { text: CERTAINTY[outcome], paint: outcome === 'info' ? style.doubtful : style.faint },
     formatCount(count),

@@ -142,7 +142,10 @@ export class RunTraces implements Observer {
     for (const { host, port } of receive)
       await collection.listenAt(host, port).catch(async (error: unknown) => {
         await traces[Symbol.asyncDispose]();
-        throw new ConfigurationError(`--receive cannot listen at ${host}:${port}: ${errorMessage(error)}`, { cause: error });
+        throw new ConfigurationError(
+          `--receive cannot listen at ${host}:${port}: ${errorMessage(error)}. Choose a free port on an address of this machine`,
+          { cause: error },
+        );
       });
     return traces;
   }
@@ -174,6 +177,8 @@ export class RunTraces implements Observer {
   }
 
   watch({ generators }: LaunchedRun): LoadWatch {
+    // The load may have other generators than the survey had.
+    this.#ids = [...new Set([...this.#ids, ...generators.operationIds])];
     const sources = [...generators.spans.map(generatorSource), ...this.#memberSpans.map(otlpSource)];
     this.#sources = new SpanSources(sources, (spans) => this.#collection.add(spans));
     return { begin: (load) => this.#begin(load), traced: (event, trace, phase) => this.#ended(event, trace, phase) };
