@@ -20,9 +20,9 @@ const failingUntil = (untilMs: number): Model => ({
   respond: (r) => r.load === 'orders' && r.fault && sinceEnd(r) < untilMs && FAILS,
 });
 
-test.for(FAILURES)('the guide has the summary of $name', ({ name, summary }) => {
-  const guide = readFileSync(new URL('../../../../docs/guides/resilience.md', import.meta.url), 'utf8');
-  expect(guide).toContain(`| \`${name}\` | ${summary}`);
+test.for(FAILURES)('the reference has the summary of $name', ({ name, summary }) => {
+  const page = readFileSync(new URL('../../../../docs/reference/exploring.md', import.meta.url), 'utf8');
+  expect(page).toContain(`| \`${name}\` | ${summary}`);
 });
 
 describe('long-outage', () => {
