@@ -22,6 +22,12 @@ export function theLoad(load: string, scenario?: { readonly loads?: object | und
   return urlNumber === undefined ? `the load ${load}` : `the load on URL ${urlNumber}`;
 }
 
+/** Returns 'GET /cart of the load buyers', or only 'GET /cart' if the load's name is one that Windtunnel generates. */
+export function nameRequestOfLoad(request: string, load: string): string {
+  const isGenerated = load === UNNAMED_LOAD || (GENERATED_LOADS.has(load) && load !== 'url1');
+  return isGenerated ? request : `${request} of ${theLoad(load)}`;
+}
+
 /** Returns 'buyers', or 'the load' if it has no name. */
 export function showLoad(load: string): string {
   return load === UNNAMED_LOAD ? 'the load' : load;

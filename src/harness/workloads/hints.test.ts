@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { FlowContext } from './function/inputs.ts';
-import { findMissingValue } from './hints.ts';
+import { findMissingValue, Hints } from './hints.ts';
 import { driverOf } from './testing/driver-of.ts';
 import { flowOf } from './testing/flow-of.ts';
 import { httpServer } from './testing/servers.ts';
@@ -76,4 +76,15 @@ test('a flow reports where a request ended, unless that is expected or ordinary'
   expect(requests.map(({ answer }) => answer.exchange?.redirected)).toEqual(
     ['/home', '/users/sign_in', undefined, undefined, undefined].map((place) => ({ count: 1, place })),
   );
+});
+
+test.for([
+  ['buyers', 'GET /cart of the load buyers: a hint'],
+  ['url1', 'GET /cart of the load on URL 1: a hint'],
+  ['users', 'GET /cart: a hint'],
+  ['default', 'GET /cart: a hint'],
+])('a hint of the load %s shows no generated name', ([load, sentence]) => {
+  const hints = new Hints(load);
+  hints.add('GET /cart', 'a hint');
+  expect(hints.notes()).toEqual([sentence]);
 });

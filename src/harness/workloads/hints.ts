@@ -1,6 +1,6 @@
 // Collects hints about requests that are probably wrong, but that may also be meant so. They become notes of the result.
 
-import { theLoad } from '../result/shown-names.ts';
+import { nameRequestOfLoad } from '../result/shown-names.ts';
 
 /** Limit on the hints of one load in one generator, because a mistake in a shared header affects every request. */
 const MAX_HINTS = 5;
@@ -26,7 +26,7 @@ export class Hints {
    */
   add(request: string, hint: string, topic = `${request} ${hint}`): void {
     if (this.#sentences.size < MAX_HINTS && !this.#sentences.has(topic))
-      this.#sentences.set(topic, `${request} of ${theLoad(this.#load)}: ${hint}`);
+      this.#sentences.set(topic, `${nameRequestOfLoad(request, this.#load)}: ${hint}`);
   }
 
   /** Adds the result of `findMissingValue`, if there is one. */

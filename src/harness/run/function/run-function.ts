@@ -140,7 +140,7 @@ function refuseUnknown(options: RunOptions): void {
   const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
   if (unknown === undefined) return;
   const advice = unknown.startsWith('report')
-    ? "; make reports from the result's folder: windtunnel report FOLDER --reporter junit"
+    ? "; make reports from the result's folder: npx --no-install windtunnel report FOLDER --reporter junit"
     : didYouMean(unknown, OPTIONS) || `; it has ${OPTIONS.join(', ')}`;
   throw new RunError(`run() has no option '${unknown}'${advice}`, EXIT.configuration);
 }

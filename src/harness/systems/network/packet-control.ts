@@ -312,6 +312,9 @@ export class PacketControl implements NetworkControl {
   }
 
   #assertOpen(): void {
-    if (this.#isClosed) throw new LaunchError('network faults cannot be applied, because the network has been shut down');
+    if (this.#isClosed)
+      throw new LaunchError(
+        'the network fault was not applied, because the run is ending and has removed its network. If you did not stop the run, look for an earlier error',
+      );
   }
 }

@@ -153,7 +153,9 @@ export class GrpcConnection {
       this.#session.receive(bytes);
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error;
-      this.#reason ??= this.wasReady ? error.message : 'the server does not speak HTTP/2, so it is not a gRPC server';
+      this.#reason ??= this.wasReady
+        ? `${error.message}. Check the server, and any proxy in front of it`
+        : 'the server does not speak HTTP/2, so it is not a gRPC server';
       this.destroy(error);
     }
   }
