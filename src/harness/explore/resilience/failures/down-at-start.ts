@@ -9,7 +9,7 @@ const MIN_START_MS = 4_000;
 
 export const downAtStart: Failure = {
   name: 'down-at-start',
-  summary: 'both are killed, and the caller starts again first',
+  summary: 'the caller and the dependency are killed, and the caller starts again first',
   actsOn: 'dependency',
   isOutage: true,
   recovery: { maxBackoffMs: 30_000, startSlackMs: 4_000 },

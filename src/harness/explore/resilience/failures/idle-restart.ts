@@ -20,7 +20,7 @@ const MAX_EARLY_MS = 1_000;
 export const idleRestart: Failure = {
   name: 'idle-restart',
   summary:
-    'a burst on a slowed link fills the pool. Then the load pauses while the dependency restarts, and for `--recovery` after that',
+    'the dependency restarts while its connections are idle. First, it is slowed during a burst of requests, so that the caller fills its connection pool. The load then pauses for the restart, plus the time of `--recovery`',
   actsOn: 'dependency',
   isOutage: true,
   loadLevel: 'light',

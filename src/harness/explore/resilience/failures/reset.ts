@@ -18,7 +18,7 @@ const REFUSED_MS = 2_000;
 export const reset: Failure = {
   name: 'reset',
   summary:
-    'its connections are reset four times a second for 1.5 s, or every 2 s for 13 s between a worker and its queue. On packets, new ones are then refused for 2 s',
+    'connections to the dependency are reset four times a second for 1.5 s. Those between a worker and its queue are reset every 2 s for 13 s. On a virtual network, new connections are then refused for 2 s',
   actsOn: 'link',
   isOutage: true,
   failsByChance: true,

@@ -11,7 +11,7 @@ const NO_PACKETS =
 
 export const silent: Failure = {
   name: 'silent',
-  summary: 'nothing passes for a second longer than `--timeout`',
+  summary: 'no traffic passes for a second longer than `--timeout`',
   actsOn: 'link',
   isOutage: true,
   plan: ({ from, to }, { timeoutMs, survey }) => ({

@@ -9,7 +9,7 @@ const MIN_CALLS = 15;
 
 export const slow: Failure = {
   name: 'slow',
-  summary: 'each round trip takes 100 ms longer. The cell has the median before and during it',
+  summary: 'each round trip takes 100 ms longer. The report shows the median response time before and during the delay',
   actsOn: 'link',
   isOutage: false,
   // The users of a closed loop would slow down with the link, and build no queue.

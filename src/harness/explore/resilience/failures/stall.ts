@@ -3,7 +3,7 @@ import { OVERLOAD, planPatience } from '../overload.ts';
 
 export const stall: Failure = {
   name: 'stall',
-  summary: 'nothing passes for 4 s, and then all of it arrives',
+  summary: 'no traffic passes for 4 s, and then all of it arrives',
   actsOn: 'link',
   ...OVERLOAD,
   plan({ from, to }, context) {

@@ -29,7 +29,7 @@ export const workerStop: Failure = {
   ...COMMON,
   name: 'worker-stop',
   summary:
-    'a service with background work gets its stop signal, and starts again. That happens twice, the second time on slowed links',
+    'a service with background work gets its stop signal, and starts again. That happens twice, the second time while its dependencies are slowed',
   recovery: { startSlackMs: SLACK_MS.shutdown },
   plan: (row, context) => planStops('restart', row, context),
   happenedWithoutProof: (run) => deploy.happenedWithoutProof?.(run) === true,
@@ -46,7 +46,7 @@ export const workerKill: Failure = {
   ...COMMON,
   name: 'worker-kill',
   summary:
-    'the same with SIGKILL. If a repeat would do harm, a third kill comes between the writes of a job and its acknowledgement',
+    'like `worker-stop`, but with SIGKILL. If running a job twice would do harm, the worker is killed a third time, after a job has written its results and before it is acknowledged',
   plan: (row, context) => planStops('crash', row, context),
   whyUntested: whyIdle,
   imitates: () => 'a crash, or a kill for lack of memory',
