@@ -6,7 +6,8 @@ import { without } from '../proofs/leaders.ts';
 
 export const crash = defineFault({
   kind: 'crash',
-  summary: 'SIGKILL. Started again on its data afterwards, with all that it wrote and did not sync',
+  summary:
+    'kills the member with SIGKILL, and restarts it when the fault ends. Its files keep all writes, even those without an fsync',
   provenBy: 'how the process ended, and its restart',
   befalls: 'members',
   needs: ['processes'],

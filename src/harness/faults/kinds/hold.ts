@@ -4,7 +4,7 @@ import { defineNetworkFault } from '../network/network-fault.ts';
 
 export const hold = defineNetworkFault({
   kind: 'hold',
-  summary: 'nothing passes, connections stay, and afterwards everything arrives',
+  summary: 'holds back all traffic without closing connections, and delivers it when the fault ends',
   provenBy: 'traffic before, none during it, and bytes that waited or packets that were dropped',
   befalls: 'links',
   links: 'all',

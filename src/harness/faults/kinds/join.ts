@@ -7,7 +7,8 @@ import { memberSelector } from '../network/traffic-options.ts';
 
 export const join = defineFault({
   kind: 'join',
-  summary: "a `spare` member, or one that has left, starts with no data, and its service's `join` runs. It stays",
+  summary:
+    "adds a member to a service: starts a `spare` or removed member without data, and calls the service's function `join`. The fault is not undone",
   provenBy: 'the member being stopped before, becoming ready, and `join` succeeding',
   needs: ['membership'],
   options: deferred(() => ({

@@ -15,7 +15,8 @@ const OF_THE_LEADER = ['majority', 'minority', 'isolate-leader'];
 
 export const partition = defineNetworkFault({
   kind: 'partition',
-  summary: 'traffic is blocked `between` two sides, or in one of the shapes of Jepsen, and then restored',
+  summary:
+    'blocks traffic between two groups of members, then restores it. Name the groups in `between`, or let `shape` divide a cluster',
   provenBy: 'traffic before the fault, none during it, and no socket that bypasses it',
   options: deferred(() => ({
     /** The two sides to separate, instead of `shape`. Each is a member, a service or 'load': ['api-1', 'postgres']. */

@@ -12,7 +12,7 @@ const MAX_NAMED_TABLES = 20;
 
 export const tableLock = defineFault({
   kind: 'table-lock',
-  summary: "statements on one table of PostgreSQL or MySQL wait in the server, as behind a migration's lock",
+  summary: "queries on one table of PostgreSQL or MySQL wait in the server, as if behind a migration's lock",
   provenBy: 'how many statements waited, and how many of them a timeout ended',
   befalls: 'links',
   links: 'all',

@@ -67,8 +67,8 @@ export type InputOf<Descriptor> =
   Descriptor extends CheckedWorkload<infer Kind, infer Shape, infer Client>
     ? { readonly kind: Kind } & { readonly [Option in keyof Shape]?: z.input<Shape[Option]> } & {
         /**
-         * Makes the client, an object with an async function for each operation. Default: a built-in client, for the systems that
-         * Windtunnel knows. See docs/guides/correctness.md.
+         * Makes the client, an object with an async function for each operation. Default: a built-in client, if the workload has
+         * one for the system. See docs/guides/correctness.md.
          */
         readonly client?: ClientFactory<Client>;
       }

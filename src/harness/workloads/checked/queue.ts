@@ -14,7 +14,7 @@ export interface QueueClient {
 export const queue = defineWorkload({
   kind: 'queue',
   summary:
-    'puts unique elements into a queue and takes them out, in any order; none may be lost, come out twice or never have gone in',
+    'enqueues unique elements and dequeues them in any order; finds elements that are lost, duplicated, or were never enqueued',
   options: deferred(() => ({
     /** Relative weights, each >= 0, not all 0. Default { enqueue: 1, dequeue: 1 }. */
     mix: options({ enqueue: notNegative().default(0), dequeue: notNegative().default(0) }).default({ enqueue: 1, dequeue: 1 }),

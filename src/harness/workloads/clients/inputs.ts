@@ -80,7 +80,11 @@ export interface FlowReply {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** The final URL, after all redirects. */
   readonly url: string;
-  /** How long each part of the request took, as `Timings`. Always present. */
+  /**
+   * How long each part of the request took, in milliseconds: `blocked`, `connecting`, `tls_handshaking`, `sending`, `waiting`
+   * and `receiving`. `duration` is the sum of the last three. Always present in a run.
+   * @actualType `Timings`
+   */
   // oxlint-disable-next-line typescript/no-explicit-any -- values that were written by hand for a release lack it: see `Released`.
   readonly timings?: any;
   /** The response body, decompressed if it has a Content-Encoding. */
@@ -138,13 +142,14 @@ export interface StreamOptions extends RequestOptions {
    */
   readonly format?: 'sse' | 'lines' | 'pieces';
   /**
-   * Says which events count, such as those with text. Only these are timed, and count towards `events` and `allowEmpty`. The
-   * others are still kept, or passed to `onEvent`. It does not get error events, which then never count. Default: all events, except errors before the first other event.
+   * Selects the events to measure, such as those with text. Other events are still delivered, but are not timed, and the options
+   * `events` and `allowEmpty` ignore them. Error events are neither passed to this function nor measured. Default: all events,
+   * except errors at the start of the stream.
    */
   readonly counts?: (event: StreamEvent) => unknown;
   /** Number of events after which the stream is closed and counts as ok. Use it for endless streams. */
   readonly events?: number;
-  /** Lets a stream that ends without an event that counts succeed. Default false: it fails with EMPTY_STREAM or STREAM_ERROR. */
+  /** Lets a stream succeed even if none of its events was measured. Default false: it fails with EMPTY_STREAM or STREAM_ERROR. */
   readonly allowEmpty?: boolean;
   /** Receives each event, which is then not kept. Returning true closes the stream as ok. */
   readonly onEvent?: (event: StreamEvent) => unknown;
@@ -191,8 +196,8 @@ export interface FlowHttp {
 export interface HttpReply extends Released<FlowReply, 'url' | 'body'> {}
 
 /**
- * The `http` of a checked workload's client. A run passes a whole `FlowHttp`. A test's double needs
- * only the five methods from `get` to `delete`.
+ * The `http` that a checked workload's client gets. In a run, it has all methods of `FlowHttp`. A mock in your unit tests needs
+ * only `get`, `put`, `post`, `patch` and `delete`.
  */
 export interface HttpClient extends Released<Omit<FlowHttp, Method>, 'request' | 'stream' | 'headers' | 'cookies'> {
   readonly get: (url: string, options?: RequestOptions) => Promise<HttpReply>;

@@ -24,6 +24,7 @@ export interface FlowContext extends IterationContext {
   /**
    * `acknowledge(name, value)` keeps a value that the system has acknowledged, such as the id of an order, for the scenario's
    * `verify`. The value must be data that JSON can hold. Always present.
+   * @actualType `(name: string, value: unknown) => void`
    */
   // oxlint-disable-next-line typescript/no-explicit-any -- values that were written by hand for a release lack it: see `Released`.
   readonly acknowledge?: any;

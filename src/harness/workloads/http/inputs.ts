@@ -30,9 +30,9 @@ export interface HttpAnswer {
 /**
  * HTTP requests to the system's endpoints in turn, or to a URL. Connections are reused.
  *
- * An unexpected status is an error with a code such as HTTP_503. It is a definite failure, except for 500, 502, 504 and the like,
- * after which the request may have been carried out. The same is true of timeouts and broken connections, unless no connection
- * was made at all. A failed GET or HEAD is always a definite failure.
+ * An unexpected status is an error with a code such as HTTP_503. The request may still have been carried out after a timeout, a
+ * broken connection, or a 5xx status other than 501, 503 and 505. It counts as not carried out after any other status, if no
+ * connection was made, and for every failed GET or HEAD.
  *
  * Requests are sent once. Only a GET or HEAD is repeated, once, if the server closed an idle connection before the request
  * arrived.

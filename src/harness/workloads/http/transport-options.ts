@@ -30,8 +30,8 @@ export interface HttpTransportOptions {
   readonly proxy?: string;
   /**
    * Origins outside the system to which redirects are followed, such as ['https://login.example.com']. A redirect to any other
-   * ends the request, so [] keeps the load within the system. That counts as a success, without a `check`, unless the request
-   * expects certain statuses or must repeat a write there. Default: all origins.
+   * origin is not followed, so [] keeps the load within the system. The request then succeeds, and its `check` is skipped. It
+   * fails instead if it expects certain statuses, or if the redirect asks to send a write again. Default: all origins.
    */
   readonly redirectOrigins?: readonly string[];
 }

@@ -64,9 +64,10 @@ export interface OpenedWebSocket extends Released<IterationContext, Exclude<keyo
 }
 
 /**
- * Each virtual user keeps one connection, which its first operation opens. With `send`, an operation is a `round-trip`. With only
- * `until`, it is a `receive` of what the server pushes. With neither, it is a `ping`. Opening a connection is the step `connect`,
- * and is not service time.
+ * Each virtual user keeps one connection, which its first operation opens. With `send` and `until`, an operation sends a message
+ * and waits for the response (`round-trip`). With only `until`, it waits for a message from the server (`receive`). With neither,
+ * it sends a ping (`ping`). The time to connect is reported separately, as the step `connect`, and is left out of the service
+ * time.
  *
  * A connection that the server closes fails one operation with WS_CLOSED. The next operation reconnects.
  */

@@ -15,6 +15,8 @@ export interface Field {
   readonly comment: string;
   /** The text of `@deprecated`. */
   readonly deprecation: string | undefined;
+  /** The text of `@actualType`, for a field that is always present but declared as an optional `any`: see `Released`. */
+  readonly actualType: string | undefined;
 }
 
 /** TypeFormatFlags.NoTruncation and UseSingleQuotesForStringLiteralType, which the API does not export. */
@@ -68,6 +70,7 @@ export class Declarations {
       isOptional: symbols.length < types.length || symbols.some(({ flags }) => flags & SymbolFlags.Optional),
       comment: symbols.map((symbol) => this.commentOf(symbol)).find((comment) => comment !== '') ?? '',
       deprecation: symbols.flatMap((symbol) => this.tagsOf(symbol, 'deprecated'))[0],
+      actualType: symbols.flatMap((symbol) => this.tagsOf(symbol, 'actualType'))[0],
     }));
   }
 

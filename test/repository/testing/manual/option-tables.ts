@@ -29,7 +29,7 @@ interface FieldRow extends Field {
 const STATED_DEFAULT = /(?:^|\s)Default:?\s(.*?)\.(?=\s|$)/s;
 const LITERAL = /^('[^']*'|-?[\d.]+|true|false|\{.*\}|\[.*\])$/;
 /** A range at the end of a sentence. The column of types has the schema's. */
-const STATED_RANGE = /(?:,|(?<!\d)\.) (?:an integer )?(?:>=? \d+|[\d,]+ to [\d,]+)(?=\.( |$))/;
+const STATED_RANGE = /(?:,|(?<!\d)\.) (?:an integer )?(?:>=? \d+|[\d,]+ to [\d,]+)(?=\.(?: |$))/;
 
 export class OptionTables {
   /** Missing meanings, and comments or types that contradict their schema. */
@@ -116,16 +116,19 @@ export class OptionTables {
     const inherited = new Set(source.fieldsOf(this.#basesOf(type)).map(({ name }) => name));
     const own = source.fieldsOf([type]).filter(({ name }) => !inherited.has(name));
     return own.map((field) => {
-      const { name, types, isOptional, comment } = field;
+      const { name, types, isOptional, comment, actualType } = field;
+      const owner = source.interfaceOf(type) ?? '';
+      if (actualType !== undefined) return { ...field, owner, cells: [code(name), actualType, prose(comment)] };
       const links = this.#linksTo(types);
       const isFunction = types.some((each) => source.signatureOf(each));
-      const shown = !isFunction && links !== '' ? links : this.#describeType(types, undefined);
+      const isList = types.every((each) => source.elementOf(each) !== undefined);
+      const shown = !isFunction && links !== '' ? `${isList ? 'list of ' : ''}${links}` : this.#describeType(types, undefined);
       const cells = [
         code(isOptional ? `${name}?` : name),
         isFunction || shown === 'object' ? code(types.map((each) => source.printType(each)).join(' | ')) : shown,
         `${prose(comment)}${isFunction && links !== '' ? ` See ${links}.` : ''}`.trim(),
       ] as const;
-      return { ...field, owner: source.interfaceOf(type) ?? '', cells };
+      return { ...field, owner, cells };
     });
   }
 
@@ -156,7 +159,7 @@ export class OptionTables {
     const whole = prose(comment).replaceAll('\n\n', ' ');
     if (!/[a-z]{3}/.test(whole.replace(/^[\d,]+ to [\d,]+\./, '')))
       this.problems.add(`${what} has no meaning: give it a doc comment`);
-    return /\d/.test(demandOf(schema) ?? '') ? whole.replace(STATED_RANGE, '$1') : whole;
+    return /\d/.test(demandOf(schema) ?? '') ? whole.replace(STATED_RANGE, '') : whole;
   }
 
   #defaultOf(what: string, { comment, isOptional }: Field, schema: z.ZodType | undefined): string {

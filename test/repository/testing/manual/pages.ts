@@ -11,6 +11,7 @@ import { METRICS } from '../../../../src/harness/scenario/thresholds.ts';
 import { scenario } from '../../../../src/harness/scenario/validate.ts';
 import { systemKinds } from '../../../../src/harness/systems/registry.ts';
 import { workloadKinds } from '../../../../src/harness/workloads/registry.ts';
+import type { AnyWorkloadKind } from '../../../../src/harness/workloads/workload-kind.ts';
 import { known } from '../../../../src/runtime/assert.ts';
 import type { Declarations, Field } from './declarations.ts';
 import { faultSupport } from './fault-support.ts';
@@ -140,7 +141,7 @@ export class Pages {
     const byPurpose = Map.groupBy(sections, ({ rows }) =>
       rows.some(({ path }) => path === 'client')
         ? '[check what a system promises](../guides/correctness.md#checked-workloads)'
-        : 'send your own statements, requests and flows',
+        : 'send your own queries, requests and flows',
     );
     return {
       overview: table(
@@ -245,7 +246,10 @@ export class Pages {
     return workloadKinds.all().map((kind): Section => {
       const types = this.#source.variant(inputs, 'kind', kind.kind);
       const text = this.#source.commentOf(types[0]?.getSymbol()) || sentence(kind.summary);
-      return { name: kind.kind, text: prose(text), rows: this.#kindRows(kind, types, shapeOf(load)?.['workload']) };
+      const rows = this.#kindRows(kind, types, shapeOf(load)?.['workload']).map((row) =>
+        row.path === 'client' ? { ...row, byDefault: describeDefaultClient(kind) } : row,
+      );
+      return { name: kind.kind, text: prose(text), rows };
     });
   }
 
@@ -286,4 +290,10 @@ export class Pages {
 
 function outermost(path: string): string {
   return path.replace(/[.[].*/, '');
+}
+
+/** All checked workloads share the comment of `client`, but only some have built-in clients. */
+function describeDefaultClient({ checked }: AnyWorkloadKind): string {
+  const systems = [checked?.sql && 'the reference cluster', checked?.etcd && 'etcd'].filter((name) => name !== undefined);
+  return systems.length === 0 ? '**required**' : `a built-in client, for ${systems.join(' and ')}`;
 }
