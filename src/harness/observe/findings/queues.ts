@@ -131,5 +131,5 @@ function longestHole({ holes }: Visit): Interval[] {
 }
 
 export function hiddenQueueWords({ waiting, shortestMs, longestMs }: HiddenQueue): string {
-  return `That part takes ${time(shortestMs)} for a request that is alone, and up to ${time(longestMs)} with ${Math.round(waiting)} others waiting there.`;
+  return `That part takes ${time(shortestMs)} without other load, and up to ${time(longestMs)} with ${Math.round(waiting)} others waiting there.`;
 }

@@ -56,12 +56,12 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
     if (medianMs > 4 * fastestMs && atOnce >= 3)
       return {
         takes: `${time(fastestMs)} at best, and ${time(medianMs)} with ${Math.round(atOnce)} in flight`,
-        evidence: ['The difference may be a queue inside it, such as for a connection, or an overload of what it calls.'],
+        evidence: ['The extra time may be spent in a queue inside it, such as for a connection, or in an overloaded dependency.'],
       };
     const range = `from ${time(fastestMs)} to ${time(quantileOf(lengths, 1))}`;
     return {
       takes: time(medianMs),
-      evidence: [`That is the median of ${plural(lengths.length, 'time')}, which range ${range}.`],
+      evidence: [`That is the median of ${plural(lengths.length, 'measurement')}, which range ${range}.`],
     };
   }
   const cpuMs = cpuOfCallMs(group, evidence);

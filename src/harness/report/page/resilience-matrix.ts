@@ -29,7 +29,7 @@ export function matrixPart(result: Resilience, links: MatrixLinks): Part {
       ...[...Map.groupBy(result.rows, ({ subject }) => subject)].map(([subject, rows]) =>
         turnedPart(result, subject, rows, links),
       ),
-      markup`<p class="note">A number leads to its finding. A question mark means not tested, or not sent.</p>`,
+      markup`<p class="note">Click a number to see its finding. A question mark means that the failure was not tested, or the request was not sent.</p>`,
     ];
   const rows = result.rows.map((row) => ({
     cells: [row.subject, markedRow(row), ...matrixCells(result, row).map(marked), links.toRuns(row)],

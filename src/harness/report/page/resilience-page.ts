@@ -44,7 +44,7 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
 ${result.questions !== undefined && markup`<p class="note">${describeCoverage(result.questions)}</p>`}
 ${groups.length > 1 && markup`<ol aria-label="Findings, the most harmful first">${summary}</ol>`}
 ${result.rows.length > 0 && matrixPart(result, { toRuns: runLinks, numberOf })}
-<p class="note">Each failure ran on a fresh system. A quick error while a required dependency fails is no weakness. Times with an arrow are medians. ${result.survey !== undefined && markup`The dependencies are those of ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
+<p class="note">Each failure ran on a fresh system. A quick error does not count as a weakness while a required dependency fails. Times with an arrow are the medians before and during the failure. ${result.survey !== undefined && markup`The dependencies were found in ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
 ${untestedRows(result).map(({ rows: which, problem }) => markup`<p class="alarm doubtful">${which}: ${withNames(problem)}</p>`)}
 ${resilienceNotes(result).map((note) => markup`<p class="note">${withNames(note)}</p>`)}</section>
 ${groups.map((group, at) => weaknessPart(group, at + 1, link))}

@@ -109,7 +109,7 @@ function hiddenPool(group: Group, evidence: Evidence): Detection[] {
   return [
     {
       service,
-      sentence: `${named(service)} lets at most ${limit} requests ${what} at once, as with an exhausted pool, and requests wait ${time(costOf(steps, evidence.sample))} for their turn`,
+      sentence: `${named(service)} lets at most ${limit} requests ${what} at once, as with an exhausted pool, and requests wait ${time(costOf(steps, evidence.sample))} in a queue`,
       evidence: [hiddenQueueWords(queue), `All ${limit} slots were in use meanwhile.`, ...holderWords(holder, limit)],
       filledBy: holder.name,
       steps,
@@ -146,7 +146,7 @@ function busyPools({ sample, activity, maxOpen }: Evidence): Detection[] {
     const holder = holderOf(activity, { service }, crowded);
     return {
       service,
-      sentence: `${named(service)} has ${size === 1 ? 'its only connection' : `all its ${size} connections`} to ${named(to)} in use, and requests wait ${time(waitMs)} for their turn`,
+      sentence: `${named(service)} has ${size === 1 ? 'its only connection' : `all its ${size} connections`} to ${named(to)} in use, and requests wait ${time(waitMs)} in a queue`,
       evidence: [
         `${Math.round(meanAtOnce(links.sent, crowded))} requests were in flight meanwhile. The limit is the size of its pool, or the number of its workers.`,
         ...(idleShare > 0.5 ? ['The connections were mostly idle in open transactions.'] : holderWords(holder, size)),

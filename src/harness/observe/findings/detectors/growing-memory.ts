@@ -77,7 +77,7 @@ function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
         ...(heap.length === 0
           ? []
           : [
-              `Its heap ${(heapGrowth?.bytes ?? 0) > bytes / 3 ? 'grows with it' : 'does not: look at buffers and native code'}.`,
+              `Its heap ${(heapGrowth?.bytes ?? 0) > bytes / 3 ? 'grows with it' : 'does not grow with it: look at buffers and native code'}.`,
             ]),
         limit === undefined
           ? 'Run for longer to see whether this is a leak, or a cache that is still filling.'

@@ -77,7 +77,7 @@ function openTransaction({ service, name, steps }: Group, { activity, sample }: 
     evidence: [
       `${named(lockedBy.from)} takes the lock with ${lockedBy.name === name ? 'the same query' : named(lockedBy.name)}, and holds it for ${time(heldMs)}, ${meanwhile}.`,
       ...(isIndirect ? ['The two queries name different tables, so a foreign key or a trigger probably connects them.'] : []),
-      `${holds.length} of ${plural(waits.length, 'wait')} ended together with such a transaction. The longest took ${time(quantileOf(waits.map(lengthOf), 1))}.`,
+      `${holds.length} of ${plural(waits.length, 'wait')} ended when such a transaction ended. The longest took ${time(quantileOf(waits.map(lengthOf), 1))}.`,
     ],
     steps,
   };
@@ -169,7 +169,7 @@ function serialSection(group: Group, evidence: Evidence): Detection[] {
     {
       service,
       subject: name,
-      sentence: `${named(service)} runs ${what} for one request at a time, as behind ${like}`,
+      sentence: `${named(service)} runs ${what} for one request at a time, as if behind ${like}`,
       evidence: [
         hiddenQueueWords(queue),
         turn === undefined

@@ -56,5 +56,5 @@ export function callsPart(scenario: ScenarioResult): Part {
   return markup`<section class="part calls"><h3>Calls <span class="note">between the services, ${source}</span></h3>
 ${serviceMap(dependencies, ownSystem?.loadMs ?? durationMs)}${byName.length > 0 && table}
 ${byName.length > MAX_ROWS && markup`<p class="note">run.json has ${plural(byName.length - MAX_ROWS, 'more row')}.</p>`}
-${byName.length > 0 && !hasSurvey(scenario) && markup`<p class="note">A route's own calls are known only if some of its requests overlapped no other. <code>--count-calls</code> sends each one alone after the load.</p>`}</section>`;
+${byName.length > 0 && !hasSurvey(scenario) && markup`<p class="note">Calls can be assigned to a route only if some of its requests ran while no other request did. <code>--count-calls</code> sends each route alone after the load.</p>`}</section>`;
 }

@@ -40,7 +40,7 @@ export function heatMapPart(scenario: ScenarioResult, charts: ChartPlaces, group
     ...rows,
     levels: levelsOf(Math.max(...columns.flatMap(({ counts }) => [...counts]))),
   };
-  const each = columnS === 1 ? 'of what succeeded in each second' : `a column is ${columnS} seconds`;
+  const each = columnS === 1 ? 'counting the successes of each second' : `a column is ${columnS} seconds`;
   return charts.addHeatMap(map, `how many ${map.noun}s had which response time, ${each}`);
 }
 

@@ -60,7 +60,7 @@ export function operationsPart(scenario: ScenarioResult, { charts, group }: Scen
     return series.length > 0 && charts.add({ ...data, series });
   };
   const hasP99 = operations.every(({ p99 }) => p99.filter((value) => value !== null).length * 2 > length);
-  return markup`<section class="part"><h3>By ${noun} <span class="note">a point is ${intervalMs / 1_000}s; times are of what succeeded, and percentiles are estimates</span></h3>
+  return markup`<section class="part"><h3>By ${noun} <span class="note">a point is ${intervalMs / 1_000}s; times leave out failures, and percentiles are estimates</span></h3>
 <div class="columns">${[
     chart('Median', 'ms', 'p50'),
     hasP99 ? chart('p99', 'ms', 'p99') : chart('Slowest', 'ms', 'max'),

@@ -45,7 +45,7 @@ export function roleTimeline(scenario: ScenarioResult, moments: Moments, group: 
 ${moments.faults.map(({ fromS, toS }) => markup`<rect class="fault" x="${fromS}" width="${Math.max(0, toS - fromS)}" y="0" height="${height}"/>`)}
 ${kinds.map((role) => markup`<path class="role ${role}" d="${outline(role, rows)}"/>`)}
 </svg></div>
-${names.length < all.length && markup`<p class="note">${formatCount(names.length)} of ${formatCount(all.length)} members: those that changed their role most often</p>`}
+${names.length < all.length && markup`<p class="note">${formatCount(names.length)} of ${formatCount(all.length)} instances: those that changed their role most often</p>`}
 <details class="numbers"><summary>Numbers<span class="unseen"> of the roles</span></summary>${roleTable(roles)}</details>
 </figure>`;
 }

@@ -24,7 +24,7 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
   };
   const share = ({ count, passed }: { count: number; passed: number }): string =>
     count === 0 ? '–' : formatShare(passed / count);
-  return markup`<section class="part"><h3>Own metrics <span class="note">what the flows measured</span></h3><div class="columns tables">${[
+  return markup`<section class="part"><h3>Own metrics <span class="note">custom metrics that your load recorded</span></h3><div class="columns tables">${[
     table('check', ['passed', 'failed', 'of'], (each) => [
       share(each),
       markCount(each.count - each.passed, 'bad'),

@@ -29,7 +29,7 @@ ${dataTable(
   columns,
   all.map((each) => row(each, isCounted)),
 )}
-<p class="note">A sample is the mean of a batch of operations. ± is the 95 % interval of the median, from order statistics. In the spread the line goes from the least to the largest sample, the box is the median absolute deviation around the median, the ticks are p75 and p99.</p></section>`;
+<p class="note">A sample is the mean of a batch of operations. ± is the 95 % interval of the median, from order statistics. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p></section>`;
 }
 
 function row(benchmark: Microbenchmark, isCounted: boolean): Row {

@@ -18,5 +18,5 @@ export function overloadNote(scenario: ScenarioResult): Part {
   const share = busyCores.filter((busy) => busy >= FULL * cores).length / (busyCores.length || 1);
   if (share <= 0.5) return undefined;
   const others = othersShareOf(scenario, { fromMs: 0, toMs: at.at(-1) ?? 0 });
-  return markup`<p class="doubtful"><strong>! The machine was overloaded.</strong> <span class="note">Its ${plural(cores, 'core')} had no time left for ${formatPercent(share)} of the scenario, so the times include waits for a core.${others >= NOTABLE_SHARE && ` Other programs used ${formatPercent(others)} of the machine.`}</span></p>`;
+  return markup`<p class="doubtful"><strong>! The machine was overloaded.</strong> <span class="note">Its ${plural(cores, 'core')} had no idle time for ${formatPercent(share)} of the scenario, so the times include waits for a core.${others >= NOTABLE_SHARE && ` Other programs used ${formatPercent(others)} of the machine.`}</span></p>`;
 }

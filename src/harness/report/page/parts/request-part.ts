@@ -59,7 +59,7 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
     texts.includes('≥') ? '≥ is a lower bound, because dropped requests were not timed' : '',
     texts.includes('≤') ? '≤ is the slowest response, because there were too few for the percentile' : '',
   ].filter((note) => note !== '');
-  return markup`<section class="${hasRouteDetails(scenario) ? 'part routes' : 'part'}"><h3>${title} <span class="note">times are those of successes; a heading sorts the table</span></h3>
+  return markup`<section class="${hasRouteDetails(scenario) ? 'part routes' : 'part'}"><h3>${title} <span class="note">times leave out failures; click a heading to sort the table</span></h3>
 ${routes > MAX_UNFILTERED && markup`<p class="filter"><input type="search" aria-label="Filter the routes" placeholder="Filter by method, path or finding"><output class="note">${routes} routes</output>${routes > MAX_SHOWN_ROUTES && markup`<label class="note"><input type="checkbox" value="${MAX_SHOWN_ROUTES}" checked> show only the first ${MAX_SHOWN_ROUTES}</label>`}</p>`}
 ${sortableTable(title, columnsOf(scenario, rows), groups, (row) => routeDetails(row, statements))}
 ${notes.length > 0 && markup`<ul class="facts footnotes">${notes.map((note) => markup`<li>${note}</li>`)}</ul>`}</section>`;

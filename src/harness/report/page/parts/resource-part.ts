@@ -23,7 +23,7 @@ const DRAWINGS: Readonly<Record<MemberFigure, Drawing>> = {
   cpu: { title: 'CPU', unit: 'cores', note: 'cores', above: -1 },
   memoryBytes: { title: 'Memory', unit: 'bytes', note: 'resident' },
   busiestThread: { title: 'Busiest thread', unit: 'cores', note: '1 means that the thread uses a whole core', above: 0.25 },
-  cpuWait: { title: 'Waiting for a core', unit: 'cores', note: 'share of the time, of the busiest thread', above: 0.1 },
+  cpuWait: { title: 'Waiting for a core', unit: 'cores', note: 'share of the time that the busiest thread waited', above: 0.1 },
   throttled: { title: 'At the CPU limit', unit: 'cores', note: 'share of the time slices in which the CPU limit was reached' },
   heapBytes: { title: 'Heap', unit: 'bytes', note: 'in use' },
   gcMsPerSecond: { title: 'Garbage collection', unit: 'ms', note: 'time in each second' },

@@ -9,7 +9,7 @@ import { dataTable, numberColumns } from '../html/tables.ts';
 import { flameFigure } from './profile-part.ts';
 
 const MAX_ROWS = 30;
-const LEGEND = 'callers above, width is the time in head; red has gained time, blue has lost it; a click zooms';
+const LEGEND = 'callers are on top, and wider bars took more time in HEAD; red got slower, and blue got faster; click to zoom';
 
 export function routeCpuPart({ name, routeCpu = [] }: GatedScenario): Part {
   if (routeCpu.length === 0) return undefined;
@@ -23,7 +23,7 @@ export function routeCpuPart({ name, routeCpu = [] }: GatedScenario): Part {
       grew ? `+${formatLatency(head - base)}` : 'no clear gain',
     ],
   }));
-  return markup`<section class="card changes"><h2>CPU time of ${name} <span class="note">for one request that is alone</span></h2>
+  return markup`<section class="card changes"><h2>CPU time of ${name} <span class="note">for one request without other load</span></h2>
 ${dataTable(`CPU time of the routes of ${name}`, columns, rows)}
 ${routeCpu.length > MAX_ROWS && markup`<p class="note">gate.json has ${routeCpu.length - MAX_ROWS} more, with smaller gains.</p>`}${routeCpu.map(differenceFigure)}</section>`;
 }

@@ -31,7 +31,7 @@ ${figures([
   ['Node', on.nodeVersion],
   ['host', on.hostname],
   ['governor', on.governor],
-  ['load at the start', on.loadAverage.map((load) => load.toFixed(2)).join(' ')],
+  ['load average at the start', on.loadAverage.map((load) => load.toFixed(2)).join(' ')],
   ['container', on.containerised ? 'yes' : 'no'],
   ['CI', on.ci ? 'yes' : 'no'],
 ])}

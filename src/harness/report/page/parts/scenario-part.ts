@@ -254,6 +254,6 @@ ${instrumentTable(scenario.instrument)}<div class="columns">${charts}</div></sec
 
 function repeatPart({ configuration }: ScenarioResult, again: string): Markup {
   return markup`<section class="part"><h3>Repeat</h3>
-<p><code>${again}</code> <span class="note">the same arrivals, operations, keys and fault targets</span></p>
+<p><code>${again}</code> <span class="note">repeats the run with the same arrivals, operations, keys and fault targets</span></p>
 <details><summary>Configuration as it ran</summary><pre tabindex="0" role="region" aria-label="Configuration">${JSON.stringify(configuration, null, 2)}</pre></details></section>`;
 }

@@ -25,7 +25,7 @@ export const MEANINGS: Record<KnownPart, string> = {
   apply: 'from the commit until the transaction that applies it is over',
   'read-index': 'waiting for a majority to confirm the leader of a read, and for the store to catch up',
   'reader wait': 'waiting for a reader of the store',
-  read: 'running the statement',
+  read: 'running the query',
   other: 'the rest: time for which the system sent no span, or work in the client',
 };
 
@@ -33,8 +33,9 @@ const KIND_MEANINGS: Record<PartKind, string> = {
   generator: 'in the load generator, not in your system',
   network: MEANINGS.network,
   queue:
-    'after the call was sent and before the service began with it: a backlog, too few workers, a proxy, or a stall on either side',
-  answer: 'after the service had ended its span and before the caller had the response: a large body, or a stall on either side',
+    'after the call was sent and before the service began to handle it: a backlog, too few workers, a proxy, or a stall in the caller or the service',
+  answer:
+    'after the service had ended its span and before the caller had the response: a large body, or a stall in the caller or the service',
   own: 'in the service, outside its child spans: computing, a busy event loop, or a wait that has no span',
   statement: 'a database query, until its result was read',
   pool: "waiting for a connection of the service's pool",

@@ -36,7 +36,7 @@ export function pathPart({ traces, configuration }: ScenarioResult): Part {
     (path.exceptions !== undefined ||
       path.shares.some(({ part, kind, share }) => part !== 'other' && (!OUTSIDE.has(kind) || share >= MIN_OUTSIDE_SHARE)));
   if (![...traces.criticalPaths, ...(traces.failedPaths ?? [])].some(explains)) return undefined;
-  return markup`<section class="part"><h3>Where the time went <span class="note">from the scheduled instant to the end; bars are to scale within a figure</span></h3>
+  return markup`<section class="part"><h3>Where the time went <span class="note">from the scheduled start of a request to its end; each chart has its own scale</span></h3>
 ${pathBars(traces, { configuration })}</section>`;
 }
 
@@ -51,7 +51,7 @@ export function tracePart(
   const left = traces.list.length - kept.length;
   const file = traces.file !== undefined && [link(traces.file), ', OTLP as JSON, as collectors read it'];
   return markup`<section class="part traces"><details><summary><h3>Traces <span class="note">${traceFacts(traces).join(', ')}</span></h3></summary>
-${groups.length > 0 && markup`<p class="note">Each opens to its spans; each span opens to its attributes.</p>`}
+${groups.length > 0 && markup`<p class="note">Click a trace to see its spans, and a span to see its attributes.</p>`}
 ${groups}
 ${left > 0 && markup`<p class="note">${groups.length > 0 ? `${formatCount(left)} more are` : 'The spans are'} in ${file !== false ? file : 'no file'}${spans === undefined && traces.file !== undefined && '; this page was made without that file'}.</p>`}
 ${left === 0 && file !== false && markup`<p class="note">All of them are in ${file}.</p>`}</details></section>`;
