@@ -12,7 +12,7 @@ const FORMATS = REPORTERS.map(({ name, makes, defaultFile = 'printed' }) => `${n
 export const REPORTER_OPTION = {
   multiple: true,
   placeholder: 'NAME[=FILE]',
-  description: `make a report: ${FORMATS.join(', ')}; without FILE, files lie beside the result; FILE - prints; may be repeated`,
+  description: `make a report: ${FORMATS.join(', ')}; without FILE, files lie beside the result; use - as FILE to print it; may be repeated`,
 } satisfies OptionSpec;
 
 /** @throws UsageError */

@@ -45,10 +45,10 @@ test('in a narrow terminal each is a paragraph, with what it takes and needs', a
   expect(lines.filter((line) => /^\S/.test(line))).toEqual([
     'attached  1m30s · needs a running system, a .proto file',
     'halfway',
-    'mixed  1m30s · 3 members · needs links, fault control',
-    'net  1m30s · 3 members · needs links',
-    'other  1m30s · 3 members · needs etcd (etcd)',
-    'plain  1m30s · 3 members',
+    'mixed  1m30s · 3 nodes · needs links, fault control',
+    'net  1m30s · 3 nodes · needs links',
+    'other  1m30s · 3 nodes · needs etcd (etcd)',
+    'plain  1m30s · 3 nodes',
     'wrong',
   ]);
   expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(60);
@@ -56,7 +56,7 @@ test('in a narrow terminal each is a paragraph, with what it takes and needs', a
 
 test('in a wide one it is a table', async () => {
   const lines = await list(120);
-  expect(lines[0]).toMatch(/^name +lasts  members  needs +what it teaches$/);
+  expect(lines[0]).toMatch(/^name +lasts  nodes  needs +what it teaches$/);
   const column = lines[0]?.indexOf('what') ?? 0;
   expect(lines.find((line) => line.startsWith('mixed'))).toMatch(/^mixed +1m30s +3  links, fault control +Says at some/);
   expect(lines.find((line) => line.startsWith('plain'))?.slice(0, column)).toMatch(/^plain +1m30s +3 +$/);

@@ -67,9 +67,7 @@ function needsOf({ faults, nemesis, system, loads }: ValidScenario): string[] {
 function paragraph(entry: Entry, style: Style, width: number): string[] {
   const { columns, words } = factsOf(entry);
   const [name, lasts, members, needs] = columns;
-  const facts = [lasts, members && `${members} ${members === '1' ? 'member' : 'members'}`, needs && `needs ${needs}`].filter(
-    Boolean,
-  );
+  const facts = [lasts, members && `${members} ${members === '1' ? 'node' : 'nodes'}`, needs && `needs ${needs}`].filter(Boolean);
   const paint = 'problems' in entry ? style.bad : (text: string) => text;
   return [
     ...hang(facts.length === 0 ? '' : `${name}  `, facts.length === 0 ? name : facts.join(' · '), width).map((line, at) =>
@@ -80,7 +78,7 @@ function paragraph(entry: Entry, style: Style, width: number): string[] {
 }
 
 function wideTable(entries: readonly Entry[], style: Style, width: number): string[] {
-  const heads = ['name', 'lasts', 'members', 'needs', 'what it teaches'];
+  const heads = ['name', 'lasts', 'nodes', 'needs', 'what it teaches'];
   const facts = entries.map((entry) => ({ ...factsOf(entry), isBroken: 'problems' in entry }));
   const taken = [0, 1, 2, 3].map((column) =>
     Math.max(heads[column]?.length ?? 0, ...facts.map(({ columns }) => columns[column]?.length ?? 0)),

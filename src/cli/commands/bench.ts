@@ -44,7 +44,7 @@ const OPTIONS = {
   preset: {
     aliases: ['profile'],
     placeholder: 'NAME',
-    description: 'quick (under two minutes) or full (several)',
+    description: 'quick (under two minutes) or full (several minutes)',
     defaultText: 'quick',
   },
   ...SYSTEM_OPTIONS,
@@ -68,7 +68,7 @@ type BenchInvocation = Invocation<typeof OPTIONS>;
 export const bench: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   everyday: ['preset', 'target', 'benchmarks', 'seed', 'verbose', 'results', 'ui'],
-  notes: `The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, and the last is left out if that system has no links to cut. The microbenchmarks run in this process. Ctrl-C keeps what has been measured.`,
+  notes: `The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names. bad-network is left out if that system does not support network faults. The microbenchmarks run in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(

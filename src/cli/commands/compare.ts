@@ -49,17 +49,17 @@ export const compare: CommandDefinition<typeof OPTIONS> = {
   notes: `BASE and HEAD are each a path, a commit or ref (all its results), 'latest' or 'baseline'. They may also be files of other benchmark runners,
 in the formats of gate --command.
 
-Each request has the row of the run's page: its times, failures, response bytes and calls. None of these changes the exit code.
-Times of two recordings are reported, never gated. Each ratio is that of the two measured figures, and its interval has at least 90 %
-confidence. A run with microbenchmarks also measures the speed of the machine, which can put a change in doubt. The verdicts:
-  slower, faster  the whole interval lies beyond a factor of 2.5, also after allowing for that speed; the factor is 3 if it is unknown, or on another CPU
-  same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for that speed
+The comparison shows each route's times, failures, response bytes and calls. None of these changes the exit code.
+To fail on a slowdown, use windtunnel gate. Each ratio is HEAD's figure divided by BASE's, and its interval has at least 90 %
+confidence. A run with microbenchmarks also measures the speed of the machine, because a slower machine can look like slower code. The verdicts:
+  slower, faster  the whole interval shows a change of more than 2.5 times, even after allowing for the machine's speed; 3 times if that speed is unknown or the CPUs differ
+  same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for the machine's speed
   inconclusive    neither
-  incomparable    the loads differ, only one run went through links, or a run failed; the report names the reason
+  incomparable    the loads differ, only one run went through Windtunnel's proxies, or a run failed; the report names the reason
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly, and so are the verdicts on correctness.
 
-The schema of the JSON is results/comparison.schema.json. Exit codes: 0, 95 when HEAD violates correctness, 94 when a deterministic count rose,
-96 when the results have nothing in common, one is unfinished, or HEAD lacks a count or a verdict on correctness.
+The schema of the JSON is results/comparison.schema.json. Exit codes: 95 when HEAD violates correctness, 94 when a deterministic count rose,
+96 when the results have nothing in common, one is unfinished, or HEAD lacks a count or a verdict on correctness; otherwise 0.
 
 Examples:
   windtunnel compare baseline latest

@@ -63,11 +63,11 @@ Examples:
   windtunnel gate --base main
   windtunnel gate compose.yaml --script load.js --base main
   windtunnel gate --base main --command 'go test -bench . -run NONE' --format markdown`,
-  moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process of either
-side, both on one core, whose samples alternate. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
-  slower     the signed-rank test says so at 0.5% over all benchmarks and stages, by more than 3%, and a fresh rerun confirms it
+  moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process for each
+commit. Both run on the same core, and are measured alternately. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
+  slower     more than 3% slower, significant (signed-rank test, 0.5% over all benchmarks and stages), and confirmed by a fresh rerun
   faster     the same rule, in the other direction and without a rerun
-  same       the interval lies within 5%; rounds that agree closely end a benchmark from the seventh on
+  same       the confidence interval lies within 5%; a benchmark with very steady results may end after only 7 rounds
   undecided  none of the above
 
 A benchmark is not affected, and is not measured, if its file uses no module, package or data that differs between the commits.
@@ -75,29 +75,29 @@ A benchmark is not affected, and is not measured, if its file uses no module, pa
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.
 
-With --instructions, a synchronous benchmark has more work if three counts of each side agree on more than 0.5%. Its time and memory are not judged.
+With --instructions, a synchronous benchmark has more work if three counts of each commit agree on more than 0.5%. Its time and memory are not judged.
 Counting does not see caches, the kernel, other threads or waiting. Everything else is timed, and the gate names it.
 
 A scenario begins with single requests. Their queries and calls may rise by half or by 3, their rows may double or rise by 100, and their response
-bytes may double or rise by 1 KiB. A round then gives each side a short turn of the same load. With faults or fixed ports, and with --restart, it starts
-a fresh system for each side and runs the whole scenario. The gate judges the time and the failures of each request, each percentile that a threshold names, the CPU time and memory of
+bytes may double or rise by 1 KiB. A round then runs the same load briefly on each commit. With faults or fixed ports, and with --restart, it starts
+a fresh system for each commit and runs the whole scenario. The gate judges the time and the failures of each request, each percentile that a threshold names, the CPU time and memory of
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
 results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
-HEAD and not in BASE. It covers an estimate of up to 3% above its ratio, whatever the interval.
-An entry { "benchmark", "unanswered": true, "reason" } lets a route, link or figure stay unjudged in every gate.
+HEAD and not in BASE. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
+An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. It never expires.
 
-results/thresholds.json lists benchmarks that must change by more than usual: [{ "benchmark": "orders/*", "change": "10%" }].
+results/thresholds.json raises the smallest change that counts, for the benchmarks that it lists: [{ "benchmark": "orders/*", "change": "10%" }].
 
-results/renamed.json pairs what was renamed: [{ "from": "orders/sum", "to": "orders/total" }], or whole suites.
+results/renamed.json maps the old names of benchmarks to the new ones: [{ "from": "orders/sum", "to": "orders/total" }], or whole suites.
 
 --validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
 and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks. With --instructions it counts ten benchmarks of its own
-instead, in trees that differ in paths, comments and unrelated code. Each has five tries of the same work for one of 1% more.
+instead, in trees that differ in paths, comments and unrelated code. Five of every six comparisons have the same work, and one has 1% more.
 
 Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
-than 20%, or a route or link could not be judged; 1 when something cannot be measured; 105 interrupted.
+than 20%, or a route or dependency could not be judged; 1 when something cannot be measured; 105 interrupted.
 
 Examples:
   windtunnel gate --base main

@@ -39,10 +39,10 @@ const HUNT_OPTIONS = {
     },
     faults: {
       placeholder: 'KINDS',
-      description: "kinds of faults to draw, with commas; 'usual' is all that a sound system survives: usual,wipe",
+      description: "kinds of faults to try, such as usual,wipe; 'usual' stands for those that a correct system should survive",
       defaultText: "those of the scenario's nemesis, or usual",
     },
-    majorities: { description: 'also kill a majority of a service, or all members, at once' },
+    majorities: { description: 'also kill most instances of a service, or the whole system, at once' },
     duration: {
       short: 'd',
       placeholder: 'D',
@@ -52,7 +52,11 @@ const HUNT_OPTIONS = {
     seed: { placeholder: 'N', description: 'repeat the tries of the hunt that printed this seed', defaultText: 'a fresh one' },
   }),
   ...grouped('After a failure', {
-    shrink: { placeholder: 'D', description: "how long to shrink it; '0s' leaves it as it is", defaultText: 'as --budget' },
+    shrink: {
+      placeholder: 'D',
+      description: "how long to search for a smaller case that still fails; '0s' skips that search",
+      defaultText: 'as --budget',
+    },
     repeats: {
       placeholder: 'N',
       description: 'how often to run the smallest case, to tell how often it fails',
@@ -78,7 +82,9 @@ export const hunt: CommandDefinition<typeof OPTIONS> = {
   everyday: [...Object.keys(HUNT_OPTIONS), ...EVERYDAY_INPUTS],
   notes: `${INPUT_NOTE}
 
-Exit codes: 95 a check failed, 99 a member did not survive, 0 nothing was found, 96 nothing was tested.
+A hunt runs the load again and again with different faults. Each of these runs is called a try.
+
+Exit codes: 95 a correctness check failed, 99 a service exited or did not recover, 0 nothing was found, 96 nothing was tested.
 
 Examples:
   windtunnel hunt compose.yaml --script load.js --budget 10m

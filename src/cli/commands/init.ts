@@ -19,12 +19,11 @@ export const init: CommandDefinition<typeof INIT_OPTIONS> = {
   options: INIT_OPTIONS,
   elsewhere: { '--count-calls': '`countCalls: true` in the scenario', '--threshold': '`thresholds` in the scenario' },
   everyday: ['example', 'http', 'grpc', 'compose', 'reference', ...EVERYDAY_INPUTS],
-  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate make of the same arguments. For --openapi, it starts the system once.
+  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate would use with the same arguments. For --openapi, it starts the system once.
 
-FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a
-flag the scenario starts a server and its database, and breaks them: put your own programs there.
+FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a flag, you get a template that starts a server and its database, and injects faults. Replace them with your own programs.
 
-It imports ${PACKAGE} where that is installed, and else this program's own files.
+The scenario imports ${PACKAGE} if your project has that package. Otherwise it imports this copy of Windtunnel by its path.
 
 Examples:
   windtunnel init --example redis

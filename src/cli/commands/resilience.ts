@@ -37,20 +37,21 @@ const OPTIONS = {
   ...grouped('Load', {
     warmup: {
       placeholder: 'D',
-      description: 'least time of load before each failure; it grows by itself if the system starts slowly',
+      description: 'minimum time that the load runs before each failure; it is extended if the system starts slowly',
       defaultText: "the scenario's, or 500ms",
     },
     rate: {
       placeholder: 'R',
       description: "iterations a second of every load: '20', '90/min'",
-      defaultText: "each load's own, otherwise 10, and a share of the capacity in the overload rows",
+      defaultText: "each load's own; without one, 10, or a share of the measured capacity for stall, cold-cache and surge",
     },
   }),
   ...grouped('Rows', {
     only: {
       multiple: true,
       placeholder: 'ROWS',
-      description: 'run only these rows: db, silent, api:db:silent, or basic for the five short failures; may be repeated',
+      description:
+        'run only these rows: a service (db), a failure (silent), a caller with both (api:db:silent), or basic for the five short failures; may be repeated',
     },
     skip: {
       multiple: true,
@@ -58,7 +59,8 @@ const OPTIONS = {
       description: 'leave out these services or rows, written as for --only; may be repeated',
     },
     'drop-packets': {
-      description: 'let the row silent drop packets between containers, so that TCP timeouts work; leaves out dead-connections',
+      description:
+        'in the failure silent, drop the packets between containers, so that TCP timeouts take effect; skips the failure dead-connections',
     },
     parallel: {
       placeholder: 'N',
@@ -69,35 +71,36 @@ const OPTIONS = {
   ...grouped('Verdict', {
     timeout: {
       placeholder: 'D',
-      description: 'a request without a response in this time hangs',
+      description: 'a request counts as hanging if it gets no response in this time',
       defaultText: '10s, or a longer operationTimeout',
     },
     recovery: {
       placeholder: 'D',
-      description: 'time in which operations must work again',
+      description: 'how soon after a failure requests must succeed again',
       defaultText: "the scenario's, or 5s",
     },
     'drain-timeout': {
       placeholder: 'D',
-      description: 'time after the load in which accepted background work must be done; 0s leaves that work unjudged',
+      description: 'time after the load in which accepted background work must be done; 0s skips that check',
       defaultText: "the scenario's, or 90s, and 3m if the worker was stopped",
     },
     optional: {
       multiple: true,
       placeholder: 'DEPENDENCY',
-      description: "operations must succeed without it: cache, or 'cache=GET /price' for one; may be repeated",
+      description:
+        "requests must succeed even while this dependency fails: cache, or 'cache=GET /price' for one route; may be repeated",
     },
     accept: {
       multiple: true,
       placeholder: 'WEAKNESS',
       description:
-        "a known weakness, which then gives no exit code 99: hangs, hangs:db or 'hangs:db=GET /orders'; untested:db:reset allows a row to stay untested; may be repeated",
+        "do not exit with 99 for this known weakness: hangs, hangs:db or 'hangs:db=GET /orders'; untested:db:reset allows a row to stay untested; may be repeated",
     },
   }),
   results: RESULTS_OPTION,
   reporter: {
     ...REPORTER_OPTION,
-    description: 'make a report: text, json, html, junit or markdown; FILE - prints; may be repeated',
+    description: 'make a report: text, json, html, junit or markdown; use - as FILE to print it; may be repeated',
   },
 } satisfies OptionSpecs;
 
@@ -109,9 +112,11 @@ export const resilience: CommandDefinition<typeof OPTIONS> = {
     '--vus': '--rate, because a fixed number of users would all wait for the request that hangs',
     '--duration': '--warmup, --timeout or --recovery, because those decide how long a row lasts',
   },
-  notes: `${INPUT_NOTE} The failures are ${FAILURES.map(({ name }) => name).join(', ')}.
+  notes: `${INPUT_NOTE}
 
-Exit codes: 99 a weakness, 96 a row could not be tested, 0 neither.
+Each row of the report tests one failure, such as a restart of the database. The failures are ${FAILURES.map(({ name }) => name).join(', ')}.
+
+Exit codes: 99 a weakness was found, 96 a row could not be tested, 0 otherwise.
 
 Examples:
   windtunnel resilience ./my.scenario.ts

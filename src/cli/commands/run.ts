@@ -49,7 +49,7 @@ const OPTIONS = groupsFirst(GROUPS, {
   passes: {
     placeholder: 'NAME',
     description:
-      'both: survey each route on one system, then time another without links; survey or timed: only that pass; combined: one system, timed through links',
+      'survey: send each route alone, and record what a request costs; timed: measure the load; both: do each on a fresh system; combined: measure the load while proxies record its queries and calls',
     defaultText: "both for a compose file, or the scenario's",
   },
   'count-calls': { description: 'with --passes combined: survey each route after the load, on the same system' },
@@ -62,17 +62,18 @@ const OPTIONS = groupsFirst(GROUPS, {
     nodes: {
       short: 'n',
       placeholder: 'N',
-      description: 'how many members, 1 to 9',
+      description: 'number of nodes in the cluster, 1 to 9',
       defaultText: "the scenario's",
     },
     links: {
       placeholder: 'on|off',
-      description: 'whether traffic goes through links, which network faults need',
+      description: 'whether traffic goes through proxies (links), which network faults need',
       defaultText: "the scenario's",
     },
     'read-calls': {
       placeholder: 'on|off',
-      description: 'whether links read the statements and requests between services; off also removes links that no fault needs',
+      description:
+        'whether proxies record the queries and requests between services; off also removes the proxies that no fault needs',
       defaultText: "the scenario's, or on",
     },
   }),

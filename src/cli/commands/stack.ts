@@ -32,18 +32,18 @@ const OPTIONS = {
   port: {
     placeholder: 'N',
     description: "first of four ports on 127.0.0.1: Grafana, Prometheus, Jaeger's page, and OTLP for traces",
-    defaultText: `as before, or ${FIRST_PORT}`,
+    defaultText: `the port that was used last, or ${FIRST_PORT}`,
   },
 } satisfies OptionSpecs;
 
 export const stack: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `  up      writes the files, and starts them with Docker Compose
+  notes: `  up      writes the compose file, configuration and dashboards to DIR, and starts the stack with Docker Compose
   write   only writes the files
   status  prints the addresses; exit code 1 unless all respond
   down    stops the stack; Prometheus keeps its data
 
-While the stack runs, every run of this user sends its metrics and traces there, and prints links. WINDTUNNEL_STACK=off prevents that. DIR is new, empty, or that of a stack. Without DIR the files go where they were before, or below ~/.local/state/windtunnel.
+While the stack runs, every run of this user sends its metrics and traces there, and prints links. WINDTUNNEL_STACK=off prevents that. DIR must be new or empty, or hold an earlier stack. Without DIR, the files go to the folder that was used last, or below ~/.local/state/windtunnel.
 
 Examples:
   windtunnel stack up

@@ -33,7 +33,7 @@ export const GATE_OPTIONS = {
   },
   suites: {
     placeholder: 'own|head',
-    description: "whose benchmarks BASE runs; 'head': those of HEAD, also where BASE has none",
+    description: "'own': each commit runs its own benchmark files; 'head': both run those of HEAD, even if BASE has none",
     defaultText: 'own',
   },
   'cpu-profile': {
@@ -42,7 +42,7 @@ export const GATE_OPTIONS = {
   },
   instructions: {
     description:
-      'count the instructions of synchronous benchmarks with valgrind instead of timing them: finds 1% on a busy machine',
+      'count the instructions of synchronous benchmarks with valgrind instead of timing them: detects a change of 1%, even on a busy machine',
   },
   shard: {
     placeholder: 'I/N',
@@ -51,24 +51,24 @@ export const GATE_OPTIONS = {
   },
   prepare: {
     placeholder: 'COMMAND',
-    description: "run in both trees before anything is measured: 'npm run build'",
+    description: "run in the checkout of each commit before anything is measured: 'npm run build'",
     defaultText: 'none',
   },
   command: {
     placeholder: 'COMMAND',
     multiple: true,
-    description: `run in both trees in turns, and judge the figures that it prints, or writes to {output}: ${RUNNERS.map(({ name }) => name).join(', ')}`,
+    description: `run this benchmark command on both commits alternately, and compare the figures that it prints or writes to {output}. Formats: ${RUNNERS.map(({ name }) => name).join(', ')}`,
     defaultText: 'none',
   },
   scenarios: {
     placeholder: 'NAMES',
-    description: "scenarios to measure on the systems of both: 'steady,leader-crash,closed-loop', paths work too",
+    description: "names or paths of scenarios to measure on both commits: 'steady,leader-crash,closed-loop'",
     defaultText: 'none',
   },
   window: {
     placeholder: 'DURATION',
-    description: 'how long the load of a scenario lasts, for each side in each round',
-    defaultText: "a turn of 1.6s to 5s, or the scenario's duration where systems restart",
+    description: 'how long the load of a scenario lasts, for each commit in each round',
+    defaultText: "1.6s to 5s, or the scenario's duration if the systems restart in every round",
   },
   restart: { description: 'start the systems of a scenario anew in every round, and run its whole load' },
   ...GROWTH_OPTIONS,
@@ -86,7 +86,7 @@ export const GATE_OPTIONS = {
   strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
   'min-change': {
     placeholder: 'SHARE',
-    description: 'count smaller changes as the same, as for git bisect: 100% is a factor of 2',
+    description: 'ignore changes smaller than this, for example in git bisect; 100% is a factor of 2',
   },
   seed: {
     placeholder: 'N',
@@ -100,7 +100,7 @@ export const GATE_OPTIONS = {
   },
   inject: {
     placeholder: '[KIND:]SHARE',
-    description: `make HEAD slower on purpose, to test the gate: 20%, or ${INJECTION_KINDS.join(', ')}:20%`,
+    description: `make HEAD slower on purpose, to test the gate: 20% or tail:20%; KIND is one of ${INJECTION_KINDS.join(', ')}`,
   },
   validate: {
     description: 'measure how often the gate is right: compare HEAD with itself, and with a slowed copy',
@@ -118,7 +118,7 @@ export const GATE_OPTIONS = {
   reporter: {
     ...REPORTER_OPTION,
     group: 'Result',
-    description: `make a report: ${REPORTS.join(', ')}; FILE - prints; may be repeated`,
+    description: `make a report: ${REPORTS.join(', ')}; use - as FILE to print it; may be repeated`,
   },
   ...INPUT_OPTIONS,
   ...SIZE_OPTIONS,

@@ -20,7 +20,11 @@ export const COMPOSE_OPTIONS = grouped('Compose', {
     description: "with --app: 'private' reaches only the published ports, and 'shared' is this machine's network",
     defaultText: 'private where possible',
   },
-  service: { placeholder: 'NAME', description: 'the service that gets the requests', defaultText: 'the front' },
+  service: {
+    placeholder: 'NAME',
+    description: 'the service that gets the requests',
+    defaultText: 'guessed from the names and ports of the services',
+  },
   port: {
     placeholder: 'N',
     description: 'with --service: the port inside its container; with --app: the port of the application',
@@ -88,7 +92,7 @@ export type SizeInvocation = {
 export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTIONS), 'app', 'setup', 'without', 'header'];
 
 export const INPUT_NOTE =
-  'SYSTEM is compose files, their folder or (for run and init) a URL, with --url, --script, --openapi or --har as its load. It may also be a scenario, which has both. --openapi logs in with API_USER and API_PASSWORD.';
+  'SYSTEM is compose files or their folder. For run and init, it may be a URL. Give the load with --url, --script, --openapi or --har. SYSTEM may also be a scenario file, which describes both the system and the load. --openapi logs in with API_USER and API_PASSWORD.';
 
 /** For commands in which --profile has no other meaning. */
 export const PROFILE_OPTION = { ...COMPOSE_OPTIONS['compose-profile'], aliases: ['profile'] };

@@ -24,7 +24,7 @@ export const CURL_OPTIONS = {
       description:
         "the body: JSON or a form, unless -H sets a Content-Type; '@FILE' reads a file, '@-' standard input; several are joined with &",
     },
-    json: { multiple: true, placeholder: 'BODY', description: "JSON to send, or '@FILE'; also accepts JSON" },
+    json: { multiple: true, placeholder: 'BODY', description: "JSON to send, or '@FILE'; also asks for a JSON response" },
     form: {
       short: 'F',
       multiple: true,

@@ -8,7 +8,7 @@ import { UsageError } from '../../runtime/exit-code.ts';
 export const CPU_PROFILE_OPTION = {
   aliases: ['profile'],
   group: 'Metrics and profiles',
-  description: 'profile the load too: Node, Python and JVM members that the run starts, and Go members that serve pprof',
+  description: 'profile the load too: Node, Python and JVM services that the run starts, and Go services that serve pprof',
 } satisfies OptionSpec;
 
 export const SCRAPE_OPTION = {

@@ -18,7 +18,7 @@ export const PUSH_OPTION = {
   group: 'Metrics and profiles',
   placeholder: 'URL',
   description: 'push the metrics of the run every second to a Prometheus or collector, as OTLP over HTTP',
-  defaultText: "to that of 'windtunnel stack', if it runs",
+  defaultText: "the Prometheus of 'windtunnel stack', if it runs",
 } satisfies OptionSpec;
 
 /** @throws UsageError */

@@ -28,7 +28,10 @@ const ON_OTHER_PAGES: readonly (readonly [passage: RegExp, link: string])[] = [
     'docs/reference/benchmarks.md has the rules for affected benchmarks, mean times, memory, counted instructions and services.',
   ],
   [/Such\sa\sfile\shas\sthe\sdate[^]*?last\schange\./, 'docs/reference/benchmarks.md says how such a file is dated.'],
-  [/text \(the whole summary, printed\).*FILE - prints/, 'docs/reference/results.md lists the reporters and their files'],
+  [
+    /text \(the whole summary, printed\).*use - as FILE to print it/,
+    'docs/reference/results.md lists the reporters and their files',
+  ],
 ];
 
 export function commandParts(commands: readonly Command[]): Record<string, string> {
