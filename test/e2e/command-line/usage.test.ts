@@ -79,8 +79,8 @@ describe('help', () => {
   test('run --list says what each scenario takes and teaches, and every one of them is valid', async () => {
     const { code, out } = await windtunnelHere('run', '--list');
     expect(code).toBe(0);
-    expect(out).toMatch(/^leader-crash  18\.0s · 3 members\n  The leader is killed/m);
-    expect(out).toMatch(/^random-nemesis  1m00s · 3 members · needs links, fault control\n  Random faults/m);
+    expect(out).toMatch(/^leader-crash  18\.0s · 3 nodes\n  The leader is killed/m);
+    expect(out).toMatch(/^random-nemesis  1m00s · 3 nodes · needs links, fault control\n  Random faults/m);
     expect(out).not.toContain('broken');
   });
 
