@@ -22,6 +22,11 @@ export function theLoad(load: string, scenario?: { readonly loads?: object | und
   return urlNumber === undefined ? `the load ${load}` : `the load on URL ${urlNumber}`;
 }
 
+/** Whether --url has named this load. */
+export function isUrlLoad(load: string): boolean {
+  return /^url\d+$/.test(load);
+}
+
 /** Returns 'GET /cart of the load buyers', or only 'GET /cart' if the load's name is one that Windtunnel generates. */
 export function nameRequestOfLoad(request: string, load: string): string {
   const isGenerated = load === UNNAMED_LOAD || (GENERATED_LOADS.has(load) && load !== 'url1');
@@ -70,7 +75,7 @@ export function showFixedRequests({ configuration }: Pick<ScenarioResult, 'confi
 
 /** Returns the route of a load that --url made. Those loads are only numbered, so their routes name them better. */
 export function findUrlRoute(load: string, scenario: Pick<ScenarioResult, 'configuration'>): string | undefined {
-  return /^url\d+$/.test(load) ? showFixedRequests(scenario).get(load) : undefined;
+  return isUrlLoad(load) ? showFixedRequests(scenario).get(load) : undefined;
 }
 
 /** Names the row of a load. */

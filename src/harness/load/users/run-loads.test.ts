@@ -25,6 +25,18 @@ test.for([
   expect(ends).toHaveLength(count);
 });
 
+test('the loads of --url send in turns, and as often as other loads', async () => {
+  const clock = new VirtualClock();
+  const load = arrivals(2, '1200ms');
+  const { ends } = await run(clock, scenarioOf({ url1: load, url2: load, own: load }), fakeServer(clock, 10));
+  const instantsOf = (name) => ends.filter(({ operation }) => operation.load === name).map((end) => Math.round(end.scheduledMs));
+  expect(['url1', 'url2', 'own'].map(instantsOf)).toEqual([
+    [0, 500, 1_000],
+    [250, 750, 1_100],
+    [0, 500, 1_000],
+  ]);
+});
+
 test('the numbers of iterations continue after those of earlier runs', async () => {
   const clock = new VirtualClock();
   const scenario = scenarioOf({ a: arrivals(3, '1s', { workload: { kind: 'function', run() {} } }) });

@@ -16,6 +16,7 @@ import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import { RunningLoad } from './running-load.ts';
 import type { LoadSummary, RunContext } from './running-load.ts';
+import { chooseArrivalOffsets } from './arrival-offsets.ts';
 import { shareOfLoad } from './share-of-load.ts';
 
 /** Receives events in order. Without `finishSecond`, the caller closes the seconds of the timeline itself. */
@@ -126,6 +127,7 @@ class LoadRun {
       driverOf: (load) => drivers?.get(load) ?? { invoke },
       ids,
       waitMs: this.#options.waitMs,
+      arrivalOffsets: chooseArrivalOffsets(Object.keys(this.#options.scenario.loads)),
       startedBefore: this.#options.startedBefore,
       emit: (event, only) => {
         if (this.#failure !== undefined) return;

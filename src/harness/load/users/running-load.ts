@@ -49,6 +49,7 @@ export interface RunContext extends UserContext {
   readonly setAlarm: SetAlarm;
   readonly startedBefore?: ReadonlyMap<string, number> | undefined;
   readonly waitMs?: ExecutorContext['waitMs'];
+  readonly arrivalOffsets: ReadonlyMap<string, number>;
   driverOf(load: string): Driver;
   scheduled(atMs: number): void;
   dropped(load: string, atMs: number): void;
@@ -145,6 +146,7 @@ export class RunningLoad {
       setAlarm,
       random: random.fork(`arrivals/${this.#name}`),
       share: this.#share,
+      arrivalOffset: this.#context.arrivalOffsets.get(this.#name),
       users: this.#users,
       waitMs: this.#context.waitMs,
       engine: (begin) => this.#startEngine(begin),

@@ -57,8 +57,8 @@ export function withUsersFor<T extends ArrivalData>(load: T, factor: number): T 
   return { ...load, preAllocatedVUs: scaled(load.preAllocatedVUs), maxVUs: scaled(load.maxVUs) };
 }
 
-export function arrivalsOf({ arrivals }: ArrivalData, profile: RateProfile, random: Random): Arrivals {
-  return arrivals === 'poisson' ? poissonArrivals(profile, random) : evenArrivals(profile);
+export function arrivalsOf({ arrivals }: ArrivalData, profile: RateProfile, random: Random, offset?: number): Arrivals {
+  return arrivals === 'poisson' ? poissonArrivals(profile, random) : evenArrivals(profile, offset);
 }
 
 export function perSecond(rate: number, { timeUnitMs }: ArrivalData): number {
@@ -91,7 +91,7 @@ export class ArrivalRate implements Executor {
 
   constructor(load: ArrivalData & LoadData, profile: RateProfile, context: ExecutorContext) {
     this.#load = load;
-    this.#arrivals = arrivalsOfShare(arrivalsOf(load, profile, context.random), context.share);
+    this.#arrivals = arrivalsOfShare(arrivalsOf(load, profile, context.random, context.arrivalOffset), context.share);
     this.#context = context;
     this.#pacer = new Pacer(context.clock, context.setAlarm, () => this.#issueDue());
     this.#next = this.#takeNext();

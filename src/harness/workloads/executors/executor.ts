@@ -47,6 +47,8 @@ export interface ExecutorContext {
   readonly random: Random;
   /** The part of the load that this generator runs. */
   readonly share: Share;
+  /** Share of the gap between two even arrivals by which each is delayed, from 0 to below 1. Default 0. */
+  readonly arrivalOffset?: number | undefined;
   readonly users: Users;
   /** The engine that sends the load's requests. Calling it throws AssertionError if the workload's driver has none. */
   readonly engine: Engine;

@@ -70,11 +70,16 @@ function msInto({ ratePerMs, slope, durationMs }: Ramp, arrivals: number): numbe
   return Math.min(durationMs, (2 * arrivals) / (ratePerMs + rateThen));
 }
 
-/** Returns evenly spaced arrivals. Arrival k (from 0) is due when k arrivals are expected. Their total is rounded up. */
-export function evenArrivals(profile: RateProfile): Arrivals {
+/**
+ * Returns evenly spaced arrivals. Arrival k (from 0) is due when k arrivals are expected. Their total is rounded up.
+ * @param offset delays each arrival by this share, from 0 to below 1, of the time until the next one or until the load ends
+ */
+export function evenArrivals(profile: RateProfile, offset = 0): Arrivals {
   const total = Math.ceil(profile.expectedArrivals * (1 - ROUNDING));
   let next = 0;
-  return () => (next < total ? profile.instantOf(next++) : undefined);
+  const instantOf = (arrival: number): number =>
+    profile.instantOf(arrival + offset * Math.min(1, profile.expectedArrivals - arrival));
+  return () => (next < total ? instantOf(next++) : undefined);
 }
 
 /**
