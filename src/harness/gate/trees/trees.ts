@@ -116,6 +116,26 @@ async function commitOf(root: string, ref: string, option: string, clock: Clock)
   throw new TreeError(`${option} '${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
 }
 
+const MAX_BRANCHES = 8;
+
+async function describeBranches(root: string, clock: Clock): Promise<string> {
+  const listed = await git(
+    root,
+    clock,
+    'for-each-ref',
+    '--sort=-committerdate',
+    '--format=%(refname:lstrip=2)',
+    'refs/heads',
+    'refs/remotes',
+  );
+  const names = (listed ?? '').split('\n').filter((name) => name !== '' && !name.endsWith('/HEAD'));
+  if (names.length === 0) return ". The repository has no branch: name a commit from 'git log'";
+  const shown = names.slice(0, MAX_BRANCHES).join(', ');
+  return names.length > MAX_BRANCHES
+    ? `. The latest branches are: ${shown}. 'git branch --all' lists the rest`
+    : `. The branches are: ${shown}`;
+}
+
 /** Returns advice on how to fetch the commit. Clones in CI often have one branch and one commit. */
 async function adviceFor(
   root: string,
@@ -126,7 +146,7 @@ async function adviceFor(
 ): Promise<string> {
   if ((await find(`origin/${ref}`)) !== undefined) return `; there is ${option} origin/${ref}`;
   if (ref === 'main' && (await find('master')) !== undefined) return `; there is ${option} master`;
-  if ((await git(root, clock, 'rev-parse', '--is-shallow-repository')) !== 'true') return '';
+  if ((await git(root, clock, 'rev-parse', '--is-shallow-repository')) !== 'true') return describeBranches(root, clock);
   if (/^[0-9a-f]{40}$/.test(ref)) return `, which is a shallow clone: run 'git fetch --depth 1 origin ${ref}' first`;
   const branch = /^(?:origin\/)?([\w./-]+)$/.exec(ref)?.[1];
   const isBranch = branch !== undefined && !/^([0-9a-f]{7,40}|HEAD)$/.test(branch);
