@@ -6,7 +6,8 @@ import { gateFindings } from '../text/blocks/gate.ts';
 import { plainText } from '../text/blocks/phrase.ts';
 import { causePhrase, type Change, changeSentence } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
-import { gateChanges } from '../text/gate/gate-changes.ts';
+import { gateChanges, WHOLE_LOAD } from '../text/gate/gate-changes.ts';
+import { experimentOf } from '../text/gate/gate-format.ts';
 import { judgeGate } from '../text/gate/gate-questions.ts';
 import { renderSuites, type Suite } from './junit.ts';
 
@@ -20,7 +21,10 @@ export function renderGateJunit(gate: Gate): string {
     outcome: exit.code === EXIT.passed ? 'passed' : isFailure ? 'failure' : 'error',
     lines: [judgeGate(gate).headline, ...gateFindings(gate).map(({ text }) => plainText(text))],
   };
-  const rows = gateChanges(gate).map((each) => toCase(each, exit.code === EXIT.invalid && each.blocking !== undefined));
+  // CI services follow a case by its name, so a total keeps the name of its scenario.
+  const rows = gateChanges(gate)
+    .map((each) => (each.name === WHOLE_LOAD ? { ...each, name: experimentOf(each.subject) } : each))
+    .map((each) => toCase(each, exit.code === EXIT.invalid && each.blocking !== undefined));
   const suite: Suite = {
     name: 'gate',
     startedAt,

@@ -2,14 +2,14 @@
 
 import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { describeCoverage } from '../../verdict/questions.ts';
+import { describeGateCoverage } from '../text/gate/gate-coverage.ts';
 import { gateAdvice, gateFindings, gateRemarks } from '../text/blocks/gate.ts';
 import { plainText } from '../text/blocks/phrase.ts';
 import type { Change } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
 import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
 import { injectionText, methodText, treeText } from '../text/gate/gate-format.ts';
-import { gateQuestions, judgeGate } from '../text/gate/gate-questions.ts';
+import { judgeGate } from '../text/gate/gate-questions.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
@@ -32,7 +32,7 @@ export function renderGatePage(original: Gate): string {
       injectionText(gate) ?? '',
       ...gateFindings(gate).map(({ text }) => text),
       gateAdvice(gate, rows),
-      describeCoverage(gateQuestions(gate)),
+      describeGateCoverage(gate),
     ].filter(Boolean),
     facts: [
       ['base', treeText(gate.base)],

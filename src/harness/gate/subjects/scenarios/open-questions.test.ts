@@ -22,7 +22,7 @@ test('a rare route gets rounds until it is decided', async () => {
   const same = await simulateGate({ seed: 6, base: RARE, head: RARE, noise: BUSY });
   expect(same.exit.code).toBe(0);
   expect(same.turns / 2).toBeGreaterThan(40);
-  expect(screenOf(gateSchema.parse(same.gate))).toContain('Judged: 1 of 1 scenario, 10 of 10 routes.');
+  expect(screenOf(gateSchema.parse(same.gate))).toContain('Judged: 10 of 10 routes.');
   expect((await simulateGate({ seed: 6, base: RARE, head: { ...RARE, slowdown: 1.5 } })).worse).toEqual([ROUTE]);
 });
 

@@ -1,11 +1,12 @@
 // The blocks of a gate's report.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { formatNanoseconds, formatPercent } from '../../../../runtime/numbers.ts';
+import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/numbers.ts';
+import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
 import { idWithPath, showFigure, showId, spellingsOf } from '../../../result/shown-names.ts';
-import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
+import { isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
   causePhrase,
@@ -17,6 +18,7 @@ import {
 } from '../comparison/change.ts';
 import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
+import { describeGateCoverage } from '../gate/gate-coverage.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
 import {
@@ -27,7 +29,7 @@ import {
   methodText,
   treeText,
   unaffectedTexts,
-  findRatioToAccept,
+  suggestRatio,
 } from '../gate/gate-format.ts';
 import { COUNT_TOPIC, gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
@@ -64,6 +66,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     ),
     grownFunctionsTable(gate.subjects),
     countsTable(gate.counts, false),
+    ...passingRows(changes),
     GAP,
     ...gateRemarks(gate),
     GAP,
@@ -163,10 +166,9 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
 function acceptancePhrase(gate: Gate): Phrase {
   const { subject, direction } = findLargest(gateChanges(gate)) ?? {};
   if (direction !== 'worse' || subject === undefined) return '';
-  // The next gate measures another ratio, so the entry allows the worse end of the interval.
-  const ratio = subject.first.interval?.[subject.better === 'lower' ? 1 : 0] ?? findRatioToAccept(subject);
+  const ratio = suggestRatio(subject);
   if (ratio === undefined) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(showId(subject.id)) : subject.id)}, "ratio": ${Number(ratio.toPrecision(3))}, "reason": "…", "commit": "…" }]`;
+  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(showId(subject.id)) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
   return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
@@ -205,6 +207,50 @@ export function gateFindings(gate: Gate): Item[] {
   ];
 }
 
+function hasNoVerdict({ direction }: Change): boolean {
+  return direction === 'open' || direction === 'failed';
+}
+
+/** Names the causes of the changes that pass. Below the verdict, they would read as reasons for a failure. */
+function passingRows(changes: readonly GateChange[]): Block[] {
+  const items = byImportance(changes)
+    .filter(({ subject, isFolded, causes }) => subject.kind === 'scenario' && !isFolded && causes !== undefined)
+    .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each))
+    .map((each): Item => ({ text: phrase`${each.word}: ${changeSentence(each)}`, marker: '·', tone: 'faint' }));
+  if (items.length === 0) return [];
+  return [
+    GAP,
+    paragraph('Changes that do not fail the gate:', { only: 'terminal' }),
+    { kind: 'list', marker: '-', only: 'terminal', items },
+  ];
+}
+
+/** Describes a row with its main cause, but does not repeat the query that the rows above have named for its route. */
+function describeRegression(change: Change, above: readonly Change[]): Phrase {
+  const [cause] = change.causes ?? [];
+  const named = new Set(above.flatMap(({ name, causes = [] }) => (name === change.name ? causes.map((each) => each.name) : [])));
+  if (cause?.kind !== 'statement' || cause.unit === 'calls' || named.size > 1 || !named.has(cause.name))
+    return changeSentence(change);
+  const format = (value: number): string => (cause.unit === 'ms' ? formatNanoseconds(value * 1e6) : plural(value, 'row'));
+  const effect = `${cause.unit === 'ms' ? 'takes' : 'returns'} ${format(cause.head)}${cause.base === 0 ? '' : ` (${format(cause.base)} before)`}`;
+  return phrase`${changeSentence({ ...change, causes: [] })}; the query named above ${effect}`;
+}
+
+/** Says how to find the line of a query, which the gate does not record, and explains the digest of a shortened query. */
+function queryHints(changes: readonly GateChange[]): Paragraph[] {
+  const queries = byImportance(changes).flatMap(({ direction, isFolded, causes = [] }) =>
+    causes.filter(({ kind }) => kind === 'statement' && !isFolded).map(({ name }) => ({ name, direction })),
+  );
+  const [digest] = queries.flatMap(({ name }) => /#[\da-f]{8}$/.exec(shortenStatement(name))?.[0] ?? []);
+  const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if it can profile the service.`;
+  return [
+    paragraph(queries.some(({ direction }) => direction === 'worse') ? ofLine : ''),
+    paragraph(digest === undefined ? '' : phrase`A mark such as ${quote(digest)} is not SQL: it tells shortened queries apart.`, {
+      tone: 'faint',
+    }),
+  ];
+}
+
 /** Repeats the rows that fail the gate below the verdict, with their causes, because a terminal shows its last lines. */
 function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
   const failing = changes.filter(({ blocking, isFolded, causes }) => !isFolded && (causes ?? blocking) !== undefined);
@@ -212,17 +258,16 @@ function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
   const { ofScenarios = [], others = [] } = Object.groupBy(byImportance(failing), ({ subject }) =>
     subject.kind === 'scenario' ? 'ofScenarios' : 'others',
   );
-  const hasNoVerdict = ({ direction }: Change): boolean => direction === 'open' || direction === 'failed';
   const alike = Map.groupBy(ofScenarios.filter(hasNoVerdict), ({ word, note }) => [word, note].filter(Boolean).join(': '));
   return [
     ...ofScenarios
       .filter(({ direction }) => direction === 'worse')
-      .map((each) => ({ text: changeSentence(each), detail: series(each.causes?.slice(1).map(causePhrase) ?? []) })),
+      .map((each, at, all) => ({
+        text: describeRegression(each, all.slice(0, at)),
+        detail: series(each.causes?.slice(1).map(causePhrase) ?? []),
+      })),
     ...others.map(({ blocking }) => ({ text: blocking?.reason ?? '' })),
     ...counts.filter(isBlocking).map(({ reason }) => ({ text: reason })),
-    ...ofScenarios
-      .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each))
-      .map((each): Item => ({ text: phrase`${each.word}: ${changeSentence(each)}`, marker: '·', tone: 'faint' })),
     ...[...alike].map(([why, all]) => ({ text: `${listNames(all.map(({ name, figure }) => `${name} ${figure}`))}: ${why}` })),
   ];
 }
@@ -257,8 +302,9 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
     outcome(gate),
     { kind: 'list', marker: '-', only: 'terminal', items: failingRows(gate, changes) },
     { kind: 'list', marker: '-', place: 'top', items: gateFindings(gate) },
+    ...queryHints(changes),
     paragraph(quote(gateAdvice(gate, changes)), { only: isAdviceFolded ? 'terminal' : undefined }),
-    paragraph(describeCoverage(gateQuestions(gate))),
+    paragraph(describeGateCoverage(gate)),
   ];
 }
 

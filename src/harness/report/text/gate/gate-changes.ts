@@ -89,10 +89,24 @@ export function reasonsBeyondRows(gate: Gate): string[] {
 const OF_REQUEST =
   /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|growth of .+|CPU time of \S+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
 
+/** The name of the rows that sum up the only scenario, whose own name would look like that of a service. */
+export const WHOLE_LOAD = 'whole load';
+
+type NamedSubject = Pick<GateSubject, 'id' | 'kind' | 'measure' | 'question' | 'counted' | 'withData'>;
+
+/** Names figures for a sentence as the table does, such as 'GET /orders queries'. */
+export function makeLabeller(subjects: readonly NamedSubject[], scenarios?: readonly { readonly name: string }[]) {
+  const nameSubject = makeNamer(subjects, scenarios);
+  return (subject: NamedSubject): string => {
+    const { name, figure } = nameSubject(subject);
+    return `${name} ${figure}`.trim();
+  };
+}
+
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
-function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'] = []) {
-  const metricOf = (subject: GateSubject): string => idWithPath(subject).slice(experimentOf(subject).length).trim();
-  const parse = (subject: GateSubject) => {
+function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { readonly name: string }[] = []) {
+  const metricOf = (subject: NamedSubject): string => idWithPath(subject).slice(experimentOf(subject).length).trim();
+  const parse = (subject: NamedSubject) => {
     // Calls that spans have counted begin with the name of a service, and not of a load.
     const isOfLoad =
       subject.kind === 'scenario' && ((subject.counted ?? subject.withData) !== undefined || subject.measure !== 'calls');
@@ -100,7 +114,7 @@ function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'
   };
   const isAlone = new Set([...subjects.map(experimentOf), ...scenarios.map(({ name }) => name)]).size === 1;
   const byRow = Map.groupBy(subjects, (each) => `${experimentOf(each)} ${parse(each)?.['row']}`);
-  return (subject: GateSubject): Pick<Change, 'name' | 'figure'> => {
+  return (subject: NamedSubject): Pick<Change, 'name' | 'figure'> => {
     const experiment = experimentOf(subject);
     const prefix = isAlone ? '' : `${experiment} `;
     if (subject.question?.topic === 'threshold') {
@@ -113,7 +127,7 @@ function makeNamer(subjects: readonly GateSubject[], scenarios: Gate['scenarios'
     if (row === undefined) {
       const [, part, rest = ''] = (subject.kind === 'scenario' && /^(.+?): (.*)$/s.exec(metricOf(subject))) || [];
       return part === undefined
-        ? { name: experiment, figure: metricOf(subject) }
+        ? { name: isAlone && subject.kind === 'scenario' ? WHOLE_LOAD : experiment, figure: metricOf(subject) }
         : { name: prefix + part, figure: showFigure(rest) };
     }
     const isShared = byRow.get(`${experiment} ${row}`)?.some((other) => parse(other)?.['load'] !== load) === true;

@@ -15,10 +15,29 @@ export function intervalText({ interval, confidence = 0 }: GateSubject['first'])
 }
 
 /** Returns the reason for a verdict, and a warning if the benchmark itself was edited. */
-export function remarkText({ reason, edited, verdict, suspected }: GateSubject): string | undefined {
+export function remarkText(subject: GateSubject): string | undefined {
+  const { reason, edited, verdict } = subject;
   const ofSource = edited === true && verdict !== 'same' ? 'the benchmark itself was edited' : undefined;
-  const suspicion = suspected === true && verdict === 'undecided' ? 'probably worse' : undefined;
-  return [suspicion, reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
+  const tendency = verdict === 'undecided' ? describeTendency(subject) : undefined;
+  return [tendency, reason, ofSource].filter((each) => each !== undefined).join('; ') || undefined;
+}
+
+/** An undecided time looks faster if its whole interval lies below this ratio. */
+const LOOKS_FASTER = 0.9;
+
+/** Says what the rounds of an undecided row do show. */
+function describeTendency(subject: GateSubject): string | undefined {
+  if (subject.suspected === true) return 'probably worse';
+  if (subject.harmless !== true || subject.measure !== 'time') return undefined;
+  return findWorstSlowdown(subject) < LOOKS_FASTER
+    ? 'not slower, but too few rounds to call it faster'
+    : `probably not slower by more than ${formatPercent(findMargin([subject]))}`;
+}
+
+/** Returns the worse end of a row's interval, as a ratio that is above 1 if HEAD is slower. */
+function findWorstSlowdown(subject: GateSubject): number {
+  const [low, high] = shownRounds(subject).interval ?? [1, 1];
+  return subject.better === 'lower' ? high : 1 / low;
 }
 
 /** Names a side of the gate, such as 'main (eb14d2c)' or 'the working tree (eb14d2c with changes)'. */
@@ -51,12 +70,17 @@ export function wordText({
   measure,
   unaffected,
   counted,
-}: Pick<GateSubject, 'verdict' | 'unit' | 'measure' | 'unaffected' | 'counted'>): string {
+  base = 0,
+  head = 0,
+}: Pick<GateSubject, 'base' | 'head' | 'verdict' | 'unit' | 'measure' | 'unaffected' | 'counted'>): string {
   if (unaffected === true) return 'not affected';
   if (counted !== undefined) {
     const words = QUANTITY_WORDS[counted.quantity];
-    return verdict === 'slower' ? words.worse : verdict === 'faster' ? words.better : verdict === 'same' ? SMALL_CHANGE : verdict;
+    if (verdict === 'same') return head < base ? words.better : SMALL_CHANGE;
+    return verdict === 'slower' ? words.worse : verdict === 'faster' ? words.better : verdict;
   }
+  // The memory of a service is listed only if it changed.
+  if (measure === 'resident' && verdict === 'same') return SMALL_CHANGE;
   const [worse, better] = CHANGE_WORDS[measure] ?? [];
   if (worse !== undefined && better !== undefined) return verdict === 'slower' ? worse : verdict === 'faster' ? better : verdict;
   if (unit === 'instructions') return verdict === 'slower' ? 'more work' : verdict === 'faster' ? 'less work' : verdict;
@@ -83,7 +107,7 @@ function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
 export function gateCounts({ subjects }: Gate): string[] {
   return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) =>
     // '1 more queries' would read as the size of the change.
-    all.some(({ counted, verdict }) => counted !== undefined && (verdict === 'slower' || verdict === 'faster'))
+    all.some(({ counted, verdict }) => counted !== undefined && word !== verdict && word !== SMALL_CHANGE)
       ? `${word} in ${plural(all.length, 'route')}`
       : `${all.length} ${word}`,
   );
@@ -97,8 +121,7 @@ export function findMargin(subjects: readonly GateSubject[]): number {
   const margins = subjects
     .filter(({ verdict, harmless }) => verdict === 'undecided' && harmless === true)
     .map((subject) => {
-      const [low, high] = shownRounds(subject).interval ?? [1, 1];
-      const share = subject.measure !== 'time' ? 0 : (subject.better === 'lower' ? high : 1 / low) - 1;
+      const share = subject.measure !== 'time' ? 0 : findWorstSlowdown(subject) - 1;
       return Math.max(MIN_MARGIN, Math.ceil(20 * share) / 20);
     });
   return Math.max(0, ...margins);
@@ -156,7 +179,7 @@ export function adviceText(gate: Gate): string | undefined {
     return 'Fix the failures, and run the gate again to decide the rest.';
   if (subjects.some(({ overtaken }) => overtaken))
     return 'Fix or accept the regression, and run the gate again to decide the rest.';
-  if (gate.scenarios !== undefined && exit.code !== 96) return undefined;
+  if (gate.scenarios !== undefined && exit.code !== 0 && exit.code !== 96) return undefined;
   const took = measuringMs(gate) / 1_000;
   const missing = [...open.values()].map(({ first, seconds, kind }) => {
     const rounds = first.rounds.length;
@@ -209,16 +232,12 @@ export function methodText(gate: Gate): string {
         ]),
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
     ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
-    ...(gate.scenarios?.map(scenarioText) ??
-      (has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : [])),
+    ...(gate.scenarios?.map((each, _, all) =>
+      scenarioText(each, all.length === 1 && !has('microbenchmark') && !has('command')),
+    ) ?? (has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : [])),
     ...(timed.length === 0
       ? []
-      : [
-          'Judged after 10, 20 and 30 rounds, and later while a question is open; after 4 for a huge change, and from 7 on if both sides agree closely. A rerun must confirm a slowdown.',
-        ]),
-    ...(timed.some(({ harmless }) => harmless)
-      ? ['An undecided figure passes if its interval rules out a large slowdown. Each end of that interval has 93% confidence.']
-      : []),
+      : ['A round measures each commit once. Most verdicts need 10 to 30 rounds, and a rerun must confirm a slowdown.']),
     ...(gate.subjects.some(({ unaffected }) => unaffected)
       ? ['Not affected: uses no file that differs between the commits. --all measures those too.']
       : []),
@@ -238,18 +257,14 @@ const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
   traffic: 'bytes sent to dependencies',
 };
 
-function scenarioText({
-  name,
-  turnMs,
-  slicedRounds,
-  restartedBecause,
-  measures,
-  omitted,
-  countedRoutes = 0,
-  countsOnly,
-}: GatedScenario): string {
+function scenarioText(
+  { name, turnMs, slicedRounds, restartedBecause, measures, omitted, countedRoutes = 0, countsOnly }: GatedScenario,
+  isAlone: boolean,
+): string {
+  const introduce = (text: string): string =>
+    isAlone ? text.charAt(0).toUpperCase() + text.slice(1) : `Scenario ${name}: ${text}`;
   const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
-  if (countsOnly === true) return `Scenario ${name}: ${counted}. A route that none of them reached is not judged.`;
+  if (countsOnly === true) return `${introduce(counted)}. A route that none of them reached is not judged.`;
   const how =
     turnMs === undefined
       ? `fresh systems of either side in every round, because ${restartedBecause}`
@@ -260,7 +275,7 @@ function scenarioText({
       ? ''
       : ` Not judged: ${plural(omitted, 'further figure')}; give one name to requests that differ only in a value.`;
   const untimed = measures.join() === 'failures' ? ' Times and costs are not compared while so many requests fail.' : '';
-  return `Scenario ${name}: ${countedRoutes > 0 ? `${counted}; ` : ''}${how}. Compared: ${compared}.${untimed}${rest}`;
+  return `${introduce(countedRoutes > 0 ? `${counted}; ${how}` : how)}. Compared: ${compared}.${untimed}${rest}`;
 }
 
 function shardText({ index, of }: NonNullable<Gate['shard']>): string {
@@ -274,4 +289,19 @@ export function injectionText({ injected }: Gate): string | undefined {
 /** Returns the number that the `ratio` of an entry in accepted.json limits. Growth from 0 has no ratio, so that is HEAD's value. */
 export function findRatioToAccept({ first, withData, measure, head }: GateSubject): number | undefined {
   return first.ratio ?? (withData !== undefined && measure !== 'failures' ? head : undefined);
+}
+
+/**
+ * Returns a `ratio` for accepted.json, rounded towards the worse side. The next gate measures another ratio, so the result covers
+ * the interval, the rerun, and the change that the row shows.
+ */
+export function suggestRatio(subject: GateSubject): number | undefined {
+  const { first, rerun, better } = subject;
+  const judged = findRatioToAccept(subject);
+  if (judged === undefined) return undefined;
+  const ratios = [judged, ...(first.interval ?? []), rerun?.ratio ?? judged, shownValues(subject).ratio || judged];
+  const [worst, sign] = better === 'lower' ? [Math.max(...ratios), 1] : [Math.min(...ratios), -1];
+  const nearest = Number(worst.toPrecision(3));
+  const lastDigit = 10 ** (Math.floor(Math.log10(worst)) - 2);
+  return sign * (worst - nearest) > 0 ? Number((nearest + sign * lastDigit).toPrecision(3)) : nearest;
 }

@@ -151,3 +151,67 @@ test('a gate that only counts says so, and a warning is news', () => {
   );
   expect(renderGateMarkdown({ ...gate, warnings: ['a shared database'] })).toMatch(/: changed[^]*a shared database/);
 });
+
+const [SLOWER_TIME, MORE_QUERIES, SMALL_COUNT, OPEN_TIME] = sampleServiceGate().subjects;
+
+function serviceScreen(fields: Partial<Gate>): string {
+  return renderGate({ ...sampleServiceGate(), ...fields }, TERMINAL).replaceAll(/\s+/g, ' ');
+}
+
+test.for([
+  ['lower', 1.608, 173.1, 1.74],
+  ['higher', 0.6, 55.59, 0.555],
+] as const)('where %s is better, the suggested entry covers the change that the row shows', ([better, ratio, head, listed]) => {
+  const first: GateSubject['first'] = { ...SLOWER_TIME.first, ratio, interval: [ratio, ratio] };
+  const subjects = [{ ...SLOWER_TIME, better, base: 100, head, first, rerun: first }];
+  expect(serviceScreen({ subjects })).toContain(`"ratio": ${listed},`);
+});
+
+test.for([
+  [0.5, 0.6, 'not slower, but too few rounds to call it faster'],
+  [0.9, 1.1, 'probably not slower by more than 20%'],
+] as const)('an undecided time between x%d and x%d is explained, and gets a budget', ([low, high, words]) => {
+  const first: GateSubject['first'] = { ...OPEN_TIME.first, interval: [low, high] };
+  const screen = serviceScreen({
+    subjects: [{ ...OPEN_TIME, first, harmless: true }],
+    budgetSeconds: 1,
+    exit: { code: 0, reasons: [] },
+  });
+  expect(screen).toContain(`GET /cart p50: ${words}; cut short`);
+  expect(screen).toMatch(/--budget \d+m .* An undecided row counts as judged/);
+  expect(screen).not.toMatch(/93%|question/);
+});
+
+test('a count that fell reads as fewer, and is not among the causes of a failure', () => {
+  const [above, below] = serviceScreen({ subjects: [MORE_QUERIES, { ...SMALL_COUNT, base: 3 }] }).split('✗');
+  expect(above).toMatch(/fewer queries: `GET \/cart`: 3 → 2 queries.* fewer queries in 1 route/);
+  expect(below).not.toContain('/cart');
+});
+
+test('the verdict has a query once, explains its digest, and says how to find its line', () => {
+  const name = `SELECT ${'a_column, '.repeat(30)}id FROM items`;
+  const subjects = [SLOWER_TIME, MORE_QUERIES].map((each) => ({
+    ...each,
+    causes: each.causes.map((cause) => ({ ...cause, name })),
+  }));
+  const screen = serviceScreen({ subjects });
+  expect(screen.match(/FROM items/g)).toHaveLength(1);
+  expect(screen).toMatch(/items (#\w{8}).* the query named above takes 2\.8.* windtunnel run.* \1 /);
+});
+
+test('the only scenario is not shown like a service, and a failure explains what was not judged', () => {
+  const subjects = [MORE_QUERIES, { ...OPEN_TIME, id: 'shop p50' }];
+  const questions: Gate['questions'] = [
+    { topic: 'route', name: 'a', answer: 'failed', exitCode: 94, summary: 'slower', reason: '' },
+    { topic: 'route', name: 'b', answer: 'not answered', reason: '' },
+    { topic: 'scenario', name: 'shop', answer: 'not answered', reason: '' },
+    { topic: 'link', name: 'db', answer: 'held' },
+  ];
+  const screen = serviceScreen({ subjects, questions });
+  expect(screen).toContain('whole load p50');
+  expect(screen).not.toMatch(/scenario/i);
+  expect(screen).toContain(
+    'Judged: 1 of 2 routes, 1 of 1 service-to-service connection. The gate fails whatever the rest would show.',
+  );
+  expect(renderGateJunit({ ...sampleServiceGate(), subjects })).toContain('name="shop p50"');
+});
