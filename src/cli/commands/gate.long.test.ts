@@ -70,7 +70,7 @@ test(
     repository.commit({ steps: 300, messages: 40 });
     const { code, result } = await gate(repository, '--base', 'HEAD', '--budget', '1s');
     expect(code).toBe(96);
-    const reason = expect.stringMatching(/^cut short by the budget after \d rounds? of the 10 that it takes at least$/) as string;
+    const reason = expect.stringMatching(/^cut short by the budget after \d rounds? of 30$/) as string;
     expect(result.subjects).toMatchObject([{ verdict: 'undecided', reason }]);
     expect(readFileSync(join(repository.folder, 'results', result.id, 'gate.md'), 'utf8')).toContain('cut short by the budget');
     // The gate must remove the compiled code of its checkouts, because their paths are new each time.

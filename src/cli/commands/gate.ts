@@ -311,7 +311,7 @@ function gateProgress() {
     },
     update: ({ step, remainingMs }: GateProgress) => {
       if (phase === undefined && !stream.isTTY) progress.note(`gate  ${step}`);
-      phase = remainingMs === undefined ? step : `${step}, ${formatDuration(remainingMs)} until the next verdicts`;
+      phase = remainingMs === undefined ? step : `${step}, ${formatDuration(remainingMs)} of the budget left`;
       show();
     },
   };

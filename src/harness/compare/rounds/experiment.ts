@@ -18,6 +18,8 @@ export interface Experiment {
   readonly isClearlyWorse?: boolean;
   /** Fields that the result has for each of the metrics. */
   readonly details?: Pick<GateSubject, 'edited' | 'callsPerSample'>;
+  /** Receives the metrics whose slowdown the next rerun is to confirm. */
+  expectRerun?(metrics: readonly Metric[]): void;
   /**
    * Plays one round. Resolves with a pair for each metric, or undefined for a metric that this round says nothing about.
    * @throws ExperimentError when this experiment cannot be measured and must be dropped; DisturbedError
@@ -33,6 +35,8 @@ export interface Metric extends Pick<GateSubject, 'unit' | 'better' | 'measure' 
   readonly leastChange?: number;
   /** Smaller values count as this one in a ratio, so that noise near 0 is no change. In the metric's unit. */
   readonly floor?: number;
+  /** A round whose sides differ by fewer bytes counts as no change. */
+  readonly minChangeBytes?: number;
   /** Replaces the rule for huge changes (`HUGE`), for a metric whose rounds scatter more than that rule assumes. */
   readonly leap?: Leap;
   /** Set while a round has too few samples for a precise value. Says how many it has. */

@@ -37,8 +37,8 @@ describe('first rounds', () => {
   });
 
   test.each([
-    [0, 'cut short by the budget after 0 rounds of the 10 that it takes at least'],
-    [9, 'cut short by the budget after 9 rounds of the 10 that it takes at least'],
+    [0, 'cut short by the budget after 0 rounds of 30'],
+    [9, 'cut short by the budget after 9 rounds of 30'],
     [10, 'cut short by the budget after 10 rounds of 30'],
     [29, 'cut short by the budget after 29 rounds of 30'],
   ])('of which there are %d say that there was no time for more', (count, reason) => {
@@ -68,7 +68,7 @@ describe('a slowdown', () => {
   });
 
   test.each([
-    [9, 'after 9 rounds of the 10 that it takes at least'],
+    [9, 'after 9 rounds of 30'],
     [13, 'after 13 rounds of 30'],
   ])('whose rerun ended after %d rounds, with nothing said, says that it was cut short', (count, end) => {
     const { verdict, reason } = conclude(slower, noise(count));

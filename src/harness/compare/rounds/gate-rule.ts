@@ -238,10 +238,10 @@ export function conclude(
 
 /** Returns why an undecided benchmark got fewer than the maximum number of rounds, or undefined if it got all. */
 function cutShort({ measured }: Judgement, by: CutShort): string | undefined {
-  const [least, most] = [known(LOOKS[0], 'there is a first look').rounds, known(LOOKS.at(-1), 'and a last').rounds];
+  const most = known(LOOKS.at(-1), 'there is a last look').rounds;
   if (measured >= most) return undefined;
-  const of = measured < least ? `of the ${least} that it takes at least` : `of ${most}`;
-  return `cut short by ${by} after ${plural(measured, 'round')} ${of}`;
+  if (by === 'another regression') return `stopped after ${plural(measured, 'round')}, because another figure is clearly worse`;
+  return `cut short by ${by} after ${plural(measured, 'round')} of ${most}`;
 }
 
 /** Formats ln(ratio) as a change, such as '+5.2 %'. */

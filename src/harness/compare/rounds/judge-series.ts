@@ -17,6 +17,7 @@ import {
 import { type GateRatios, type GateSubject, SERVICE_MEASURES } from '../../result/documents/gate.ts';
 import { isClearSlowdown, isMemory, type Metric, type Pair } from './experiment.ts';
 import { FIRST_LOOK, isPrimary, judgeAlone, judgeMetrics, looksWorse, type Series, worseningsOf } from './play-rounds.ts';
+import { listSmallRise } from './small-rise.ts';
 
 /** Pairs of one or two samples scatter so widely that fewer of them can miss a large slowdown. */
 const MIN_SPARSE_PAIRS = 7;
@@ -33,7 +34,7 @@ export function subjectsOf(all: readonly Series[], by: CutShort): GateSubject[] 
   const subjects = all.flatMap((series) => {
     const first = known(judgements.get(series.metric.id), 'each is judged');
     const subject = judgeSeries(series, first, by);
-    return isListed(subject, series.metric, first) ? [subject] : [];
+    return isListed(subject, series.metric, first) ? [subject] : listSmallRise(subject, series.metric);
   });
   return subjects.filter((subject) => !isRepetition(subject, subjects));
 }

@@ -177,12 +177,15 @@ test('when it is aborted, the round under way does not count, whatever it threw'
   expect([experiment.played.length, series?.first.length, series?.error]).toEqual([3, 2, undefined]);
 });
 
-test('what is left is told from how long each took', async () => {
+test('progress has one total of rounds, and the rest of the budget', async () => {
   const time = clock();
-  const left: (number | undefined)[] = [];
+  const lines: string[] = [];
   const experiment = new FakeExperiment('timed', times(0.8), ['lower'], time);
-  await playRounds([experiment], options({ clock: time, onProgress: ({ remainingMs }) => left.push(remainingMs) }));
-  expect(left).toEqual([undefined, ...[3, 2, 1, 6, 5, 4, 3, 2, 1].map((rounds) => rounds * 1_000)]);
+  await playRounds(
+    [experiment],
+    options({ clock: time, budgetMs: 60_000, onProgress: ({ step, remainingMs }) => lines.push(`${step}: ${remainingMs}`) }),
+  );
+  expect(lines).toEqual(Array.from({ length: 10 }, (_, at) => `timed, round ${at + 1} of 30: ${60_000 - 1_000 * at}`));
 });
 
 test('what is huge needs four rounds and four fresh ones, beside what needs more', async () => {

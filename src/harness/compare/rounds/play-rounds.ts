@@ -44,7 +44,7 @@ import {
 export interface GateProgress {
   readonly step: string;
   readonly elapsedMs: number;
-  /** Estimated time until the next verdicts. Undefined before the first round. */
+  /** The rest of the budget. Undefined for a step that is no round. */
   readonly remainingMs: number | undefined;
 }
 
@@ -87,7 +87,6 @@ interface Entry {
   /** The measured rounds. Each has at most one pair of values per metric. */
   readonly rounds: Record<RoundKind, (readonly (Pair | undefined)[])[]>;
   milliseconds: number;
-  played: number;
   disturbances: number;
   disturbed: string | undefined;
   error: ExperimentError | undefined;
@@ -131,7 +130,6 @@ class RoundKeeper {
   readonly #entries: readonly Entry[];
   readonly #startMs: number;
   #begun = 0;
-  #rounds = 0;
 
   constructor(experiments: readonly Experiment[], options: PlayOptions) {
     this.#options = options;
@@ -140,7 +138,6 @@ class RoundKeeper {
       experiment,
       rounds: { first: [], rerun: [] },
       milliseconds: 0,
-      played: 0,
       disturbances: 0,
       disturbed: undefined,
       error: undefined,
@@ -186,6 +183,7 @@ class RoundKeeper {
       const slower = entry.experiment.metrics.flatMap((metric, at) =>
         judged.get(metric.id)?.verdict === 'slower' && !isMemory(metric) ? [at] : [],
       );
+      entry.experiment.expectRerun?.(entry.experiment.metrics.filter((_, at) => slower.includes(at)));
       const isPending = () =>
         slower.some((at) => {
           const metric = known(entry.experiment.metrics[at], 'it is one of them');
@@ -232,11 +230,9 @@ class RoundKeeper {
         const isLate = this.#elapsedMs() > (1 - RERUN_SHARE) * budgetMs;
         isOver ||= signal.aborted || this.#elapsedMs() > budgetMs || (isLate && which === 'first' && this.#mayNeedRerun());
         if (isOver) return;
-        const what = which === 'first' ? '' : ', to confirm';
-        const round = entry.rounds[which].length + 1;
-        const step = `${entry.experiment.id}, round ${round} of ${Math.max(round, rounds)}${what}`;
-        const leftMs = this.#remainingMs(rounds, entries, which);
-        this.#options.onProgress({ step, elapsedMs: this.#elapsedMs(), remainingMs: leftMs && leftMs / lanes });
+        const step = `${entry.experiment.id}, ${nameRound(entry.rounds[which].length + 1, which)}`;
+        const elapsedMs = this.#elapsedMs();
+        this.#options.onProgress({ step, elapsedMs, remainingMs: Math.max(0, budgetMs - elapsedMs) });
         await this.#round(entry, which, lane);
       };
       const together = lanes > 1 ? narrow : [];
@@ -276,8 +272,6 @@ class RoundKeeper {
       else throw error;
     } finally {
       entry.milliseconds += clock.now() - startMs;
-      entry.played++;
-      this.#rounds++;
     }
   }
 
@@ -295,20 +289,6 @@ class RoundKeeper {
     };
   }
 
-  /**
-   * Estimates the remaining time. A benchmark or scenario without rounds so far is assumed to take the mean time of all rounds.
-   */
-  #remainingMs(rounds: number, entries: readonly Entry[], which: RoundKind): number | undefined {
-    if (this.#rounds === 0) return undefined;
-    const mean = sum(this.#entries, ({ milliseconds }) => milliseconds) / this.#rounds;
-    const due = entries.filter((each) => this.#isDue(each, which, rounds));
-    return sum(
-      due,
-      ({ milliseconds, played, rounds: had }) =>
-        Math.max(1, rounds - had[which].length) * (played === 0 ? mean : milliseconds / played),
-    );
-  }
-
   #judged(): Map<string, Judgement> {
     return judgeMetrics(
       this.#entries.flatMap((entry) =>
@@ -320,6 +300,12 @@ class RoundKeeper {
   #elapsedMs(): number {
     return this.#options.clock.now() - this.#startMs;
   }
+}
+
+function nameRound(round: number, which: RoundKind): string {
+  const usual = Math.max(...STAGES);
+  if (which === 'rerun') return `round ${round} of a rerun to confirm a regression`;
+  return round <= usual ? `round ${round} of ${usual}` : `extra round ${round - usual}`;
 }
 
 /**
@@ -390,9 +376,9 @@ function worsenings(entry: Entry, at: number, which: RoundKind): number[] {
  * Returns ln(HEAD / BASE). A value of 0, as for code that allocates nothing, counts as 0.5, or as half of the other side's value
  * if that is less.
  */
-function logRatio(pair: Pair, { floor = 0 }: Metric): number {
+function logRatio(pair: Pair, { floor = 0, minChangeBytes = 0 }: Metric): number {
   const [base, head] = [Math.max(floor, pair.base), Math.max(floor, pair.head)];
-  if (base === head) return 0;
+  if (base === head || Math.abs(head - base) < minChangeBytes) return 0;
   const zero = Math.min(1, Math.max(base, head)) / 2;
   return Math.log((head || zero) / (base || zero));
 }

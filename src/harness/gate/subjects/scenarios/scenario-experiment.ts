@@ -54,6 +54,8 @@ import { SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
 import { playTogether, warmUp } from './joint-turns.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
+import { listNames } from '../../../report/text/comparison/change.ts';
+import { makeLabeller } from '../../../report/text/gate/gate-changes.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 import type { GrowthOptions } from '../../../run/growth-pass.ts';
 import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
@@ -114,6 +116,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** Why the systems could not be started or counted. */
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
+  #toConfirm: readonly Metric[] = [];
   #starts = 0;
   #slicedRounds = 0;
 
@@ -320,6 +323,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return this.#latestRoutes;
   }
 
+  expectRerun(metrics: readonly Metric[]): void {
+    this.#toConfirm = metrics;
+  }
+
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
     if (this.#failure !== undefined) throw this.#failure;
     const session = await this.#sessionFor(which, surroundings);
@@ -445,7 +452,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** Returns the running systems for a round, or undefined if it must start its own. */
   async #sessionFor(which: RoundKind, surroundings: Surroundings): Promise<Session | undefined> {
     if (this.#restartedBecause !== undefined) return undefined;
-    if (which === 'rerun' && this.#latestKind === 'first' && !this.isClearlyWorse) await this[Symbol.asyncDispose]();
+    if (which === 'rerun' && this.#latestKind === 'first' && !this.isClearlyWorse) {
+      const rows = this.#toConfirm.map((metric) => ({ ...metric, kind: 'scenario' as const }));
+      const names = listNames(rows.map(makeLabeller(rows)));
+      this.#options.onNote?.(`Restarting BASE and HEAD to confirm on fresh systems that ${names} got worse.`);
+      await this[Symbol.asyncDispose]();
+    }
     this.#session ??= await this.#startSession(surroundings);
     return this.#session;
   }

@@ -167,7 +167,14 @@ export class ScenarioMetrics {
     const [question, entries] = [this.#ask(figure), this.#thresholds.filter(isForFigures)];
     const listed = leastChangeFor(id, entries) ?? leastChangeFor(idWithPath({ id, question }), entries);
     const leastChange = listed ?? inherited ?? rule.leastChange;
-    const metric = { id, question, ...rule, ...(leastChange !== undefined && { leastChange }) };
+    const isStricter = rule.minChangeBytes !== undefined && listed !== undefined && listed < (rule.leastChange ?? 0);
+    const metric = {
+      id,
+      question,
+      ...rule,
+      ...(leastChange !== undefined && { leastChange }),
+      ...(isStricter && { minChangeBytes: 0 }),
+    };
     this.#entries.set(id, { metric, figure, pool: new SamplePool(), samples: { base: 0, head: 0 }, tried: 0, worsenings: [] });
     return id;
   }

@@ -2,17 +2,15 @@
 
 import { sum } from '../../../../runtime/sum.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
-import { showFigure, showId } from '../../../result/shown-names.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { worseText } from '../../../report/text/gate/gate-questions.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import type { FailingRequest } from '../../gate-options.ts';
-import { accept } from '../../lists/accepted.ts';
 import type { GateLists } from '../../lists/listed-ids.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { isInShard } from '../../shard.ts';
 import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
 import { alwaysFails, type CountedRoute, isCompared } from './counts/counted-routes.ts';
+import { describeFailedCounts } from './counts/failure-notes.ts';
 import { type JudgedCounts, withoutCounts } from './counts/judge-counts.ts';
 import { explainSlower } from './explain-slower.ts';
 import { ScenarioExperiment } from './scenario-experiment.ts';
@@ -37,6 +35,7 @@ export function assumedRoundMs({ totalDurationMs }: ValidScenario): number {
 async function prepareScenarios(context: GateContext, lists: GateLists): Promise<SubjectGroup> {
   const { random } = context;
   const scenarios = context.scenarios.filter(({ name }) => isInShard(name, context.shard));
+  const rules = { acceptances: lists.acceptances, minChange: context.minChange };
   const printed = new Set<string>();
   // Each start of a system repeats the notes on it.
   const onNote = (note: string): void => {
@@ -55,10 +54,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
     experiments.push(experiment);
     counted.push(...subjects);
     if (!experiment.hasRounds) await experiment[Symbol.asyncDispose]();
-    // The times may take minutes, so a log shows the counts at once.
-    else
-      for (const each of subjects)
-        if (accept(each, lists.acceptances).verdict === 'slower') onNote(worseText({ ...each, id: showFigure(showId(each.id)) }));
+    else for (const note of describeFailedCounts(subjects, scenarios, rules)) onNote(note);
   }
   return {
     experiments: experiments.filter(({ hasRounds }) => hasRounds),

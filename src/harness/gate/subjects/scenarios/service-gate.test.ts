@@ -51,7 +51,9 @@ test('a route that is five times slower ends a busy gate early, without new syst
   expect(worse).toContain('shop web: r0 p50');
   expect(starts).toEqual(['base', 'head']);
   expect(subjects.find(({ id }) => id === 'shop web: r0 p50')?.first.rounds.length).toBeLessThanOrEqual(10);
-  expect(subjects.map(({ reason }) => reason).join()).toContain('cut short by another regression');
+  expect(subjects.map(({ reason }) => reason).join()).toMatch(
+    /stopped after \d+ rounds, because another figure is clearly worse/,
+  );
 });
 
 test.for([{ minChange: 9 }, { acceptances: [{ benchmark: 'shop web: r0 p50', ratio: 9, reason: 'x', commit: '0123456' }] }])(
@@ -83,4 +85,26 @@ test('an accepted slowdown of the whole scenario covers its routes up to its rat
   expect(leftBy('shop throughput', 0.45)).toEqual(['shop api: GET /r0 statements']);
   expect(leftBy('shop p50', 1.5)).toContain('shop web: r0 p50');
   expect(leftBy('sho p50', 2.2)).toContain('shop web: r0 p50');
+});
+
+test.for([
+  [10, 30, 0, 'same'],
+  [30, 5, 0, undefined],
+  [10, 60, 94, 'slower'],
+  [60, 10, 0, 'faster'],
+] as const)('memory that goes from %i MB to %i MB gives exit code %i and the row %s', async ([from, to, code, verdict]) => {
+  const { exit, subjects } = await simulateGate({ seed: 1, base: { heapBytes: from * 1e6 }, head: { heapBytes: to * 1e6 } });
+  expect([exit.code, subjects.find(({ measure }) => measure === 'resident')?.verdict]).toEqual([code, verdict]);
+});
+
+test('a stricter entry of thresholds.json also holds for a small service', async () => {
+  const thresholds = [{ benchmark: 'shop api: memory', change: '20%' }];
+  const { worse } = await simulateGate({ seed: 1, base: { heapBytes: 10e6 }, head: { heapBytes: 30e6 }, thresholds });
+  expect(worse).toEqual(['shop api: memory']);
+});
+
+test('a restart names the change that it is to confirm', async () => {
+  const notes: string[] = [];
+  await simulateGate({ seed: 2, head: { slowdown: 1.2 }, onNote: (note) => notes.push(note) });
+  expect(notes).toEqual(['Restarting BASE and HEAD to confirm on fresh systems that r0 p50 got worse.']);
 });

@@ -9,8 +9,17 @@ import type { CountedRoute } from '../counts/counted-routes.ts';
 import { type Figure, type FigureRule, MIN_SERVICE_CHANGE, type SideRound } from './figure.ts';
 
 const CPU: FigureRule = { measure: 'cpu', unit: 'ms', better: 'lower', leastChange: MIN_SERVICE_CHANGE };
-/** Garbage collectors size their heaps differently in each process, so only a large difference counts. */
-const RESIDENT: FigureRule = { measure: 'resident', unit: 'bytes', better: 'lower', leastChange: Math.log(1.5) };
+/**
+ * Garbage collectors size their heaps differently in each process, so only a large difference counts. A few open connections
+ * can double the memory of a small service, so the difference must be large in bytes too.
+ */
+const RESIDENT: FigureRule = {
+  measure: 'resident',
+  unit: 'bytes',
+  better: 'lower',
+  leastChange: Math.log(1.5),
+  minChangeBytes: 32 * 2 ** 20,
+};
 /** A young heap grows for some rounds without a leak, so no verdict comes before the tenth round. */
 const LEAK: FigureRule = {
   measure: 'leak',

@@ -20,7 +20,10 @@ export interface SideRound extends Partial<Pick<PlayedTurn, 'selectSamples'>> {
   readonly traffic?: readonly { readonly from: string; readonly to: string; readonly bytes: number }[];
 }
 
-export type FigureRule = Pick<Metric, 'measure' | 'unit' | 'better' | 'leastChange' | 'floor' | 'leap' | 'notRequired'>;
+export type FigureRule = Pick<
+  Metric,
+  'measure' | 'unit' | 'better' | 'leastChange' | 'minChangeBytes' | 'floor' | 'leap' | 'notRequired'
+>;
 
 export interface Figure {
   /** The metric's id without the name of the scenario. */

@@ -35,7 +35,7 @@ export interface Behaviour {
   readonly requests?: number;
 }
 
-export interface Simulation extends Pick<ScenarioExperimentOptions, 'thresholds' | 'acceptances' | 'minChange'> {
+export interface Simulation extends Pick<ScenarioExperimentOptions, 'thresholds' | 'acceptances' | 'minChange' | 'onNote'> {
   readonly seed: number;
   readonly base?: Behaviour;
   /** A function gets the number of HEAD's start, from 0. */

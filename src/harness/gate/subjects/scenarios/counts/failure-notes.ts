@@ -1,0 +1,21 @@
+// The times may take minutes, so the gate prints the counts that fail it at once.
+
+import { makeLabeller } from '../../../../report/text/gate/gate-changes.ts';
+import { worseText } from '../../../../report/text/gate/gate-questions.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
+
+/** Returns the lines to print before the rounds. Empty if no count fails the gate. */
+export function describeFailedCounts(
+  counts: readonly GateSubject[],
+  scenarios: readonly { readonly name: string }[],
+  rules: GateRules,
+): string[] {
+  const failed = counts.filter((each) => each.verdict === 'slower' && hasFailed([each], rules));
+  if (failed.length === 0) return [];
+  const label = makeLabeller(counts, scenarios);
+  return [
+    ...failed.map((each) => worseText({ ...each, id: label(each) })),
+    'The gate has failed. It goes on to measure times, which --counts-only skips.',
+  ];
+}
