@@ -214,14 +214,22 @@ describe('what is not comparable says why', () => {
       'another rate',
       (scenario) =>
         Object.assign(scenario.configuration, { loads: { registers: { executor: 'constant-arrival-rate', rate: 400 } } }),
-      'another configuration: loads.registers.rate: 500.123456, and 400',
+      'another configuration: rate of the load registers: 500.123456 in BASE, 400 in HEAD',
     ],
-    ['another target', (scenario) => (scenario.target = 'etcd'), 'another configuration: target: "process", and "etcd"'],
-    ['another number of nodes', (scenario) => scenario.nodes.push('n4'), 'another configuration: nodes: 3, and 4'],
+    [
+      'another target',
+      (scenario) => (scenario.target = 'etcd'),
+      'another configuration: kind of system: "process" in BASE, "etcd" in HEAD',
+    ],
+    [
+      'another number of nodes',
+      (scenario) => scenario.nodes.push('n4'),
+      'another configuration: number of instances: 3 in BASE, 4 in HEAD',
+    ],
     [
       'faults drawn from another seed',
       (scenario) => (Object.assign(scenario.configuration, { nemesis: {} }), (scenario.seed = 99)),
-      'another configuration: nemesis: nothing, and {}; seed: nothing, and 99',
+      'another configuration: nemesis: not set in BASE, {} in HEAD; seed: not set in BASE, 99 in HEAD',
     ],
     ['an aborted run', (scenario) => (scenario.status = 'aborted'), 'aborted in HEAD'],
     ['an invalid run', (scenario) => scenario.invalid.push('the generator was late'), 'INVALID in HEAD: the generator was late'],

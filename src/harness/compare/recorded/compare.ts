@@ -18,13 +18,14 @@ import {
 import {
   askAboutBenchmark,
   askAboutFiltered,
+  askAboutReference,
   askAboutResults,
   askAboutScenario,
   combineVerdicts,
   concludeComparison,
   explainVerdict,
 } from './comparison-questions.ts';
-import { findLinkedSide } from './configurations.ts';
+import { findLinkedSide, ranOnReference } from './configurations.ts';
 import { environmentDifferences } from './environments.ts';
 import { growthOf } from '../figures/grown-parts.ts';
 import { CLEARLY, CLEARLY_WITHOUT_YARDSTICK, driftOf, judge, type MachineSpeed, withoutChange } from './judge.ts';
@@ -55,13 +56,20 @@ export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSid
   const [base, head] = [toSide(before), toSide(after)];
   const [scenarios, benchmarks] = [pairScenarios(base, head), pairMicrobenchmarks(base, head)];
   const isChosen = ({ name }: { readonly name: string }): boolean => name.includes(scope.filter ?? '');
-  const questions = [
-    ...[base, head].flatMap(askAboutResults),
-    ...scenarios.map((each) => (isChosen(each) ? askAboutScenario(each, head) : askAboutFiltered(each.name))),
-    ...benchmarks.flatMap((each) => (isChosen(each) ? askAboutBenchmark(each, head) : askAboutFiltered(each.name))),
-  ];
   const chosen = [...scenarios, ...benchmarks].filter(isChosen);
   const common = chosen.filter((each) => each.base !== undefined && each.head !== undefined);
+  // A user who once tried `bench` on BASE has lost no evidence about their own system.
+  const skipsReference = common.length > 0 && !head.runs.some((run) => run.scenarios.some(ranOnReference));
+  const isLeftOut = ({ name, head: own }: Paired<ScenarioResult>): boolean => {
+    const ofBase = base.runs.flatMap((run) => run.scenarios.filter((each) => each.name === name));
+    return skipsReference && own === undefined && ofBase.length > 0 && ofBase.every(ranOnReference);
+  };
+  const ask = (pair: Paired<ScenarioResult>) => (isLeftOut(pair) ? askAboutReference(pair.name) : askAboutScenario(pair, head));
+  const questions = [
+    ...[base, head].flatMap(askAboutResults),
+    ...scenarios.map((each) => (isChosen(each) ? ask(each) : askAboutFiltered(each.name))),
+    ...benchmarks.flatMap((each) => (isChosen(each) ? askAboutBenchmark(each, head) : askAboutFiltered(each.name))),
+  ];
   const [baseRun = base.runs[0], ...moreOfBase] = new Set(common.flatMap((each) => each.base?.run ?? []));
   const [headRun = head.runs[0], ...moreOfHead] = new Set([...common, ...chosen].flatMap((each) => each.head?.run ?? []));
   const machine = machineRatio(baseRun, headRun);

@@ -116,3 +116,28 @@ test('a --filter that matches nothing is named as the cause, and --skip does not
   });
   expect(compareRuns(BASE, micro(), { filter: 'shop' }).exit.reasons[0]).toContain('no figure in common');
 });
+
+describe('scenarios of the reference system', () => {
+  function bench(...names: string[]): Run {
+    const scenarios = names.map((name) => ({ ...STEADY, name, configuration: { system: { kind: 'reference' } } }));
+    return emptyRun({ id: 'first', command: ['bench'], scenarios });
+  }
+  const base = commit(bench('steady', 'leader-crash'), shop(), micro());
+
+  test.each<[string, ComparedSide, string, string[]]>([
+    ['are left out if HEAD has none', BASE, '', []],
+    ["do not excuse the user's scenario", commit(micro()), '', ['shop']],
+    ['are missed if HEAD has one of them', commit(bench('steady'), shop(), micro()), '', ['leader-crash']],
+    ['are missed if nothing else is compared', BASE, 'steady', ['micro', 'steady']],
+  ])('%s', (_, head, filter, open) => {
+    const { questions = [], exit } = compareRuns(base, head, { filter });
+    expect(questions.filter(({ answer }) => answer === 'not answered').map(({ name }) => name)).toEqual(open);
+    expect(exit.code).toBe(open.length === 0 ? 0 : 96);
+  });
+
+  test('name their result and its command if they are missed', () => {
+    expect(compareRuns(base, commit(bench('steady'), shop(), micro())).exit.reasons[0]).toContain(
+      "leader-crash is missing in HEAD; BASE has it from the command 'bench', in the result first",
+    );
+  });
+});

@@ -12,7 +12,10 @@ import { listSelection } from './scope.ts';
 
 export const COUNT_TOPIC = 'deterministic count';
 export const UNCHECKED_TOPIC = 'unchecked scenario';
-const FILTERED_TOPIC = 'filtered name';
+export const CHECKED_TOPIC = 'checked scenario';
+export const REFERENCE_TOPIC = 'reference scenario';
+export const TIMED_TOPIC = 'timed benchmark';
+export const FILTERED_TOPIC = 'filtered name';
 
 const RECORD_AGAIN =
   'Run the missing scenarios or benchmarks, leave them out with --skip NAME, or select others with --filter NAME.';
@@ -79,15 +82,17 @@ function repeats(run: Run, other: Run): boolean {
 
 /** A user who names one result of another command, such as `micro raft/` beside `bench`, asks only about that result. */
 function answerMissing(asked: PlannedQuestion, base: Run | undefined, head: ComparedSide, remedy: string): Question {
+  const origin =
+    base === undefined ? '' : `; BASE has it from the command '${base.command[0] ?? 'run'}', in the result ${base.id}`;
   return head.isCommit === true || base === undefined || repeats(head.runs[0], base)
-    ? { ...asked, answer: 'not answered', reason: `${asked.name} is missing in HEAD`, remedy }
+    ? { ...asked, answer: 'not answered', reason: `${asked.name} is missing in HEAD${origin}`, remedy }
     : { ...asked, answer: 'outside the scope', reason: 'HEAD was recorded with another command' };
 }
 
 export function askAboutScenario({ name, base, head }: Paired<ScenarioResult>, side: ComparedSide): Question {
   const [before, after] = [base, head].map((each) => each && combineVerdicts(each));
   const isChecked = [before, after].some((each) => each !== undefined && each !== 'unchecked');
-  const asked = { topic: isChecked ? 'checked scenario' : 'scenario', name };
+  const asked = { topic: isChecked ? CHECKED_TOPIC : 'scenario', name };
   const open = (reason: string): Question => ({ ...asked, answer: 'not answered', reason, remedy: RECORD_AGAIN });
   if (head !== undefined && after !== 'violated' && (head.status === 'failed' || head.status === 'interrupted'))
     return open(`${name} did not run to its end in HEAD: ${head.statusReason ?? head.status}`);
@@ -119,7 +124,11 @@ export function explainVerdict(scenario: ScenarioResult): string | undefined {
 }
 
 export function askAboutTimes(name: string): Question {
-  return { topic: 'timed benchmark', name, answer: 'outside the scope', reason: 'times are only reported' };
+  return { topic: TIMED_TOPIC, name, answer: 'outside the scope', reason: 'times are only reported' };
+}
+
+export function askAboutReference(name: string): Question {
+  return { topic: REFERENCE_TOPIC, name, answer: 'outside the scope', reason: 'HEAD ran no scenario of the reference system' };
 }
 
 export function askAboutFiltered(name: string): Question {

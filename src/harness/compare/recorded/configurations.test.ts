@@ -29,3 +29,27 @@ test('history keeps times through links in a series of their own', () => {
   const { series } = trendsOf([OLDER, LINKED, DIRECT], { refused: [], metric: 'successes' });
   expect(series.map(({ points }) => points.map(({ id }) => id))).toEqual([['older', 'direct'], ['linked']]);
 });
+
+function withUrls(load: object = {}, workload: object = {}, more: object = {}, urls = ['/a', '/b']): Run {
+  const loads = urls.map((url, at) => [
+    `url${at + 1}`,
+    { durationMs: 10_000, ...load, workload: { method: 'GET', url, ...workload } },
+  ]);
+  return composed('urls', { configuration: { loads: Object.fromEntries(loads), totalDurationMs: 10_000, ...more } });
+}
+
+test.each([
+  ['duration of each load: 10.0s in BASE, 4.0s in HEAD', withUrls({ durationMs: 4_000 }, {}, { totalDurationMs: 4_000 })],
+  ['expected status of each load: not set in BASE, [302] in HEAD', withUrls({}, { expectStatus: [302] })],
+  ['following of redirects of each load: not set in BASE, on in HEAD', withUrls({}, { followRedirects: true })],
+  ['only HEAD has the load on GET /c', withUrls({}, {}, {}, ['/a', '/b', '/c'])],
+  ['URL of the load on GET /b: "/b" in BASE, "/c" in HEAD', withUrls({}, {}, {}, ['/a', '/c'])],
+])('a difference reads: %s', (words, head) => {
+  expect(compareRuns(withUrls(), head).measurements[0]?.reason).toBe(`another configuration: ${words}`);
+});
+
+test('a survey is named, and not the settings that follow from it', () => {
+  const survey = withUrls({ durationMs: 4_000 }, {}, { passes: 'survey' });
+  expect(compareRuns(withUrls(), survey).measurements[0]?.reason).toMatch(/^HEAD has only a survey.*--passes both$/);
+  expect(compareRuns(survey, withUrls()).measurements[0]?.reason).toMatch(/^BASE has only a survey/);
+});

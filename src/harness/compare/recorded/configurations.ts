@@ -62,14 +62,23 @@ export function findLinkedSide(base: ScenarioResult, head: ScenarioResult): 'BAS
   return before ? 'BASE' : 'HEAD';
 }
 
-/** A text for each difference, such as 'loads.registers.rate: 200, and 400'. */
-export function configurationDifferences(base: unknown, head: unknown, path = ''): string[] {
+export function ranOnReference({ configuration: { system } }: ScenarioResult): boolean {
+  return isObject(system) && system['kind'] === 'reference';
+}
+
+export interface ConfigurationDifference {
+  /** The keys that lead to the value, such as ['loads', 'registers', 'rate']. */
+  readonly path: readonly string[];
+  readonly base: unknown;
+  readonly head: unknown;
+}
+
+export function configurationDifferences(base: unknown, head: unknown, path: readonly string[] = []): ConfigurationDifference[] {
   if (isObject(base) && isObject(head)) {
     const keys = [...new Set([...Object.keys(base), ...Object.keys(head)])].sort();
-    return keys.flatMap((key) => configurationDifferences(base[key], head[key], path === '' ? key : `${path}.${key}`));
+    return keys.flatMap((key) => configurationDifferences(base[key], head[key], [...path, key]));
   }
-  const [one, other] = [shown(base), shown(head)];
-  return one === other ? [] : [`${path}: ${one}, and ${other}`];
+  return shown(base) === shown(head) ? [] : [{ path, base, head }];
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

@@ -5,15 +5,13 @@ import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.
 import { PERCENTILES } from '../../result/parts/latency.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
-import { configurationDifferences, findLinkedSide, loadOf } from './configurations.ts';
+import { findLinkedSide } from './configurations.ts';
+import { describeDifferences } from './describe-differences.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
 import { compareRequestCounts, isMuchMore } from '../figures/request-counts.ts';
 import { mergeTimes } from '../figures/request-rows.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
-
-/** Maximum number of configuration differences that are listed in the message about two incomparable runs. */
-const MAX_DIFFERENCES = 3;
 
 const SUCCESSES = 'successes';
 
@@ -120,15 +118,12 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');
   if (before && after) return 'responses were wrong in both';
   if (before !== after) return `responses were wrong in ${after ? 'HEAD' : 'BASE'}`;
-  const differences = configurationDifferences(loadOf(base), loadOf(head));
   const linked = findLinkedSide(base, head);
-  if (differences.length === 0)
-    return (
-      linked &&
-      `only the times of ${linked} went through Windtunnel's proxies, which slow each call; record ${linked} with --read-calls off, or both again in the same way`
-    );
-  const more = differences.length - MAX_DIFFERENCES;
-  return `another configuration: ${differences.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+  return (
+    describeDifferences(base, head) ??
+    (linked &&
+      `only the times of ${linked} went through Windtunnel's proxies, which slow each call; record ${linked} with --read-calls off, or both again in the same way`)
+  );
 }
 
 function byId(scenario: ScenarioResult): Map<string, IdentifiedRow> {

@@ -113,22 +113,26 @@ function environments({ differences }: Comparison): Block[] {
 
 function times(measurements: readonly Measurement[], all: boolean): Block[] {
   const isChange = ({ verdict }: Measurement): boolean => verdict === 'slower' || verdict === 'faster';
-  const changed = timesTable('changed', byEffect(measurements.filter(isChange)));
+  const isAlone = new Set(measurements.map(({ name }) => name)).size === 1;
+  const changed = timesTable('changed', byEffect(measurements.filter(isChange)), isAlone);
   const others = measurements.filter((each) => !isChange(each));
-  return [changed, ...(all ? allOtherTimes(others) : largestOtherTimes(others))];
+  return [changed, ...(all ? allOtherTimes(others, isAlone) : largestOtherTimes(others, isAlone))];
 }
 
 /** Returns a table for the microbenchmarks, and one for each scenario. */
-function allOtherTimes(others: readonly Measurement[]): Block[] {
+function allOtherTimes(others: readonly Measurement[], isAlone: boolean): Block[] {
   const microbenchmarks = others.filter(({ kind }) => kind !== 'scenario');
   const scenarios = Map.groupBy(
     others.filter(({ kind }) => kind === 'scenario'),
     ({ name }) => name,
   );
-  return [timesTable('microbenchmarks', microbenchmarks), ...[...scenarios].map(([name, own]) => timesTable(quote(name), own))];
+  return [
+    timesTable('microbenchmarks', microbenchmarks, isAlone),
+    ...[...scenarios].map(([name, own]) => timesTable(quote(name), own, isAlone)),
+  ];
 }
 
-function largestOtherTimes(others: readonly Measurement[]): Block[] {
+function largestOtherTimes(others: readonly Measurement[], isAlone: boolean): Block[] {
   const unclear = others.filter((each) =>
     each.verdict === 'incomparable'
       ? looksMuchSlower(each)
@@ -142,14 +146,14 @@ function largestOtherTimes(others: readonly Measurement[]): Block[] {
     ...(incomparable === 0 ? [] : [`${plural(incomparable, 'time')} that cannot be compared`]),
   ];
   return [
-    timesTable('the largest of the other differences, all of which may be noise', largest),
+    timesTable('the largest of the other differences, all of which may be noise', largest, isAlone),
     GAP,
     paragraph(hidden.length === 0 ? '' : `${hidden.join(', and ')}: --all lists them`, { tone: 'faint' }),
   ];
 }
 
-function timesTable(title: Phrase, measurements: readonly Measurement[]): Table {
-  const longestLabel = Math.max(0, ...measurements.map((each) => measurementLabel(each).length));
+function timesTable(title: Phrase, measurements: readonly Measurement[], isAlone: boolean): Table {
+  const longestLabel = Math.max(0, ...measurements.map((each) => measurementLabel(each, isAlone).length));
   return {
     kind: 'table',
     title,
@@ -162,17 +166,17 @@ function timesTable(title: Phrase, measurements: readonly Measurement[]): Table 
     ],
     rows: measurements.map((each) => ({
       cells: [
-        quote(measurementLabel(each)),
+        quote(measurementLabel(each, isAlone)),
         quantityText(each, each.base?.value),
         quantityText(each, each.head?.value),
         ratioText(each.ratio),
         ratioIntervalText(each.ratioInterval),
         { text: each.verdict, tone: TONES[each.verdict] },
       ],
-      note: { name: measurementLabel(each), text: each.reason },
+      note: { name: measurementLabel(each, isAlone), text: each.reason },
     })),
     nameRows(names) {
-      if (names.length === measurements.length) return 'all';
+      if (names.length > 1 && names.length === measurements.length) return 'all of them';
       return names.length > 3 ? `${names.length} of them` : names.join(', ');
     },
   };

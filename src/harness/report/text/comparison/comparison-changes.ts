@@ -10,7 +10,7 @@ import {
 } from '../../../result/documents/comparison.ts';
 import { unitOfQuantity } from '../../../result/documents/trends.ts';
 import { byImportance, type Change, findLargest, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
-import { looksDifferent, looksMuchSlower, quantityText, ratioIntervalText } from './comparison-format.ts';
+import { looksDifferent, looksMuchSlower, quantityText, ratioIntervalText, showRowLabel } from './comparison-format.ts';
 import { trendValueText } from './trend-format.ts';
 
 const DIRECTIONS = {
@@ -36,7 +36,7 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
   ]);
   const isAlone = new Set(names).size === 1;
   const nameRow = (scenario: string, row?: string): string =>
-    row === undefined ? scenario : isAlone ? row : `${scenario} ${row}`;
+    row === undefined ? scenario : isAlone ? showRowLabel(row) : `${scenario} ${showRowLabel(row)}`;
   const times = measurements.map((each) => describeTime(each, nameRow(each.name, each.label ?? each.row)));
   // The tail of a request is no news if a lower percentile has the same verdict, and rose about as much.
   const isRepeated = ({ name, word, ratio = 1 }: Change, at: number): boolean =>
@@ -81,9 +81,11 @@ function describeTime(measurement: Measurement, name: string): Change {
 }
 
 function describeRequestCount(
-  { row, label = row, quantity, base, head, verdict, causes }: RequestComparison,
+  { row, label = row, quantity, base, head, verdict: stored, causes }: RequestComparison,
   name: string,
 ): Change {
+  // Limits excuse a small rise. A small fall is an improvement like any other.
+  const verdict = stored === 'changed' && head < base ? 'fewer' : stored;
   const { figure, worse, better } = QUANTITY_WORDS[quantity];
   const show = (value: number) => ({ value, text: trendValueText(unitOfQuantity(quantity), value) });
   return {

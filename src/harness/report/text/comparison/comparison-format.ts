@@ -217,8 +217,13 @@ export function sideText({ id, others = [], commit, dirty }: Comparison['base'])
   return commit === undefined ? ids : `${ids} · commit ${commit.slice(0, 7)}${dirty === true ? ' with changes' : ''}`;
 }
 
-/** Names a time, such as 'shop GET /orders p50'. */
-export function measurementLabel({ name, metric, row, label = row }: Measurement): string {
-  if (label !== undefined) return `${name} ${label}${metric.slice(metric.lastIndexOf(' '))}`;
+/** Spells out the stored label of a total, such as 'all GET', and replaces the generated name of a load. */
+export function showRowLabel(label: string): string {
+  return label.replace(/^all( [A-Z]+)?$/, '$& requests').replace(/^url(\d+): /, 'URL $1: ');
+}
+
+/** Names a time, such as 'shop GET /orders p50'. @param isAlone whether no other scenario or benchmark is compared */
+export function measurementLabel({ name, metric, row, label = row }: Measurement, isAlone: boolean): string {
+  if (label !== undefined) return `${isAlone ? '' : `${name} `}${showRowLabel(label)}${metric.slice(metric.lastIndexOf(' '))}`;
   return metric === 'median' ? name : `${name} ${metric}`;
 }

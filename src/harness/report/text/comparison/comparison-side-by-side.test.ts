@@ -40,7 +40,7 @@ test.each([
   expect(words).toMatch(/up to 2\.2 times slower.*abcd440: GET \/orders p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/);
   for (const once of ['GET /orders p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'do not fail this command'])
     expect(words.split(once), once).toHaveLength(2);
-  expect(words).toMatch(/Compared: (\d+) of \1 timings\. Judged: 1 of 1 checked scenario\. $/);
+  expect(words).toMatch(/Compared: (\d+) of \1 timings\. Correctness was judged in 1 of 1 scenario\. $/);
 });
 
 test('a slower machine puts a longer wait in doubt, and does not make it the same', () => {

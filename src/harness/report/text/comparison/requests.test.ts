@@ -162,4 +162,24 @@ test('loads of one fixed request each have their own queries', () => {
     new Set(['all', 'all GET', 'GET /orders', 'GET /price']),
   );
   expect(uncounted).toBeUndefined();
+  expect(renderComparison(compareRuns(withFixedLoads(1), withFixedLoads(1)), { ...TERMINAL, all: true })).toMatch(
+    /^ {2}all requests p50 [^]*^ {2}all GET requests p50 /m,
+  );
+});
+
+test('one query fewer is an improvement', () => {
+  expect(renderComparison(compareRuns(runWith({ queries: 7 }), runWith({ queries: 6 })), TERMINAL)).toMatch(
+    /-14.3% +fewer queries/,
+  );
+});
+
+test('the last lines say how to get more samples, and why scenarios were left out', () => {
+  const short = runWith();
+  Object.assign(short.scenarios[0] as object, { statistics: [measured('function', 100, 0, 3).cell] });
+  const scenarios = SAMPLE.scenarios.slice(0, 2).map((each) => ({ ...each, configuration: { system: { kind: 'reference' } } }));
+  const comparison = compareRuns({ runs: [{ ...SAMPLE, scenarios }, short] }, { runs: [short], isCommit: true });
+  const text = renderComparison(comparison, TERMINAL).replaceAll(/\s+/g, ' ');
+  expect(text).toMatch(/1 of them has too few samples for a verdict: .* longer --duration/);
+  expect(text).toContain("Left out: 2 scenarios of Windtunnel's own reference system, which HEAD did not run.");
+  expect(text).not.toMatch(/timed benchmark|checked scenario/);
 });
