@@ -48,6 +48,7 @@ const WRITERS: Listing = {
   "writes a member's own data": `faults/disks/damaged-files systems/disk/disk-program systems/disk/file-tree systems/disk/fuse-wire
     systems/disk/unsynced-data`,
   'writes no text from outside': `benchmarks/micro/yardstick cli/commands/cluster cli/commands/doctor cli/gate/gate-validation
+    run/stage-file
     cli/gate/instructions-validation cli/init/init-example observe/profiles/member-agents
     observe/profiles/runtimes/python/python gate/validation/instructions-corpus systems/disk/probe
     systems/docker/shared-images systems/namespaces/relay-program systems/network/private-network telemetry/trace-destination`,

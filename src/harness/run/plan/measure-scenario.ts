@@ -13,6 +13,7 @@ import { canaryEnvironment } from '../process/canaries.ts';
 import { CompilerPause } from '../process/compiler-pause.ts';
 import { runPasses } from '../passes.ts';
 import { failedResult } from '../scenario-result.ts';
+import { openStageFile } from '../stage-file.ts';
 import type { ProgressDisplay, RunDisplay } from '../display/display.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { Plan } from './plan.ts';
@@ -41,6 +42,8 @@ export async function measureScenario(
   let shown = scenario.passes === 'survey' ? toSurveyScenario(scenario) : scenario;
   let loading = false;
   using compiler = new CompilerPause();
+  using stages = openStageFile(record.folder);
+  const title = titleScenario(scenario, plan.scenarios);
   try {
     return await runPasses(scenario, {
       folder: record.folder,
@@ -70,6 +73,7 @@ export async function measureScenario(
         if (metrics) metrics.source = source;
       },
       onStep: (step, stage) => {
+        stages?.write(stage);
         if (loading) {
           compiler.end();
           progress.end();
@@ -77,8 +81,8 @@ export async function measureScenario(
         }
         loading = stage === 'loading';
         if (loading && plan.agents === undefined) compiler.begin(scenario);
-        if (loading) progress.beginLoad(shown);
-        else progress.step(`${scenario.name}: ${step}`);
+        if (loading) progress.beginLoad({ ...shown, name: title });
+        else progress.step(`${title}: ${step}`);
         ui?.step(`${scenario.name}: ${step}`);
       },
       onUtilization: (untilMs, share) => compiler.observe(untilMs, share),
@@ -101,4 +105,9 @@ export async function measureScenario(
       ? { ...measured, status: 'failed', statusReason: reason }
       : failedResult(scenario, plan.seed, startedWallMs, reason);
   }
+}
+
+/** Names a scenario in the progress, such as 'steady (1 of 3)'. */
+export function titleScenario<Named extends { readonly name: string }>(scenario: Named, all: readonly Named[]): string {
+  return all.length > 1 ? `${scenario.name} (${all.indexOf(scenario) + 1} of ${all.length})` : scenario.name;
 }
