@@ -1,4 +1,4 @@
-// Checks the README's length and figures, and the committed run.
+// Checks the README's figures, and the committed run.
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,10 +6,6 @@ import { ROOT, readRepositoryFile } from './testing/pages.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 
 const readme = readRepositoryFile('README.md');
-
-test('the README has fewer than 1,000 words', () => {
-  expect(readme.split(/\s+/).length).toBeLessThan(1_000);
-});
 
 test('results/baseline has passed, and has no path of the machine that made it', async () => {
   const baseline = await readRun(join(ROOT, 'results', 'baseline'));

@@ -68,11 +68,13 @@ type BenchInvocation = Invocation<typeof OPTIONS>;
 export const bench: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   everyday: ['preset', 'target', 'benchmarks', 'seed', 'verbose', 'results', 'ui'],
-  notes: `The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names. bad-network is left out if that system does not support network faults. The microbenchmarks run in this process. Ctrl-C keeps what has been measured.`,
+  notes: `To run only your microbenchmarks, use windtunnel micro. To load your own application, use windtunnel run.
+
+The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, which by default is Windtunnel's own replicated store. bad-network is left out if that system does not support network faults. The microbenchmarks run in this process. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(
-        `bench takes no arguments, not '${invocation.positionals.join(' ')}'; to run a single scenario, use 'npx --no-install windtunnel run NAME'`,
+        `bench takes no arguments, not '${invocation.positionals.join(' ')}'; to run a single scenario, use 'npx --no-install windtunnel run NAME', and for microbenchmarks 'npx --no-install windtunnel micro PATTERN'`,
       );
     }
     const rounds = wholeNumber(invocation, 'rounds', 3, 50);

@@ -138,6 +138,10 @@ describe('the screen', () => {
     expect(screen).not.toContain('gate --base');
   });
 
+  test('of bench leads to the command that runs only the microbenchmarks', () => {
+    expect(screenOf({ ...sampleRun(), command: ['bench'] })).toMatch(/microbenchmarks only +npx --no-install windtunnel micro\n/);
+  });
+
   test('of bench suggests containers only after a run without them', () => {
     const run = { ...sampleRun(), command: ['bench'] };
     expect(screenOf(run)).toContain('bench --target docker');

@@ -32,11 +32,13 @@ export function benchLegend({ microbenchmarks }: Run, style: Style, width: numbe
 /** Lists the commands for what `bench` did not show. */
 export function afterBench({ scenarios, microbenchmarks }: Run, style: Style): ScreenPart {
   const rows: Row[] = [];
+  if (microbenchmarks.length > 0) rows.push(['microbenchmarks only', commandLine(['micro'])]);
   if (!scenarios.some(({ target }) => target === 'docker'))
     rows.push(['in containers', commandLine(['bench', '--target', 'docker'])]);
   if (scenarios.every(({ traces }) => traces?.page === undefined))
     rows.push(['Grafana, Jaeger', `${commandLine(['stack', 'up'])}, then run it again`]);
   if (microbenchmarks.length > 0) rows.push(['against a commit', commandLine(['gate', '--base', 'HEAD~1'])]);
   else rows.push(['your application', commandLine(['run', 'compose.yaml', '--url', '/'])]);
-  return fixedLines(['', ...rows.map(([label, text]) => `  ${style.faint(label.padEnd('against a commit'.length))}  ${text}`)]);
+  const labelWidth = Math.max(...rows.map(([label]) => label.length));
+  return fixedLines(['', ...rows.map(([label, text]) => `  ${style.faint(label.padEnd(labelWidth))}  ${text}`)]);
 }
