@@ -8,6 +8,7 @@ import { runLinks } from '../../harness/observe/stack/links.ts';
 import { portsFrom } from '../../harness/observe/stack/stack.ts';
 import { closeNow, listen } from '../../runtime/listen.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
+import { adviseAfterFailure } from './stack.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 let folder: string;
@@ -91,4 +92,9 @@ test('mistakes are named', async () => {
   expect((await stack('status')).err).toContain(
     'stack.json is not a valid description of a monitoring stack: it lacks the folder or the ports',
   );
+});
+
+test('only a failed start gets advice on the registry, the ports and programs of your own', () => {
+  expect(adviseAfterFailure('up')).toMatch(/registry.*--port.*--push-metrics.*--traces otlp=/s);
+  expect(adviseAfterFailure('down')).not.toMatch(/registry|--port/);
 });

@@ -27,6 +27,8 @@ const ACTIONS = ['up', 'write', 'status', 'down'];
 /** How long Prometheus, Grafana and Jaeger may take to respond after their containers have started. */
 const READY_TIMEOUT_MS = 90_000;
 const UP = 'npx --no-install windtunnel stack up';
+const OWN_PROGRAMS =
+  'To use your own Prometheus and Jaeger instead, give windtunnel run the flags --push-metrics http://HOST:9090 and --traces otlp=http://HOST:4318. Prometheus must have its OTLP receiver turned on.';
 
 const OPTIONS = {
   port: {
@@ -42,6 +44,8 @@ export const stack: CommandDefinition<typeof OPTIONS> = {
   write   only writes the files
   status  prints the addresses; exit code 1 unless all respond
   down    stops the stack; Prometheus keeps its data
+
+The first start pulls three images from Docker Hub. ${OWN_PROGRAMS}
 
 While the stack runs, every run of this user sends its metrics and traces there, and prints links. WINDTUNNEL_STACK=off prevents that. DIR must be new or empty, or hold an earlier stack. Without DIR, the files go to the folder that was used last, or below ~/.local/state/windtunnel.
 
@@ -91,7 +95,7 @@ Examples:
  * Runs Docker Compose and shows its output, because pulling the images takes a while.
  * @throws StackError
  */
-async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
+async function compose({ folder }: Stack, ...args: ['up' | 'down', ...string[]]): Promise<void> {
   const program = composeProgram();
   const file = join(folder, COMPOSE_FILE);
   if (program === undefined)
@@ -101,8 +105,19 @@ async function compose({ folder }: Stack, ...args: string[]): Promise<void> {
   const end = await startProgram([...program, '-f', file, ...args], { stdio: ['ignore', 2, 2] }).ended;
   if (end.code !== 0)
     throw new StackError(
-      `'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}. Docker's output above has the reason; if a port is taken, choose another with stack up --port`,
+      `'${[...program, ...args].join(' ')}' failed for ${file} with ${describeEnd(end)}. ${adviseAfterFailure(args[0])}`,
     );
+}
+
+export function adviseAfterFailure(action: 'up' | 'down'): string {
+  const reason = "Docker's output above has the reason.";
+  if (action === 'down') return reason;
+  return [
+    reason,
+    'The first start pulls three images from the registry Docker Hub, so Docker must be able to reach it.',
+    'If a port is taken, choose another with stack up --port.',
+    OWN_PROGRAMS,
+  ].join('\n  ');
 }
 
 /** Polls the stack until all programs respond or the timeout passes. Resolves with which of them respond. */
