@@ -118,7 +118,9 @@ export function mostlyFails({ calls }: { readonly calls: readonly Call[] }): boo
 /** Describes the failures of an operation in a healthy run, with the remedy for a redirect. */
 export function describeHealthyFailures(operation: Operation): string {
   const isRedirected = !operation.isStep && operation.calls.some(({ error = '' }) => /^HTTP_30[12378]$/.test(error));
-  const remedy = isRedirected ? '. That is a redirect: -L (followRedirects) follows it, and --expect-status accepts it' : '';
+  const remedy = isRedirected
+    ? '. That is a redirect: -L follows it, and --expect-status accepts it. In a scenario file, set the option `followRedirects` or `expectStatus`'
+    : '';
   return describeFailures(operation.calls, operation) + remedy;
 }
 

@@ -447,6 +447,20 @@ describe('results', () => {
     expect(await render('junit', result)).toMatch(/name="api:db:restart" time="0.000"><failure message="The failure spreads/);
   });
 
+  test('every format names the variables that the command to repeat needs', async () => {
+    const result = await resultOf(['silent'], during('orders', HANGS));
+    for (const { repeat } of result.rows.flatMap(({ weaknesses }) => weaknesses)) repeat.variables = ['HEADER_AUTHORIZATION'];
+    for (const format of Object.keys(RESILIENCE_FORMATS))
+      expect(await render(format, result), format).toContain('HEADER_AUTHORIZATION');
+  });
+
+  test('the failure, the evidence and the remedy each begin a line', async () => {
+    const result = await resultOf(['silent'], during('orders', HANGS));
+    expect(await render('screen', result)).toMatch(
+      /^ +Evidence: \d+ of [^]*^ +Remedy: Set a [^]*^ +This test simulates a frozen/m,
+    );
+  });
+
   test('an untested row has no tick, and is an error in JUnit', async () => {
     const result = await resultOf(['reset'], { result: () => ({ invalid: ['late'] }) });
     for (const format of ['screen', 'markdown']) expect(await render(format, result)).not.toMatch(/[✓✅]/);

@@ -121,9 +121,9 @@ function renderLists(lists: readonly List[], to: Destination): string[] {
   const lines = lists.flatMap((list) =>
     list.items
       .slice(0, to.maxRows)
-      .flatMap(({ text, marker = list.marker, body, detail }) => [
+      .flatMap(({ text, marker = list.marker, body, paragraphs = [], detail }) => [
         `- ${MARKERS[marker]}${escape(text, to)}`,
-        ...[body, detail].flatMap((below) => (below === undefined ? [] : `  - ${escape(below, to)}`)),
+        ...[body, ...paragraphs, detail].flatMap((below) => (below === undefined ? [] : `  - ${escape(below, to)}`)),
       ]),
   );
   return [lines.join('\n'), ...leftOut(sum(lists, ({ items }) => Math.max(0, items.length - to.maxRows)))];

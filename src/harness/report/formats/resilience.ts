@@ -5,6 +5,7 @@ import { dirname, relative } from 'node:path';
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { findAcceptedGap, type MatrixRow, type Resilience, resilienceSchema } from '../../result/documents/resilience.ts';
 import { resilienceBlocks, resilienceOutcome } from '../text/blocks/resilience.ts';
+import { describeVariables } from '../text/blocks/weakness-groups.ts';
 import { renderForTerminal } from '../text/layout/terminal-renderer.ts';
 import { html } from './html.ts';
 import { renderSuites, type Suite } from './junit.ts';
@@ -57,7 +58,9 @@ function rowCase({ id, outcome, problem, cells, weaknesses }: MatrixRow, result:
     outcome: outcome === 'weak' ? 'failure' : problem !== undefined ? gap : outcome === 'accepted' ? 'skipped' : 'passed',
     lines: [
       ...weaknesses.flatMap(({ sentence, evidence, remedy, repeat, isAccepted }) =>
-        isAccepted ? [`Accepted: ${sentence}`] : [sentence, ...evidence, remedy, repeat.command],
+        isAccepted
+          ? [`Accepted: ${sentence}`]
+          : [sentence, ...evidence, remedy, describeVariables(repeat) || undefined, repeat.command],
       ),
       problem && `not tested: ${problem}`,
       ...cells.map(({ operation, text }) => `${operation}: ${text}`),

@@ -5,6 +5,7 @@ import type { MatrixRow, Resilience, Weakness } from '../../result/documents/res
 import { resilienceFacts, resilienceNotes, resilienceOutcome, untestedRows } from '../text/blocks/resilience.ts';
 import {
   describeImitation,
+  describeVariables,
   groupWeaknesses,
   HARM_TEXTS,
   oneOfEachKind,
@@ -60,8 +61,8 @@ function weaknessPart(group: WeaknessGroup, number: number, link: (path: string,
   const shown = oneOfEachKind(group);
   const describe = ({ sentence, evidence }: Weakness) =>
     markup`<p>${withNames(sentence)}</p><ul>${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
-  const repeat = ({ repeat: { file, command } }: Weakness) =>
-    markup`<p class="note">To repeat it with ${link(file, 'its scenario')}: <code>${command}</code></p>`;
+  const repeat = ({ repeat: how }: Weakness) =>
+    markup`<p class="note">To repeat it with ${link(how.file, 'its scenario')}: <code>${how.command}</code> ${describeVariables(how)}</p>`;
   const others = all.filter((each) => !shown.includes(each));
   const reach = `${operations.length > 0 ? `${plural(operations.length, 'operation')} in ` : ''}${rows.map(({ id }) => id).join(', ')}`;
   const title = marked({ mark: first.isAccepted ? '!' : '✗', text: `${number}. ${nameGroup(group)}` });

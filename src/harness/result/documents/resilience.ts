@@ -25,6 +25,7 @@ const weakness = z.strictObject({
   repeat: z.strictObject({
     file: z.string().describe('A scenario that repeats it, relative to resilience.json'),
     command: z.string(),
+    variables: z.array(z.string()).optional().describe('Names of the environment variables that the command needs'),
   }),
 });
 export type Weakness = z.infer<typeof weakness>;

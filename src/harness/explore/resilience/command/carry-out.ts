@@ -186,6 +186,6 @@ function repeatWriter(
       await mkdir(dirname(path), { recursive: true });
       await writeFile(path, variantSource(variant, path, heading, faultKindsOf(variant)));
     });
-    return { file, command };
+    return { file, command, ...(variables.length > 0 && { variables }) };
   };
 }

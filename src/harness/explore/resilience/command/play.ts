@@ -1,6 +1,8 @@
 // Plays the runs of `windtunnel resilience` in child processes, and says which ones are still running.
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { known } from '../../../../runtime/assert.ts';
 import { type Cancel, type Clock, every } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { freshSeed } from '../../../../runtime/random.ts';
@@ -11,6 +13,9 @@ import { answering } from '../../../observe/stack/stack.ts';
 import type { RowLink } from '../../../result/documents/resilience.ts';
 import type { Run } from '../../../result/schema.ts';
 import { findStack } from '../../../run/plan/outside-tools.ts';
+import type { RunStage } from '../../../run/stage.ts';
+import { readStage } from '../../../run/stage-file.ts';
+import { RUN_FILE } from '../../../result/storage/files.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
 
 export interface PlayerOptions {
@@ -49,8 +54,10 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
       // Tracing costs CPU time in every run, so rows are traced only if the survey has shown that somebody would gain from it.
       const keepsTraces = !hasRows || hasSpans || answers?.jaeger === true;
       if (running.size === 0)
-        cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () => say(describeRunning(running, common.clock.now()) + drain));
-      running.set(path, { startMs: common.clock.now(), durationMs });
+        cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () =>
+          say(describeRunning([...running.values()], common.clock.now()) + drain),
+        );
+      running.set(path, { folder: join(folder, path), startMs: common.clock.now(), durationMs });
       try {
         const played = await playVariant(variant, {
           ...common,
@@ -71,15 +78,31 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
 }
 
 interface RunningSystem {
+  readonly folder: string;
   readonly startMs: number;
   readonly durationMs: number;
 }
 
-function describeRunning(running: ReadonlyMap<string, RunningSystem>, nowMs: number): string {
-  const all = [...running.values()];
-  const longest = formatDuration(Math.max(...all.map(({ durationMs }) => durationMs)));
-  const elapsed = formatDuration(nowMs - Math.min(...all.map(({ startMs }) => startMs)));
-  return running.size === 1
-    ? `  still running after ${elapsed}: the system starts, and is loaded for ${longest}`
-    : `  still running after ${elapsed}: ${running.size} systems, of which the longest is loaded for ${longest}`;
+const STAGE_WORDS: Readonly<Record<RunStage, string>> = {
+  starting: 'starting the system',
+  'setting-up': 'running the set-up',
+  'warming-up': 'warming up',
+  surveying: 'sending each route alone',
+  loading: 'sending the load',
+  'collecting-traces': 'collecting traces',
+  'reading-back': 'reading the data back',
+  verifying: 'verifying the data',
+  'tearing-down': 'running the teardown',
+  'completing-history': 'completing the record of requests',
+  stopping: 'stopping the system',
+  checking: 'computing the result',
+};
+
+/** @param running the oldest first */
+export function describeRunning(running: readonly RunningSystem[], nowMs: number): string {
+  const { folder, startMs, durationMs } = known(running[0], 'a run is in progress');
+  const stage = readStage(folder) ?? (existsSync(join(folder, RUN_FILE)) ? 'checking' : 'starting');
+  const which = running.length === 1 ? '' : `${running.length} runs, of which the oldest is `;
+  const length = stage === 'loading' ? `, which is planned for ${formatDuration(durationMs)}` : '';
+  return `  still running after ${formatDuration(nowMs - startMs)}: ${which}${STAGE_WORDS[stage]}${length}`;
 }

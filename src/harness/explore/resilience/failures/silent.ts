@@ -24,7 +24,7 @@ export const silent: Failure = {
     if (isOnPackets(run)) return "a dead host, whose packets are dropped. The server's own timeouts do not help against that";
     const { system } = run.result.configuration as Partial<Pick<ScenarioData, 'system'>>;
     const how = system?.kind === 'processes' ? "processes() `network: 'private'`" : '--drop-packets';
-    return `a frozen server or proxy that still acknowledges TCP, so only the client's own timers help. TCP keepalive and TCP_USER_TIMEOUT help against dropped packets: to test those, give ${how}`;
+    return `a frozen server or proxy that keeps its connections open, so only a timeout in the client ends the wait. TCP keepalive and TCP_USER_TIMEOUT notice only a dead host. To simulate a dead host, give ${how}`;
   },
   describe: ({ to }) => `while \`${to}\` is silent`,
   describePast: ({ to }) => `the silence of \`${to}\``,

@@ -101,6 +101,8 @@ export interface Item {
   readonly markerTone?: Tone;
   /** Text below the item, without its emphasis. */
   readonly body?: Phrase | undefined;
+  /** Texts below the body, of which each begins a line. */
+  readonly paragraphs?: readonly Phrase[];
   /** Faint text below the item and its body. */
   readonly detail?: Phrase | undefined;
 }

@@ -8,6 +8,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { piecesOf } from '../../../result/parts/findings.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
+import { hang } from '../layout/text.ts';
 import {
   type Block,
   drawing,
@@ -21,7 +22,7 @@ import {
   type Tone,
 } from './block.ts';
 import { type Phrase, phrase, quote, quoteName } from './phrase.ts';
-import { describeImitation, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
+import { describeImitation, describeVariables, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
 import { coverageBlocks } from './coverage.ts';
 
@@ -190,23 +191,29 @@ function weaknessItem(group: WeaknessGroup): Item {
   const reach = operations.length > shown.length ? `${plural(operations.length, 'operation')} in ` : '';
   const where = phrase` (${reach}${quote(rows.map(({ id }) => id).join(', '))})`;
   if (first.isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', sentences, where] };
-  const evidence = [...new Set(shown.flatMap((each) => each.evidence))].join('; ').replaceAll('`', '').replace(/\.$/, '');
-  const detail = [quote(evidence), '. ', `${first.remedy} ${describeImitation(group)}`.trim()];
-  return { markerTone: 'bad', text: [sentences, where], detail };
+  const evidence = [...new Set(shown.flatMap((each) => each.evidence))].map((text) => text.replaceAll('`', ''));
+  const paragraphs = [...evidence.map((text) => phrase`Evidence: ${quote(text)}`), `Remedy: ${first.remedy}`];
+  return { markerTone: 'bad', text: [sentences, where], paragraphs, detail: describeImitation(group) || undefined };
 }
 
 /** The terminal gets each command on one line, so that it can be copied. */
 function repeatBlocks(groups: readonly WeaknessGroup[]): Block[] {
-  const commands = groups.filter(({ first }) => !first.isAccepted).map(({ first }) => first.repeat.command);
+  const repeats = groups.filter(({ first }) => !first.isAccepted).map(({ first }) => first.repeat);
+  // All commands build on the same scenario, so they need the same variables.
+  const needs = [...new Set(repeats.map(describeVariables))].filter(Boolean);
   return [
-    drawing((style) => [
-      { rank: RANK.detail, head: ['', style.faint('  to repeat:')], items: commands.map((command) => [`    ${plain(command)}`]) },
+    drawing((style, width) => [
+      {
+        rank: RANK.detail,
+        head: ['', style.faint('  to repeat:'), ...needs.flatMap((text) => hang('    ', plain(text), width))],
+        items: repeats.map(({ command }) => [`    ${plain(command)}`]),
+      },
     ]),
     {
       kind: 'list',
       only: 'markdown',
       marker: '-',
-      items: commands.map((command) => ({ text: phrase`To repeat: ${quote(command)}` })),
+      items: repeats.map(({ command }) => ({ text: phrase`To repeat: ${quote(command)}`, paragraphs: needs.map(quote) })),
     },
   ];
 }

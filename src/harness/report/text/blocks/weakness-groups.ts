@@ -53,8 +53,17 @@ export function oneOfEachKind({ all }: WeaknessGroup): Weakness[] {
 }
 
 /** Says which real failure the group's first row stands for. Empty if the result does not say. */
-export function describeImitation({ rows: [row] }: WeaknessGroup): string {
-  return row?.imitates === undefined ? '' : `The row ${row.failure} imitates ${row.imitates}.`;
+export function describeImitation({ rows: [row, ...others] }: WeaknessGroup): string {
+  return row?.imitates === undefined
+    ? ''
+    : `${others.length === 0 ? 'This test' : `The test '${row.failure}'`} simulates ${row.imitates}.`;
+}
+
+/** Says which variables the command that repeats a weakness needs. Empty if it needs none. */
+export function describeVariables({ variables = [] }: Weakness['repeat']): string {
+  if (variables.length === 0) return '';
+  const values = variables.length === 1 ? 'Its value was' : 'Their values were';
+  return `First set ${variables.join(', ')} in the environment. ${values} not saved.`;
 }
 
 function rank({ harm }: Weakness): number {

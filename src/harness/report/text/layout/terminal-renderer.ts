@@ -94,13 +94,14 @@ function layOutList(list: List, style: Style, width: number): ScreenPart {
 }
 
 function itemLines(item: Item, list: List, style: Style, width: number): string[] {
-  const { text, marker = list.marker, tone = list.tone, markerTone, body = '', detail = '' } = item;
+  const { text, marker = list.marker, tone = list.tone, markerTone, body = '', paragraphs = [], detail = '' } = item;
   const lines = clip(wrapAfter(`    ${marker} `, text, width), list.maxLines ?? Infinity, width);
   const paintMarker = (line: string, at: number): string =>
     at === 0 ? line.replace(marker, paintWith(markerTone, style)) : line;
   return [
     ...lines.map(paintMarker).map(paintWith(tone, style)),
     ...wrapAfter('      ', body, width),
+    ...paragraphs.flatMap((each) => wrapAfter('      ', each, width)),
     ...clip(wrapAfter('      ', detail, width), list.maxDetailLines ?? Infinity, width).map(style.faint),
   ];
 }
