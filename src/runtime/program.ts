@@ -3,6 +3,7 @@
 
 import { type ChildProcess, spawn, type SpawnOptions, spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
+import { createInterface } from 'node:readline';
 import { onAbort } from './abort.ts';
 import { systemClock } from './clock.ts';
 import { formatDuration } from './duration.ts';
@@ -46,6 +47,8 @@ export interface RunOptions extends Pick<StartOptions, 'cwd' | 'env' | 'detached
   readonly input?: string;
   /** After this time the program is killed. Default: no limit. */
   readonly timeoutMs?: number;
+  /** Receives each line of stdout and stderr while the program runs. */
+  readonly onLine?: ((line: string) => void) | undefined;
 }
 
 const TAIL_LENGTH = 2_000;
@@ -118,7 +121,10 @@ async function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
  * Runs a program to its end, and resolves with its stdout.
  * @throws ProgramError, or the reason of an aborted `signal` after the program has exited
  */
-export async function runProgram(command: CommandLine, { input, timeoutMs, ...options }: RunOptions = {}): Promise<string> {
+export async function runProgram(
+  command: CommandLine,
+  { input, timeoutMs, onLine, ...options }: RunOptions = {},
+): Promise<string> {
   options.signal?.throwIfAborted();
   const stdio = [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'] as const;
   const { child, ended } = startProgram(command, { ...options, stdio: [...stdio], readsStderr: true });
@@ -132,6 +138,7 @@ export async function runProgram(command: CommandLine, { input, timeoutMs, ...op
   const outputs = [child.stdout, child.stderr].map((stream) => {
     const chunks: Buffer[] = [];
     stream?.on('data', (chunk: Buffer) => ((bytes += chunk.length) > MAX_OUTPUT_BYTES ? exceed(TOO_MUCH) : chunks.push(chunk)));
+    if (stream && onLine) createInterface({ input: stream }).on('line', onLine);
     return chunks;
   });
   const cancel = timeoutMs === undefined ? undefined : systemClock.schedule(timeoutMs, () => exceed(tooSlow(timeoutMs)));
@@ -143,7 +150,7 @@ export async function runProgram(command: CommandLine, { input, timeoutMs, ...op
 }
 
 /** Like `runProgram`, but blocks the thread. @throws ProgramError */
-export function runProgramSync(command: CommandLine, options: Omit<RunOptions, 'signal' | 'detached'> = {}): string {
+export function runProgramSync(command: CommandLine, options: Omit<RunOptions, 'signal' | 'detached' | 'onLine'> = {}): string {
   const [program = '', ...args] = command;
   const { timeoutMs: timeout, ...rest } = options;
   const result = spawnSync(program, args, {

@@ -173,7 +173,7 @@ describe('elsewhere', () => {
     progress.step('saving');
     progress.end();
     clock.advance(60_000);
-    expect(writes).toEqual(['steady  10.0s/25.0s\n', 'steady  20.0s/25.0s\n', 'checking\n']);
+    expect(writes).toEqual(['steady  10.0s/25.0s\n', 'steady  20.0s/25.0s\n', 'checking (5.0s)\n']);
   });
 
   test('a long step is repeated with its age, so that nothing is silent for more than ten seconds', () => {
@@ -181,7 +181,7 @@ describe('elsewhere', () => {
     progress.step('building');
     clock.advance(30_000);
     progress.end();
-    expect(writes).toEqual(['building\n', 'building (20.0s)\n', 'building (30.0s)\n']);
+    expect(writes).toEqual(['building (10.0s)\n', 'building (20.0s)\n', 'building (30.0s)\n']);
   });
 
   test('verbose, there is one line a second, and nothing that moves the cursor', () => {

@@ -192,12 +192,11 @@ class LoggedProgress implements Progress {
   step(text: string, share?: number): void {
     this.end();
     const startMs = this.#clock.now();
-    let isPrinted = this.#isVerbose || this.#dueMs <= startMs;
+    const isPrinted = this.#isVerbose || this.#dueMs <= startMs;
     if (isPrinted) this.#print(plain(text));
     const printLater = (waitMs: number): void => {
       this.#cancelStep = this.#clock.scheduleBackground(waitMs, () => {
-        this.#print(plain(text) + (isPrinted ? ageOf(this.#clock.now() - startMs) : ''));
-        isPrinted = true;
+        this.#print(plain(text) + ageOf(this.#clock.now() - startMs));
         printLater(LINE_MS);
       });
     };

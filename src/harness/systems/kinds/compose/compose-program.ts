@@ -53,9 +53,10 @@ export function askCompose(command: Command, { cwd, env }: CommandPlace): string
 export async function runCompose(
   command: Command,
   { cwd, env }: CommandPlace,
+  onLine?: (line: string) => void,
 ): Promise<{ readonly output: string; readonly problem: string | undefined }> {
   try {
-    return { output: await runProgram(command, { cwd, env: { ...process.env, ...env } }), problem: undefined };
+    return { output: await runProgram(command, { cwd, env: { ...process.env, ...env }, onLine }), problem: undefined };
   } catch (error) {
     return { output: error instanceof ProgramError ? error.stdout : '', problem: describeFailure(error) };
   }

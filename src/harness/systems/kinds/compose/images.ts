@@ -38,7 +38,8 @@ export class BuiltImages {
       for (const [, service] of built) delete service.build;
       return;
     }
-    onStep(`building ${built.map(([name]) => name).join(', ')}`);
+    const building = `building ${built.map(([name]) => name).join(', ')}`;
+    onStep(building);
     const { dockerode } = this.#project.engine.container;
     const before = await dockerode.listImages();
     if (!this.#isShared) this.#names = names;
@@ -46,7 +47,8 @@ export class BuiltImages {
     let output = '';
     let problem: string | undefined;
     for (const services of order) {
-      const result = await this.#project.run('build', '--force-rm', '--', ...services);
+      const onLine = watchBuildSteps((step) => onStep(`${building}: ${step}`));
+      const result = await this.#project.runWatched(['build', '--force-rm', '--', ...services], onLine);
       output += result.output;
       if ((problem = result.problem) !== undefined) break;
     }
@@ -96,6 +98,18 @@ export class BuiltImages {
       left = kept;
     }
   }
+}
+
+/** Returns a reader of a build's lines. The classic builder prints 'Step 2/9 : RUN', and BuildKit '#7 [stage 2/9] RUN'. */
+function watchBuildSteps(onStep: (step: string) => void): (line: string) => void {
+  let last = '';
+  return (line) => {
+    const [, stage = '', number, total] = /^(?:Step |#\d+ \[([^\]]* )?)(\d+)\/(\d+)[ \]]/.exec(line) ?? [];
+    const step = `step ${number} of ${total}${stage.trim() && ` in ${stage.trim()}`}`;
+    if (number === undefined || step === last) return;
+    last = step;
+    onStep(step);
+  };
 }
 
 /** Gives services without a port the EXPOSE ports of their images. Pulls missing images. @throws LaunchError */

@@ -47,9 +47,18 @@ export class ComposeProject {
 
   /** Runs a command whose output Testcontainers would not return. Never rejects. */
   run(...args: string[]): ReturnType<typeof runCompose> {
+    return this.runWatched(args);
+  }
+
+  /** Like `run`, and passes each line of the output to `onLine` as it arrives. */
+  runWatched(args: readonly string[], onLine?: (line: string) => void): ReturnType<typeof runCompose> {
     const { program, directory: cwd, env } = this.#read;
     const { composeOptions, files } = this.#options;
-    return runCompose([...program, ...composeOptions, '--file', files, ...args], { cwd, env: { ...env, [MARK]: this.name } });
+    return runCompose(
+      [...program, ...composeOptions, '--file', files, ...args],
+      { cwd, env: { ...env, [MARK]: this.name } },
+      onLine,
+    );
   }
 
   /** Makes networks, volumes and containers, and starts nothing. @throws LaunchError */

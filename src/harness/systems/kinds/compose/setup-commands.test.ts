@@ -5,6 +5,7 @@ import { runSetupCommands } from './setup-commands.ts';
 /** @param exitCodes those of the first executions. Later ones succeed. */
 function setUp(commands: readonly string[], { isUnready = false, exitCodes = [0] } = {}) {
   const [clock, start, executed] = [new VirtualClock(), Promise.withResolvers<void>(), [] as (readonly string[])[]];
+  const steps: string[] = [];
   const member = {
     listensUnready: async () => isUnready,
     execute: async (args: readonly string[]) => ({
@@ -14,9 +15,15 @@ function setUp(commands: readonly string[], { isUnready = false, exitCodes = [0]
   };
   const outcome = runSetupCommands(
     commands.map((command) => ({ service: 'api', command })),
-    { memberOf: () => member, started: start.promise, clock, signal: new AbortController().signal },
+    {
+      memberOf: () => member,
+      started: start.promise,
+      clock,
+      signal: new AbortController().signal,
+      onStep: (step) => steps.push(step),
+    },
   ).then(() => 'done', String);
-  return { wait: () => clock.advanceAsync(20_000), start, executed, outcome };
+  return { wait: () => clock.advanceAsync(20_000), start, executed, outcome, steps };
 }
 
 test('commands run in order after the start, and get a shell only if they need one', async () => {
@@ -40,4 +47,17 @@ test('a member that listens but stays unhealthy gets its command, until that suc
   const { wait, executed, outcome } = setUp(['migrate'], { isUnready: true, exitCodes: [1] });
   await wait();
   expect([executed.length, await outcome]).toEqual([2, 'done']);
+});
+
+test('the progress counts the commands, and leaves out their text, which may have a password', async () => {
+  const { wait, start, steps } = setUp(['migrate', 'seed']);
+  start.resolve();
+  await wait();
+  expect(steps).toEqual(['running set-up command 1 of 2 in api', 'running set-up command 2 of 2 in api']);
+});
+
+test('after an early command, the progress returns to the wait', async () => {
+  const { wait, steps } = setUp(['migrate'], { isUnready: true });
+  await wait();
+  expect(steps).toEqual(['running the set-up command in api', 'waiting for the services to be ready']);
 });

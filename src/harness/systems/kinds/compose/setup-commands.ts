@@ -31,6 +31,7 @@ export interface SetupSurroundings {
   readonly started: Promise<unknown>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly onStep?: ((step: string) => void) | undefined;
 }
 
 const POLL_MS = 500;
@@ -44,7 +45,7 @@ const EARLY_RETRY_MS = 5_000;
  * @throws LaunchError
  */
 export async function runSetupCommands(commands: readonly SetupCommand[], surroundings: SetupSurroundings): Promise<void> {
-  const { memberOf, clock, signal } = surroundings;
+  const { memberOf, clock, signal, onStep } = surroundings;
   if (commands.length === 0) return;
   let hasStarted = false;
   // The caller reports a failed start, and then aborts the signal.
@@ -59,8 +60,11 @@ export async function runSetupCommands(commands: readonly SetupCommand[], surrou
         unreadySinceMs = isUnready ? Math.min(unreadySinceMs, clock.now()) : Infinity;
         if (clock.now() - unreadySinceMs < UNREADY_MS) return false;
       }
+      const which = commands.length === 1 ? 'the set-up command' : `set-up command ${at + 1} of ${commands.length}`;
+      onStep?.(`running ${which} in ${command.service}`);
       try {
         await runCommand(command, surroundings);
+        if (!hasStarted) onStep?.('waiting for the services to be ready');
         return true;
       } catch (error) {
         if (!isEarly) throw error;

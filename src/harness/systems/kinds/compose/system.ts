@@ -275,7 +275,6 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const { onStep } = this.#options;
     const before = setup.findLastIndex(({ service }) => service === APP) + 1;
     await this.#appNetwork?.open();
-    if (before > 0) onStep?.(`running the set-up commands of ${APP}`);
     await this.#setUp(setup.slice(0, before));
     this.#stopping.signal.throwIfAborted();
     onStep?.(`waiting for ${APP} to be ready`);
@@ -335,7 +334,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   #setUp(commands: readonly SetupCommand[], started: Promise<unknown> = Promise.resolve()): Promise<void> {
     const memberOf = (service: string) =>
       this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? service);
-    return runSetupCommands(commands, { memberOf, started, clock: this.clock, signal: this.#stopping.signal });
+    const { onStep } = this.#options;
+    return runSetupCommands(commands, { memberOf, started, onStep, clock: this.clock, signal: this.#stopping.signal });
   }
 
   readonly runCommand = (command: SetupCommand): Promise<void> => {
