@@ -13,6 +13,7 @@ import type { Sample } from './samples.ts';
 export interface WaitingRoute {
   readonly name: string;
   readonly aloneMs: number;
+  /** The p50 of the table of routes, which counts from when a request was due. */
   readonly loadedMs: number;
 }
 
@@ -45,15 +46,17 @@ export function findWaitingRoute(result: ScenarioResult, load: string, call?: st
   for (const { figures, ...route } of result.survey?.routes ?? [])
     if (figures !== undefined) routes.set(routeKey(route), { ...route, aloneMs: figures.timeMs.median });
   const callers = counted.filter(({ byName }) => byName.some(({ name }) => name === call)).map(routeKey);
-  return [...routes.values()]
+  // A late start is no wait inside the system, so the route is chosen by the time from sending.
+  const waiting = [...routes.values()]
     .filter((route) => (load === '' || route.load === load) && (callers.length === 0 || callers.includes(routeKey(route))))
     .map((route) => ({ ...route, loadedMs: timedFigures(result, route)?.p50 ?? 0 }))
     .filter(({ aloneMs, loadedMs }) => loadedMs - aloneMs >= Math.max(MIN_MS, aloneMs))
     .toSorted((a, b) => b.loadedMs - b.aloneMs - (a.loadedMs - a.aloneMs))[0];
+  return waiting && { ...waiting, loadedMs: timedFigures(result, waiting)?.responseTime?.p50 ?? waiting.loadedMs };
 }
 
 export function waitingWords({ name, aloneMs, loadedMs }: WaitingRoute): string {
-  return `${named(name)} takes ${time(aloneMs)} alone, and ${time(loadedMs)} under load`;
+  return `At the median, ${named(name)} takes ${time(aloneMs)} alone, and ${time(loadedMs)} under load`;
 }
 
 /**

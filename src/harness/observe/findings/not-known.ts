@@ -4,7 +4,7 @@ import { hasSurvey } from '../../result/parts/survey.ts';
 import { lengthOf, totalMs } from '../../../runtime/intervals.ts';
 import type { Finding, OpenQuestion } from '../../result/parts/findings.ts';
 import { isRemainder } from '../../result/path-parts.ts';
-import { findWaitingRoute, waitingWords } from './alone.ts';
+import { findWaitingRoute, type WaitingRoute, waitingWords } from './alone.ts';
 import { costOf, type Evidence, isBeyondNoise, languageOf, MIN_MS, shareOf, silentSteps } from './detector.ts';
 import { SERVER_ERROR } from './detectors/exception.ts';
 import { isReached } from './reach.ts';
@@ -13,7 +13,7 @@ import { isDisturbed } from '../../result/parts/subjects.ts';
 import { isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
 import { canProfile, failureWords, named, percent, time, whereWords } from './format.ts';
 
-type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'>;
+type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'> & { readonly waiting?: WaitingRoute };
 
 /** Shortest silence inside a named span that is reported. A busy machine alone causes shorter ones. */
 const MIN_STALL_MS = 250;
@@ -31,8 +31,8 @@ export function questionsOf(left: Evidence, causes: readonly Finding[]): OpenQue
   if (isDisturbed(sample) || sample.group === 'typical') return [];
   const questions = sample.group === 'failed' ? aboutFailures(left) : aboutSlowness(left, causes);
   const { load, phase } = sample;
-  return questions.map(({ sentence, wouldTell }) => ({
-    sentence: `Not known: ${sentence}${whereWords(sample, result)}.`,
+  return questions.map(({ sentence, wouldTell, waiting }) => ({
+    sentence: `Not known: ${sentence}${whereWords(sample, result)}.${waiting === undefined ? '' : ` ${waitingWords(waiting)}.`}`,
     wouldTell,
     load,
     phase,
@@ -48,7 +48,7 @@ function aboutSlowness(left: Evidence, causes: readonly Finding[]): Question[] {
   if (waiting === undefined) return question === undefined ? [] : [question];
   const wouldTell =
     question?.wouldTell ?? 'To find out, add spans around its waits for locks and connections, or run at a lower rate.';
-  return [{ sentence: `${question?.sentence ?? 'what requests wait for'}. ${waitingWords(waiting)}`, wouldTell }];
+  return [{ sentence: question?.sentence ?? 'what requests wait for', wouldTell, waiting }];
 }
 
 function aboutFailures(left: Evidence): Question[] {
@@ -88,7 +88,7 @@ function aboutTime(left: Evidence): Question[] {
       : undefined;
   return [
     {
-      sentence: `${sentence}: ${percent(shareOf(steps, sample))} of ${sample.words}`,
+      sentence: `${sentence}, which is ${percent(shareOf(steps, sample))} of ${sample.words}`,
       wouldTell: `${bystanderWords(left)}${machine ?? wouldTell}`,
     },
   ];
@@ -125,8 +125,8 @@ function aboutPart(steps: readonly Step[], left: Evidence): Question {
   const took = time(costOf(steps, left.sample));
   if (kind === undefined)
     return {
-      sentence: `where ${took} go, because the system sends no spans for them`,
-      wouldTell: `${callWords(left)}${NEEDS_SPANS}`,
+      sentence: `what the system does for ${took} per ${left.sample.noun}`,
+      wouldTell: `The system sends no spans (traces) for that time. ${callWords(left)}${NEEDS_SPANS}`,
     };
   const members = membersOf(left.result, service);
   const isIdle = members.length > 0 && members.every((member) => meanOf(member, 'cpu', steps) < 0.25);
@@ -155,5 +155,5 @@ function callWords({ result }: Evidence): string {
   if (result.calls === undefined || result.calls.byName.length === 0) return '';
   if (!hasSurvey(result)) return 'Add --count-calls to see the calls of each request. ';
   const remedy = result.survey?.ownSystem === undefined ? '' : 'Use --passes combined to see the calls of the whole load. ';
-  return `The calls of a single request take too little time to account for it. ${remedy}`;
+  return `The queries and calls of one request alone are too short to explain it. ${remedy}`;
 }

@@ -213,6 +213,14 @@ describe('with a survey', () => {
     ]);
   });
 
+  test('an open question has the p50 of the table, which includes a late start', () => {
+    const quick = (r) => r.call(ITEM, 2);
+    const traffic = every(50, quick, SURVEY_MS).alone('GET /cart', quick);
+    const requests = timedAfter(traffic, 400).requests.map((each) => ({ ...each, responseTime: { p50: 420 } }));
+    const [{ sentence }] = timedAfter(traffic, 400, { more: { requests } }).diagnosis.notKnown;
+    expect(sentence).toMatch(/^Not known: what the system does for 400ms per request, which is 100% of .* 420ms under load\.$/);
+  });
+
   test('a route that is slow only under load is an open question', () => {
     const quick = (r) => r.call(ITEM, 2);
     const { findings, notKnown } = timedAfter(every(50, quick, SURVEY_MS).alone('GET /cart', quick), 400).diagnosis;
@@ -235,4 +243,21 @@ describe('with a survey', () => {
     const result = timedAfter(traffic, 400, { ...route, others: { worker: { cpu: 1, busiestThread: 1 } } });
     expect(findingsOf(result).map(({ service, pass }) => pass ?? service)).toEqual(services);
   });
+});
+
+test.for([
+  ['api', { name: 'get', file: 'models.py', library: 'django' }, 'CONN_MAX_AGE'],
+  ['api', { name: 'django' }, 'CONN_MAX_AGE'],
+  ['api', { name: 'get', file: 'store.go' }, 'SetMaxIdleConns'],
+  ['other', { name: 'django' }, /idle connections\.$/],
+])('connections that are not reused get the setting of their service: %#', ([service, place, advice]) => {
+  const figures = {
+    timeMs: { median: 5 },
+    links: [],
+    computing: [{ service, cpuMs: 1, minCpuMs: 1, functions: [{ ...place, share: 1 }] }],
+  };
+  const result = every(100, (r) => r.connect(4).call(ITEM, 1)).diagnose({
+    survey: { routes: [{ load: 'a', name: 'GET /cart', figures }] },
+  });
+  expect(findingsOf(result)[0].evidence.find((each) => each.startsWith('Share'))).toMatch(advice);
 });
