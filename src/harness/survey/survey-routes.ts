@@ -6,7 +6,8 @@ import { formatCount, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
 import type { SentRequest } from '../observe/calls/call.ts';
-import type { SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
+import type { SurveyResult } from '../result/parts/survey.ts';
+import { describeSurveyFailures } from '../result/survey-failures.ts';
 import { MANY_ROUTES } from './pacer.ts';
 import { recordRoutes, type RouteState } from './survey-record.ts';
 import type { Survey } from './survey.ts';
@@ -95,14 +96,6 @@ export async function surveyRoutes(
       ...(survey.profiled.length > 0 && { profiled: survey.profiled }),
       ...(problem !== undefined && { problem }),
     },
-    notes: open === undefined ? [...describeFailures(routes), ...onProfiles] : [open],
+    notes: open === undefined ? [...describeSurveyFailures(routes), ...onProfiles] : [open],
   };
-}
-
-/** No statistic of the load has the survey's requests, so their failures would not show anywhere else. */
-function describeFailures(routes: readonly SurveyedRoute[]): string[] {
-  const [first, ...others] = routes.filter(({ failed }) => failed > 0);
-  if (first === undefined) return [];
-  const more = others.length === 0 ? '' : `, and so did requests of ${plural(others.length, 'other route')}`;
-  return [`${first.failed} of ${plural(first.sent, 'request')} of ${first.name} failed in the survey (${first.failure})${more}`];
 }

@@ -60,3 +60,8 @@ test('a thing that ended with an error was not judged, unless it also has a find
   expect(describeCoverage([held('f'), failed(1)])).toBe('Judged: 0 of 1 route.');
   expect(describeCoverage([failed(95), failed(1)])).toBe('Judged: 1 of 1 route.');
 });
+
+test('the loads of --url are counted as URLs', () => {
+  const loads = ['app: url1', 'app: url2', 'shop: curl1'].map((name) => ({ ...held(name), topic: 'load' }));
+  expect(describeCoverage(loads)).toBe('Judged: 2 of 2 URLs, 1 of 1 load.');
+});

@@ -95,7 +95,7 @@ export function describeAnswer(question: BlockingQuestion): string {
  */
 export function describeCoverage(questions: readonly Question[] = []): string {
   const parts = { Judged: [] as string[], 'Accepted without an answer': [] as string[], 'Outside the scope': [] as string[] };
-  for (const [topic, ofTopic] of Map.groupBy(questions, (each) => each.topic)) {
+  for (const [topic, ofTopic] of Map.groupBy(questions, showTopic)) {
     const things = Map.groupBy(ofTopic, ({ name }) => name).values();
     const { judged = [], open = [], accepted = [], outside = [] } = Object.groupBy(things, classify);
     const counted = (count: number): string => plural(count, topic, topic.endsWith('s') ? topic : undefined);
@@ -107,6 +107,11 @@ export function describeCoverage(questions: readonly Question[] = []): string {
   return Object.entries(parts)
     .flatMap(([label, counts]) => (counts.length === 0 ? [] : `${label}: ${counts.join(', ')}.`))
     .join(' ');
+}
+
+/** Each --url becomes a load with a generated name, but the user knows it as a URL. */
+function showTopic({ topic, name }: Question): string {
+  return topic === 'load' && /: url\d+$/.test(name) ? 'URL' : topic;
 }
 
 function classify(ofThing: readonly Question[]): 'judged' | 'open' | 'accepted' | 'outside' {

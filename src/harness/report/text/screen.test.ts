@@ -327,3 +327,35 @@ test('operations that were cut off name the option that gives them more time', (
   const failures = [{ ...failure(0), code: 'cut-off', message: undefined }];
   expect(renderRunMarkdown(httpRun({ failures }))).toMatch(/100 failed with `cut-off.*raise gracefulStop/);
 });
+
+describe('URLs that always fail', () => {
+  function screenAfter(surveyFailure: string): string {
+    const names = ['url1', 'url2'];
+    const loads = Object.fromEntries(
+      names.map((load, at) => [load, { workload: { kind: 'http', method: 'GET', url: `/${at}` } }]),
+    );
+    return screenOf(
+      httpRun({
+        configuration: { loads },
+        loads: names.map((load) => ({ load, ok: 0, ended: 8, failed: 8, dropped: 0, okPerSecond: 0 })),
+        failures: names.map((load, at) => ({ ...failure(0), load, code: `HTTP_40${at + 1}`, message: 'no', count: 8 })),
+        network: [{ load: 'url1', connections: 6, bytesReceived: 0 }],
+        survey: { routes: [{ load: 'url1', name: 'GET /0', sent: 3, failed: 3, failure: surveyFailure }] },
+        notes: [`3 of 3 requests of GET /0 failed in the survey (HTTP_${surveyFailure})`],
+        thresholds: [{ metric: 'operations_failed', threshold: 'rate<0.01', observed: 1, passed: false, isDefault: true }],
+      }),
+    );
+  }
+
+  test('have their error once, with their route', () => {
+    expect(screenAfter('401').match(/.*401/g)).toEqual(['    - all 8 requests of GET /0 failed: HTTP_401']);
+  });
+
+  test('keep a different error of the survey', () => {
+    expect(screenAfter('500')).toContain('GET /0: in the survey, every request failed (HTTP_500)');
+  });
+
+  test('get a screen that explains the default threshold and the connections', () => {
+    expect(screenAfter('401')).toMatch(/6 load generator connections[^]*100% +default limit on failures/);
+  });
+});

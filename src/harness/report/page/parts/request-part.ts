@@ -5,7 +5,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { meanResponseBytes } from '../../../compare/figures/request-rows.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from '../../text/figures/figure-row.ts';
-import { listRankedRows, listRouteRows, type RouteRow } from '../../text/figures/route-rows.ts';
+import { explainOrder, listRankedRows, listRouteRows, type RouteRow } from '../../text/figures/route-rows.ts';
 import { explainSurveyColumns, nameSurveyColumn } from '../../text/blocks/routes.ts';
 import { listSurveyColumns } from '../../text/blocks/survey.ts';
 import { routeDetails, routeHeading } from '../calls/route-details.ts';
@@ -53,6 +53,7 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
   const texts = rows.flatMap((row) => PERCENTILES.map((name) => percentileText(row, name))).join('');
   const notes = [
     survey === undefined ? '' : explainSurveyColumns(survey),
+    explainOrder(rows),
     warmUpLegend(scenario),
     rows.some(({ kind }) => kind === 'iteration') ? 'the time of an iteration leaves out its pauses' : '',
     texts.includes(FEW_MARK) ? FEW_LEGEND : '',

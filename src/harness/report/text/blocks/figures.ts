@@ -48,5 +48,5 @@ function toTable({ heads: [nameHead, ...valueHeads], rows, totals, routes }: Fig
     })),
     shortening: { ...shortening, fixedRows: totals },
   };
-  return routes && survey ? addSurveyColumns(table, routes, survey) : table;
+  return routes ? addSurveyColumns(table, routes, scenario) : table;
 }

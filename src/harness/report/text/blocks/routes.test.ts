@@ -56,3 +56,17 @@ test("the page has each service's CPU time and each whole query once, and keeps 
   expect(body.match(/column_25/g)).toHaveLength(1);
   expect(body).not.toMatch(/<img>|"<b>"/);
 });
+
+test('routes are in the order of their p50, and a note names the exception', () => {
+  const run = surveyedRun(3, '');
+  const withLast = (count) => ({
+    ...run.scenarios[0],
+    requests: [rowOf(undefined, 50, 0, 3), rowOf('1', 50, 0, 2.5), rowOf('2', 50, 0, 3.5), rowOf('3', count, 0, 9)],
+  });
+  expect([labelsOf(withLast(50)), labelsOf(withLast(2))]).toEqual([
+    ['3', '2', '1'],
+    ['2', '3', '1'],
+  ]);
+  const hasNote = (count) => screenOf({ ...run, scenarios: [withLast(count)] }, 400).includes("or by 'alone'");
+  expect([hasNote(50), hasNote(2)]).toEqual([false, true]);
+});

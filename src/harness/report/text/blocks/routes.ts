@@ -3,7 +3,9 @@
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
-import { isFailing, type RouteRow } from '../figures/route-rows.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
+import { explainOrder, isFailing, type RouteRow } from '../figures/route-rows.ts';
 import { namesInShort } from '../verdict/reasons.ts';
 import { asMarkedCell, type Column, numberColumn, type Table } from './block.ts';
 import { plainText } from './phrase.ts';
@@ -16,9 +18,13 @@ const MAX_NAME_WIDTH = 44;
 const COLUMN_GAP = 2;
 
 /** Adds the survey's figures to a table that has one line for each of `rows`. */
-export function addSurveyColumns(table: Table, rows: readonly RouteRow[], survey: SurveyResult): Table {
+export function addSurveyColumns(table: Table, rows: readonly RouteRow[], scenario: ScenarioResult): Table {
+  const { survey } = scenario;
+  if (survey === undefined) return table;
   const added = listSurveyColumns(survey);
-  const remarks = rows.map(({ surveyed }) => surveyed && remarkOnRoute(surveyed));
+  const remarks = rows.map(({ surveyed }) =>
+    surveyed && !failsAlikeUnderLoad(surveyed, scenario) ? remarkOnRoute(surveyed) : undefined,
+  );
   const shown = [...new Set(remarks)].filter((text) => text !== undefined).slice(0, MAX_REMARKS);
   const whole: Table = {
     ...table,
@@ -31,7 +37,7 @@ export function addSurveyColumns(table: Table, rows: readonly RouteRow[], survey
       note: { name: label, text: shown.includes(remarks[at] ?? '') ? `in the survey, ${remarks[at]}` : undefined },
     })),
     nameRows: namesInShort,
-    caption: explainSurveyColumns(survey),
+    caption: `${explainSurveyColumns(survey)} ${explainOrder(rows)}`.trim(),
   };
   return { ...whole, columns: fitColumns(whole) };
 }

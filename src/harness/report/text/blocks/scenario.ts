@@ -6,6 +6,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
+import { describeSurveyFailures, failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
 import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
 import { callSentences } from '../causes/call-lines.ts';
@@ -88,9 +89,16 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     ...findings(scenario),
     sentences('·', callSentences(scenario), { rank: hasSurvey(scenario) ? RANK.figure : RANK.aside }),
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
-    sentences('!', [...unsteady, ...(scenario.notes ?? []), ...skipped], notes),
+    sentences('!', [...unsteady, ...listNotes(scenario), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),
   ];
+}
+
+/** Leaves out the note on the survey's failures if the load has had the same errors. */
+function listNotes(scenario: ScenarioResult): string[] {
+  const failing = scenario.survey?.routes.filter(({ failed }) => failed > 0) ?? [];
+  const repeated = failing.every((route) => failsAlikeUnderLoad(route, scenario)) ? describeSurveyFailures(failing) : [];
+  return (scenario.notes ?? []).filter((note) => !repeated.includes(note));
 }
 
 function describeLeftOut({ name: own, leftOut = [], configuration }: ScenarioResult): string[] {
@@ -113,7 +121,7 @@ function scenarioFacts({ durationMs, seed, nodes, network = [], simulatedDisks, 
     `seed ${seed}`,
     ...(nodes.length === 0 ? [] : [countInstances(nodes)]),
     ...(simulatedDisks === undefined ? [] : ['simulated disks']),
-    ...(connections === 0 ? [] : [plural(connections, 'connection')]),
+    ...(connections === 0 ? [] : [plural(connections, 'load generator connection')]),
     ...(bytesReceived === 0 ? [] : [`${formatBytes(bytesReceived)} received`]),
   ];
 }
@@ -190,10 +198,11 @@ function verdicts(scenario: ScenarioResult): List {
 }
 
 function failures(scenario: ScenarioResult): List {
-  const rows = shownFailures(scenario);
-  // If the only error belongs to a load without any success, leave it out. The reason for the exit code already names that error.
-  const isInReason = rows.length === 1 && loadsWithoutSuccess(scenario).some(({ load }) => load === rows[0]?.load);
-  const items = (isInReason ? [] : rows).map((row) => {
+  const all = shownFailures(scenario);
+  // Leave out the only error of a load without any success. The reason for the exit code already names that error.
+  const inReasons = loadsWithoutSuccess(scenario).filter(({ load }) => all.filter((row) => row.load === load).length === 1);
+  const rows = all.filter((row) => !inReasons.some(({ load }) => load === row.load));
+  const items = rows.map((row) => {
     const message = row.sample === undefined ? '' : phrase`: ${quote(row.sample)}`;
     return { text: phrase`${formatCount(row.count)} failed with ${quote(failureName(row, scenario))}${message}` };
   });

@@ -3,6 +3,7 @@
 import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { RouteFigures, SurveyedRoute, SurveyResult } from '../../../result/parts/survey.ts';
+import { toErrorCode } from '../../../result/survey-failures.ts';
 import { formatPerRequest } from '../causes/call-lines.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { namesInShort } from '../verdict/reasons.ts';
@@ -77,7 +78,7 @@ function createRouteLabels({ routes }: SurveyResult): (route: SurveyedRoute) => 
 export function remarkOnRoute({ sent, failed, failure, open }: SurveyedRoute): string | undefined {
   if (failed === 0) return open;
   const count = failed === sent ? 'every request' : `${formatCount(failed)} of ${plural(sent, 'request')}`;
-  return `${count} failed${failure === undefined ? '' : ` (${failure})`}`;
+  return `${count} failed${failure === undefined ? '' : ` (${toErrorCode(failure)})`}`;
 }
 
 export function surveyTable(survey: SurveyResult | undefined): Table {

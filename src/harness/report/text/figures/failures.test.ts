@@ -87,9 +87,9 @@ test('older results have no loads', () => {
 });
 
 test.each([
-  ['http', 'HTTP_302', /^why; a redirect to a login page means that the session is not accepted; followRedirects \(-L\)/],
+  ['http', 'HTTP_302', /^why; use the final URL, or .*followRedirects \(-L\).*--expect-status/],
   ['http', 'HTTP_304', /^why$/],
-  ['function', 'HTTP_302', /^why; a redirect to a login page [^;]*; run --once/],
+  ['function', 'HTTP_302', /^why; run --once/],
   ['function', 'HTTP_403', /^why; run --once shows each request and response$/],
 ])('the advice in a workload %s on %s', (kind, code, advice) => {
   const failures = [failure('a', 1, { code, message: 'why' })];
@@ -131,4 +131,17 @@ test("the timeout of a flow's request is not blamed on operationTimeout, because
   const scenario = { configuration: { operationTimeoutMs: 2_000 }, faults: [], errors: [], failures };
   expect(failureRows({ ...scenario, stepFailures: failures })[0]?.sample).toBe(message);
   expect(failureRows(scenario)[0]?.sample).toContain('operationTimeout');
+});
+
+test.for([
+  ['HTTP_301', 'redirects to /api/tags/', {}, /tags\/; use the final URL/],
+  ['HTTP_301', 'redirects to /authors/', {}, /authors\/; use the final URL/],
+  ['HTTP_301', 'redirects to /login/', {}, /login\/; use the final URL/],
+  ['HTTP_302', 'redirects to /users/sign_in', {}, /a login page means that the session is not accepted; send .*-H/],
+  ['HTTP_401', 'why', {}, /^why; send .*-H 'Authorization: /],
+  ['HTTP_403', 'why', { Cookie: '***' }, /^why; check the credentials in the header Cookie \(-H\)$/],
+])('the advice for one URL on %s: %s', ([code, message, headers, advice]) => {
+  const configuration = { loads: { a: { workload: { kind: 'http', method: 'GET', url: '/', headers } } } };
+  const [row] = failureRows({ configuration, faults: [], errors: [], failures: [failure('a', 1, { code, message })] });
+  expect(row?.sample).toMatch(advice);
 });

@@ -5,6 +5,7 @@ import { adviseOnTrust } from '../../../../runtime/certificate-trust.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { CUT_OFF } from '../../../result/parts/subjects.ts';
 import { type Failure, PHASES, type Phase, type ScenarioResult } from '../../../result/schema.ts';
+import { showFixedRequests } from '../../../result/shown-names.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 
@@ -56,6 +57,9 @@ const LATE = 'no response within';
 /** Matches a timeout message, also in the wording of older results. */
 const SAYS_LATE = /^no (response|answer) within/;
 
+const LOGIN_PAGE = /\b(log[-_]?[io]n|sign[-_]?in|sso|saml2?|o?auth[02]?|authorize|authenticate|sessions?\/new)\b/i;
+const CREDENTIAL_HEADER = /auth|cookie|token|api-?key/i;
+
 /** Advice by error code of the operating system or OpenSSL. */
 const ADVICE: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there: is the service running?',
@@ -95,17 +99,31 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
   const name = STATUS_CODES[status];
   if (name === undefined) return adviseOnTrust(code);
   const isRedirect = status >= 300 && status < 400 && name !== 'Not Modified';
+  // A permanent redirect does not depend on the session.
+  const isToLogin = isRedirect && status !== 301 && status !== 308 && LOGIN_PAGE.test(sample ?? '');
   const isInFlow = stepFailures.some((each) => each.load === load && each.code === code);
   const parts = [
     // Add the name of the HTTP status only if the service sent no message, because a message says more.
     ...(sample === undefined ? [name] : []),
-    ...(isRedirect ? ['a redirect to a login page means that the session is not accepted'] : []),
-    ...(isRedirect && !isInFlow
-      ? ['followRedirects (-L) follows redirects, and expectStatus (--expect-status) accepts them']
+    ...(isToLogin ? ['a redirect to a login page means that the session is not accepted'] : []),
+    ...(isToLogin || status === 401 || status === 403 ? adviseOnCredentials(load, configuration) : []),
+    ...(isRedirect && !isToLogin && !isInFlow
+      ? ['use the final URL, or set followRedirects (-L), or accept the status with expectStatus (--expect-status)']
       : []),
     ...(isInFlow ? ['run --once shows each request and response'] : []),
   ];
   return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+/** Advises only on a load that sends one URL, because a flow has its own ways to log in. */
+function adviseOnCredentials(load: string | undefined, configuration: ScenarioResult['configuration']): string[] {
+  type Loads = Partial<Record<string, { readonly workload?: { readonly headers?: object } }>>;
+  if (load === undefined || !showFixedRequests({ configuration }).has(load)) return [];
+  const workload = (configuration['loads'] as Loads)[load]?.workload;
+  const sent = Object.keys(workload?.headers ?? {}).find((name) => CREDENTIAL_HEADER.test(name));
+  return sent === undefined
+    ? ["send a valid token or cookie in a header, such as -H 'Authorization: Bearer TOKEN'"]
+    : [`check the credentials in the header ${sent} (-H)`];
 }
 
 /** Blames a refused connection on a member whose process ended, or on a fault. Undefined if neither explains it. */

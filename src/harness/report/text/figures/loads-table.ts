@@ -4,8 +4,8 @@ import type { LoadResult, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
 import { markCount, plainTable, type Row, type Table } from '../blocks/block.ts';
 import { quote } from '../blocks/phrase.ts';
-import { theLoad } from '../../../result/shown-names.ts';
-import { labelLoad } from '../load-labels.ts';
+import { findUrlRoute, theLoad } from '../../../result/shown-names.ts';
+import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
 export function loadsTable({ loads = [], configuration }: ScenarioResult): Table {
@@ -20,11 +20,8 @@ export function loadsTable({ loads = [], configuration }: ScenarioResult): Table
   return plainTable('loads', ['ok', 'of', 'failed', 'dropped', 'ok/s'], rows);
 }
 
-export function noSuccessWords(
-  { load, ended }: Pick<LoadResult, 'load' | 'ended'>,
-  scenario?: Pick<ScenarioResult, 'loads'>,
-): string {
-  return ended === 0
-    ? `no operation of ${theLoad(load, scenario)} ever got a response`
-    : `all ${formatCount(ended)} operations of ${theLoad(load, scenario)} failed`;
+export function noSuccessWords({ load, ended }: Pick<LoadResult, 'load' | 'ended'>, scenario?: LoadContext): string {
+  const isUrl = findUrlRoute(load, { configuration: scenario?.configuration ?? {} }) !== undefined;
+  const [noun, name] = isUrl ? ['request', labelLoad(load, scenario)] : ['operation', theLoad(load, scenario)];
+  return ended === 0 ? `no ${noun} of ${name} ever got a response` : `all ${formatCount(ended)} ${noun}s of ${name} failed`;
 }

@@ -77,8 +77,13 @@ function compareRoutes(one: RouteRow, other: RouteRow): number {
   return by(({ name }) => name === OTHER_NAME) || by(isFailing) || by(({ failed, ended }) => failed / (ended || 1)) || by(costMs);
 }
 
-/** The time alone is the steadier figure, so the time under load counts only for a route that clearly waits there. */
 function costMs({ p50 = 0, timed = 0, surveyed }: RouteRow): number {
-  const aloneMs = surveyed?.figures?.timeMs.median;
-  return aloneMs === undefined || (timed >= MIN_TIMED && p50 >= 2 * aloneMs) ? p50 : aloneMs;
+  return timed >= MIN_TIMED ? p50 : (surveyed?.figures?.timeMs.median ?? p50);
+}
+
+/** Returns a note on the order of the routes. Empty if their p50 shows it. */
+export function explainOrder(rows: readonly RouteRow[]): string {
+  const routes = rows.filter((row) => row.surveyed !== undefined && !isFailing(row));
+  const isByMedian = routes.every(({ p50 = 0 }, at) => p50 >= (routes[at + 1]?.p50 ?? 0));
+  return isByMedian ? '' : `Sorted by p50, or by 'alone' for a route with fewer than ${MIN_TIMED} responses.`;
 }

@@ -1,6 +1,7 @@
 // Answers the questions that the passes of a scenario add: whether the survey worked, and what the user has left out.
 
 import type { Question } from '../../../result/parts/questions.ts';
+import { toErrorCode } from '../../../result/survey-failures.ts';
 import type { SurveyedRoute } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
@@ -25,7 +26,7 @@ function answerSurvey(scenario: ScenarioResult): Question[] {
   const failing = survey.routes.filter((route) => failsOnlyInSurvey(route, scenario));
   if (problem === undefined && failing.length === 0) return [{ ...asked, answer: 'held' }];
   const logs = survey.ownSystem === undefined ? '' : `Its services' output is in ${survey.ownSystem.folder}, beside run.json. `;
-  const failure = failing[0]?.failure === undefined ? '' : ` (${failing[0].failure})`;
+  const failure = failing[0]?.failure === undefined ? '' : ` (${toErrorCode(failing[0].failure)})`;
   return [
     {
       ...asked,

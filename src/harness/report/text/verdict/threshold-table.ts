@@ -76,7 +76,9 @@ export function thresholdRows(all: readonly ThresholdResult[], style: Style, wid
 }
 
 function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult, isScript: boolean): string {
-  if (isDefault === true) return isScript && metric === 'operations_failed' ? 'default, of iterations' : 'default';
+  if (isDefault === true && metric === 'operations_failed')
+    return isScript ? 'default, of iterations' : 'default limit on failures';
+  if (isDefault === true) return 'default';
   if (metric !== 'operations_failed' || threshold !== NO_SUCCESS) return '';
   // The user may have meant rate<1%, which would have failed.
   if (passed && (observed ?? 0) >= 0.01) return '1 means 100%, not 1%';
