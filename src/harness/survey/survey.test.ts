@@ -57,7 +57,7 @@ describe('the rounds', () => {
     const { record, notes } = await surveySimulation({
       routes: [{ ...quick(1), outcome: (round) => (round === 2 ? 'fail' : 'ok') }],
     });
-    expect([record.routes[0]?.open, notes]).toEqual([undefined, ['1 of 4 requests of GET /0 failed in the survey (500)']]);
+    expect([record.routes[0]?.open, notes]).toEqual([undefined, ['1 of 4 requests of GET /0 failed in the survey (HTTP_500)']]);
   });
 
   test('leave every route open if the sender fails', async () => {
