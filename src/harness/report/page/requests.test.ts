@@ -33,7 +33,7 @@ test('the page of a flow leads with its requests, and calls iterations by that n
   expect(words).toContain('iterations 750 2.00% 15 75 111ms 110ms');
   expect(words).toContain('the times leave out the warm-up: 30 requests');
   expect(words).toContain('POST /orders HTTP_503 15 sold out');
-  expect([valuesOf('Throughput'), valuesOf('Response time'), valuesOf('Users')]).toEqual([
+  expect([valuesOf('Throughput'), valuesOf('Response time'), valuesOf('Concurrency')]).toEqual([
     [150, 150],
     [80, 80],
     [1, 2],

@@ -367,7 +367,7 @@ function instrument({ instrument: all, phases }: ScenarioResult, style: Style, w
     `${cpu.toFixed(2)} cores`,
     ...worstMoment(generators, phases.find(({ phase }) => phase === 'warmup')?.endMs ?? 0),
   ];
-  return [`  ${style.strong('instrument')}`, ...wrapFacts(facts, ' ·', width - 4).map((line) => `    ${line}`)];
+  return [`  ${style.strong('load generator')}`, ...wrapFacts(facts, ' ·', width - 4).map((line) => `    ${line}`)];
 }
 
 /** Says when the generators were furthest behind their schedule after the warm-up, and which generator that was. */

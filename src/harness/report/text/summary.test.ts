@@ -194,7 +194,7 @@ describe('the summary', () => {
         .reduce((sum, { count }) => sum + count, 0)
         .toLocaleString('en');
     const text = summaryOf({ ...run, scenarios: run.scenarios.map((each) => ({ ...each, statistics })) }, 120);
-    expect(summaryOf(run, 120)).not.toMatch(/^ +load /m);
+    expect(summaryOf(run, 120)).not.toMatch(/^ +load (?!generator$)/m);
     expect(text).toMatch(
       new RegExp(`^ +writers \\(\\d+ failed\\) +${counted('writers', 'baseline', 'fault', 'recovery', 'after')} `, 'm'),
     );

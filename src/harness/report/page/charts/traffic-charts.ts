@@ -20,7 +20,16 @@ export function userCharts({ users = [], configuration }: ScenarioResult, points
   }));
   const series = [{ label: 'active', colour: 'a', style: 'area', values: total } as const, ...(users.length > 1 ? ofLoads : [])];
   return [
-    { title: 'Users', x: 'time', unit: 'count', scale: 'linear', height: 100, group, at: points.map(({ at }) => at), series },
+    {
+      title: 'Concurrency',
+      x: 'time',
+      unit: 'count',
+      scale: 'linear',
+      height: 100,
+      group,
+      at: points.map(({ at }) => at),
+      series,
+    },
   ];
 }
 

@@ -4,7 +4,7 @@ import type Plot from 'uplot';
 import type { ChartData, ChartSeries, Shown } from './chart-data.ts';
 import { markMoments, namesHeight, shadeMoments } from './moments.ts';
 import { colourOf } from './theme.ts';
-import { percentileText, positionText, tickText } from './values.ts';
+import { logRange, percentileText, positionText, tickText } from './values.ts';
 
 /** Margins in pixels. The role timeline below has the same margins, so that times line up. */
 const LEFT = 56;
@@ -14,9 +14,6 @@ const RIGHT = 20;
 const TIME_STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800, 3_600, 7_200, 14_400, 43_200, 86_400];
 
 const RESULT_STEPS = [1, 2, 5, 10, 20, 50, 100];
-
-/** Factor by which a logarithmic axis extends beyond its smallest and largest value. */
-const ROOM = 1.4;
 
 /** Allowed distances between the ticks of a byte axis. They give round labels in KiB and MiB. */
 const BYTE_STEPS = [0, 1, 2, 3, 4].flatMap((power) => [1, 2, 5, 10, 20, 50, 100, 200, 500].map((each) => each * 1_024 ** power));
@@ -37,7 +34,7 @@ export function createChart(element: HTMLElement, shown: Shown<ChartData>, hooks
   const options: Plot.Options = {
     ...frame,
     padding: [() => top + (chart.named === true && shown.moments !== undefined ? namesHeight(shown.moments) : 0), ...sides],
-    scales: { x: chart.x === 'time' ? timeScale(shown) : xScale(chart), y: yScale(chart) },
+    scales: { x: chart.x === 'time' ? timeScale(shown) : xScale(chart), y: yScale(shown) },
     axes: [xAxis(chart), yAxis(chart)],
     series: [{}, ...chart.series.map((each) => seriesOf(chart, each))],
     hooks: {
@@ -86,9 +83,8 @@ function xScale({ x }: ChartData): Plot.Scale {
   return { time: false };
 }
 
-function yScale({ scale }: ChartData): Plot.Scale {
-  // uPlot passes no minimum and maximum while all series are hidden, so fall back to 1 and 10.
-  if (scale === 'log') return { distr: 3, log: 10, range: (_, min, max) => [(min || 1) / ROOM, (max || 10) * ROOM] };
+function yScale(shown: Shown<ChartData>): Plot.Scale {
+  if (shown.data.scale === 'log') return { distr: 3, log: 10, range: (_, min, max) => logRange(shown.data, min, max) };
   return { range: (_, __, max) => [0, Math.max(max, Number.MIN_VALUE) * 1.08] };
 }
 

@@ -1,10 +1,27 @@
-// Formats numbers for axes, legends and tables.
+// Formats numbers for axes, legends and tables, and chooses the range of an axis.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatCount, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { trendValueText } from '../../text/comparison/trend-format.ts';
 import { edgeMs } from '../../../result/statistics/distribution.ts';
 import type { ChartData } from './chart-data.ts';
+
+/** Factor by which a logarithmic axis extends beyond its smallest and largest value. */
+const ROOM = 1.4;
+
+/**
+ * Returns the ends of a logarithmic axis that has room for the series and for the dots of requests.
+ * @param min smallest value of the series. Like `max`, it is null while all series are hidden
+ */
+export function logRange(
+  { requests = [] }: Pick<ChartData, 'requests'>,
+  min: number | null,
+  max: number | null,
+): [number, number] {
+  const values = [min ?? 0, max ?? 0, ...requests.map(({ value }) => value)].filter((value) => value > 0);
+  const shown = values.length > 0 ? values : [1, 10];
+  return [Math.min(...shown) / ROOM, Math.max(...shown) * ROOM];
+}
 
 export function valueText(chart: ChartData, value: number | null | undefined): string {
   if (value === null || value === undefined) return '–';

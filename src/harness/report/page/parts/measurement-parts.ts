@@ -172,5 +172,5 @@ export function instrumentTable(instrument: Instrument): Part {
     formatCount(dropped),
   ];
   const each = generators.length > 1 ? generators.map((one) => ({ cells: cells(`generator ${one.generator}`, one) })) : [];
-  return dataTable('Instrument', columns, [{ cells: cells(each.length > 0 ? 'worst' : 'generator', instrument) }, ...each]);
+  return dataTable('Load generator', columns, [{ cells: cells(each.length > 0 ? 'worst' : 'generator', instrument) }, ...each]);
 }

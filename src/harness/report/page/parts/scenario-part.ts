@@ -90,7 +90,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
     ['members', 'Service metrics', memberMetricsPart(scenario, context)],
     ['disks', 'Disks', diskPart(scenario, drawn(fsyncCharts(scenario, context.group), context))],
     ['traces', 'Traces', tracePart(scenario, link, context.traces, traces)],
-    ['instrument', 'Instrument', !isUnderWay && instrumentPart(scenario, context)],
+    ['instrument', 'Load generator', !isUnderWay && instrumentPart(scenario, context)],
     [
       'totals',
       'Totals',
@@ -248,7 +248,7 @@ function kneePart({ saturation }: ScenarioResult, context: ScenarioContext): Par
 function instrumentPart(scenario: ScenarioResult, context: ScenarioContext): Part {
   if (scenario.totals.started === 0) return undefined;
   const charts = drawn(instrumentCharts(scenario, pointsOf(scenario, context.mostPoints), context.group), context);
-  return markup`<section class="part"><h3>Instrument <span class="note">whether the load generator kept its own schedule</span></h3>
+  return markup`<section class="part"><h3>Load generator <span class="note">whether Windtunnel itself sent the load on time</span></h3>
 ${instrumentTable(scenario.instrument)}<div class="columns">${charts}</div></section>`;
 }
 

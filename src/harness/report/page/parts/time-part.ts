@@ -25,7 +25,9 @@ export function timePart(scenario: ScenarioResult, context: ScenarioContext, tra
       ? charts.add(chart, latencyNote(shown, noun, each, chart))
       : charts.add(chart, `${noun}s a second`, anchorOf(number, 'throughput')),
   );
-  const users = userCharts(scenario, points, group).map((chart) => charts.add(chart, 'most at once'));
+  const users = userCharts(scenario, points, group).map((chart) =>
+    charts.add(chart, 'peak number of virtual users that were active at the same time'),
+  );
   const roles = roleTimeline(scenario, momentsOf(scenario), group);
   if (drawings.length === 0 && roles === undefined) return undefined;
   const isSplit = scenario.operationTimelines !== undefined && drawings.length > 0;
