@@ -337,6 +337,8 @@ function chosenFront(
       `neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\` in a scenario, or add \`expose\` to it in the compose file`,
     );
   if (service !== undefined && isGuessed === true)
-    onNote(`${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service (requestsTo) chooses another service`);
+    onNote(
+      `${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service chooses another service, as does the option requestsTo of a scenario`,
+    );
   return isApp ? APP : service?.name;
 }
