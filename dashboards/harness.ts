@@ -156,7 +156,7 @@ export const harness = board({
     },
     flowRow,
     {
-      title: 'Instrument',
+      title: 'Load generator',
       panels: [
         graph({
           title: 'Lateness',

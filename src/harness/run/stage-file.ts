@@ -14,8 +14,8 @@ export function openStageFile(folder: string): (Disposable & { write(stage: RunS
   if (process.env[RESULT_FOLDER_VARIABLE] === undefined) return undefined;
   const path = join(folder, STAGE_FILE);
   return {
-    write: (stage) => void attempt(() => writeFileSync(path, stage)),
-    [Symbol.dispose]: () => void attempt(() => rmSync(path)),
+    write: (stage) => attempt(() => writeFileSync(path, stage)),
+    [Symbol.dispose]: () => attempt(() => rmSync(path)),
   };
 }
 

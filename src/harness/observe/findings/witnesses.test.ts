@@ -254,7 +254,7 @@ test.for([
   const figures = {
     timeMs: { median: 5 },
     links: [],
-    computing: [{ service, cpuMs: 1, minCpuMs: 1, functions: [{ ...place, share: 1 }] }],
+    computing: [{ service, cpuMs: 1, minCpuMs: 1, functions: [Object.assign({ share: 1 }, place)] }],
   };
   const result = every(100, (r) => r.connect(4).call(ITEM, 1)).diagnose({
     survey: { routes: [{ load: 'a', name: 'GET /cart', figures }] },
