@@ -1,6 +1,7 @@
 // Leaves one finding for each cause, although several samples, detectors and sources may have seen it.
 
 import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { Finding, RouteId } from '../../result/parts/findings.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
 import { routeKey } from '../calls/call.ts';
@@ -38,7 +39,10 @@ export function causeKey({ detector, detection: { service, subject = '' } }: Fou
 export function mergeFindings(found: readonly Found[]): Finding[] {
   const byCause = Map.groupBy(found, causeKey);
   const best = [...byCause.values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
-  const distinct = rankFindings(best.filter((each) => !found.some((other) => replaces(other, each))));
+  const distinct = rankFindings(
+    best.filter((each) => !found.some((other) => replaces(other, each))),
+    byCause,
+  );
   const causeOf = (symptom: Found): Found => {
     const cause = distinct.find((each) => isSymptomOf(symptom, each));
     return cause === undefined ? symptom : causeOf(cause);
@@ -70,10 +74,12 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
 }
 
 /** A share of one route's time says nothing about another route. So the findings of single routes swap places by their cost. */
-function rankFindings(found: readonly Found[]): Found[] {
+function rankFindings(found: readonly Found[], byCause: ReadonlyMap<string, readonly Found[]>): Found[] {
   const isOfRoute = (each: Found): boolean => each.sample.links?.route !== undefined && !isQuickLoop(each);
   const ranked = found.toSorted(compareImportance);
-  const ofRoutes = ranked.filter(isOfRoute).sort((a, b) => b.costMs - a.costMs);
+  // One fix helps every route that has the cause.
+  const totalMs = (each: Found): number => sum(byCause.get(causeKey(each))?.filter(isOfRoute) ?? [], ({ costMs }) => costMs);
+  const ofRoutes = ranked.filter(isOfRoute).sort((a, b) => totalMs(b) - totalMs(a));
   return ranked.map((each) => (isOfRoute(each) ? (ofRoutes.shift() ?? each) : each));
 }
 
