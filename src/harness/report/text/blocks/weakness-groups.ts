@@ -62,8 +62,8 @@ export function describeImitation({ rows: [row, ...others] }: WeaknessGroup): st
 /** Says which variables the command that repeats a weakness needs. Empty if it needs none. */
 export function describeVariables({ variables = [] }: Weakness['repeat']): string {
   if (variables.length === 0) return '';
-  const values = variables.length === 1 ? 'Its value was' : 'Their values were';
-  return `First set ${variables.join(', ')} in the environment. ${values} not saved.`;
+  const values = variables.length === 1 ? 'value that you gave. It was' : 'values that you gave. They were';
+  return `First set ${variables.join(', ')} in the environment, to the ${values} not saved.`;
 }
 
 function rank({ harm }: Weakness): number {

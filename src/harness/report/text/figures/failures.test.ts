@@ -68,7 +68,7 @@ test('the option that ends an operation is named', () => {
   ];
   const samples = failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures }).map(({ sample }) => sample);
   expect(samples[0]).toBe('no response within operationTimeout (2.0s): raise --timeout if responses may take longer');
-  expect(samples[1]).toMatch(/^late; no response within operationTimeout/);
+  expect(samples[1]).toMatch(/^late; not complete within operationTimeout/);
   const told = [failure('a', 3, { code: 'DEADLINE_EXCEEDED', message: 'no answer within 2 s' })];
   expect(failureRows({ configuration: { operationTimeoutMs: 2_000 }, errors: [], failures: told })[0]?.sample).toBe(samples[0]);
   const loads = { a: { workload: { kind: 'http', timeoutMs: 300 } }, b: { workload: { kind: 'http' } } };
@@ -138,7 +138,7 @@ test.for([
   ['HTTP_301', 'redirects to /authors/', {}, /authors\/; use the final URL/],
   ['HTTP_301', 'redirects to /login/', {}, /login\/; use the final URL/],
   ['HTTP_302', 'redirects to /users/sign_in', {}, /a login page means that the session is not accepted; send .*-H/],
-  ['HTTP_401', 'why', {}, /^why; send .*-H 'Authorization: /],
+  ['HTTP_401', 'why', {}, /^why; send .*with -H, such as in the header Authorization$/],
   ['HTTP_403', 'why', { Cookie: '***' }, /^why; check the credentials in the header Cookie \(-H\)$/],
 ])('the advice for one URL on %s: %s', ([code, message, headers, advice]) => {
   const configuration = { loads: { a: { workload: { kind: 'http', method: 'GET', url: '/', headers } } } };

@@ -86,7 +86,8 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const remedy = isFromFault
       ? 'the fault made requests hang'
       : `raise ${ownMs === undefined ? '--timeout' : 'it'} if responses may take longer`;
-    return `${LATE} ${option} (${formatDuration(limitMs)}): ${remedy}`;
+    const late = sample === undefined || SAYS_LATE.test(sample) ? LATE : 'not complete within';
+    return `${late} ${option} (${formatDuration(limitMs)}): ${remedy}`;
   }
   // After a fault, more time would hide that the service hangs.
   if (code === CUT_OFF && scenario.faults.length === 0)
@@ -122,7 +123,7 @@ function adviseOnCredentials(load: string | undefined, configuration: ScenarioRe
   const workload = (configuration['loads'] as Loads)[load]?.workload;
   const sent = Object.keys(workload?.headers ?? {}).find((name) => CREDENTIAL_HEADER.test(name));
   return sent === undefined
-    ? ["send a valid token or cookie in a header, such as -H 'Authorization: Bearer TOKEN'"]
+    ? ['send a valid token or cookie with -H, such as in the header Authorization']
     : [`check the credentials in the header ${sent} (-H)`];
 }
 

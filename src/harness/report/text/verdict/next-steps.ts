@@ -55,7 +55,8 @@ function afterSuccess(run: Run): NextStep[] {
   const last = run.scenarios.at(-1);
   const steps: NextStep[] = [];
   if (run.profile === 'quick') steps.push({ command: 'npm run bench -- --preset full', why: 'longer, with tighter intervals' });
-  if (last === undefined) steps.push({ command: 'npx --no-install windtunnel bench', why: 'the standard scenarios too' });
+  if (last === undefined)
+    steps.push({ command: 'npx --no-install windtunnel bench', why: "also load Windtunnel's own reference system" });
   else steps.push({ command: runAgain(run, last), why: `one scenario, the same operations${withVariables(last)}` });
   return steps;
 }

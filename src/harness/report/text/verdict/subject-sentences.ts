@@ -9,7 +9,8 @@ import type { Phase, ScenarioResult } from '../../../result/schema.ts';
 import { ABORTED, countFailed, isOperation, isUnanswered, type Subject, type SubjectId } from '../../../result/parts/subjects.ts';
 import { lengthOf } from '../../../../runtime/intervals.ts';
 import { formatCount, formatShare, plural } from '../../../../runtime/numbers.ts';
-import { theLoad } from '../../../result/shown-names.ts';
+import { isUrlLoad, theLoad } from '../../../result/shown-names.ts';
+import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 type SubjectReason = ReasonOf<'never-succeeded' | 'too-many-failures' | 'not-recovered' | 'recovery-unknown'>;
 
@@ -18,13 +19,13 @@ const MAX_NAMED = 3;
 
 export function describeSubjectReason(reason: SubjectReason, scenario: ScenarioResult): string {
   if (reason.kind === 'recovery-unknown') {
-    const names = listInShort(reason.subjects.map((subject) => nameSubject(subject, scenario)));
+    const names = listInShort(reason.subjects.map((subject) => showSubject(subject, scenario)));
     const state =
       reason.exitCode === EXIT.passed || reason.wasHardlyTried === true ? '' : ', and every try since the fault has failed';
     return `the load ended too soon to tell whether ${names} recovered after ${nameFault(reason.fault, scenario)}${state}: let it go on after the fault and its recovery`;
   }
   const { subject } = reason;
-  const name = nameSubject(subject, scenario);
+  const name = showSubject(subject, scenario);
   if (reason.kind === 'never-succeeded') {
     const never = `${name} never ${subject.kind === 'check' ? 'passed' : 'succeeded'}: ${countFailures(reason, scenario)}`;
     const setupFailure = scenario.notes?.find((note) => note.startsWith(SETUP_FAILURE));
@@ -61,13 +62,13 @@ export function describeNoProgress({ subject, period: at, exitCode }: ReasonOf<'
   const fault = scenario.faults.findLastIndex(({ endMs }) => endMs <= startMs);
   const problem = phase === 'after' && fault >= 0 ? `did not recover after ${nameFault(fault, scenario)}` : 'made no progress';
   return exitCode === EXIT.passed
-    ? `the load ended too soon to tell whether ${nameSubject(subject, scenario)} is stuck: ${counts}. Try a longer --duration`
-    : `${nameSubject(subject, scenario)} ${problem}: ${counts}. To allow that, set ${allowance(subject, scenario)}`;
+    ? `the load ended too soon to tell whether ${showSubject(subject, scenario)} is stuck: ${counts}. Try a longer --duration`
+    : `${showSubject(subject, scenario)} ${problem}: ${counts}. To allow that, set ${allowance(subject, scenario)}`;
 }
 
 export function describeOutage(reason: ReasonOf<'outage'>, scenario: ScenarioResult): string {
   const { kind, load, subject, silence, exitCode } = reason;
-  const name = subject === undefined ? theLoad(load, scenario) : nameSubject(subject, scenario);
+  const name = subject === undefined ? theLoad(load, scenario) : showSubject(subject, scenario);
   const [mostFrequent] = silence.failures.toSorted((a, b) => b.count - a.count);
   const code = subject?.kind === 'check' ? '' : ` (${mostFrequent?.code})`;
   const failures = `${plural(countFailed(silence.failures), 'failure')}${code}`;
@@ -87,7 +88,7 @@ export function describeStillSlow(
   scenario: ScenarioResult,
 ): string {
   const subject = scenario.subjects?.find((each) => each.load === load && each.name === operation && each.kind !== 'check');
-  const name = nameSubject(subject ?? { kind: 'operation', load, name: operation }, scenario);
+  const name = showSubject(subject ?? { kind: 'operation', load, name: operation }, scenario);
   const faults = scenario.faults.length === 1 ? nameFault(0, scenario) : 'the faults';
   return `${name} stayed slow after ${faults}: its median was ${formatDuration(afterMs)} after the recovery time, and ${formatDuration(beforeMs)} before. To fail the run, set a threshold on response_time{phase:after}`;
 }
@@ -100,6 +101,13 @@ export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<Scen
   const isShared = scenario.subjects?.some((other) => other.name === name && other.load !== load) === true;
   // Replace backticks in the name, because a backtick would end the quoted name early.
   return `${what}\`${name.replaceAll('`', '"')}\`${isShared ? ` of ${theLoad(load, scenario)}` : ''}`;
+}
+
+/** Like `nameSubject`, but calls a load of --url by its route. JUnit cases and the findings of a hunt must keep their names. */
+function showSubject(subject: SubjectId, scenario: Pick<ScenarioResult, 'subjects' | 'loads'> & LoadContext): string {
+  return isUrlLoad(subject.load) && isWholeLoad(subject, scenario)
+    ? labelLoad(subject.load, scenario)
+    : nameSubject(subject, scenario);
 }
 
 /** Joins names, and shortens a long list: 'a, b, c and 4 more'. */
