@@ -8,7 +8,8 @@ from redis import Redis, RedisError
 from rq import Queue, SimpleWorker
 from service import IS_BROKEN, log, serve
 
-redis = Redis.from_url(f"redis://{os.environ['QUEUE_ADDRESS']}")
+REDIS_URL = f"redis://{os.environ['QUEUE_ADDRESS']}"
+redis = Redis.from_url(REDIS_URL)
 queue = Queue(connection=redis)
 JOB_SECONDS = 0.06
 OVERDUE_SECONDS = 20
@@ -43,7 +44,8 @@ def work() -> None:
     log("started")
     while True:
         try:
-            worker = SimpleWorker([queue], connection=redis)
+            # A thread of the last worker may still read from its pool, and would take the new worker's replies.
+            worker = SimpleWorker([queue.name], connection=Redis.from_url(REDIS_URL))
             worker.work(logging_level="WARNING")
             if worker._shutdown_requested_date:
                 return
