@@ -148,6 +148,11 @@ test.for(trials)(`the exit code agrees with the server: $kind, $trial.shape (VER
   const draw = { shape: trial.shape, address: server.address, hasFault: trial.hasFault === true, thresholds };
   const result = await run(`trial-${at}`, draw, SEED + at);
   expect(result.status, result.statusReason).toBe('complete');
+  // A starved machine may have had no success before the fault. With this message, the test is repeated.
+  expect(
+    result.faults.filter(({ proof }) => !proof.proven),
+    'INVALID: the fault was not proven',
+  ).toEqual([]);
   expect(withOnly(result, wishes).thresholds).toEqual(result.thresholds);
 
   const pairs = wishes.flatMap((first, index) => wishes.slice(index).map((second) => [first, second]));
