@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from './clock.ts';
 import { VirtualClock } from './virtual-clock.ts';
-import { abortable, poll, repeatUntilAborted, withTimeout } from './wait.ts';
+import { abortable, awaitAll, poll, repeatUntilAborted, withTimeout } from './wait.ts';
 
 const never = new Promise<never>(() => {});
 
@@ -51,4 +51,10 @@ test('withTimeout settles like the work or like onTimeout, whichever is first', 
   await clock.advanceAsync(20);
   expect(await all).toMatchObject([{ value: 'done' }, { value: 'late' }, { reason: { message: 'too late' } }]);
   expect(timedOut).toEqual([]);
+});
+
+test('awaitAll rejects with the error of the first task, and only when all have ended', async () => {
+  expect(await awaitAll([Promise.resolve(1), Promise.resolve('two')])).toEqual([1, 'two']);
+  const late = new Promise((_, reject) => setImmediate(reject, new Error('first in the list')));
+  await expect(awaitAll([late, Promise.reject(new Error('first in time'))])).rejects.toThrow('first in the list');
 });

@@ -78,3 +78,14 @@ export async function abortable<T>(work: T | PromiseLike<T>, signal: AbortSignal
     cancel();
   }
 }
+
+/**
+ * Like `Promise.all`, but rejects only after all tasks have ended, so that none of them outlives the caller's clean-up. If several
+ * fail, the error is that of the first in the list.
+ */
+export async function awaitAll<const Tasks extends readonly unknown[]>(
+  tasks: Tasks,
+): Promise<{ -readonly [At in keyof Tasks]: Awaited<Tasks[At]> }> {
+  await Promise.allSettled(tasks);
+  return Promise.all(tasks);
+}

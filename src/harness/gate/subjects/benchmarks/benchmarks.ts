@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
+import { awaitAll } from '../../../../runtime/wait.ts';
 import type { Counts } from '../../../benchmarks/micro/benchmark.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
@@ -55,7 +56,7 @@ export async function listBenchmarks(
   { patterns, filter = '', renamings = [] }: Selection,
   surroundings: Surroundings,
 ): Promise<BenchmarkList> {
-  const [base, head] = await Promise.all([
+  const [base, head] = await awaitAll([
     // If benchmarks were renamed, list all benchmarks of BASE: the filter matches HEAD's names, and BASE may use other names.
     listSide('base', projects, { patterns, filter: renamings.length === 0 ? filter : '' }, surroundings),
     listSide('head', projects, { patterns, filter }, surroundings),
@@ -270,11 +271,7 @@ function requireWork(base: Work, head: Work): void {
  * error of `first`.
  */
 async function both<A, B>(first: Promise<A>, second: () => Promise<B>, atOnce: boolean): Promise<[A, B]> {
-  if (!atOnce) return [await first, await second()];
-  const [a, b] = await Promise.allSettled([first, second()]);
-  if (a.status === 'rejected') throw a.reason;
-  if (b.status === 'rejected') throw b.reason;
-  return [a.value, b.value];
+  return atOnce ? awaitAll([first, second()]) : [await first, await second()];
 }
 
 export type Size = Pick<BenchmarkSide, 'calls' | 'sampleMs'>;

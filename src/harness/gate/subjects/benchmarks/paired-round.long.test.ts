@@ -274,3 +274,19 @@ test('cores are read as Linux writes them', () => {
   expect(pinned(undefined, ['node', 'x'])).toEqual(['node', 'x']);
   expect(pinned(2, ['node', 'x'])).toEqual(['taskset', '-c', '2', 'node', 'x']);
 });
+
+test('an interrupted listing ends only when the processes of both commits are gone', async () => {
+  using base = new GatedRepository();
+  using head = new GatedRepository();
+  for (const { bench } of [base, head]) writeFileSync(join(bench, 'work.ts'), 'for (;;); export default { prepare() {} };');
+  const running = () => [base, head].flatMap(({ folder }) => processesNaming(folder));
+  const { abort, ...around } = surroundings();
+  // After the interruption, the second process is killed much later than the first.
+  let kills = 0;
+  const schedule: typeof systemClock.schedule = (ms, act) => systemClock.schedule(abort.signal.aborted ? 500 * kills++ : ms, act);
+  const listed = listBenchmarks({ base: base.folder, head: head.folder }, {}, { ...around, clock: { ...systemClock, schedule } });
+  await expect.poll(running, { timeout: 60_000 }).toHaveLength(2);
+  abort.abort(new Error('interrupted'));
+  await expect(listed).rejects.toThrow('interrupted');
+  expect(running()).toEqual([]);
+});

@@ -1,6 +1,7 @@
 // Runs work on the sides of a scenario, and names the side that fails.
 
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { awaitAll } from '../../../../runtime/wait.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 
@@ -22,6 +23,5 @@ export async function onBothSides<Given, Result>(
 ): Promise<Map<Side, Result>> {
   const all = [...sides].map(async ([side, given], at) => [side, await blaming(side, surroundings, work(given, at))] as const);
   // Let both end before an error stops the systems.
-  await Promise.allSettled(all);
-  return new Map(await Promise.all(all));
+  return new Map(await awaitAll(all));
 }
