@@ -192,7 +192,7 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    */
   readonly passes?: 'both' | 'survey' | 'timed' | 'combined';
   /**
-   * Whether to survey the routes after the load, one request at a time, to count the statements and calls of each request. No
+   * Whether to survey the routes after the load, one request at a time, to count the queries and calls of each request. No
    * other figure includes these requests. Default false.
    */
   readonly countCalls?: boolean;
@@ -211,7 +211,7 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    */
   readonly preferLinks?: boolean;
   /**
-   * Whether links read the statements and requests that services send to each other. With false, services and the load
+   * Whether links read the queries and requests that services send to each other. With false, services and the load
    * connect directly, unless a fault, `recordDetails` or `network: 'links'` needs links. Default true.
    */
   readonly readCalls?: boolean;

@@ -121,7 +121,7 @@ export const METRICS = {
    */
   metric: { aggregations: ['max', 'min', 'avg', 'med', 'count', 'rate'], tags: ['name', 'member', 'phase'] },
   /**
-   * Statements and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. An
+   * Queries and calls between services for one request, without BEGIN, COMMIT and the like. `member` is the called service. An
    * open count has a value only if its whole range is on one side of the limit. See docs/reference/survey.md.
    */
   calls: { aggregations: ['max', 'min', 'avg', 'med'], tags: ['operation', 'load', 'member'] },

@@ -9,7 +9,7 @@ import { evidence, remark } from '../proofs/evidence.ts';
 export const readOnly = defineFault({
   kind: 'read-only',
   summary: 'open connections to PostgreSQL, MySQL or Redis refuse writes, as after a switchover, while new ones work',
-  provenBy: 'how many writes were refused, by statement',
+  provenBy: 'how many writes were refused, by query',
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],
@@ -21,11 +21,11 @@ export const readOnly = defineFault({
       proof() {
         const readings = disturbance.readings();
         const [refused, writes] = [countStatements(readings, 'refused'), countStatements(readings, 'writes')];
-        const miss = writes === 0 ? 'no statement was a write' : `${plural(writes, 'write')} went only over new connections`;
+        const miss = writes === 0 ? 'no query was a write' : `${plural(writes, 'write')} went only over new connections`;
         if (refused === 0) return [evidence(false, '', whyNoStatements(readings) ?? miss)];
         return [
           remark(
-            `old connections refused ${plural(refused, 'statement')}: ${listCounts(riseByStatement(readings, 'refused'), 'statement')}`,
+            `old connections refused ${plural(refused, 'query', 'queries')}: ${listCounts(riseByStatement(readings, 'refused'), 'query', 'queries')}`,
           ),
           remark(`their callers opened ${plural(rise(readings, 'connectionsTotal', 'inForce'), 'new connection')}`),
         ];

@@ -100,14 +100,14 @@ test.each([
   [{ kind: 'lost-response' }, 'DELETE FROM t', 'true: 1 of 1 write lost the reply to the commit: DELETE FROM t (1)'],
   [{ kind: 'lost-response' }, 'SELECT 1', 'false: no write was chosen and committed during it. The links carried SELECT ? (1)'],
   [{ kind: 'error-status' }, 'DELETE FROM t', 'false: the traffic from api to pay is not HTTP or gRPC'],
-  [{ kind: 'read-only' }, 'DELETE FROM t', 'true: old connections refused 1 statement: DELETE FROM t (1)'],
-  [{ kind: 'read-only' }, 'SELECT 1', 'false: no statement was a write'],
+  [{ kind: 'read-only' }, 'DELETE FROM t', 'true: old connections refused 1 query: DELETE FROM t (1)'],
+  [{ kind: 'read-only' }, 'SELECT 1', 'false: no query was a write'],
   [{ kind: 'read-only', between: between.toReversed() }, 'DELETE FROM t', 'from the first side of `between` to the second'],
-  [{ kind: 'table-lock', table: 'public."T"' }, 'SELECT a FROM t', 'true: 1 statement waited for t: SELECT a FROM t (1)'],
+  [{ kind: 'table-lock', table: 'public."T"' }, 'SELECT a FROM t', 'true: 1 query waited for t: SELECT a FROM t (1)'],
   [
     { kind: 'table-lock', table: 'order' },
     'SELECT a FROM orders',
-    'false: no statement named the table order during it. The statements so far have named orders',
+    'false: no query named the table order during it. The queries so far have named orders',
   ],
 ])('%j on a database that gets %s', async (options, statement, proof) => {
   const database = createTcpServer((socket) => socket.on('data', () => socket.write(pg.ready())).on('error', () => {}));

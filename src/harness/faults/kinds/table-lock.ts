@@ -13,12 +13,12 @@ const MAX_NAMED_TABLES = 20;
 export const tableLock = defineFault({
   kind: 'table-lock',
   summary: "queries on one table of PostgreSQL or MySQL wait in the server, as if behind a migration's lock",
-  provenBy: 'how many statements waited, and how many of them a timeout ended',
+  provenBy: 'how many queries waited, and how many of them a timeout ended',
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],
   options: deferred(() => ({
-    /** The table as statements name it. Its schema and its case are ignored. */
+    /** The table as queries name it. Its schema and its case are ignored. */
     table: text("the name of a table, such as 'orders'"),
   })),
   async begin(context) {
@@ -34,7 +34,7 @@ export const tableLock = defineFault({
         if (blocked === 0) return [evidence(false, '', whyNoStatements(readings) ?? explainMiss(table, readings))];
         return [
           remark(
-            `${plural(blocked, 'statement')} waited for ${table}: ${listCounts(riseByStatement(readings, 'blocked'), 'statement')}`,
+            `${plural(blocked, 'query', 'queries')} waited for ${table}: ${listCounts(riseByStatement(readings, 'blocked'), 'query', 'queries')}`,
           ),
           ...(timedOut > 0 ? [remark(`the database ended ${formatCount(timedOut)} of them by a timeout or a cancellation`)] : []),
         ];
@@ -46,5 +46,5 @@ export const tableLock = defineFault({
 function explainMiss(table: string, readings: readonly DirectionReading[]): string {
   const seen = new Set(readings.flatMap(({ last }) => last.calls?.statements ?? []).flatMap(({ tables }) => tables));
   const names = [...seen].slice(0, MAX_NAMED_TABLES).join(', ') || 'no table';
-  return `no statement named the table ${table} during it. The statements so far have named ${names}. Set the fault's option \`table\` to a table that the load uses`;
+  return `no query named the table ${table} during it. The queries so far have named ${names}. Set the fault's option \`table\` to a table that the load uses`;
 }

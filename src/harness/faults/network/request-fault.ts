@@ -99,8 +99,8 @@ function proveLostReplies(readings: readonly DirectionReading[]): Evidence {
   const [lost, writes] = [countStatements(readings, 'lost'), countStatements(readings, 'writes')];
   return evidence(
     lost > 0,
-    `${formatCount(lost)} of ${plural(Math.max(lost, writes), 'write')} lost the reply to the commit: ${listCounts(riseByStatement(readings, 'lost'), 'statement')}`,
-    `no write was chosen and committed during it. The links carried ${listCounts(riseByStatement(readings, 'calls'), 'statement')}`,
+    `${formatCount(lost)} of ${plural(Math.max(lost, writes), 'write')} lost the reply to the commit: ${listCounts(riseByStatement(readings, 'lost'), 'query', 'queries')}`,
+    `no write was chosen and committed during it. The links carried ${listCounts(riseByStatement(readings, 'calls'), 'query', 'queries')}`,
   );
 }
 
@@ -150,8 +150,9 @@ function riseByRoute(readings: readonly DirectionReading[], counter: Exclude<key
   return rises;
 }
 
-export function listCounts(counts: ReadonlyMap<string, number>, noun = 'route'): string {
+export function listCounts(counts: ReadonlyMap<string, number>, one = 'route', many = 'routes'): string {
   const all = [...counts].toSorted(([, a], [, b]) => b - a).map(([name, count]) => `${name} (${formatCount(count)})`);
-  const more = all.length > MAX_NAMED_ROUTES ? [`and ${plural(all.length - MAX_NAMED_ROUTES, `more ${noun}`)}`] : [];
+  const more =
+    all.length > MAX_NAMED_ROUTES ? [`and ${plural(all.length - MAX_NAMED_ROUTES, `more ${one}`, `more ${many}`)}`] : [];
   return [...all.slice(0, MAX_NAMED_ROUTES), ...more].join(', ');
 }

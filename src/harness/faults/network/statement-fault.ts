@@ -29,6 +29,6 @@ export function whyNoStatements(readings: readonly DirectionReading[]): string |
   if (countStatements(readings, 'calls') > 0) return undefined;
   const encrypted = readings.find(({ last }) => last.calls?.protocols.includes('tls'))?.direction;
   return encrypted === undefined
-    ? 'no statement of PostgreSQL, MySQL or Redis began during it. The fault acts on those to its target, or from the first side of `between` to the second'
-    : `the traffic from ${encrypted.from} to ${encrypted.to} is encrypted, so its statements are not seen: connect without TLS in the test`;
+    ? 'no query of PostgreSQL, MySQL or Redis began during it. The fault acts on those to its target, or from the first side of `between` to the second'
+    : `the traffic from ${encrypted.from} to ${encrypted.to} is encrypted, so its queries are not seen: connect without TLS in the test`;
 }
