@@ -27,10 +27,13 @@ export function isUrlLoad(load: string): boolean {
   return /^url\d+$/.test(load);
 }
 
+export function isGeneratedLoad(load: string): boolean {
+  return load === UNNAMED_LOAD || GENERATED_LOADS.has(load) || isUrlLoad(load);
+}
+
 /** Returns 'GET /cart of the load buyers', or only 'GET /cart' if the load's name is one that Windtunnel generates. */
 export function nameRequestOfLoad(request: string, load: string): string {
-  const isGenerated = load === UNNAMED_LOAD || (GENERATED_LOADS.has(load) && load !== 'url1');
-  return isGenerated ? request : `${request} of ${theLoad(load)}`;
+  return isGeneratedLoad(load) && !isUrlLoad(load) ? request : `${request} of ${theLoad(load)}`;
 }
 
 /** Returns 'buyers', or 'the load' if it has no name. */
@@ -107,7 +110,7 @@ export function idWithPath({ id, question }: Pick<GateSubject, 'id' | 'question'
 /** Returns the id of a scenario's figure, and the shorter names under which the gate may print it. Its lists accept them all. */
 export function spellingsOf(id: string): string[] {
   const [, scenario, part, figure] = /^(\S+) ([^:]+): (.+)$/s.exec(id) ?? [];
-  if (figure === undefined) return [id];
+  if (figure === undefined) return /^\S+ jobs of /.test(id) ? [id, showFigure(id)] : [id];
   const shown = showFigure(figure).replace(/^(iteration )?function /, 'iterations ');
   const names = [figure, shown].flatMap((each) => [`${part}: ${each}`, `${part} ${each}`, each]);
   return names.flatMap((name) => [`${scenario} ${name}`, name]).filter((name) => name.includes(' '));

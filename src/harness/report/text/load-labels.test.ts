@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { labelLoad } from './load-labels.ts';
+import { labelLoad, labelMetric } from './load-labels.ts';
 
 test.each([
   [{ users: '/' }, ['the load']],
@@ -9,4 +9,13 @@ test.each([
 ])('the loads %j are labelled %j', (urls, labels) => {
   const loads = Object.fromEntries(Object.entries(urls).map(([name, url]) => [name, { workload: { method: 'GET', url } }]));
   expect(Object.keys(loads).map((name) => labelLoad(name, { loads, configuration: { loads } }))).toEqual(labels);
+});
+
+test.each([
+  ['service_time{load:url1}', 'service_time of GET /orders'],
+  ['errors{load:url1,code:reset}', 'errors{code:reset} of GET /orders'],
+  ['errors{load:buyers,code:reset}', 'errors{load:buyers,code:reset}'],
+])('the metric %s is labelled %s', (metric, label) => {
+  const loads = { url1: { workload: { method: 'GET', url: '/orders' } }, buyers: {} };
+  expect(labelMetric(metric, { loads, configuration: { loads } })).toBe(label);
 });

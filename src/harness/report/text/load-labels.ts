@@ -1,7 +1,7 @@
 // Labels loads in tables and charts, without the names that Windtunnel has generated. Sentences use `theLoad`.
 
 import type { ScenarioResult } from '../../result/schema.ts';
-import { findUrlRoute, theLoad } from '../../result/shown-names.ts';
+import { findUrlRoute, isUrlLoad, theLoad } from '../../result/shown-names.ts';
 
 export type LoadContext = Partial<Pick<ScenarioResult, 'configuration'>> & { readonly loads?: object | undefined };
 
@@ -15,4 +15,10 @@ export function labelLoad(load: string, { configuration = {}, loads }: LoadConte
 /** Turns 'url2' and 'url2: GET /orders' into 'URL 2' and 'URL 2: GET /orders'. */
 export function showUrlNumber(label: string): string {
   return label.replace(/^url(\d+)(?=$|: )/, 'URL $1');
+}
+
+/** Turns 'errors{load:url2,code:reset}' into 'errors{code:reset} of GET /orders'. Other metrics stay as the user wrote them. */
+export function labelMetric(metric: string, scenario: LoadContext): string {
+  const [, name, load = '', tags] = /^(\w+)\{load:(\w+)(?:,(.+))?\}$/s.exec(metric) ?? [];
+  return isUrlLoad(load) ? `${name}${tags === undefined ? '' : `{${tags}}`} of ${labelLoad(load, scenario)}` : metric;
 }

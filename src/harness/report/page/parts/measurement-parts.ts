@@ -58,7 +58,7 @@ export function thresholdPart(scenario: ScenarioResult): Part {
   const thresholds = shownThresholds(scenario);
   if (thresholds.length === 0) return undefined;
   const rows = thresholds.map((result) => {
-    const { metric, threshold, passed, undecided, aborted, isDefault, onlyWarns } = result;
+    const { label, threshold, passed, undecided, aborted, isDefault, onlyWarns } = result;
     const note = thresholdNote(result);
     const [mood, symbol, word] = passed
       ? ['good', '✓', 'held']
@@ -71,7 +71,7 @@ export function thresholdPart(scenario: ScenarioResult): Part {
       cells: [
         [
           markup`<strong class="${mood}"><span aria-hidden="true">${symbol}</span><span class="unseen">${word}:</span></strong> `,
-          breakable(metric),
+          breakable(label),
           isDefault === true && markup` <span class="note">default</span>`,
         ],
         threshold,

@@ -5,7 +5,7 @@ import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/nu
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
-import { idWithPath, showFigure, showId, spellingsOf } from '../../../result/shown-names.ts';
+import { idWithPath, showFigure, spellingsOf } from '../../../result/shown-names.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
@@ -18,6 +18,7 @@ import {
 } from '../comparison/change.ts';
 import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
+import { makeIdShortener } from '../gate/route-names.ts';
 import { describeGateCoverage } from '../gate/gate-coverage.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
@@ -168,14 +169,14 @@ function acceptancePhrase(gate: Gate): Phrase {
   if (direction !== 'worse' || subject === undefined) return '';
   const ratio = suggestRatio(subject);
   if (ratio === undefined) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(showId(subject.id)) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
+  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(makeIdShortener(gate)(idWithPath(subject))) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
   return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
 function describeAcceptedGaps(gate: Gate): string[] {
   const open = gateQuestions(gate).filter((each) => each.answer === 'not answered');
   return [...Map.groupBy(open, ({ accepted }) => accepted)].flatMap(([reason, all]) =>
-    reason === undefined ? [] : `${listNames(all.map(nameQuestion).map(showId))}: ${reason}`,
+    reason === undefined ? [] : `${listNames(all.map(nameQuestion).map(makeIdShortener(gate)))}: ${reason}`,
   );
 }
 
@@ -185,7 +186,7 @@ const ACCEPTABLE_TOPICS: ReadonlySet<string> = new Set(['route', 'step', 'link',
 function gapPhrase(gate: Gate): Phrase {
   const open = gateQuestions(gate).find((each) => isBlocking(each) && ACCEPTABLE_TOPICS.has(each.topic));
   if (open === undefined || gate.exit.code !== EXIT.invalid || gate.subjects.some(({ suspected }) => suspected)) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(showId(open.name))}, "unanswered": true, "reason": "…" }]`;
+  const entry = `[{ "benchmark": ${JSON.stringify(makeIdShortener(gate)(open.name))}, "unanswered": true, "reason": "…" }]`;
   return phrase`list it in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
@@ -202,7 +203,7 @@ export function gateAdvice(gate: Gate, changes: readonly GateChange[]): string {
 export function gateFindings(gate: Gate): Item[] {
   const growth = gate.subjects.flatMap((each) => each.growth ?? []).map(growthPhrase);
   return [
-    ...[...reasonsBeyondRows(gate).map(quote), ...growth].map((text) => ({ text })),
+    ...[...reasonsBeyondRows(gate).map(makeIdShortener(gate)).map(quote), ...growth].map((text) => ({ text })),
     ...(gate.warnings ?? []).map((text): Item => ({ text: quote(text), marker: '!', tone: 'doubtful' })),
   ];
 }

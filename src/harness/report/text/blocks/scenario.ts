@@ -8,7 +8,7 @@ import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import { describeSurveyFailures, failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
 import { hasSurvey } from '../../../result/parts/survey.ts';
-import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
 import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
@@ -25,7 +25,14 @@ import { saturationTable } from '../figures/saturation-table.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { fold, type Style } from '../layout/text.ts';
 import { namesInShort } from '../verdict/reasons.ts';
-import { askedThresholds, observedText, thresholdMarks, thresholdNote, thresholdRows } from '../verdict/threshold-table.ts';
+import {
+  askedThresholds,
+  observedText,
+  type ShownThreshold,
+  thresholdMarks,
+  thresholdNote,
+  thresholdRows,
+} from '../verdict/threshold-table.ts';
 import { askedVerdicts } from '../verdict/verdict-lines.ts';
 import {
   type Block,
@@ -157,7 +164,7 @@ function thresholds(scenario: ScenarioResult): Block[] {
       columns: [textColumn('threshold'), numberColumn('observed'), textColumn('note')],
       rows: missedFirst.map((each) => ({
         cells: [
-          { text: quote(`${each.metric} ${each.threshold}`), emoji: thresholdMarks(each).emoji },
+          { text: quote(`${each.label} ${each.threshold}`), emoji: thresholdMarks(each).emoji },
           observedText(each),
           quote(thresholdNote(each) ?? ''),
         ],
@@ -167,7 +174,7 @@ function thresholds(scenario: ScenarioResult): Block[] {
 }
 
 function thresholdScreenParts(
-  asked: readonly ThresholdResult[],
+  asked: readonly ShownThreshold[],
   { script, invalid }: ScenarioResult,
   style: Style,
   width: number,

@@ -6,6 +6,7 @@ import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../resul
 import { levelsAround } from '../../../compare/trends/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
+import { showUrlNumber } from '../load-labels.ts';
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
@@ -219,7 +220,7 @@ export function sideText({ id, others = [], commit, dirty }: Comparison['base'])
 
 /** Spells out the stored label of a total, such as 'all GET', and replaces the generated name of a load. */
 export function showRowLabel(label: string): string {
-  return label.replace(/^all( [A-Z]+)?$/, '$& requests').replace(/^url(\d+): /, 'URL $1: ');
+  return showUrlNumber(label.replace(/^all( [A-Z]+)?$/, '$& requests'));
 }
 
 /** Names a time, such as 'shop GET /orders p50'. @param isAlone whether no other scenario or benchmark is compared */

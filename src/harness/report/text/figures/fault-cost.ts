@@ -3,7 +3,7 @@
 import type { FaultWindow, ScenarioResult } from '../../../result/schema.ts';
 import { isDisturbed, type Subject, type Tally, tally } from '../../../result/parts/subjects.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
-import { listInShort, nameSubject } from '../verdict/subject-sentences.ts';
+import { listInShort, showSubject } from '../verdict/subject-sentences.ts';
 
 type Counted = Pick<ScenarioResult, 'subjects' | 'phases'>;
 
@@ -27,7 +27,7 @@ export function describeFailedSubjects(fault: FaultWindow, scenario: Counted): s
 }
 
 function describeCost({ subject, failed, tried }: Cost, scenario: Counted): string {
-  return `${nameSubject(subject, scenario)} failed ${formatCount(failed)} of ${formatCount(tried)} times`;
+  return `${showSubject(subject, scenario)} failed ${formatCount(failed)} of ${formatCount(tried)} times`;
 }
 
 /**

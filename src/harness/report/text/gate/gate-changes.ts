@@ -7,6 +7,7 @@ import { questionKey } from '../../../result/parts/questions.ts';
 import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
 import { quantityText } from '../comparison/comparison-format.ts';
+import { showUrlNumber } from '../load-labels.ts';
 import { experimentOf, intervalText, remarkText, shownRounds, shownValues, wordText } from './gate-format.ts';
 import { askAbout, COUNT_TOPIC, gateQuestions } from './gate-questions.ts';
 
@@ -132,7 +133,7 @@ function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { read
     }
     const isShared = byRow.get(`${experiment} ${row}`)?.some((other) => parse(other)?.['load'] !== load) === true;
     const shown = row.replace(/^(iteration )?function$/, 'iterations');
-    return { name: `${prefix}${isShared ? `${load}: ` : ''}${shown}`, figure: showFigure(figure) };
+    return { name: `${prefix}${isShared ? showUrlNumber(`${load}: `) : ''}${shown}`, figure: showFigure(figure) };
   };
 }
 

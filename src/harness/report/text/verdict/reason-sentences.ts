@@ -103,14 +103,14 @@ function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, che
 
 function describeThreshold(reason: ReasonOf<'threshold'>, scenario: ScenarioResult): string {
   const result = known(shownThresholds(scenario)[reason.threshold], 'the threshold of a reason');
-  const { metric, threshold, observed, note } = result;
+  const { label, threshold, observed, note } = result;
   // If nothing was observed, show the threshold's note instead of the value, because only the note explains the result.
   const why = observed === undefined ? (note ?? observedText(result)) : observedText(result);
-  if (reason.kind === 'threshold') return `threshold ${metric} ${threshold} did not hold: ${why}`;
+  if (reason.kind === 'threshold') return `threshold ${label} ${threshold} did not hold: ${why}`;
   if (observed === undefined && note === undefined)
-    return `threshold ${metric} ${threshold} could not be decided: ${why}. Check its tags, or let the load run for longer`;
+    return `threshold ${label} ${threshold} could not be decided: ${why}. Check its tags, or let the load run for longer`;
   const doubt = observed === undefined || note === undefined ? why : `${why}, ${note}`;
-  return `threshold ${metric} ${threshold} could not be decided: ${doubt}`;
+  return `threshold ${label} ${threshold} could not be decided: ${doubt}`;
 }
 
 function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): string {

@@ -48,7 +48,7 @@ const NO_CAUSE = 'cause unknown, because the system sends no spans';
 
 /** Names the target of a fault and the members that it hit, such as 'leader (n2)'. */
 export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nodes'>): string {
-  const hit = nodes.length === 0 || (nodes.length === 1 && nodes[0] === target) ? '' : ` (${namesInShort(nodes)})`;
+  const hit = nodes.length === 0 || nodes.join(' and ') === target ? '' : ` (${namesInShort(nodes)})`;
   return target === 'isolate-leader' ? `the leader${hit} from the others` : `${target}${hit}`;
 }
 

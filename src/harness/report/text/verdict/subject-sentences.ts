@@ -104,7 +104,7 @@ export function nameSubject({ kind, load, name }: SubjectId, scenario: Pick<Scen
 }
 
 /** Like `nameSubject`, but calls a load of --url by its route. JUnit cases and the findings of a hunt must keep their names. */
-function showSubject(subject: SubjectId, scenario: Pick<ScenarioResult, 'subjects' | 'loads'> & LoadContext): string {
+export function showSubject(subject: SubjectId, scenario: Pick<ScenarioResult, 'subjects' | 'loads'> & LoadContext): string {
   return isUrlLoad(subject.load) && isWholeLoad(subject, scenario)
     ? labelLoad(subject.load, scenario)
     : nameSubject(subject, scenario);

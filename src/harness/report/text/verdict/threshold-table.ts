@@ -8,8 +8,14 @@ import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { Emoji, Marker, Tone } from '../blocks/block.ts';
+import { labelMetric } from '../load-labels.ts';
 import { formatObserved, formatScriptValue } from './observed-value.ts';
 import { type Cell, hang, type Style, table } from '../layout/text.ts';
+
+export interface ShownThreshold extends ThresholdResult {
+  /** The metric as screens name it. */
+  readonly label: string;
+}
 
 export function thresholdTable(scenario: ScenarioResult, style: Style, width: number): string[] {
   const all = shownThresholds(scenario);
@@ -20,8 +26,9 @@ export function thresholdTable(scenario: ScenarioResult, style: Style, width: nu
  * Returns the thresholds for display. Counts in their notes get the words 'after the warm-up', because the tables include the
  * warm-up and thresholds do not.
  */
-export function shownThresholds({ thresholds, statistics }: ScenarioResult): ThresholdResult[] {
-  if (!statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
+export function shownThresholds(scenario: ScenarioResult): ShownThreshold[] {
+  const thresholds = scenario.thresholds.map((each) => ({ ...each, label: labelMetric(each.metric, scenario) }));
+  if (!scenario.statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
   return thresholds.map((each) =>
     each.note === undefined || /[{,]\s*phase\s*:/.test(each.metric) || each.note.includes('warm-up')
       ? each
@@ -33,7 +40,7 @@ export function shownThresholds({ thresholds, statistics }: ScenarioResult): Thr
  * Returns the thresholds for the short report. Omits the default threshold "at least one operation must succeed" if it held, and
  * another threshold judges failures.
  */
-export function askedThresholds(scenario: ScenarioResult): ThresholdResult[] {
+export function askedThresholds(scenario: ScenarioResult): ShownThreshold[] {
   const all = shownThresholds(scenario);
   const hasOther = all.some((each) => isAboutFailures(each) && each.threshold !== NO_SUCCESS);
   return all.filter((each) => !(hasOther && each.passed && isAboutFailures(each) && each.threshold === NO_SUCCESS));
@@ -47,14 +54,14 @@ export function thresholdMarks({ passed, undecided, onlyWarns }: ThresholdResult
 }
 
 /** Returns the lines of each threshold. In a script, a failed request does not fail its iteration, which needs a remark. */
-export function thresholdRows(all: readonly ThresholdResult[], style: Style, width: number, isScript = false): string[][] {
+export function thresholdRows(all: readonly ShownThreshold[], style: Style, width: number, isScript = false): string[][] {
   const rows = all.map((result): Cell[] => {
-    const { metric, threshold, passed, aborted } = result;
+    const { label, threshold, passed, aborted } = result;
     const { symbol, tone } = thresholdMarks(result);
     const paint = style[tone];
     return [
       {
-        text: `${symbol} ${metric}`,
+        text: `${symbol} ${label}`,
         paint: passed ? (text) => style.good(text.slice(0, 1)) + text.slice(1) : paint,
       },
       { text: threshold },

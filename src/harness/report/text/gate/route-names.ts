@@ -1,0 +1,26 @@
+// The id of a route has the name of its load, as in 'shop url1: GET /cart'. Users have never seen a generated name, and the gate's
+// lists also accept the id without it.
+
+import type { Gate } from '../../../result/documents/gate.ts';
+import { isGeneratedLoad, showId } from '../../../result/shown-names.ts';
+import { gateQuestions } from './gate-questions.ts';
+
+/**
+ * Returns a function that removes the generated name of a load from a text about one route. A route of several loads keeps the
+ * name, because an entry without it would apply to all of them.
+ */
+export function makeIdShortener(gate: Gate): (text: string) => string {
+  const names = new Set(gateQuestions(gate).flatMap(({ topic, name }) => (topic === 'route' || topic === 'step' ? name : [])));
+  const routes = [...names].flatMap((name) => {
+    const [, scenario, load, route] = /^(\S+) ([^\s:]+): (.+)$/s.exec(name) ?? [];
+    return load === undefined ? [] : { name, load, short: `${scenario} ${route}` };
+  });
+  const byShortName = Map.groupBy(routes, ({ short }) => short);
+  // One path may be the beginning of another, so the longest must match first.
+  const longestFirst = routes.toSorted((a, b) => b.name.length - a.name.length);
+  return (text) => {
+    const route = longestFirst.find(({ name }) => text.includes(name));
+    const isNeedless = route !== undefined && isGeneratedLoad(route.load) && byShortName.get(route.short)?.length === 1;
+    return isNeedless ? text.replaceAll(route.name, () => route.short) : showId(text);
+  };
+}
