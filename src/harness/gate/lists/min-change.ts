@@ -1,14 +1,16 @@
 // Applies --min-change, with which a search for a large regression passes over small ones.
 
 import { formatPercent } from '../../../runtime/numbers.ts';
+import { HARMLESS } from '../../compare/rounds/gate-rule.ts';
 import type { CountComparison } from '../../result/documents/comparison.ts';
-import type { Gate, GateSubject } from '../../result/documents/gate.ts';
+import type { Gate, GateRatios, GateSubject } from '../../result/documents/gate.ts';
 
 /** An interval of fewer than four rounds rules nothing out. */
 const MIN_CONFIDENCE = 0.85;
 
 /**
- * Gives the verdict 'same' to all that got worse by less than `share`. Failures keep their verdicts.
+ * Gives the verdict 'same' to all that got worse by less than `share`. A slowdown that may be larger becomes undecided.
+ * Failures keep their verdicts.
  * @param share 1 for 100 %; undefined changes nothing
  */
 export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'counts'>>(
@@ -17,22 +19,27 @@ export function ignoreSmallChanges<Result extends Pick<Gate, 'subjects' | 'count
 ): Result {
   if (share === undefined) return gate;
   const ignored = { verdict: 'same', reason: `below the --min-change of ${formatPercent(share)}` } as const;
-  const isSmall = ({ verdict, measure, better, counted, first: { ratio, interval, confidence = 0 } }: GateSubject): boolean => {
-    const ratios =
-      verdict === 'slower' || (verdict === 'undecided' && counted !== undefined)
-        ? [ratio]
-        : verdict === 'undecided' && confidence >= MIN_CONFIDENCE
-          ? interval
-          : undefined;
-    const isBelow = (each = NaN): boolean => (better === 'lower' ? each : 1 / each) < 1 + share;
-    return measure !== 'failures' && ratios?.every((each) => isBelow(each)) === true;
+  const judge = (subject: GateSubject): GateSubject => {
+    const { verdict, measure, better, counted, first, rerun } = subject;
+    if (measure === 'failures' || (verdict !== 'slower' && verdict !== 'undecided')) return subject;
+    const isBelow = (limit: number, ratio = NaN): boolean => (better === 'lower' ? ratio : 1 / ratio) < limit;
+    const rulesOut = (limit: number, { interval, confidence = 0 }: Partial<GateRatios> = {}): boolean =>
+      confidence >= MIN_CONFIDENCE && interval?.every((end) => isBelow(limit, end)) === true;
+    if (verdict === 'undecided' && counted === undefined)
+      return rulesOut(1 + share, first) ? { ...subject, ...ignored } : subject;
+    if (!isBelow(1 + share, first.ratio)) return subject;
+    // A count has no interval.
+    if (first.interval?.every((end) => isBelow(1 + share, end)) !== false) return { ...subject, ...ignored };
+    if (rulesOut(1 + share, rerun)) return { ...subject, ...ignored, reason: `its rerun shows that it is ${ignored.reason}` };
+    const reason = `it got worse, but its rounds vary too much to show that this is ${ignored.reason}`;
+    return { ...subject, verdict: 'undecided', reason, ...(rulesOut(Math.exp(HARMLESS), first) && { harmless: true }) };
   };
   const isSmallCount = ({ verdict, base, head }: CountComparison): boolean =>
     verdict === 'more' && head.counted / head.operations < ((1 + share) * base.counted) / base.operations;
   return {
     ...gate,
     minChange: share,
-    subjects: gate.subjects.map((each) => (isSmall(each) ? { ...each, ...ignored } : each)),
+    subjects: gate.subjects.map(judge),
     counts: gate.counts.map((each) => (isSmallCount(each) ? { ...each, ...ignored } : each)),
   };
 }
