@@ -5,7 +5,7 @@ import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/nu
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
-import { idWithPath, showFigure, spellingsOf } from '../../../result/shown-names.ts';
+import { idWithPath, spellingsOf } from '../../../result/shown-names.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
@@ -18,7 +18,7 @@ import {
 } from '../comparison/change.ts';
 import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
-import { makeIdShortener } from '../gate/route-names.ts';
+import { makeIdShortener, suggestEntryName } from '../gate/route-names.ts';
 import { describeGateCoverage } from '../gate/gate-coverage.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
@@ -169,8 +169,8 @@ function acceptancePhrase(gate: Gate): Phrase {
   if (direction !== 'worse' || subject === undefined) return '';
   const ratio = suggestRatio(subject);
   if (ratio === undefined) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? showFigure(makeIdShortener(gate)(idWithPath(subject))) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
-  return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}`;
+  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
+  return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}, with the hash of the commit that causes it`;
 }
 
 function describeAcceptedGaps(gate: Gate): string[] {
@@ -281,6 +281,10 @@ function whyUnused(listed: string, subjects: readonly GateSubject[]): string {
   if (verdict === 'same' || verdict === 'faster') return 'is not slower: it can be removed';
   if (verdict === 'slower' && subjects.some((each) => each.id === id)) return 'is slower than its entry allows';
   if (verdict === 'accepted' && subjects.some((each) => each.id === id)) return 'is accepted by another entry';
+  const rest = listed.slice(listed.indexOf(' ') + 1);
+  const alike = subjects.find((each) => each.kind === 'scenario' && spellingsOf(idWithPath(each)).includes(rest));
+  if (verdict === undefined && alike !== undefined)
+    return 'was not measured under that name. If it is meant for this gate, remove its first word, which names another scenario';
   return `${verdict === undefined ? 'was not measured' : 'has no verdict'}, so its entry may still be needed`;
 }
 

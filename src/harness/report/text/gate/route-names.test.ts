@@ -7,7 +7,7 @@ import { sampleServiceGate } from '../testing/sample-gate.ts';
 import { renderGate } from './gate-text.ts';
 import { makeIdShortener } from './route-names.ts';
 
-const show = (gate: Gate) => renderGate(gate, { colour: false, width: 300, path: 'gate.json' });
+const show = (gate: Gate) => renderGate(gate, { colour: false, width: 100, path: 'gate.json' }).replaceAll(/\s+/g, ' ');
 const suggested = (gate: Gate) => /"benchmark": "(.+?)"/.exec(show(gate))?.[1] ?? '';
 const open = (name: string): Question => ({ topic: 'route', name, answer: 'not answered', reason: `${name} was not counted` });
 
@@ -31,7 +31,8 @@ test('the entry that the gate suggests for a slower URL has its route, and accep
   const gate = concludeGate({ ...sampleServiceGate(), subjects });
   expect(show(gate)).not.toMatch(/url\d/);
   const entry = { benchmark: suggested(gate), ratio: 99, reason: 'intended', commit: 'abcdef0' };
-  expect(entry.benchmark).toBe('shop GET /orders p50');
+  expect(entry.benchmark).toBe('GET /orders p50');
+  expect(show({ ...gate, unused: [{ ...entry, benchmark: 'store GET /orders p50' }] })).toContain('names another scenario');
   expect(subjects.map((each) => accept(each, [entry]).verdict)).toEqual(['accepted', 'slower']);
 });
 

@@ -1,8 +1,8 @@
 // The id of a route has the name of its load, as in 'shop url1: GET /cart'. Users have never seen a generated name, and the gate's
 // lists also accept the id without it.
 
-import type { Gate } from '../../../result/documents/gate.ts';
-import { isGeneratedLoad, showId } from '../../../result/shown-names.ts';
+import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { idWithPath, isGeneratedLoad, showFigure, showId, spellingsOf } from '../../../result/shown-names.ts';
 import { gateQuestions } from './gate-questions.ts';
 
 /**
@@ -23,4 +23,15 @@ export function makeIdShortener(gate: Gate): (text: string) => string {
     const isNeedless = route !== undefined && isGeneratedLoad(route.load) && byShortName.get(route.short)?.length === 1;
     return isNeedless ? text.replaceAll(route.name, () => route.short) : showId(text);
   };
+}
+
+/**
+ * Names a scenario's figure for accepted.json. A compose file's scenario is named after its folder, which may differ in CI. So the
+ * only scenario is left out, where the entry works without it.
+ */
+export function suggestEntryName(gate: Gate, subject: GateSubject): string {
+  const id = idWithPath(subject);
+  const name = showFigure(makeIdShortener(gate)(id));
+  const withoutScenario = name.slice(name.indexOf(' ') + 1);
+  return gate.scenarios?.length === 1 && spellingsOf(id).includes(withoutScenario) ? withoutScenario : name;
 }
