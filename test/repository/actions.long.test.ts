@@ -292,8 +292,8 @@ test(
   async () => {
     installWindtunnel();
     git('tag', 'v1.0', commit(taking(10)));
-    // Takes anything from 1 to 256 ms.
-    const wavering = taking('$(echo >> runs; echo $((1 << $(wc -l < runs) * 4 % 9)))');
+    // Takes 10 ms in the median, but varies so much that no number of rounds rules out a factor of 2.
+    const wavering = taking('$(echo >> runs; echo 1e$(($(wc -l < runs) * 4 % 9 * 8 - 31)))');
     const commits = [taking(10), wavering, wavering, taking(12), taking(30), taking(30)].map(commit);
     const [recipe = ''] =
       /^git bisect start[^]*?(?=^git bisect reset)/m.exec(readFileSync(join(ROOT, 'docs/guides/gate.md'), 'utf8')) ?? [];

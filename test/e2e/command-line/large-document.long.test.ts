@@ -51,6 +51,6 @@ test('short flows reach every operation that works, and delete what they create'
 });
 
 test('a load that is too short says what it has not reached', { tags: 'nightly' }, async () => {
-  const { output } = await runShops('--rate=1', '--duration=900ms');
+  const { output } = await runShops('--rate=1', '--duration=300ms');
   expect(output).toMatch(/The load tested 13 of 63 operations\. It did not reach GET/);
 });

@@ -38,7 +38,8 @@ function testForm(form: string, flags: string): ReturnType<typeof runMatrix> {
 }
 
 test.for([
-  ['queues', '--only=stall,surge --rate=12'],
+  // Callers make up to four attempts, and the store can serve them all at this rate.
+  ['queues', '--only=stall,surge --rate=5'],
   ['sheds', '--only=stall,surge'],
   ['limits-misses', '--only=cold-cache --rate=50'],
 ] as const)('the API that %s passes with %s', OPTIONS, async ([form, flags]) => {
