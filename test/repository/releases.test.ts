@@ -152,7 +152,7 @@ describe.each(RELEASES)('the release %s', (release) => {
   test('its validations of the gate are judged again', async () => {
     // The later releases have none, because they write them as the earlier ones do.
     expect(globSync(join(results, '*-validation', '*'))).toHaveLength(
-      ['8624b903', 'ff6fdde2', 'f7d9c935'].includes(release) ? 0 : 1,
+      ['8624b903', 'ff6fdde2', 'f7d9c935', '2b7adcc8'].includes(release) ? 0 : 1,
     );
     for (const path of globSync(join(results, 'gate-validation', '*'))) {
       expect(await readValidations(path)).toEqual(readJson(path));
@@ -184,19 +184,29 @@ test.each([
 });
 
 test.each([
-  ['counted-calls', 'GET /prices/{id}'],
-  ['read-calls-off', 'passed (exit code 0)'],
-  ['links-off', 'passed (exit code 0)'],
-])('the run %s of f7d9c935 opens whole', async (name, text) => {
-  const path = join(ROOT, 'releases', 'f7d9c935', 'links', `${name}.json`);
+  ['f7d9c935/links/counted-calls', 'GET /prices/{id}'],
+  ['f7d9c935/links/read-calls-off', 'passed (exit code 0)'],
+  ['f7d9c935/links/links-off', 'passed (exit code 0)'],
+  ['2b7adcc8/passes/grown', 'List without a limit in GET /orders'],
+  ['2b7adcc8/passes/drained', 'drain_time'],
+])('the run %s opens whole', async (name, text) => {
+  const path = join(ROOT, 'releases', `${name}.json`);
   expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
   expect(await printed('report', path)).toContain(text);
+});
+
+test('the gate of 2b7adcc8 with an accepted gap opens whole', async () => {
+  const path = join(ROOT, 'releases', '2b7adcc8', 'questions', 'accepted-gap.json');
+  const gate = await readGate(path);
+  expect(gate).toEqual(readJson(path));
+  expect(gate.questions).toMatchObject([{ name: 'shop/total', accepted: 'measured at night' }]);
 });
 
 describe.each([
   ['8624b903', 'stock', 'api--store--restart'],
   ['ff6fdde2', 'checkout', 'throttled'],
   ['f7d9c935', 'catalogue', 'api--prices--restart'],
+  ['2b7adcc8', 'catalogue', 'api--prices--restart'],
 ])('the matrices of %s', (release, scenario, row) => {
   const kept = join(ROOT, 'releases', release);
   const results = join(kept, 'results');
