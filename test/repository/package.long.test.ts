@@ -171,7 +171,7 @@ test('a run of plain HTTP loads few files, and neither the code nor the schemas 
     [...main.sources, ...generator.sources],
   ];
   expect(matching(files, /node_modules\/(?!@windtunnel\/|prom-client\/lib\/|undici\/lib\/)/)).toEqual([]);
-  expect(matching(sources, /yardstick|check\/checkers\/|links\/protocols\/registry|compare\/recorded\/|live-server/)).toEqual([]);
+  expect(matching(sources, /check\/checkers\/|links\/protocols\/registry|compare\/recorded\/|live-server/)).toEqual([]);
   expect(generator.sources).toContain('harness/workloads/http/driver.ts');
   expect(matching(generator.sources, /faults\/kinds\/|scenario\/validate|result\/schema/)).toEqual([]);
 

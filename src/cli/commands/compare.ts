@@ -51,7 +51,7 @@ in the formats of gate --command.
 
 The comparison shows each route's times, failures, response bytes and calls. None of these changes the exit code.
 To fail on a slowdown, use windtunnel gate. Each ratio is HEAD's figure divided by BASE's, and its interval has at least 90 %
-confidence. A run with microbenchmarks also measures the speed of the machine, because a slower machine can look like slower code. The verdicts:
+confidence. Every run also measures the speed of the machine, because a slower machine can look like slower code. The verdicts:
   slower, faster  the whole interval shows a change of more than 2.5 times, even after allowing for the machine's speed; 3 times if that speed is unknown or the CPUs differ
   same            the interval lies within a factor of 1.25; for a microbenchmark, after allowing for the machine's speed
   inconclusive    neither

@@ -36,21 +36,19 @@ function allocation(): void {
 const MEMORY_STEPS = 10_000;
 
 /**
- * Data for the memory kernel: each slot holds the index of the next, in one cycle through 8 MiB. That is more than most L2 caches
- * hold.
+ * Returns the data for the memory kernel: each slot holds the index of the next, in one cycle through 8 MiB. That is more than most
+ * L2 caches hold. A linear congruential generator links the slots. Its full period visits each slot once (Hull, Dobell,
+ * 1962).
  */
-const chain = new Int32Array(2 ** 21);
-
-/**
- * Links the slots of `chain` with a linear congruential generator. Its full period visits each slot once (Hull, Dobell, 1962).
- */
-function fillChain(): void {
+function createChain(): Int32Array {
+  const chain = new Int32Array(2 ** 21);
   for (let place = 0; place < chain.length; place++)
     chain[place] = (Math.imul(place, 1_664_525) + 1_013_904_223) & (chain.length - 1);
+  return chain;
 }
 
 let place = 0;
-function memory(): void {
+function memory(chain: Int32Array): void {
   for (let step = 0; step < MEMORY_STEPS; step++) place = chain[place] as number;
   sink.value = place;
 }
@@ -75,6 +73,7 @@ export class MachineSpeed {
   /** Descriptor of a scratch file. Undefined if it could not be created in the temporary folder. */
   readonly #file: number | undefined;
   readonly #seen: Speed[] = [];
+  readonly #chain = createChain();
 
   /** @param now clock in milliseconds that excludes this thread's waits for a CPU */
   constructor(now: () => number) {
@@ -85,9 +84,8 @@ export class MachineSpeed {
     } catch {
       // Without a scratch file, the run continues but does not record the machine's speed.
     }
-    fillChain();
     // Warm up the kernels, so that they are compiled before they are measured.
-    for (let time = 0; time < 2; time++) this.#measure();
+    this.#measure();
   }
 
   /** Measures the machine's speed now. Takes about 5 ms. */
@@ -104,7 +102,7 @@ export class MachineSpeed {
     return {
       arithmetic: timed(this.#now, arithmetic),
       allocation: timed(this.#now, allocation),
-      memory: timed(this.#now, memory),
+      memory: timed(this.#now, () => memory(this.#chain)),
       systemCall: timed(this.#now, systemCall),
     };
   }

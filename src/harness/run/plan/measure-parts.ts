@@ -1,6 +1,9 @@
 // Measures the parts of a plan: microbenchmarks, the cost of tracing, and scenarios.
 
 import { systemClock } from '../../../runtime/clock.ts';
+import { OwnTime } from '../../benchmarks/micro/own-time.ts';
+import { MachineSpeed } from '../../benchmarks/micro/yardstick.ts';
+import type { Yardstick } from '../../result/schema.ts';
 import { measureScenario, type Surroundings } from './measure-scenario.ts';
 import type { Plan } from './plan.ts';
 import type { RunRecord } from './run-record.ts';
@@ -13,8 +16,6 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
   const { signal, progress, ui } = surroundings;
   if (plan.micro) {
     const { measureMicrobenchmarks } = await import('./measure-microbenchmarks.ts');
-    const { OwnTime } = await import('../../benchmarks/micro/own-time.ts');
-    const { MachineSpeed } = await import('../../benchmarks/micro/yardstick.ts');
     using ownTime = new OwnTime(systemClock);
     using machine = new MachineSpeed(ownTime.now);
     record.yardstick = await machine.summary();
@@ -39,7 +40,7 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
         signal,
         onStep: (step) => progress.step(step),
       });
-  }
+  } else record.yardstick = await measureYardstick();
   if (plan.measureObserverCost !== undefined) {
     const costs = plan.measureObserverCost({
       signal,
@@ -68,4 +69,11 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
     record.saveUnfinished();
     await surroundings.tools.scenarioEnded(result);
   }
+}
+
+/** Measures the machine's speed once, and keeps none of the memory for that during the load. */
+async function measureYardstick(): Promise<Yardstick | undefined> {
+  using ownTime = new OwnTime(systemClock);
+  using machine = new MachineSpeed(ownTime.now);
+  return await machine.summary();
 }
