@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { modernised } from './old-options.ts';
+import { modernised, toOldOptions } from './old-options.ts';
 import { validateScenario } from './validate.ts';
 
 const SCENARIO = {
@@ -25,4 +25,15 @@ test.each([
 test('beside `system` they are refused', () => {
   const both = { ...SCENARIO, cluster: CLUSTER, system: { kind: 'reference' } };
   expect(() => validateScenario(both, 'x')).toThrow("the scenario has no option 'cluster'");
+});
+
+test.each([
+  { target: { kind: 'process' }, cluster: { nodes: 5, reads: 'any', links: false } },
+  { target: { kind: 'docker', cpus: 2 }, cluster: { nodes: 3 } },
+  { target: { kind: 'compose', project: 'shop' } },
+  { target: { kind: 'etcd', binary: 'etcd' }, cluster: { nodes: 3 } },
+  { target: { kind: 'external', httpEndpoints: ['a:1'] } },
+])('a result gets the old options of the target $target.kind back', (old) => {
+  const { system } = validateScenario(modernised({ ...SCENARIO, ...old }).scenario, 'x');
+  expect(toOldOptions(system)).toMatchObject(old);
 });

@@ -39,3 +39,18 @@ function systemFor(target: unknown, cluster: Options): Options {
       return { ...own, kind };
   }
 }
+
+/**
+ * Describes a system by `target` and `cluster`, which programs of the first release read in a result's configuration. Returns
+ * neither for a kind of system that came later.
+ */
+export function toOldOptions(system: object): Options {
+  const { kind, nodes, reads, links, containers, compose, binary, endpoints, httpEndpoints, protocol } = system as Options;
+  const cluster = { nodes, reads, links };
+  if (kind === 'external') return { target: { kind, endpoints, httpEndpoints, protocol }, cluster };
+  if (kind === 'etcd') return { target: { kind, binary }, cluster };
+  if (kind !== 'reference') return {};
+  if (containers) return { target: { kind: 'docker', ...(containers as Options) }, cluster };
+  if (compose) return { target: { kind: 'compose', project: compose === true ? undefined : compose }, cluster };
+  return { target: { kind: 'process' }, cluster };
+}
