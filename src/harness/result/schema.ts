@@ -200,7 +200,7 @@ const scenarioResult = z.strictObject({
   errorsByPhase: z
     .array(z.strictObject({ phase, code: z.string(), outcome, count }))
     .optional()
-    .describe('Only in results of older versions; see failures'),
+    .describe('The errors by phase; failures has more detail. Absent in results of some older versions'),
   operationsLost: count
     .optional()
     .describe('Operations that were acknowledged and did not survive; absent when no check could tell'),
@@ -270,7 +270,9 @@ export const runSchema = z.strictObject({
   environment,
   yardstick: yardstick
     .optional()
-    .describe('Speed of the machine: nanoseconds that fixed pieces of work took. Measured only in a run with microbenchmarks'),
+    .describe(
+      'Speed of the machine: nanoseconds that fixed pieces of work took. Versions 0.17 and 0.18 measured it only for microbenchmarks',
+    ),
   microbenchmarks: z.array(microbenchmark),
   scenarios: z.array(scenarioResult),
   observerCost: observerCost.optional().describe('What tracing costs; only when it was asked for'),

@@ -49,6 +49,7 @@ import { withoutSecrets } from '../result/storage/secrets.ts';
 import type { LoadSilences, Subject } from '../result/parts/subjects.ts';
 import { saturationProblems } from '../load/generators/saturation.ts';
 import { type ResponseMedians, steadinessOf } from '../load/generators/steadiness.ts';
+import { toOldOptions } from '../scenario/old-options.ts';
 import type { PhaseTracker } from '../scenario/phases.ts';
 import { secretOptions, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { variablesOf } from '../scenario/variables.ts';
@@ -169,6 +170,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(metrics.length > 0 && { memberMetrics: metrics }),
     roles: parts.watch.roles(parts.startedWallMs),
     errors,
+    errorsByPhase: recorder.errorsByPhase(),
     failures: recorder.failures(),
     ...(lost !== undefined && { operationsLost: lost }),
     instrument: parts.instrument,
@@ -384,7 +386,8 @@ function configurationOf({
   script: _script,
   ...scenario
 }: ValidScenario): Record<string, unknown> {
-  return withoutSecrets(JSON.parse(JSON.stringify(scenario)) as Record<string, unknown>, secretOptions(scenario));
+  const stored = { ...scenario, ...toOldOptions(scenario.system) };
+  return withoutSecrets(JSON.parse(JSON.stringify(stored)) as Record<string, unknown>, secretOptions(scenario));
 }
 
 type KnownParts = 'seed' | 'members' | 'startedWallMs' | 'recorder' | 'network' | 'tracker' | 'times' | 'watch';
@@ -419,6 +422,7 @@ export function provisionalResult(scenario: ValidScenario, known: KnownSoFar): S
     })),
     roles: watch.roles(startedWallMs),
     errors: recorder.errors(),
+    errorsByPhase: recorder.errorsByPhase(),
     failures: recorder.failures(),
   };
 }

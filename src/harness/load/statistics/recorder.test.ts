@@ -104,6 +104,11 @@ describe('the recorder', () => {
       { load: 'a', operation: 'write', code: 'not-leader', outcome: 'fail', phase: 'warmup', count: 1 },
       { ...timeout, load: 'a', phase: 'fault', count: 1 },
     ]);
+    expect(recorder.errorsByPhase()).toEqual([
+      { phase: 'warmup', code: 'timeout', outcome: 'info', count: 2 },
+      { phase: 'warmup', code: 'not-leader', outcome: 'fail', count: 1 },
+      { phase: 'fault', code: 'timeout', outcome: 'info', count: 3 },
+    ]);
     expect(recorder.errors()[0]).toEqual({ code: 'timeout', outcome: 'info', count: 5 });
     expect(recorder.totals(2_000)).toMatchObject({ scheduled: 7, started: 7, ok: 1, conditionNotMet: 1, fail: 1, info: 5 });
     expect(recorder.snapshot()).toMatchObject({ ok: 1, failed: 6, inFlight: 0 });

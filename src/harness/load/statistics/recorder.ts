@@ -371,14 +371,13 @@ export class Recorder {
 
   /** Count for each error code, the most frequent first. */
   errors(): Errors {
-    const sums = new Map<string, Errors[number]>();
-    for (const { code, outcome, count } of this.#failures.all) {
-      const key = `${outcome} ${code}`;
-      const sum = sums.get(key);
-      if (sum === undefined) sums.set(key, { code, outcome, count });
-      else sum.count += count;
-    }
-    return [...sums.values()].sort(byFrequency);
+    return sumByCode(this.#failures.all);
+  }
+
+  /** Like `errors`, for each phase in order. */
+  errorsByPhase(): NonNullable<ScenarioResult['errorsByPhase']> {
+    const byPhase = Map.groupBy(this.#failures.all, ({ phase }) => phase);
+    return PHASES.flatMap((phase) => sumByCode(byPhase.get(phase) ?? []).map((error) => ({ phase, ...error })));
   }
 
   snapshot(): RecorderSnapshot {
@@ -402,4 +401,15 @@ function statisticOf({ load, operation, outcome, phase, count, responseTime, ser
 
 function byFrequency(a: { count: number; code: string }, b: { count: number; code: string }): number {
   return b.count - a.count || (a.code < b.code ? -1 : 1);
+}
+
+function sumByCode(failures: readonly Failure[]): Errors {
+  const sums = new Map<string, Errors[number]>();
+  for (const { code, outcome, count } of failures) {
+    const key = `${outcome} ${code}`;
+    const sum = sums.get(key);
+    if (sum === undefined) sums.set(key, { code, outcome, count });
+    else sum.count += count;
+  }
+  return [...sums.values()].sort(byFrequency);
 }
