@@ -7,6 +7,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { allCommands } from '../../src/cli/main.ts';
 import { ADVICE, compareWithList, exportedValues, flagsOf, jsonFields } from './testing/public-names.ts';
+import { findLostFields, SMALL } from './testing/stored-results.ts';
 import { windtunnelHere } from '../../src/cli/testing/windtunnel.ts';
 import { loadOf } from '../../src/harness/compare/recorded/configurations.ts';
 import { readAccepted } from '../../src/harness/gate/lists/accepted.ts';
@@ -47,38 +48,11 @@ test('the changelog begins with this version, which the lock file has too', () =
   expect(readJson(join(ROOT, 'package-lock.json'))).toMatchObject({ version: manifest.version });
 });
 
-/** Paths of all fields, such as '.series[].points[].value'. */
-function fieldsOf(value: unknown, path = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap((each) => fieldsOf(each, `${path}[]`));
-  if (typeof value !== 'object' || value === null) return [];
-  return Object.entries(value).flatMap(([key, each]) => [`${path}.${key}`, ...fieldsOf(each, `${path}.${key}`)]);
-}
-
 async function printed(...args: string[]): Promise<string> {
   const { code, out, err } = await windtunnelHere(...args);
   expect([code, err]).toEqual([0, '']);
   return out;
 }
-
-/** The scenario of the stored runs. */
-const SMALL = {
-  name: 'small',
-  description: 'One node is paused under a light load.',
-  cluster: { nodes: 1 },
-  warmup: '0s',
-  recovery: '1s',
-  operationTimeout: '10s',
-  loads: {
-    registers: {
-      executor: 'constant-arrival-rate',
-      rate: 10,
-      duration: '4s',
-      preAllocatedVUs: 40,
-      workload: { kind: 'registers', keys: 2, mix: { write: 1 } },
-    },
-  },
-  faults: [{ kind: 'pause', target: 'n1', at: '1s', duration: '500ms' }],
-};
 
 describe.each(RELEASES)('the release %s', (release) => {
   const kept = join(ROOT, 'releases', release);
@@ -128,8 +102,7 @@ describe.each(RELEASES)('the release %s', (release) => {
   ])('%s reads its results, and prints every field that it printed', async (command, args) => {
     const today = JSON.parse(await printed(command, ...args, '--results', results, '--format', 'json')) as { refused?: unknown };
     expect(today.refused ?? []).toEqual([]);
-    const fields = new Set(fieldsOf(today));
-    expect(fieldsOf(readJson(join(kept, 'printed', `${command}.json`))).filter((field) => !fields.has(field))).toEqual([]);
+    expect(findLostFields(readJson(join(kept, 'printed', `${command}.json`)), today)).toEqual([]);
   });
 
   test('its run has the same load as a run of its scenario today, so that they are compared', async () => {
