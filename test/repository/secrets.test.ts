@@ -14,7 +14,7 @@ const CALLERS: Listing = {
   'exit: the terminal': 'runtime/terminal-guard runtime/clean-up report/text/exchange-lines',
   'exit: documents, from which reports and the live page are made': 'result/storage/secrets cli/recorded-command',
   'exit: logs and other files': `systems/members/log-file load/statistics/files/request-log load/statistics/files/point-output
-    check/output/violation-files observe/profiles/profiler scenario/script/to-scenario load/users/final-reads`,
+    check/output/violation-files observe/profiles/profiler k6/console load/users/final-reads`,
   'exit: spans and metrics': 'telemetry/span-secrets observe/metrics/hidden-labels observe/metrics/request-metrics',
   'exit: a child and its parent know different secrets': 'run/serve-order run/child-run',
   'only the request knows its own secrets': 'workloads/http/answer',
@@ -29,13 +29,13 @@ const CALLERS: Listing = {
 
 const WRITERS: Listing = {
   'hides secrets as it writes': `check/output/violation-files explore/hunt/carry-out
-    explore/resilience/command/write-reports run/plan/run-record
+    explore/resilience/command/write-reports run/plan/run-record k6/console
     run/serve-order load/statistics/files/detail-log load/statistics/files/point-files load/statistics/files/request-log
     observe/metrics/record observe/profiles/profiler systems/members/log-file`,
   'gets documents or spans without secrets': `cli/gate/gate-reports gate/gate-files observe/traces/trace-file report/page/write-page
     result/storage/files result/storage/whole-file run/display/job-summary run/display/make-report run/display/terminal-display`,
   'checkers need the real values of a history': 'history/writer load/generators/agents/agent cli/commands/check',
-  "passes on the output of a user's script or program": `k6/console scenario/script/handle-summary observe/profiles/go-profile
+  "passes on the output of a user's script or program": `scenario/script/handle-summary observe/profiles/go-profile
     systems/found/found-process`,
   'writes a scenario, which must run': `cli/options/k6-flags explore/resilience/command/carry-out
     explore/hunt/player explore/resilience/player

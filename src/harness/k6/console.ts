@@ -4,6 +4,7 @@ import { appendFileSync } from 'node:fs';
 import { attempt } from '../../runtime/attempt.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { plain } from '../../runtime/plain-text.ts';
+import { hideSecrets } from '../../runtime/secrets.ts';
 import type { JobSettings } from './job-settings.ts';
 
 const LEVELS = { log: 'info', info: 'info', warn: 'warning', error: 'error' } as const;
@@ -14,8 +15,10 @@ function show(value: unknown): string {
   );
 }
 
-export function writeLog({ logOutput, logFormat }: JobSettings, level: string, message: string): void {
+export function writeLog({ logOutput, logFormat }: JobSettings, level: string, text: string): void {
   if (logOutput === 'none') return;
+  // Standard output is how a script hands a token to another program. Hiding comes before the format, so that JSON stays valid.
+  const message = logOutput === 'stdout' ? text : hideSecrets(text);
   const line =
     logFormat === 'json'
       ? JSON.stringify({ level, msg: message, source: 'console', time: new Date(systemClock.wallTime()) })

@@ -6,7 +6,6 @@ import { basename, dirname, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shortPath } from '../../../runtime/folders.ts';
-import { hideSecrets } from '../../../runtime/secrets.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { partsOf } from '../../workloads/clients/client-parts.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
@@ -157,8 +156,7 @@ function flowOf(script: LoadedScript, load: ScriptLoad): (flow: FlowContext) => 
       withPlace(error);
       // The summary counts the errors. A job that keeps a log may search it for them.
       const isCutOff = host.use.isCancelled || flow.signal.aborted;
-      if (typeof script.settings.logOutput === 'object' && !isCutOff)
-        writeLog(script.settings, 'error', hideSecrets(errorMessage(error)));
+      if (typeof script.settings.logOutput === 'object' && !isCutOff) writeLog(script.settings, 'error', errorMessage(error));
       throw error;
     } finally {
       progress.active--;
