@@ -2,6 +2,8 @@
 
 import { attempt } from '../../runtime/attempt.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { resourceFrom } from '../../telemetry/resource.ts';
+import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import { ScenarioError } from '../options/options.ts';
 import { parseK6Duration } from './duration.ts';
 import { parseSwitch } from './parse-switch.ts';
@@ -20,7 +22,7 @@ export interface OpenTelemetrySettings extends PushSettings {
   readonly protocol: 'grpc' | 'http';
   readonly url: string;
   readonly prefix: string;
-  readonly resource: Readonly<Record<string, string>>;
+  readonly resource: ResourceAttributes;
   /** Whether a rate is two counters, as before k6 1.4. */
   readonly splitsRates: boolean;
 }
@@ -89,12 +91,10 @@ export function readOpenTelemetrySettings(variables: Variables, environment: Var
   const protocolName = own.text('EXPORTER_PROTOCOL') === undefined ? 'EXPORTER_TYPE' : 'EXPORTER_PROTOCOL';
   const protocol = own.text(protocolName)?.replace(/^http\/protobuf$/, 'http') ?? 'grpc';
   if (protocol !== 'grpc' && protocol !== 'http') return own.refuse(protocolName, 'takes grpc or http/protobuf');
+  const service = own.text('SERVICE_NAME');
   const version = own.text('SERVICE_VERSION');
   const basic = toBasicAuthorization(own.text('HTTP_EXPORTER_USERNAME'), own.text('HTTP_EXPORTER_PASSWORD'));
-  const headers = Object.entries(own.pairs('HEADERS', '=')).map(([name, value]) => [
-    name,
-    attempt(() => decodeURIComponent(value)) ?? value,
-  ]);
+  const headers = Object.entries(own.pairs('HEADERS', '=')).map(([name, value]) => [name, decodeIfValid(value)]);
   return {
     protocol,
     url: readOtlpUrl(own, protocol, environment),
@@ -103,10 +103,10 @@ export function readOpenTelemetrySettings(variables: Variables, environment: Var
     skipsVerification: own.switch('TLS_INSECURE_SKIP_VERIFY') ?? false,
     tlsFiles: { ca: own.text('TLS_CERTIFICATE'), cert: own.text('TLS_CLIENT_CERTIFICATE'), key: own.text('TLS_CLIENT_KEY') },
     prefix: own.text('METRIC_PREFIX') ?? '',
-    resource: {
-      'service.name': own.text('SERVICE_NAME') ?? (environment['OTEL_SERVICE_NAME'] || 'k6'),
+    resource: resourceFrom(environment, 'k6', {
+      ...(service !== undefined && { 'service.name': service }),
       ...(version !== undefined && { 'service.version': version }),
-    },
+    }),
     splitsRates: own.switch('SINGLE_COUNTER_FOR_RATE') === false,
   };
 }
@@ -139,14 +139,16 @@ export function readRemoteWriteSettings(variables: Variables): RemoteWriteSettin
     return header === undefined ? [] : [[header, value] as const];
   });
   const usual = 'http://localhost:9090/api/v1/write';
+  const url = own.url('SERVER_URL', own.text('SERVER_URL') ?? usual, usual);
+  const custom = [...named, ...Object.entries(own.pairs('HTTP_HEADERS', ':'))];
   return {
-    url: own.url('SERVER_URL', own.text('SERVER_URL') ?? usual, usual),
+    url,
     intervalMs: own.interval('PUSH_INTERVAL', '5s'),
     headers: {
+      ...readLogin(new URL(url)),
       ...toBasicAuthorization(own.text('USERNAME'), own.text('PASSWORD')),
       ...(token !== undefined && { authorization: `Bearer ${token}` }),
-      ...Object.fromEntries(named),
-      ...own.pairs('HTTP_HEADERS', ':'),
+      ...Object.fromEntries(custom.map(([name, value]) => [name.toLowerCase(), value])),
     },
     skipsVerification: own.switch('INSECURE_SKIP_TLS_VERIFY') ?? false,
     tlsFiles: { ca: undefined, cert: own.text('CLIENT_CERTIFICATE'), key: own.text('CLIENT_CERTIFICATE_KEY') },
@@ -155,6 +157,14 @@ export function readRemoteWriteSettings(variables: Variables): RemoteWriteSettin
     usesNativeHistograms: own.switch('TREND_AS_NATIVE_HISTOGRAM') ?? false,
     marksStale: own.switch('STALE_MARKERS') ?? false,
   };
+}
+
+function decodeIfValid(text: string): string {
+  return attempt(() => decodeURIComponent(text)) ?? text;
+}
+
+function readLogin({ username, password }: URL): { authorization?: string } {
+  return username === '' && password === '' ? {} : toBasicAuthorization(decodeIfValid(username), decodeIfValid(password));
 }
 
 function toBasicAuthorization(user: string | undefined, password = ''): { authorization?: string } {

@@ -1,6 +1,6 @@
 // Compares what k6's outputs send with the server's own count. Remote write goes to a real Prometheus.
 
-import { createServer } from 'node:http';
+import { createServer, request as forward } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { prometheusMissing, startPrometheus } from '../../../dashboards/testing/prometheus.ts';
@@ -36,7 +36,9 @@ async function runScript(args: string[], env: Record<string, string>) {
   return { served, said };
 }
 
-test("remote write gives Prometheus the server's counts, and native histograms", async ({ skip }) => {
+test("remote write gives Prometheus the server's counts and native histograms, through a login and after a 503", async ({
+  skip,
+}) => {
   skip(prometheusMissing() !== undefined, prometheusMissing());
   using data = new Project();
   const [port = 0] = await freePorts(1, new Random(freshSeed()));
@@ -44,8 +46,22 @@ test("remote write gives Prometheus the server's counts, and native histograms",
   await using prometheus = await startPrometheus(data.folder, port, '', flags);
   const ask = async (query: string) => (await prometheus.ask('/api/v1/query', { query })).result;
   const valueOf = async (query: string) => Number((await ask(query))[0]?.value[1]);
+  let attempts = 0;
+  const proxy = createServer((request, response) => {
+    const { method, url: path, headers } = request;
+    if (headers.authorization !== `Basic ${btoa('ada:marked-password')}`) response.writeHead(401).end();
+    else if (++attempts === 1) response.writeHead(503).end();
+    else
+      request.pipe(
+        forward({ host: '127.0.0.1', port, method, path, headers }, (reply) =>
+          reply.pipe(response.writeHead(Number(reply.statusCode))),
+        ),
+      );
+  });
+  onTestFinished(() => closeNow(proxy));
   const { served, said } = await runScript(['-o', 'experimental-prometheus-rw', '--tag', 'testid=one'], {
-    K6_PROMETHEUS_RW_SERVER_URL: `http://127.0.0.1:${port}/api/v1/write`,
+    K6_PROMETHEUS_RW_SERVER_URL: `http://ada:marked-password@127.0.0.1:${await listen(proxy)}/api/v1/write`,
+    K6_PROMETHEUS_RW_PUSH_INTERVAL: '1h',
     K6_PROMETHEUS_RW_TREND_AS_NATIVE_HISTOGRAM: 'true',
   });
   expect(said).not.toContain('--out');

@@ -1,60 +1,61 @@
 // Sends a script's metrics by Prometheus's remote write, under the names that k6 documents. Every push has the totals so far.
 
-import { Agent, request } from 'undici';
+import { Agent } from 'undici';
 import { type Clock, every } from '../../../runtime/clock.ts';
-import { errorMessage } from '../../../runtime/error-message.ts';
+import { freshSeed, Random } from '../../../runtime/random.ts';
 import type { RemoteWriteSettings } from '../../k6/push-settings.ts';
 import type { ValidScript } from '../../k6/valid-script.ts';
 import type { PointOutput } from '../../load/statistics/files/point-output.ts';
-import { PUSH_TIMEOUT_MS, PushTally, readTlsOptions } from './pushed-output.ts';
+import { PushTally, readTlsOptions } from './pushed-output.ts';
 import { encodeWriteRequest, type WrittenSeries } from './remote-write-request.ts';
+import { isReservedHeader, sendWriteRequest, type WriteFailure } from './remote-write-sender.ts';
 import { ScriptSeries } from './script-series.ts';
 
-const HEADERS = {
-  'content-type': 'application/x-protobuf',
-  'content-encoding': 'snappy',
-  'x-prometheus-remote-write-version': '0.1.0',
-  'user-agent': 'windtunnel',
-};
-
 /** @throws ExpectedError if a file for TLS cannot be read */
-export function openRemoteWrite(settings: RemoteWriteSettings, { metrics }: ValidScript, clock: Clock): PointOutput {
-  const tally = new PushTally(settings.url);
+export function openRemoteWrite(
+  settings: RemoteWriteSettings,
+  { metrics }: Pick<ValidScript, 'metrics'>,
+  clock: Clock,
+): PointOutput {
+  const { url, headers } = settings;
+  const tally = new PushTally(url);
   const series = new ScriptSeries(metrics, settings, (metric) => tally.noteOverflow(metric));
   const dispatcher = new Agent({ connect: readTlsOptions(settings) });
+  const destination = { url, headers, dispatcher, clock, random: new Random(freshSeed()) };
   let lastMs = 0;
-  const push = async (all: readonly WrittenSeries[]): Promise<void> => {
-    if (all.length === 0) return;
+  const push = async (all: readonly WrittenSeries[], signal?: AbortSignal): Promise<WriteFailure | undefined> => {
+    if (all.length === 0) return undefined;
     // A series can have only one value in each millisecond.
     lastMs = Math.max(lastMs + 1, Math.floor(clock.wallTime()));
-    tally.count(await send(encodeWriteRequest(all, lastMs), settings, dispatcher));
+    const failure = await sendWriteRequest(encodeWriteRequest(all, lastMs), destination, signal);
+    tally.count(failure?.reason);
+    return failure;
   };
   // Prometheus accepts the pushes only in order, so a slow server gets fewer.
   let sending: Promise<void> | undefined;
+  const ending = new AbortController();
   const cancel = every(clock, settings.intervalMs, () => {
-    sending ??= push(series.list()).then(() => (sending = undefined));
+    sending ??= push(series.list(), ending.signal).then(() => (sending = undefined));
   });
   const finish = async (): Promise<void> => {
     cancel();
+    // The last push replaces an earlier one that still waits for its retry.
+    ending.abort();
     await sending;
     const last = series.list();
-    await push(last);
-    if (settings.marksStale) await push(last.map(({ labels }) => ({ labels, value: 'stale' })));
+    const isServerDown = (await push(last))?.isTransient === true;
+    if (settings.marksStale && !isServerDown) await push(last.map(({ labels }) => ({ labels, value: 'stale' })));
     await dispatcher.destroy();
   };
+  const headerNotes = Object.keys(headers)
+    .filter(isReservedHeader)
+    .map(
+      (name) => `--out: remote write reserves the header ${name}, so your value was not sent. Remove it from K6_PROMETHEUS_RW_*`,
+    );
   let closing: Promise<void> | undefined;
-  return { add: (points) => series.add(points), close: () => (closing ??= finish()), notes: () => tally.notes };
-}
-
-/** Resolves with the reason if the server did not accept the push. Never rejects. */
-async function send(body: Buffer, { url, headers }: RemoteWriteSettings, dispatcher: Agent): Promise<string | undefined> {
-  try {
-    const signal = AbortSignal.timeout(PUSH_TIMEOUT_MS);
-    const response = await request(url, { method: 'POST', headers: { ...HEADERS, ...headers }, body, dispatcher, signal });
-    const [said = ''] = (await response.body.text()).trim().split('\n');
-    if (said.startsWith('<')) return `HTTP ${response.statusCode} with a web page. Prometheus has the path /api/v1/write`;
-    return response.statusCode < 300 ? undefined : `HTTP ${response.statusCode}${said === '' ? '' : ` (${said})`}`;
-  } catch (error) {
-    return errorMessage(error) || 'no connection';
-  }
+  return {
+    add: (points) => series.add(points),
+    close: () => (closing ??= finish()),
+    notes: () => [...headerNotes, ...tally.notes],
+  };
 }

@@ -89,7 +89,7 @@ function receiverAt(url: URL): MetricsReceiver {
 /**
  * Returns the refusal in a response, if any. May throw if the response has another format. The exporter then trusts the status.
  */
-function refusalIn(answer: Uint8Array): string | undefined {
+export function refusalIn(answer: Uint8Array): string | undefined {
   const wrongServer = webPageError(new TextDecoder().decode(answer));
   if (wrongServer !== undefined) return wrongServer.message;
   const { rejectedDataPoints = 0, errorMessage: why } =
