@@ -98,6 +98,15 @@ export function rememberLoadSecret(value: string): void {
   if (value.includes('/')) fingerprint(value.replaceAll('/', '\\/'), addEntry);
 }
 
+/** Stands before a secret of `rememberPathSecret` in the table, so that the secret alone is not found. */
+const PATH_MARK = '\uFFFF';
+const IN_PATH = /(?<=\/|%2F)[\w+~-]{8,36}/gi;
+
+/** Like `rememberLoadSecret`, but the value is hidden only after a slash. It must have 8 to 36 characters that need no encoding. */
+export function rememberPathSecret(value: string): void {
+  fingerprint(PATH_MARK + value, addEntry);
+}
+
 /**
  * Starts collecting this thread's fingerprints (hashes of secrets) for another process. Returns a function that removes and
  * returns those collected so far.
@@ -131,7 +140,10 @@ export function hasLoadSecrets(): boolean {
 
 /** Hides only the secrets of the load. The text never gets longer. */
 export function hideLoadSecrets(text: string): string {
-  return table?.isEmpty === false ? table.replace(text, HIDDEN) : text;
+  const known = table;
+  if (known === undefined || known.isEmpty) return text;
+  const hideInPath = (value: string): string => (known.replace(PATH_MARK + value, '') === '' ? HIDDEN : value);
+  return known.replace(text, HIDDEN).replace(IN_PATH, hideInPath);
 }
 
 /**

@@ -14,11 +14,13 @@ const DATE = /^\d{4}-?\d\d-?\d\dT\d*Z?$/;
 /** Matches the start of a URL up to its path, or a whole host name. Hosts are shown, even if their names are random. */
 const HOST = /\b[a-z][a-z\d+.-]{0,30}:\/\/[^/?#\s]*|^([a-z\d-]+\.)+[a-z]{2,12}(:\d+)?$/g;
 
+export function isWord(text: string): boolean {
+  return WORD.test(text);
+}
+
 /** Returns the parts of a value that are long, and are no words, numbers, dates, hosts or existing paths. */
 export function findTokens(value: string, minLength = MIN_LENGTH): string[] {
   if (existsSync(value)) return [];
   const parts = value.replaceAll(HOST, ' ').split(/[^\w+~-]+/);
-  return parts.filter(
-    (part) => part.length >= minLength && !DATE.test(part) && !part.split(/[_+~-]/).every((word) => WORD.test(word)),
-  );
+  return parts.filter((part) => part.length >= minLength && !DATE.test(part) && !part.split(/[_+~-]/).every(isWord));
 }

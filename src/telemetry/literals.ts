@@ -79,8 +79,8 @@ export function nameCommand(args: readonly string[]): string {
   return `${command} ${prefix ?? ''}?`;
 }
 
-/** Matches path segments that are values: numbers, ids, addresses and encoded text, but not 'v2' or 'oauth2'. */
-const VALUE_SEGMENT = /^\d|^.{41}|\d\d|[-_:.]\d|[@%=]|\d.*[a-z].*\d/i;
+/** Matches path segments that are values: numbers, ids, addresses, and encoded or hidden text, but not 'v2' or 'oauth2'. */
+const VALUE_SEGMENT = /^\d|^.{41}|\d\d|[-_:.]\d|[@%=]|\*{3}|\d.*[a-z].*\d/i;
 
 /** Replaces the values in a path, as in '/orders/{id}/items'. Leaves out the query. */
 export function pathWithoutLiterals(path: string): string {

@@ -2,13 +2,14 @@
 
 import { shownHeader, shownQuery, shownUrl } from '../runtime/hidden-values.ts';
 import { hideSecrets } from '../runtime/secrets.ts';
+import { hidePathTokens } from './path-tokens.ts';
 import type { Span } from './span.ts';
 
 /** OpenTelemetry's attributes for URLs and headers, the current and the older ones. */
-const URL = /^(url\.(full|original)|http\.(url|target)|db\.connection_string)$/;
+const URL = /^(url\.(full|original|path)|http\.(url|target)|db\.connection_string)$/;
 const HEADER = /^(?:http|rpc|rpc\.grpc)\.(?:request|response)\.(?:header|metadata)\.(.+)$/;
 
-/** Hides the values of queries and headers, and known secrets in all texts. */
+/** Hides the values of queries and headers, tokens in paths, and known secrets in all texts. */
 export function spanWithoutSecrets<Kind extends Span>(span: Kind): Kind {
   const { name, attributes, events, error } = span;
   return {
@@ -34,7 +35,7 @@ export function attributesWithoutSecrets(attributes: Span['attributes']): Span['
 }
 
 function shown(name: string, value: string): string {
-  if (URL.test(name)) return hideSecrets(shownUrl(value));
+  if (URL.test(name)) return hidePathTokens(hideSecrets(shownUrl(value)));
   if (name === 'url.query') return hideSecrets(shownQuery(value));
   const header = HEADER.exec(name)?.[1];
   return hideSecrets(header === undefined ? value : shownHeader(header.replaceAll('_', '-'), value));

@@ -1,6 +1,7 @@
 // `windtunnel http URL`: loads an HTTP service without a scenario file.
 
-import { shownUrl } from '../../runtime/hidden-values.ts';
+import { secretsOfEnvironment, shownUrl } from '../../runtime/hidden-values.ts';
+import { hidePathTokens } from '../../telemetry/path-tokens.ts';
 import { external } from '../../harness/systems/kinds/external/options.ts';
 import { isMethod } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
@@ -124,9 +125,10 @@ export async function httpRequest(word: string, invocation: HttpInvocation): Pro
     ...(socketPath !== undefined && { socketPath }),
     ...(tls && { tls }),
   };
+  const path = showPath(url.pathname);
   return {
-    name: `${method.toLowerCase()}-${asScenarioName(url.host + url.pathname)}`.slice(0, 60).replace(/-+$/, ''),
-    title: `${method} ${url.origin}${url.pathname}`,
+    name: `${method.toLowerCase()}-${asScenarioName(url.host + path)}`.slice(0, 60).replace(/-+$/, ''),
+    title: `${method} ${url.origin}${path}`,
     system: external(),
     workload,
   };
@@ -138,6 +140,12 @@ function urlOf(word: string): URL {
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(`http takes a URL such as http://localhost:3000/, not '${shownUrl(word)}'`);
   return url;
+}
+
+/** A path names its scenario, so its tokens stay unless the environment has one as a secret. No exit could hide them in that name. */
+function showPath(path: string): string {
+  const hidden = hidePathTokens(path);
+  return secretsOfEnvironment(process.env).some((secret) => path.includes(secret) && !hidden.includes(secret)) ? hidden : path;
 }
 
 /** Removes 'name:password@' from a URL and returns it, because these credentials are sent in a header. */

@@ -120,18 +120,28 @@ test.each(['threads', ...nightly('an agent')])('values of data files, tokens and
 });
 
 /** Starts a server that repeats each request in an error, and also stands in for Jaeger and a collector. */
-async function serveEchoes(): Promise<{ readonly host: string; readonly requests: string[] }> {
+async function serveEchoes(): Promise<{
+  readonly host: string;
+  readonly requests: string[];
+  readonly pushed: Record<string, string>;
+}> {
+  const pushed: Record<string, string> = {};
   const requests: string[] = [];
   const server = createServer((request, response) => {
     void readText(request).then((body) => {
-      if (/^\/(v1|api)\//.test(request.url ?? '')) return response.end('{"data":[]}');
+      const { url = '' } = request;
+      if (url === '/moved') return response.writeHead(302, { location: `/next/moved${MARK}` }).end();
+      if (/^\/(v1|api)\//.test(url)) {
+        pushed[url] = (pushed[url] ?? '') + body;
+        return response.end('{"data":[]}');
+      }
       requests.push(`${request.url} ${body} ${JSON.stringify(request.headers)}`);
       return response.writeHead(400).end(requests.at(-1));
     });
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
-  return { host: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
+  return { host: `127.0.0.1:${(server.address() as AddressInfo).port}`, requests, pushed };
 }
 
 const MARK = 'q7Lm2Xv9Rt4K';
@@ -144,10 +154,10 @@ const OUTPUTS = [
   '-v',
 ];
 
-/** Returns the names of the texts that have the mark, as it is or in base64. */
+/** Returns the names of the texts that have the mark, as it is, in lower case or in base64. */
 function findMarked(texts: Record<string, string>): string[] {
   const encoded = [0, 1, 2].map((start) => btoa(MARK.slice(start, start + 9)));
-  return Object.keys(texts).filter((name) => [MARK, ...encoded].some((mark) => texts[name]?.includes(mark)));
+  return Object.keys(texts).filter((name) => [MARK, MARK.toLowerCase(), ...encoded].some((mark) => texts[name]?.includes(mark)));
 }
 
 test('no file has a value of -e or --env-file, and ordinary values change no name or figure', async () => {
@@ -179,13 +189,45 @@ test('no file has a value of -e or --env-file, and ordinary values change no nam
   });
 });
 
+test("no file and no push has a token of a path, and a script's log has no key", async () => {
+  const { host, requests, pushed } = await serveEchoes();
+  const others = ['3f2b8c1e-9d4a-4e7b-a1c5-6f0e2d9b7a38', 'ZqKxmPwTnRbVcJhYdGfs'];
+  const paths = ['/moved', ...[MARK, ...others].map((token) => `/reset/${token}`)];
+  writeFileSync(
+    join(folder.path, 'load.js'),
+    `import http from 'k6/http';
+    console.log(__ENV.API_KEY);
+    export default function () {
+      for (const path of ${JSON.stringify(paths)}) console.log(http.get('http://${host}' + path).url, __ENV.API_KEY);
+    }`,
+  );
+  const outputs = ['json=out.json', 'opentelemetry', 'experimental-prometheus-rw'].map((output) => `--out=${output}`);
+  const flags = ['--console-output=out.log', `--traces=otlp=http://${host}/v1/traces`, '--sample=1'];
+  const env = {
+    API_KEY: `key${MARK}`,
+    K6_PROMETHEUS_RW_SERVER_URL: `http://${host}/api/v1/write`,
+    K6_OTEL_EXPORTER_PROTOCOL: 'http/protobuf',
+    K6_OTEL_HTTP_EXPORTER_ENDPOINT: host,
+    K6_OTEL_HTTP_EXPORTER_INSECURE: 'true',
+  };
+  const running = folder.start(['run', 'load.js', ...outputs, ...flags, ...OUTPUTS], { cwd: folder.path, env });
+  expect((await running.ended).code, running.err()).toBe(EXIT.passed);
+
+  expect(requests.map((request) => request.split(' ')[0])).toEqual(paths.with(0, `/next/moved${MARK}`));
+  const texts = { ...textsOf(['out/**', 'out.*'], running), ...pushed };
+  expect(findMarked(texts)).toEqual([]);
+  expect(Object.keys(texts).filter((name) => others.some((token) => texts[name]?.includes(token)))).toEqual([]);
+  for (const name of ['report.html', 'traces.jsonl', 'out.json', 'out.log', '/v1/traces', '/v1/metrics', '/api/v1/write'])
+    expect(texts[name], name).toContain('/reset/***');
+});
+
 test('no file has a secret of a request, or of the address of another tool', async () => {
   const { host } = await serveEchoes();
   let count = 0;
   const secret = (): string => `${count++}${MARK}`;
   const url = (path: string): string => `http://me:${secret()}@${host}${path}?k=${secret()}`;
   const request = [
-    url('/'),
+    url(`/hook/h${MARK}`),
     `-Fa=${secret()}`,
     `-bb=${secret()}`,
     `-Hc: ${secret()}`,
@@ -199,7 +241,10 @@ test('no file has a secret of a request, or of the address of another tool', asy
     `--read-traces=${url('/')}`,
     `--trace-page=${url('/{traceId}')}&orgId=1`,
   ];
-  const running = folder.start(['http', ...request, ...tools, '-n3', '--timeout=60s', ...OUTPUTS], { cwd: folder.path });
+  const running = folder.start(['http', ...request, ...tools, '-n3', '--timeout=60s', ...OUTPUTS], {
+    cwd: folder.path,
+    env: { HOOK_TOKEN: `h${MARK}` },
+  });
   expect((await running.ended).code, running.err()).toBe(EXIT.thresholds);
 
   const texts = textsOf(['out/**', 'out.*'], running);

@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
 import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 import { findMissingValue } from '../hints.ts';
@@ -57,6 +58,7 @@ export class ClientWebSocket implements FlowWebSocket {
     this.#shared = shared;
     this.#use = use;
     this.#url = url;
+    rememberPathTokens(url.pathname);
     this.#headers = headers;
     this.#options = options;
     this.#name = options.name ?? defaultName('WS', url.pathname);

@@ -1,6 +1,7 @@
 // The state that all HTTP clients of a generator share: the transport, and the servers that paths go to.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
 import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
 import type { HttpConnections } from '../http/connections.ts';
@@ -118,6 +119,7 @@ export class SharedHttp {
     if (url === undefined) {
       if (this.#urls.size === MAX_URLS) this.#urls.clear();
       this.#urls.set(text, (url = URL.parse(text)));
+      if (url !== null) rememberPathTokens(url.pathname);
       // URL's getters make a new string each time, which every lookup in a Map must then hash again.
       if (url !== null) Object.defineProperties(url, { origin: { value: url.origin }, pathname: { value: url.pathname } });
     }

@@ -2,6 +2,7 @@
 
 import { maxHeaderSize } from 'node:http';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { hidePathTokens } from '../../../telemetry/path-tokens.ts';
 import type { Answer } from '../operation.ts';
 import type { ValidHttp } from './options.ts';
 import type { HttpAnswer } from './inputs.ts';
@@ -55,7 +56,7 @@ const DECOMPRESSED_EXPLANATION_BYTES = 2 ** 20;
 const LONGEST_MESSAGE = 200;
 
 /**
- * Returns a redirect's location for messages, without the user name, the query and parameters such as ';jsessionid=', because
+ * Returns a redirect's location for messages, without the user name, tokens, the query and parameters such as ';jsessionid=', because
  * these parts may be secret.
  */
 export function shownPlace({ secrets }: JudgedRequest, location: string): string {
@@ -63,7 +64,7 @@ export function shownPlace({ secrets }: JudgedRequest, location: string): string
     .replace(/[?#].*/s, '')
     .replace(/^([^/]*\/\/)[^/]*@/, '$1')
     .replace(/;.*/s, '');
-  return hideSecrets(place, secrets).slice(0, LONGEST_MESSAGE);
+  return hidePathTokens(hideSecrets(place, secrets)).slice(0, LONGEST_MESSAGE);
 }
 
 /** Returns the beginning of a body on one line. Undefined for HTML and binary data. */

@@ -3,6 +3,7 @@
 // flows send with promises, cookies and a deadline for each request.
 
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
 import { withoutIds } from '../clients/request-parts.ts';
 import { type Answer, countConnections, countTlsHandshakes, type Exchange, type Redirected } from '../operation.ts';
 import { type JudgedRequest, shownPlace } from './answer.ts';
@@ -72,6 +73,7 @@ export class RedirectChain {
     this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
     if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
     const next = resolveLocation(location, url);
+    rememberPathTokens(next.pathname, this.#firstUrl.pathname);
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
       throw new Error(

@@ -6,6 +6,7 @@ import { WebSocket } from 'ws';
 import type { Cancel } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { shownUrl } from '../../../../runtime/hidden-values.ts';
+import { rememberPathTokens } from '../../../../telemetry/path-tokens.ts';
 import { CUT_OFF } from '../../../result/parts/subjects.ts';
 import { defaultName } from '../../../workloads/clients/request-parts.ts';
 import { UpgradeConnector } from '../../../workloads/clients/upgrade-connector.ts';
@@ -63,6 +64,7 @@ export class WebSocketSession {
     const host = user.requireRunning('a WebSocket');
     const url = /^wss?:\/\//i.test(address) ? URL.parse(`http${address.slice('ws'.length)}`) : null;
     if (url === null) throw new TypeError(`'${shownUrl(address)}' is not a URL with ws:// or wss://`);
+    rememberPathTokens(url.pathname);
     const { compression } = (params ?? {}) as { readonly compression?: string };
     if (compression && compression !== 'deflate') throw new TypeError(`the compression must be 'deflate', not '${compression}'`);
     [this.#user, this.#host, this.#url, this.#startMs] = [user, host, url, host.clock.now()];
