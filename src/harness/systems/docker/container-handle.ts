@@ -11,6 +11,7 @@ import type { UsageStream } from '../members/seen-member.ts';
 import { type ProcessEnd, endOfExitCode, type ProcessHandle } from '../members/process-handle.ts';
 import { CHECK_ENGINE } from '../remedies.ts';
 import { containerUsage } from './container-usage.ts';
+import { readContainerEnvironments } from './container-environments.ts';
 import { HOST_ALIAS } from './engine-place.ts';
 
 export interface ContainerPlan {
@@ -229,6 +230,10 @@ export class ContainerHandle implements ProcessHandle {
         if (await this.isPaused()) await container.unpause();
       },
     };
+  }
+
+  readEnvironments(): Promise<readonly string[]> {
+    return readContainerEnvironments(this.#engine, this.#id);
   }
 
   async isPaused(): Promise<boolean> {

@@ -34,6 +34,7 @@ export async function attachToContainer(
   if (facts === undefined) return skip(`the image ${image} could not be read`);
   const all = { ...parseVariables(facts.Config.Env), ...variables };
   const attached = profiling.attach(member, { variables: all, memoryBytes, mountPath: MOUNT_PATH });
+  if (Object.keys(attached.variables).length === 0) return undefined;
   // With SELinux, `z` lets the container use the folder.
   return { variables: attached.variables, bind: `${attached.folder}:${MOUNT_PATH}:z` };
 }

@@ -29,6 +29,8 @@ export interface ProcessHandle {
   readonly family?: Family | undefined;
   /** The server's resource usage, if it is a container. */
   readonly usage?: UsageStream | undefined;
+  /** Resolves with the entries 'NAME=value' of all processes of a container. Never rejects. */
+  readEnvironments?(): Promise<readonly string[]>;
 }
 
 export interface ProcessEnd extends ProgramEnd {

@@ -50,6 +50,8 @@ export interface SeenMember {
    * after its start. Never rejects.
    */
   pollReadiness?(signal: AbortSignal): Promise<boolean | undefined>;
+  /** Resolves with the entries 'NAME=value' of all processes of a container. Never rejects. */
+  readEnvironments?(): Promise<readonly string[]>;
   /** Time that the member needed to become ready at its first start. */
   readonly firstStartMs?: number | undefined;
   /** Path of the member's HTTP readiness check, if it has one. */

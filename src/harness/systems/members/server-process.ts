@@ -191,6 +191,10 @@ export abstract class ServerProcess implements SeenMember {
     return this.#handle?.usage;
   }
 
+  async readEnvironments(): Promise<readonly string[]> {
+    return (await this.#handle?.readEnvironments?.()) ?? [];
+  }
+
   get logFile(): string {
     return this.#options.logFile;
   }

@@ -37,6 +37,10 @@ export class RestartingHandle implements ProcessHandle {
     return this.#now.usage;
   }
 
+  async readEnvironments(): Promise<readonly string[]> {
+    return (await this.#now.readEnvironments?.()) ?? [];
+  }
+
   /** Makes the next exit resolve `ended`. */
   settle(): void {
     this.#settled.abort();

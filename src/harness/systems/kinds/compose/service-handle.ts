@@ -30,6 +30,10 @@ export class ServiceHandle implements ProcessHandle {
     return this.#now.usage;
   }
 
+  readEnvironments(): Promise<readonly string[]> {
+    return this.#now.readEnvironments();
+  }
+
   /** Makes the container's next exit resolve `ended`. */
   settle(): void {
     this.#settled.abort();
