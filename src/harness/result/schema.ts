@@ -16,6 +16,7 @@ import { observerCost } from './parts/observer-cost.ts';
 import { operationTimelines } from './parts/operation-timelines.ts';
 import { failure, headline, loadResult, networkResult, second, statistic } from './parts/operations.ts';
 import { ownMetric, streamResult } from './parts/own-metrics.ts';
+import { passFailure } from './parts/pass-failures.ts';
 import { reason } from './parts/reasons.ts';
 import { flowFigures, requestFigures } from './parts/requests.ts';
 import { loadUsers, requestSecond } from './parts/traffic.ts';
@@ -182,6 +183,10 @@ const scenarioResult = z.strictObject({
     .array(memberFailure)
     .optional()
     .describe('Members that ended by themselves, or did not start again, after a fault of their disk; absent without any'),
+  passFailures: z
+    .array(passFailure)
+    .optional()
+    .describe('Failures of the systems of the survey and of --grow; absent without any'),
   simulatedDisks: simulatedDisks.optional().describe('Absent when the members wrote to the real disk'),
   saturation: saturation.optional().describe('Only for a scenario that looks for the knee'),
   memberMetrics: z

@@ -12,6 +12,9 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { systemKind } from '../systems/registry.ts';
 import { planQuestions } from '../verdict/planned-questions.ts';
 import { describeSurveyPass, SURVEY_FOLDER } from './observers/survey-pass.ts';
+import { runWithOwnSettings } from './profilers/keep-settings.ts';
+import { HiddenSettingError } from './profilers/profiler-guard.ts';
+import { surveyWithRetry } from './profilers/retry-survey.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { observeScenario, runScenario } from './run.ts';
 import { failedResult } from './scenario-result.ts';
@@ -37,11 +40,12 @@ export interface PassOptions extends RunScenarioOptions {
 
 /** Runs the passes that the scenario's option `passes` names, and the growth experiment. Rejects like `runScenario`. */
 export async function runPasses(scenario: ValidScenario, { growth, ...options }: PassOptions): Promise<ScenarioResult> {
-  if (growth === undefined) return runOwnPasses(scenario, options);
+  const run = (): Promise<ScenarioResult> => runWithOwnSettings(scenario, options, (guarded) => runOwnPasses(scenario, guarded));
+  if (growth === undefined) return run();
   await using cleanup = createCleanup();
   cleanup.use(await systemKind(scenario.system).shareBuilds?.());
   const { runWithGrowth } = await import('./growth-pass.ts');
-  return await runWithGrowth(scenario, growth, options, () => runOwnPasses(scenario, options));
+  return await runWithGrowth(scenario, growth, options, run);
 }
 
 async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
@@ -51,10 +55,12 @@ async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promis
   if (passes === 'both') return runBothPasses(scenario, options, { onSurvey, startedSystem }, given);
   const played = hasSurveyPass(scenario) ? toSurveyScenario(scenario, fit?.surveyTimeoutMs) : toTimedScenario(scenario);
   const { print: _, ...silent } = options;
-  const result = await runScenario(
-    played,
-    passes === 'survey' ? { ...silent, agents: undefined, startedSystem, ...fitShortLoad(played, given) } : options,
-  );
+  const { result } =
+    passes === 'survey'
+      ? await surveyWithRetry(played.name, { ...silent, agents: undefined, startedSystem, onSurvey }, (each) =>
+          observeScenario(played, { ...each, ...fitShortLoad(played, { ...given, ...each }) }),
+        )
+      : await observeScenario(played, options);
   const asked = new Set(planQuestions(played).map(questionKey));
   const leftOut = planQuestions(scenario).filter((each) => !asked.has(questionKey(each)));
   return { ...result, ...(leftOut.length > 0 && { leftOut }) };
@@ -94,12 +100,9 @@ async function runBothPasses(
 ): Promise<ScenarioResult> {
   const { seed, clock, signal } = options;
   const startedWallMs = clock.wallTime();
-  await using cleanup = createCleanup();
-  cleanup.use(await systemKind(scenario.system).shareBuilds?.());
-  const { result, evidence } = await observeScenario(toSurveyScenario(scenario, fit?.surveyTimeoutMs), {
-    ...toSurveyOptions(options),
-    ...ofSurvey,
-  });
+  const { result, evidence } = await surveyWithRetry(scenario.name, { ...toSurveyOptions(options), ...ofSurvey }, (each) =>
+    observeScenario(toSurveyScenario(scenario, fit?.surveyTimeoutMs), each),
+  );
   const surveyed = { result, calls: evidence.calls };
   const { scenario: fitted = scenario, note } = (result.survey && fit?.resize(scenario, result.survey)) ?? {};
   onResize?.(fitted, note);
@@ -116,7 +119,7 @@ async function runBothPasses(
   };
   return await runScenario(timed, { ...options, onProgress, surveyed }).catch((error: unknown) => {
     // The caller makes the result of a load that has begun from its progress.
-    if (hasLoadBegun) throw error;
+    if (hasLoadBegun || error instanceof HiddenSettingError) throw error;
     return withoutTimes(errorMessage(error));
   });
 }
@@ -130,6 +133,7 @@ function toSurveyOptions(options: RunScenarioOptions): RunScenarioOptions {
     signal,
     folder: join(folder, SURVEY_FOLDER),
     ...(environment && { environment }),
+    profilerGuard: options.profilerGuard,
     onNote,
     onProgress: () => {},
     onStep: (text, stage) => {

@@ -12,6 +12,7 @@ import type { Phase } from '../result/fields.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
+import type { ProfilerGuard } from './profilers/profiler-guard.ts';
 import type { HandedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
@@ -89,6 +90,8 @@ export interface RunScenarioOptions {
   readonly startedSystem?: HandedSystem | undefined;
   /** Whether the system gets the profilers of a survey. Default: if `onSurvey` is given. */
   readonly isSurveyed?: boolean;
+  /** Watches whether profilers change the system, and may refuse them. */
+  readonly profilerGuard?: ProfilerGuard | undefined;
   /** Whether to take CPU profiles of the members during the load. Default false. */
   readonly profiles?: boolean | undefined;
   /** Path of the bin/windtunnel.js that starts node processes. Default: that of this package. */

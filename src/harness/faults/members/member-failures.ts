@@ -44,6 +44,21 @@ export function findMemberFailures(
   return { casualties, others };
 }
 
+export type Death = Pick<MemberFailure, 'member' | 'reason' | 'lastLines'>;
+
+/** Returns the first unexpected exit of each member, in a system that gets no faults. */
+export function findDeaths(events: readonly SystemEvent[]): Death[] {
+  if (events.some(isOurFailure)) return [];
+  const exits = events.filter((event) => isMemberFailure(event, false));
+  return exits
+    .filter((exit) => exit === exits.find(({ member }) => member === exit.member))
+    .map(({ member, how, outputTail }) => ({
+      member,
+      reason: `${member} ended by itself (${how})`,
+      lastLines: outputTail?.split('\n') ?? [],
+    }));
+}
+
 /** Whether the harness's own simulated disk or link proxy broke. No member is blamed in such a run. */
 function isOurFailure(event: SystemEvent): boolean {
   return event.type === 'disk-failed' || (event.type === 'exited' && event.isOurs === true);

@@ -10,6 +10,7 @@ import { safeLine } from '../../../runtime/plain-text.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { AttachedProfiler, ProfiledProgram } from '../../systems/members/member-profiling.ts';
 import { nameCallbacks } from './callbacks.ts';
+import type { AgentVariable } from './own-settings.ts';
 import { RUNTIMES } from './runtimes/registry.ts';
 import type { ProcessProfile, ProfileContext, ProfiledRuntime } from './runtimes/runtime.ts';
 import { withoutMiddleware } from './middleware.ts';
@@ -35,6 +36,8 @@ export class MemberAgents {
   readonly #folder: string;
   readonly #clock: Clock;
   #leftOut: string | undefined;
+  /** The agents' variables that the member has no value for. */
+  #introduced: (readonly [variable: string, value: string])[] = [];
 
   /** @param folder becomes writable for everybody, because the member may run as another user */
   constructor(folder: string, clock: Clock) {
@@ -58,7 +61,17 @@ export class MemberAgents {
     const extended = fitting.map(
       (each) => [each.variable, each.extend(variables[each.variable] ?? '', join(mountPath, each.name))] as const,
     );
+    this.#introduced = extended.filter(([variable]) => !variables[variable]);
     return { folder: this.#folder, variables: Object.fromEntries(extended) };
+  }
+
+  get isRecording(): boolean {
+    return this.#listStates().some(({ state }) => state === 'recording' || state === 'busy');
+  }
+
+  listVariables(): Omit<AgentVariable, 'member'>[] {
+    const hiding = this.#list('hides').map(({ runtime }) => runtime.variable);
+    return this.#introduced.map(([variable, value]) => ({ variable, value, hidesValue: hiding.includes(variable) }));
   }
 
   /** Resolves when the processes take samples. */

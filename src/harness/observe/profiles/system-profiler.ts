@@ -8,6 +8,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 import type { AttachedProfiler, MemberProfiling, ProfiledProgram } from '../../systems/members/member-profiling.ts';
 import { MemberAgents, type MemberRecording, type ProfiledWork } from './member-agents.ts';
+import type { AgentVariable } from './own-settings.ts';
 import { Repository } from './repository.ts';
 
 export interface SystemProfilerOptions {
@@ -15,6 +16,8 @@ export interface SystemProfilerOptions {
   readonly folder: string;
   readonly serviceOf: (member: string) => string;
   readonly clock: Clock;
+  /** If given, no member gets an agent, for this reason. */
+  readonly refusal?: string | undefined;
 }
 
 /** Dispose of it only after the system has stopped, because each new process loads its agent from the profiler's folder. */
@@ -36,7 +39,21 @@ export class SystemProfiler implements MemberProfiling, AsyncDisposable {
     return [...this.#agents.keys()];
   }
 
+  /** The members in which an agent takes samples now. */
+  get recordingMembers(): string[] {
+    return [...this.#agents].flatMap(([member, { isRecording }]) => (isRecording ? member : []));
+  }
+
+  listVariables(): AgentVariable[] {
+    return [...this.#agents].flatMap(([member, agents]) => agents.listVariables().map((each) => ({ ...each, member })));
+  }
+
   attach(member: string, program: ProfiledProgram): AttachedProfiler {
+    const { refusal } = this.#options;
+    if (refusal !== undefined) {
+      this.skip(member, refusal);
+      return { folder: this.folder, variables: {} };
+    }
     const agents = this.#agents.get(member) ?? new MemberAgents(mkdtempSync(join(this.folder, 'member-')), this.#options.clock);
     this.#agents.set(member, agents);
     return agents.attach(program);

@@ -10,6 +10,7 @@ import { describeReason } from '../text/verdict/reason-sentences.ts';
 import { nameSubject } from '../text/verdict/subject-sentences.ts';
 import { observedText, shownThresholds, thresholdNote } from '../text/verdict/threshold-table.ts';
 import { nameOfCheck } from '../../result/evidence.ts';
+import type { PassFailure } from '../../result/parts/pass-failures.ts';
 import type { Reason } from '../../result/parts/reasons.ts';
 import type { CheckResult, FaultWindow, Microbenchmark, Run, ScenarioResult, ThresholdResult } from '../../result/schema.ts';
 import { showLoad } from '../../result/shown-names.ts';
@@ -103,8 +104,17 @@ function scenarioSuite(scenario: ScenarioResult): Suite {
       lines: invalid,
     }),
     ...judged.map(doubted),
+    ...(scenario.passFailures ?? []).map(passFailureCase),
   ];
   return { name, startedAt, durationMs, properties: { system: scenario.target, seed }, cases };
+}
+
+function passFailureCase({ pass, member, exitCode, reason, lastLines = [] }: PassFailure): Case {
+  return {
+    name: member === undefined ? `the ${pass} finds nothing wrong` : `member ${member} survives the ${pass}`,
+    outcome: exitCode === EXIT.invalid ? 'error' : 'failure',
+    lines: [reason, ...lastLines],
+  };
 }
 
 /** Returns a case for a reason or warning that no other case shows. A warning is a skipped case. */

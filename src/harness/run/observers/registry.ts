@@ -24,6 +24,7 @@ export async function startObservers(
   const links = new RunLinks();
   const [random, { onSignal }] = [new Random(seed).fork('traces'), members];
   return [
+    options.profilerGuard,
     members,
     points,
     links,

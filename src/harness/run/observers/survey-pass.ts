@@ -3,6 +3,9 @@
 import { join } from 'node:path';
 import type { ReceivedSpan } from '../../observe/traces/received-span.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { blamesSystem } from '../../verdict/blame.ts';
+import { reasonsFor } from '../../verdict/decide.ts';
+import { judgeSurveyPass } from '../pass-failures.ts';
 import type { SurveyPass } from '../run-options.ts';
 import type { Observer } from './observer.ts';
 
@@ -11,6 +14,7 @@ export const SURVEY_FOLDER = 'survey';
 
 export function observeSurveyPass(pass: SurveyPass): Observer {
   const { result, calls } = pass;
+  const notes = [...(result.notes ?? [])];
   return {
     finish: () => ({
       evidence: {
@@ -18,29 +22,33 @@ export function observeSurveyPass(pass: SurveyPass): Observer {
         // The calls happened in another system, so no trace of the timed pass has any of them.
         calls: calls && { ...calls, completeTrace: () => [], passSpans: () => calls.passSpans().map(markAsSurvey) },
       },
-      describe: () => describeSurveyPass(pass),
-      notes: result.notes ?? [],
+      describe(timed) {
+        if (!reasonsFor(timed).some(blamesSystem)) notes.push(...judgeSurveyPass(result).loadFailures);
+        if (result.failedTeardown !== undefined && timed.failedTeardown === undefined)
+          notes.push(`in the survey, ${result.failedTeardown}`);
+        return describeSurveyPass(pass);
+      },
+      notes,
     }),
   };
 }
 
 /** Returns the survey's parts of the scenario's result. */
-export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult, 'calls' | 'ledger' | 'survey'> {
+export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult, 'calls' | 'ledger' | 'survey' | 'passFailures'> {
   const { name, calls, ledger, survey = { durationMs: 0, rounds: 0, routes: [] }, durationMs, requests, totals } = result;
-  const problem = findProblem(result);
+  const { problem, failures } = judgeSurveyPass(result);
   const ownSystem = {
     loadMs: durationMs,
     requests: requests?.[0]?.count ?? totals.started,
     folder: join(SURVEY_FOLDER, name),
     ...(problem !== undefined && { problem }),
   };
-  return { ...(calls && { calls }), ...(ledger && { ledger: { ...ledger, pass: 'survey' } }), survey: { ...survey, ownSystem } };
-}
-
-/** A short load may be late or fail at times, and still shows calls. A member or a generator that ended has spoiled the survey. */
-function findProblem({ status, statusReason, failedTeardown, invalid, invalidKinds = [] }: ScenarioResult): string | undefined {
-  if (status !== 'complete' && failedTeardown === undefined) return statusReason ?? status;
-  return invalid.find((_, at) => invalidKinds[at] !== 'lateness');
+  return {
+    ...(calls && { calls }),
+    ...(ledger && { ledger: { ...ledger, pass: 'survey' } }),
+    survey: { ...survey, ownSystem },
+    ...(failures.length > 0 && { passFailures: [...failures] }),
+  };
 }
 
 function markAsSurvey(span: ReceivedSpan): ReceivedSpan {

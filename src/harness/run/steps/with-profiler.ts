@@ -15,6 +15,17 @@ export async function startWithProfiler(
   cleanup: AsyncDisposableStack,
   start: (profiling?: MemberProfiling) => Promise<StartedSystem>,
 ): Promise<StartedSystem> {
+  const started = await startAsAllowed(scenario, options, cleanup, start);
+  if (options.profilerGuard !== undefined) options.profilerGuard.latest = started;
+  return started;
+}
+
+async function startAsAllowed(
+  scenario: ValidScenario,
+  options: RunScenarioOptions,
+  cleanup: AsyncDisposableStack,
+  start: (profiling?: MemberProfiling) => Promise<StartedSystem>,
+): Promise<StartedSystem> {
   const { clock, signal, profiles = false, isSurveyed = options.onSurvey !== undefined } = options;
   const { members, services } = factsOf(scenario.system);
   if (!profiles && (!isSurveyed || services.length === 0 || process.env['WINDTUNNEL_PROFILES'] === 'off')) return start();
@@ -24,15 +35,14 @@ export async function startWithProfiler(
   const folder = first === undefined || first.startsWith(`${base}/`) ? base : first;
   const serviceOf = (member: string): string => members.find(({ id }) => id === member)?.service || member;
   const { SystemProfiler } = await import('../../observe/profiles/system-profiler.ts');
-  const profiler = cleanup.use(new SystemProfiler({ folder, serviceOf, clock }));
+  const profiler = cleanup.use(new SystemProfiler({ folder, serviceOf, clock, refusal: options.profilerGuard?.refusal }));
   try {
     return { ...(await start(profiler)), profiler };
   } catch (error) {
     const { attachedMembers } = profiler;
     if (!(error instanceof LaunchError) || signal.aborted || isPortTaken(error)) throw error;
-    // The error names the member, but need not mention the profiler: a script may set its own PYTHONPATH only if there is none.
-    const words = error.message.replace(/\n.*/s, '').split(/[^\w.-]+|\.(?!\w)/);
-    if (!attachedMembers.some((member) => words.includes(member) || words.includes(serviceOf(member)))) throw error;
+    // The error may name a member without a profiler, such as a job that waits for one with it.
+    if (attachedMembers.length === 0) throw error;
     const failure = `the system did not start with profilers (${error.message.replace(/(?:\. |\n).*/s, '')})`;
     options.onStep(`${failure}, so it starts again without them`, 'starting');
     for (const member of attachedMembers)

@@ -6,6 +6,7 @@
 // - `ID.RUNTIME.state` contains `idle`, `busy`, `recording`, or `failed: REASON`. Its process rewrites it every second, unless it is
 //   busy starting or saving, and removes it at its exit.
 // - `ID.RUNTIME.json` is the profile, with `isTruncated` if it has reached a limit. It appears before the state returns to `idle`.
+// - `ID.RUNTIME.hides` exists if the runtime has ignored the service's own value of the variable, because the variable was set.
 
 import type { MemberProfile } from '../../../result/parts/members.ts';
 import type { Repository } from '../repository.ts';

@@ -257,7 +257,11 @@ function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): List[
 }
 
 /** Shows drawings of violations and the last output of programs, with their line breaks. */
-function quotations({ checks, casualties = [], statusReason = '' }: ScenarioResult, width: number, folder: string): ScreenPart[] {
+function quotations(
+  { checks, casualties = [], passFailures = [], statusReason = '' }: ScenarioResult,
+  width: number,
+  folder: string,
+): ScreenPart[] {
   const quoted = (lines: readonly string[], head: readonly string[] = []): ScreenPart => ({
     rank: RANK.figure,
     head,
@@ -277,6 +281,11 @@ function quotations({ checks, casualties = [], statusReason = '' }: ScenarioResu
     ...casualties.map(({ member, lastLines }) =>
       quoted(lastLines.slice(-MAX_QUOTED_LINES), [`    the last lines of ${member}:`]),
     ),
+    ...passFailures
+      .filter(({ member }) => !casualties.some((each) => each.member === member))
+      .map(({ pass, member, lastLines = [] }) =>
+        quoted(lastLines.slice(-MAX_QUOTED_LINES), [`    the last lines of ${member} in the ${pass}:`]),
+      ),
     quoted(output.slice(-MAX_QUOTED_LINES), source),
   ];
 }

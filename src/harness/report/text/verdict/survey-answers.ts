@@ -1,5 +1,7 @@
 // Answers the questions that the passes of a scenario add: whether the survey worked, and what the user has left out.
 
+import { EXIT } from '../../../../runtime/exit-code.ts';
+import type { PassFailure } from '../../../result/parts/pass-failures.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { toErrorCode } from '../../../result/survey-failures.ts';
 import type { SurveyedRoute } from '../../../result/parts/survey.ts';
@@ -12,10 +14,16 @@ export function answerPasses(scenario: ScenarioResult): Question[] {
   const { leftOut = [], configuration } = scenario;
   const reason = `--passes ${String(configuration['passes'])} leaves out the pass that would measure this`;
   return [
+    ...(scenario.passFailures ?? []).map((failure) => answerFailure(scenario.name, failure)),
     ...answerSurvey(scenario),
     ...(scenario.dataGrowth ? [answerGrowth(scenario.name, scenario.dataGrowth)] : []),
     ...leftOut.map((asked): Question => ({ ...asked, answer: 'outside the scope', reason })),
   ];
+}
+
+function answerFailure(name: string, { pass, member, exitCode, summary, reason }: PassFailure): Question {
+  const asked = { topic: pass, name, figure: member === undefined ? 'correctness' : `survival of ${member}`, summary, reason };
+  return exitCode === EXIT.invalid ? { ...asked, answer: 'not answered' } : { ...asked, answer: 'failed', exitCode };
 }
 
 function answerSurvey(scenario: ScenarioResult): Question[] {

@@ -196,6 +196,19 @@ function serve() {
   });
 }
 
+/** Node takes NODE_OPTIONS from --env-file only if the variable is unset. No reading from outside the process can show that. */
+function hidesEnvFile() {
+  if (!/^--require ("[^"]*"|\S+)$/.test(process.env.NODE_OPTIONS || '')) return false;
+  return process.execArgv.some((arg, at, args) => {
+    const flag = /^--env-file(?:-if-exists)?(?:=(.*))?$/.exec(arg);
+    const path = flag && (flag[1] || args[at + 1]);
+    // A pipe can be read only once.
+    const text = path && attempt(() => fs.statSync(path).isFile() && fs.readFileSync(path, 'utf8'));
+    return /^\s*(export\s+)?NODE_OPTIONS *= *(["'`]\s*)?-/m.test(text || '');
+  });
+}
+
+attempt(() => hidesEnvFile() && save('hides', ''));
 attempt(() => {
   const isWorker = attempt(() => require('worker_threads').isMainThread) === false;
   if (!isWorker && !process.versions.bun && !process.versions.deno && !PACKAGE_MANAGER.test(process.argv[1])) serve();

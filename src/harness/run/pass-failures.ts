@@ -1,0 +1,79 @@
+// Hands the failures of a pass with a system of its own to the verdict of the run.
+
+import { EXIT } from '../../runtime/exit-code.ts';
+import type { Death } from '../faults/members/member-failures.ts';
+import { describeReason } from '../report/text/verdict/reason-sentences.ts';
+import { summariseFailure } from '../report/text/verdict/summaries.ts';
+import { isAboutFailures } from '../result/evidence.ts';
+import type { PassFailure } from '../result/parts/pass-failures.ts';
+import type { Reason } from '../result/parts/reasons.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { blamesSystem } from '../verdict/blame.ts';
+import { reasonsFor } from '../verdict/decide.ts';
+
+export interface SurveyReasons {
+  /** These fail the run. */
+  readonly failures: readonly PassFailure[];
+  /** Why the survey has no answer. */
+  readonly problem: string | undefined;
+  /** Failed requests of the short load. That load goes through links at a rate that is not fitted yet, so they fail no run. */
+  readonly loadFailures: readonly string[];
+}
+
+/** Sorts the reasons of a survey by what they mean for the run. The timed pass judges the thresholds on calls. */
+export function judgeSurveyPass(result: ScenarioResult): SurveyReasons {
+  const failures = blameForDeaths('survey', result.casualties ?? []);
+  const loadFailures: string[] = [];
+  for (const reason of reasonsFor(result).filter(blamesSystem)) {
+    const { kind, exitCode } = reason;
+    const sentence = `in the survey, ${describeReason(reason, result) ?? kind}`;
+    if (kind === 'violation' || kind === 'script-stopped')
+      failures.push({ pass: 'survey', exitCode, summary: summariseFailure(reason, [result]), reason: sentence });
+    else if (kind !== 'casualty' && !isOnCalls(reason, result)) loadFailures.push(sentence);
+  }
+  return { failures, problem: findProblem(result), loadFailures };
+}
+
+export function blameForDeaths(pass: PassFailure['pass'], deaths: readonly Death[]): PassFailure[] {
+  return deaths.map(({ member, reason, lastLines }) => ({
+    pass,
+    exitCode: EXIT.thresholds,
+    summary: 'a service did not survive',
+    reason: `in the ${pass}, ${reason}`,
+    member,
+    lastLines,
+  }));
+}
+
+/** A death that did not recur without profilers may be their fault or a rare one of the service, so the run has no answer. */
+export function doubtDeaths(pass: PassFailure['pass'], deaths: readonly Death[]): PassFailure[] {
+  return blameForDeaths(pass, deaths).map((failure) => ({
+    ...failure,
+    exitCode: EXIT.invalid,
+    summary: 'a service ended while it had a profiler',
+    reason: `${failure.reason}. ${ONLY_WITH_PROFILERS}`,
+  }));
+}
+
+export const ONLY_WITH_PROFILERS =
+  'That did not happen on a system without profilers, so the cause is a rare fault or the profiler. Set WINDTUNNEL_PROFILES=off to run without them';
+
+export function withPassFailures(result: ScenarioResult, added: readonly PassFailure[]): ScenarioResult {
+  return added.length === 0 ? result : { ...result, passFailures: [...(result.passFailures ?? []), ...added] };
+}
+
+export function withNotes(result: ScenarioResult, added: readonly string[]): ScenarioResult {
+  return added.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...added] };
+}
+
+/** A survey has no thresholds but those on calls, and the default ones on failures and dropped iterations. */
+function isOnCalls(reason: Reason, { thresholds }: ScenarioResult): boolean {
+  const threshold = reason.kind === 'threshold' ? thresholds[reason.threshold] : undefined;
+  return threshold !== undefined && !isAboutFailures(threshold);
+}
+
+/** A short load may be late, and still shows calls. A link or a generator that ended has spoiled the survey. */
+function findProblem({ status, statusReason, failedTeardown, invalid, invalidKinds = [] }: ScenarioResult): string | undefined {
+  if (status !== 'complete' && failedTeardown === undefined) return statusReason ?? status;
+  return invalid.find((_, at) => invalidKinds[at] !== 'lateness');
+}

@@ -1,0 +1,98 @@
+// Repeats a survey that failed with profilers on a system without them, so that a service is not blamed for a profiler.
+
+import { rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { discardFolder } from '../../../runtime/clean-up.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { type Death, findDeaths } from '../../faults/members/member-failures.ts';
+import type { SurveyResult } from '../../result/parts/survey.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { LaunchError } from '../../systems/running-system.ts';
+import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
+import type { RunScenarioOptions } from '../run-options.ts';
+import type { ProfilerGuard } from './profiler-guard.ts';
+
+type SurveyOptions = RunScenarioOptions & { readonly onSurvey: (survey: SurveyResult) => void };
+
+interface Surveyed {
+  readonly result: ScenarioResult;
+}
+
+interface Attempt<Outcome> {
+  readonly outcome: PromiseSettledResult<Outcome>;
+  readonly deaths: readonly Death[];
+}
+
+/** Lists the failures that cause a retry. Equal failures of two attempts have equal texts. */
+function listRetryCauses({ outcome, deaths }: Attempt<Surveyed>): string[] {
+  const ended = deaths.map(({ member }) => `${member} ended by itself`);
+  if (outcome.status === 'rejected') return [...ended, 'the survey could not begin'];
+  const { result } = outcome.value;
+  const { failures, problem = result.survey?.problem, loadFailures } = judgeSurveyPass(result);
+  const failing = result.survey?.routes.filter(({ sent, failed }) => sent > 0 && failed === sent) ?? [];
+  return [
+    ...ended,
+    ...failing.map(({ name }) => `${name} always failed`),
+    ...(problem !== undefined || failures.length > 0 ? ['the survey failed'] : []),
+    ...(result.configuration['passes'] === 'survey' && loadFailures.length > 0 ? ['the short load failed'] : []),
+  ];
+}
+
+/**
+ * Resolves with the attempt that counts. The guard gets the deaths of all attempts. Rejects like `survey`.
+ * @param name the scenario's name
+ */
+export async function surveyWithRetry<Outcome extends Surveyed>(
+  name: string,
+  options: SurveyOptions,
+  survey: (options: SurveyOptions) => Promise<Outcome>,
+): Promise<Outcome> {
+  const { profilerGuard: guard, signal } = options;
+  if (guard === undefined) return survey(options);
+  const first = await attempt(guard, options, survey);
+  const causes = listRetryCauses(first);
+  const hadProfilers = (guard.latest?.profiler?.attachedMembers.length ?? 0) > 0;
+  if (causes.length === 0 || !hadProfilers || signal.aborted) return unwrap(first);
+
+  const [cause] = causes;
+  const folder = join(options.folder, name);
+  const firstFolder = `${folder}.with-profilers`;
+  options.onStep(`${cause}, so the survey is repeated without profilers`, 'surveying');
+  await rename(folder, firstFolder);
+  guard.refusal = `with profilers, ${cause}, so the survey was repeated without them. Set WINDTUNNEL_PROFILES=off to skip the first attempt`;
+  const second = await attempt(guard, { ...options, startedSystem: undefined, onSurvey: () => {} }, survey);
+  if (signal.aborted || isDeepStrictEqual(new Set(causes), new Set(listRetryCauses(second)))) {
+    // The profilers made no difference, and only the first attempt has profiles.
+    guard.refusal = undefined;
+    await discardFolder(folder);
+    await rename(firstFolder, folder);
+    return unwrap(first);
+  }
+  const outcome = unwrap({ ...second, deaths: guard.deaths });
+  if (outcome.result.survey !== undefined) options.onSurvey(outcome.result.survey);
+  return outcome;
+}
+
+/** @throws HiddenSettingError */
+async function attempt<Outcome>(
+  guard: ProfilerGuard,
+  options: SurveyOptions,
+  survey: (options: SurveyOptions) => Promise<Outcome>,
+): Promise<Attempt<Outcome>> {
+  guard.latest = options.startedSystem;
+  const [outcome] = await Promise.allSettled([survey(options)]);
+  const deaths = findDeaths(guard.latest?.system.events ?? []);
+  guard.deaths.push(...deaths);
+  guard.throwIfHidden();
+  return { outcome, deaths };
+}
+
+/** An error, such as that of `setup`, may only be the consequence of a death, so it names the deaths too. */
+function unwrap<Outcome>({ outcome, deaths }: Attempt<Outcome>): Outcome {
+  if (outcome.status === 'fulfilled') return outcome.value;
+  const error: unknown = outcome.reason;
+  if (deaths.length === 0) throw error;
+  const ended = blameForDeaths('survey', deaths).map(({ reason }) => reason);
+  throw new LaunchError([...new Set(ended), errorMessage(error)].join('; '), { cause: error });
+}
