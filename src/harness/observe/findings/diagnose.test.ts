@@ -309,6 +309,13 @@ describe('the process', () => {
     expect(kinds(diagnosed(quick, { figures: { memoryBytes: (second) => mib(second) * MIB } }))).toEqual(expected);
   });
 
+  test("a profiler's samples are no leak", () => {
+    const growing = diagnosed(quick, { figures: { memoryBytes: (second) => (100 + 20 * second) * MIB } });
+    const kindsWith = (profiled) =>
+      kinds(diagnosed(quick, { more: { memberResources: growing.memberResources.map((each) => ({ ...each, profiled })) } }));
+    expect([kindsWith(undefined), kindsWith(true)]).toEqual([['growing-memory'], []]);
+  });
+
   test('a JVM that has not collected yet does not leak', () => {
     const growing = (second: number) => (100 + 20 * second) * MIB;
     expect(kinds(diagnosed(quick, { language: 'java', figures: { memoryBytes: growing, heapBytes: growing } }))).toEqual([]);

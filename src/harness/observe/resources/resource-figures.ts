@@ -28,8 +28,9 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
         note: `${metric} of ${tags.member ?? 'the members'} is not known: it comes from ${from}. Remove the threshold, or set it on a service that has this figure`,
       };
 
+    const isMemory = metric === 'memory' || metric === 'heap';
     const periods = phases.filter(({ phase }) => (tags.phase === undefined ? phase !== 'warmup' : phase === tags.phase));
-    const figures = having.flatMap(({ member, at, figures: { [figure]: values = [] } }) => {
+    const figures = having.flatMap(({ member, profiled, at, figures: { [figure]: values = [] } }) => {
       const samples = at.flatMap((atMs, place) => {
         const [value, middleMs] = [values[place] ?? null, (atMs + (at[place - 1] ?? 0)) / 2];
         return value !== null && periods.some(({ startMs, endMs }) => middleMs >= startMs && middleMs < endMs)
@@ -37,13 +38,21 @@ export function resourceFiguresOf(all: readonly MemberResources[], phases: reado
           : [];
       });
       const observed = aggregate(samples, expression.aggregation);
-      return observed === undefined ? [] : [{ member, observed: Number(observed.toPrecision(12)) }];
+      return observed === undefined
+        ? []
+        : [{ member, hasSamples: profiled === true && isMemory, observed: Number(observed.toPrecision(12)) }];
     });
     const sign = expression.operator.startsWith('>') ? 1 : -1;
     const worstFirst = figures.toSorted((a, b) => sign * (a.observed - b.observed));
-    const worst = worstFirst.find(({ observed }) => !holds(observed, expression)) ?? worstFirst[0];
+    const missed = worstFirst.filter(({ observed }) => !holds(observed, expression));
+    const worst = missed.find(({ hasSamples }) => !hasSamples) ?? missed[0] ?? worstFirst[0];
     if (worst === undefined)
       return { note: 'that period is too short, because resources are read only once a second; make it last several seconds' };
+    // A limit that holds with a profiler's samples also holds without them.
+    if (worst.hasSamples && missed.length > 0)
+      return {
+        note: `the ${metric} of ${worst.member} is beyond the limit, but includes a profiler's samples. Run without --cpu-profile`,
+      };
     return { observed: worst.observed, ...(meant.length > 1 && { note: `of ${worst.member}` }) };
   };
 }

@@ -134,6 +134,15 @@ describe('a threshold', () => {
     const { name, tags } = parseMetric(metric);
     expect(resourceFiguresOf(all, phases)(name as ResourceMetric, tags, parseExpression(text, name))).toEqual(expected);
   });
+
+  test.each([
+    ['memory', 'rate<1', { note: expect.stringContaining("includes a profiler's samples") }],
+    ['memory', 'rate<300', { observed: 200 }],
+    ['cpu', 'max<0.01', { observed: expect.any(Number) }],
+  ])('%s %s of a profiled member', (name, text, expected) => {
+    const profiled = all.map((each) => ({ ...each, profiled: true }));
+    expect(resourceFiguresOf(profiled, phases)(name, { member: 'api-1' }, parseExpression(text, name))).toEqual(expected);
+  });
 });
 
 test.each([

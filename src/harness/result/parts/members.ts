@@ -37,6 +37,10 @@ export const memberResources = z.strictObject({
     .describe("Where CPU and memory come from: /proc, the program ps, the Docker engine, or the member's own metrics"),
   at: z.array(atMs).describe('Ends of the intervals, each about a second long. A long run has longer ones'),
   figures: figures.describe('One value for each of `at`; null while the member was down or silent. Unknown figures are absent'),
+  profiled: z
+    .literal(true)
+    .optional()
+    .describe("Present if a profiler took samples in the member. The member's memory includes them"),
   limits: z
     .strictObject({
       cores: z.number().positive().optional(),

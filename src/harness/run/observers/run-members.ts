@@ -38,6 +38,7 @@ export class RunMembers implements Observer {
   readonly #pushed = new Map<string, Scrape>();
   readonly #stops: (() => void)[] = [];
   #profiler: Profiler | undefined;
+  #profiled: readonly string[] = [];
   #load: WatchedLoad | undefined;
   #resources: ResourceWatch | undefined;
   #pprofOrigins: ReadonlyMap<string, readonly string[]> = new Map();
@@ -68,6 +69,7 @@ export class RunMembers implements Observer {
       this.#profiler = new profiling.Profiler({ agents, ...folders, serviceOf: this.#serviceOf, clock, signal, onNote });
       this.#pprofOrigins = await pprofOrigins(system, endpoints, signal);
       await agents.start('load', signal);
+      this.#profiled = agents.recordingMembers;
     }
     const resources = new ResourceWatch({ members: system.seen ?? [], serviceOf: this.#serviceOf, clock: this.#options.clock });
     this.#resources = resources;
@@ -166,7 +168,8 @@ export class RunMembers implements Observer {
   }
 
   #resourcesOf(reported: readonly MemberSeries[], times: RunTimes): MemberResources[] {
-    return resourcesOf(this.#resources?.series ?? new Map(), reported, this.#serviceOf, times);
+    const all = resourcesOf(this.#resources?.series ?? new Map(), reported, this.#serviceOf, times);
+    return all.map((each) => (this.#profiled.includes(each.member) ? { ...each, profiled: true } : each));
   }
 
   /** Pushed metrics get a job name of their own, so that they stay apart from metrics scraped from the same member. */

@@ -43,6 +43,8 @@ export const growingMemory: Detector = {
 };
 
 function growthOf(member: MemberResources, evidence: Evidence): Detection[] {
+  // A profiler keeps its samples in the service's memory.
+  if (member.profiled === true) return [];
   const { result, sample } = evidence;
   const { service } = member;
   const seconds = result.timeline.filter(({ phase, started, ok }) => phase === sample.phase && started + ok > 0);
