@@ -13,7 +13,7 @@ import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import type { LaunchContext } from '../systems/system-kind.ts';
 import type { ProfilerGuard } from './profilers/profiler-guard.ts';
-import type { HandedSystem } from './started-system.ts';
+import type { HandedSystem, StartedSystem } from './started-system.ts';
 import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
@@ -90,6 +90,8 @@ export interface RunScenarioOptions {
   readonly startedSystem?: HandedSystem | undefined;
   /** Whether the system gets the profilers of a survey. Default: if `onSurvey` is given. */
   readonly isSurveyed?: boolean;
+  /** Gets the system as soon as it is ready. Its events tell of deaths even if the run then throws. */
+  readonly onStart?: ((started: StartedSystem) => void) | undefined;
   /** Watches whether profilers change the system, and may refuse them. */
   readonly profilerGuard?: ProfilerGuard | undefined;
   /** Whether to take CPU profiles of the members during the load. Default false. */

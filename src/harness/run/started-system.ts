@@ -17,3 +17,7 @@ export interface HandedSystem extends StartedSystem {
   /** The folder in which the members write their logs. */
   readonly logFolder: string;
 }
+
+export function hasProfilers(started: StartedSystem | undefined): boolean {
+  return started?.profiler !== undefined && started.profiler.attachedMembers.length > 0;
+}

@@ -14,8 +14,9 @@ const FILES = {
 }).listen(process.env.PORT, '127.0.0.1');`,
   'api.cjs': `const http = require('node:http');
 const fs = require('node:fs');
-const isFirst = !fs.existsSync('started');
-fs.writeFileSync('started', '');
+fs.appendFileSync('started', 'x');
+// A survey that fails is repeated without profilers.
+const isFirst = fs.statSync('started').size <= 2;
 const callStore = () => new Promise((done) => {
   const call = http.request('http://' + process.env.STORE + '/item', { agent: false }, (reply) => reply.resume().on('end', done));
   call.on('socket', (socket) => socket.on('connect', () => call.setHeader('from', socket.localPort).end()));
@@ -92,7 +93,7 @@ test('--passes timed sends only the load, and counts the threshold on calls as l
   expect([result.survey, outside]).toEqual([undefined, ['shop: calls max<=3']]);
 });
 
-test('--passes survey starts one system, and writes no summary of the script', { tags: 'nightly' }, async () => {
+test('--passes survey loads one system, and writes no summary of the script', { tags: 'nightly' }, async () => {
   const { result, outside, summary, peers } = await run(0, ['--passes', 'survey']);
   expect([callsByRoute(result), peers('shop')]).toEqual([{ 'GET /list': 3, 'GET /one': 1 }, ['peer is a link']]);
   expect([summary, outside]).toEqual(['', ['shop: requests count>0']]);

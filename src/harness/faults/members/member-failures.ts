@@ -59,6 +59,10 @@ export function findDeaths(events: readonly SystemEvent[]): Death[] {
     }));
 }
 
+export function describeDeaths(deaths: readonly Death[]): string {
+  return deaths.map(({ reason }) => reason).join('; ');
+}
+
 /** Whether the harness's own simulated disk or link proxy broke. No member is blamed in such a run. */
 function isOurFailure(event: SystemEvent): boolean {
   return event.type === 'disk-failed' || (event.type === 'exited' && event.isOurs === true);

@@ -1,5 +1,6 @@
 // Runs the passes of a scenario, and begins again without profilers if these have hidden a setting of a service.
 
+import { join } from 'node:path';
 import { createCleanup, discardFolder } from '../../../runtime/clean-up.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
@@ -9,6 +10,9 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../../scenario/variables.ts';
 import { factsOf, systemKind } from '../../systems/registry.ts';
 import { LaunchError } from '../../systems/running-system.ts';
+import { blamesSystem } from '../../verdict/blame.ts';
+import { reasonsFor } from '../../verdict/decide.ts';
+import { SURVEY_FOLDER } from '../observers/survey-pass.ts';
 import { doubtDeaths, withNotes, withPassFailures } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { startSystem } from '../steps/launch.ts';
@@ -38,10 +42,15 @@ export async function runWithOwnSettings<Options extends RunScenarioOptions>(
     // The user's load has been sent, and must not be sent twice.
     if (guard.hidden !== undefined)
       notes.push(`the profiled system lacked a setting, so its figures may be wrong: ${guard.hidden}`);
+    if (result.memberResources?.some(({ profiled }) => profiled) === true && reasonsFor(result).some(blamesSystem))
+      notes.push(
+        'the services had profilers during the load. Run without --cpu-profile to rule them out as the cause of the failure',
+      );
     return withNotes(withEarlierDeaths(result, guard), notes);
   } catch (error) {
     if (!(error instanceof HiddenSettingError)) throw error;
     options.onStep("a profiler has hidden a service's own setting, so the system starts again without profilers", 'starting');
+    for (const pass of ['', SURVEY_FOLDER]) await discardFolder(join(options.folder, pass, scenario.name));
     const refusing = Object.assign(new ProfilerGuard(), { refusal: error.message });
     return withEarlierDeaths(await run({ ...options, startedSystem: undefined, profilerGuard: refusing }), guard);
   }

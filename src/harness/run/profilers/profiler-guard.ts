@@ -16,8 +16,6 @@ export class HiddenSettingError extends ExpectedError {
 export class ProfilerGuard {
   /** Why further systems get no profilers. */
   refusal: string | undefined;
-  /** The system that started last. Its events outlast a run that throws. */
-  latest: StartedSystem | undefined;
   /** The deaths in all attempts at the survey. */
   readonly deaths: Death[] = [];
   readonly #settings = new OwnSettings();

@@ -11,6 +11,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
+import { hasProfilers, type StartedSystem } from '../started-system.ts';
 import type { ProfilerGuard } from './profiler-guard.ts';
 
 type SurveyOptions = RunScenarioOptions & { readonly onSurvey: (survey: SurveyResult) => void };
@@ -22,6 +23,7 @@ interface Surveyed {
 interface Attempt<Outcome> {
   readonly outcome: PromiseSettledResult<Outcome>;
   readonly deaths: readonly Death[];
+  readonly hadProfilers: boolean;
 }
 
 /** Lists the failures that cause a retry. Equal failures of two attempts have equal texts. */
@@ -52,8 +54,7 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   if (guard === undefined) return survey(options);
   const first = await attempt(guard, options, survey);
   const causes = listRetryCauses(first);
-  const hadProfilers = (guard.latest?.profiler?.attachedMembers.length ?? 0) > 0;
-  if (causes.length === 0 || !hadProfilers || signal.aborted) return unwrap(first);
+  if (causes.length === 0 || !first.hadProfilers || signal.aborted) return unwrap(first);
 
   const [cause] = causes;
   const folder = join(options.folder, name);
@@ -80,12 +81,12 @@ async function attempt<Outcome>(
   options: SurveyOptions,
   survey: (options: SurveyOptions) => Promise<Outcome>,
 ): Promise<Attempt<Outcome>> {
-  guard.latest = options.startedSystem;
-  const [outcome] = await Promise.allSettled([survey(options)]);
-  const deaths = findDeaths(guard.latest?.system.events ?? []);
+  let started: StartedSystem | undefined = options.startedSystem;
+  const [outcome] = await Promise.allSettled([survey({ ...options, onStart: (each) => (started = each) })]);
+  const deaths = findDeaths(started?.system.events ?? []);
   guard.deaths.push(...deaths);
   guard.throwIfHidden();
-  return { outcome, deaths };
+  return { outcome, deaths, hadProfilers: hasProfilers(started) };
 }
 
 /** An error, such as that of `setup`, may only be the consequence of a death, so it names the deaths too. */

@@ -8,6 +8,11 @@ import { isPortTaken, LaunchError } from '../../systems/running-system.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import type { StartedSystem } from '../started-system.ts';
 
+/** Whether the user has turned off all profiles but those of --cpu-profile. */
+export function areProfilesOff(): boolean {
+  return process.env['WINDTUNNEL_PROFILES'] === 'off';
+}
+
 /** @param cleanup gets the profiler before `start` is called, so that the system stops first */
 export async function startWithProfiler(
   scenario: ValidScenario,
@@ -16,7 +21,7 @@ export async function startWithProfiler(
   start: (profiling?: MemberProfiling) => Promise<StartedSystem>,
 ): Promise<StartedSystem> {
   const started = await startAsAllowed(scenario, options, cleanup, start);
-  if (options.profilerGuard !== undefined) options.profilerGuard.latest = started;
+  options.onStart?.(started);
   return started;
 }
 
@@ -28,7 +33,7 @@ async function startAsAllowed(
 ): Promise<StartedSystem> {
   const { clock, signal, profiles = false, isSurveyed = options.onSurvey !== undefined } = options;
   const { members, services } = factsOf(scenario.system);
-  if (!profiles && (!isSurveyed || services.length === 0 || process.env['WINDTUNNEL_PROFILES'] === 'off')) return start();
+  if (!profiles && (!isSurveyed || services.length === 0 || areProfilesOff())) return start();
   const base = options.systemFolder ?? folderOf(scenario.basedOn ?? scenario.module);
   // A generated scenario lies in a temporary folder, far from its compose file.
   const [first] = attempt(() => systemKind(scenario.system).describePrograms?.(scenario.system, base))?.folders ?? [];
