@@ -4,6 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { followMovedPorts } from '../../../load/generators/moved-ports.ts';
 import { catchInterrupts } from '../../../run/process/interrupt.ts';
+import { runTrialWithRetry, type TrialSettings } from '../../../run/profilers/retry-trial.ts';
 import type { HandedSystem } from '../../../run/started-system.ts';
 import { startTrialSystem, type TrialSystem } from '../../../run/trial-system.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
@@ -73,6 +74,27 @@ export async function findWorkingFlow(
   api: OpenApiInput,
   options: OpenApiTrialOptions,
 ): Promise<WorkingFlow> {
+  const working = await runTrialWithRetry({
+    ...options,
+    run: (settings) => runTrial(inputs, api, { ...options, ...settings }),
+    hasFailed: hasServiceFailed,
+  });
+  for (const line of describeLeftOut(working.flow.leftOut, options.isVerbose)) options.say(line);
+  for (const warning of working.flow.warnings) options.say(`OpenAPI: ${warning}.`);
+  return working;
+}
+
+/** Most documents have operations whose made-up requests are refused. That is no failure of the service. */
+function hasServiceFailed(outcome: PromiseSettledResult<WorkingFlow>): boolean {
+  if (outcome.status === 'rejected') return outcome.reason instanceof TrialError;
+  return outcome.value.flow.leftOut.some(({ serverError }) => serverError !== undefined);
+}
+
+async function runTrial(
+  inputs: DescribedInputs,
+  api: OpenApiInput,
+  options: OpenApiTrialOptions & TrialSettings,
+): Promise<WorkingFlow> {
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
   const folder = makeTemporaryFolder('trial');
@@ -95,13 +117,13 @@ export async function findWorkingFlow(
       ),
     );
     const ofSystem = { folder: logFolder, signal, clock: systemClock, onStep, onNote: (note: string) => notes.push(note) };
-    return (running = cleanup.use(await startTrialSystem(scenario, ofSystem, options.keepsSystemIn !== undefined)));
+    running = cleanup.use(await startTrialSystem(scenario, ofSystem, options.keepsSystemIn !== undefined));
+    options.onStart(running.started);
+    return running;
   };
   try {
     const { flow, fastestMs } = await tryOperations(inputs, api, { ...options, folder, signal, start });
     signal.throwIfAborted();
-    for (const line of describeLeftOut(flow.leftOut, options.isVerbose)) options.say(line);
-    for (const warning of flow.warnings) options.say(`OpenAPI: ${warning}.`);
     options.keepsSystemIn?.use(cleanup.move());
     return { flow, fastestMs, startedSystem: options.keepsSystemIn && running?.started };
   } catch (error) {

@@ -1,0 +1,65 @@
+// Judges the system on which the operations of an OpenAPI document were tried. An operation that fails there is left out of the
+// load, so a profiler must not be the reason.
+
+import { EXIT, ExpectedError } from '../../../runtime/exit-code.ts';
+import { createCleanup } from '../../../runtime/clean-up.ts';
+import { type Death, describeDeaths, findDeaths } from '../../faults/members/member-failures.ts';
+import { ONLY_WITH_PROFILERS } from '../pass-failures.ts';
+import { hasProfilers, type StartedSystem } from '../started-system.ts';
+
+const MAX_QUOTED_LINES = 10;
+
+export interface TrialSettings {
+  /** If given, the system has profilers, and keeps running for the survey until this stack is disposed. */
+  readonly keepsSystemIn?: AsyncDisposableStack | undefined;
+  readonly onStart: (started: StartedSystem) => void;
+}
+
+export interface RetriedTrial<Outcome> extends Pick<TrialSettings, 'keepsSystemIn'> {
+  readonly run: (settings: TrialSettings) => Promise<Outcome>;
+  /** Whether the service has failed in a way that a profiler could cause. */
+  readonly hasFailed: (outcome: PromiseSettledResult<Outcome>) => boolean;
+  readonly say: (line: string) => void;
+}
+
+/** The operations that failed after a death say nothing about the document, so no load can be planned. */
+export class TrialDeathError extends ExpectedError {
+  override readonly name = 'TrialDeathError';
+
+  constructor(deaths: readonly Death[], remedy: string) {
+    const ended = describeDeaths(deaths);
+    const output = deaths.flatMap(({ member, lastLines }) =>
+      lastLines.slice(-MAX_QUOTED_LINES).map((line) => `${member}: ${line}`),
+    );
+    super([`while the operations were tried, ${ended}. ${remedy}.`, ...output].join('\n'));
+  }
+
+  override get exitCode(): number {
+    return EXIT.invalid;
+  }
+}
+
+/** Runs the trial, and again without profilers if it fails with them. @throws TrialDeathError, or the error of `run` */
+export async function runTrialWithRetry<Outcome>(trial: RetriedTrial<Outcome>): Promise<Outcome> {
+  const { keepsSystemIn, run, hasFailed, say } = trial;
+  await using kept = createCleanup();
+  let started: StartedSystem | undefined;
+  const [outcome] = await Promise.allSettled([
+    run({ keepsSystemIn: keepsSystemIn && kept, onStart: (each) => (started = each) }),
+  ]);
+  const error: unknown = outcome.status === 'rejected' ? outcome.reason : undefined;
+  if (error instanceof ExpectedError && error.exitCode === EXIT.interrupted) throw error;
+  const deaths = findDeaths(started?.system.events ?? []);
+  if (hasProfilers(started) && (deaths.length > 0 || hasFailed(outcome))) {
+    say(`${deaths[0]?.reason ?? 'some operations failed'}, so the operations are tried again without profilers`);
+    await kept.disposeAsync();
+    const plain = await runTrialWithRetry({ ...trial, keepsSystemIn: undefined });
+    if (deaths.length > 0) throw new TrialDeathError(deaths, ONLY_WITH_PROFILERS);
+    return plain;
+  }
+  if (deaths.length > 0)
+    throw new TrialDeathError(deaths, 'Repair the service, or leave out the operation that ends it with --exclude');
+  if (outcome.status === 'rejected') throw error;
+  keepsSystemIn?.use(kept.move());
+  return outcome.value;
+}
