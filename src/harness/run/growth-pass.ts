@@ -4,16 +4,20 @@ import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
+import { type Death, describeDeaths, findDeaths } from '../faults/members/member-failures.ts';
 import { type DataGrowth, hasSeedFailed } from '../result/parts/data-growth.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { toSurveyScenario } from '../scenario/passes.ts';
 import { folderOf, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
-import { growData, type GrowingSystem } from '../survey/growth/grow-data.ts';
+import { addFunctions, findBusyService, growData, type GrowingSystem, type GrowthPlan } from '../survey/growth/grow-data.ts';
 import { listGrowthFindings } from '../survey/growth/growth-findings.ts';
 import { reduceReading, type SizeReading } from '../survey/growth/size-reading.ts';
-import { LaunchError, type ServiceCommand } from '../systems/running-system.ts';
+import { LaunchError, type ServiceCommand, type SystemEvent } from '../systems/running-system.ts';
 import { factsOf, systemKind } from '../systems/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
+import { blameForDeaths, doubtDeaths, withNotes, withPassFailures } from './pass-failures.ts';
+import type { StartedSystem } from './started-system.ts';
+import { areProfilesOff } from './steps/with-profiler.ts';
 import { startTurns, type Turns } from './turns.ts';
 
 export interface GrowthOptions {
@@ -56,30 +60,72 @@ export function checkGrowable(scenario: ValidScenario, { command }: GrowthOption
     throw new UsageError(`--grow-with: there is no service '${command.service}'. The services are: ${services.join(', ')}`);
 }
 
-/** Never rejects: a failure becomes the result's `problem`. */
+/** Measures on a system without profilers. Never rejects: a failure becomes the result's `problem`. */
 export async function measureGrowth(
   scenario: ValidScenario,
   growth: GrowthOptions,
   given: RunScenarioOptions,
 ): Promise<DataGrowth> {
+  const { value, problem, deaths } = await onGrowingSystem(scenario, growth, given, growData);
+  const source = growth.command === undefined ? 'writes' : 'command';
+  const measured: DataGrowth = value ?? { source, sizes: [], durationMs: 0, routes: [], problem };
+  if (deaths.length === 0) return measured;
+  const { remedy: _, ...rest } = measured;
+  return { ...rest, problem: describeDeaths(deaths), failures: blameForDeaths('growth test', deaths) };
+}
+
+export interface ExplainedGrowth {
+  readonly dataGrowth: DataGrowth;
+  /** Why functions are missing. */
+  readonly notes: readonly string[];
+  readonly deaths: readonly Death[];
+}
+
+/** Names the functions whose CPU time grows, by a further system that has profilers. Changes no figure, and never rejects. */
+export async function explainGrowth(
+  scenario: ValidScenario,
+  growth: GrowthOptions,
+  given: RunScenarioOptions,
+  measured: DataGrowth,
+): Promise<ExplainedGrowth> {
+  if (!measured.routes.some(findBusyService) || measured.failures !== undefined || given.signal.aborted || areProfilesOff())
+    return { dataGrowth: measured, notes: [], deaths: [] };
+  const {
+    value: routes = measured.routes,
+    problem,
+    deaths,
+  } = await onGrowingSystem(scenario, growth, { ...given, isSurveyed: true }, (system, plan) =>
+    addFunctions(measured, system, plan),
+  );
+  const failure = deaths.length > 0 ? describeDeaths(deaths) : problem;
+  const notes = failure === undefined ? [] : [`The functions whose CPU time grows could not be profiled: ${failure}`];
+  return { dataGrowth: { ...measured, routes }, notes, deaths };
+}
+
+/** Resolves with the value of `use`, or with the message of an error. */
+async function onGrowingSystem<Value>(
+  scenario: ValidScenario,
+  growth: GrowthOptions,
+  given: RunScenarioOptions,
+  use: (system: GrowingSystem, plan: GrowthPlan) => Promise<Value>,
+): Promise<{ readonly value?: Value; readonly problem?: string; readonly deaths: readonly Death[] }> {
   const { command } = growth;
   const onStep = (text: string): void => given.onStep(`growth: ${text}`, 'surveying');
   const surveyed = toSurveyScenario(scenario, Math.max(MIN_TIMEOUT_MS, scenario.operationTimeoutMs));
+  let events: readonly SystemEvent[] = [];
+  const onStart = (started: StartedSystem): void => {
+    events = started.system.events;
+    given.onStart?.(started);
+  };
   try {
     await using turns = await startTurns(
       { ...surveyed, backgroundWork: { drainTimeout: 0 } },
-      { ...given, folder: join(given.folder, 'growth'), onStep },
+      { ...given, folder: join(given.folder, given.isSurveyed === true ? 'growth.with-profilers' : 'growth'), onStep, onStart },
     );
     const system = command === undefined ? growByWrites(turns) : growByCommand(turns, command, given);
-    return await growData(system, { ...growth, clock: given.clock, onStep });
+    return { value: await use(system, { ...growth, clock: given.clock, onStep }), deaths: findDeaths(events) };
   } catch (error) {
-    return {
-      source: command === undefined ? 'writes' : 'command',
-      sizes: [],
-      durationMs: 0,
-      routes: [],
-      problem: errorMessage(error),
-    };
+    return { problem: errorMessage(error), deaths: findDeaths(events) };
   }
 }
 
@@ -90,13 +136,16 @@ export async function runWithGrowth(
   { seed, clock, signal, folder, onStep }: RunScenarioOptions,
   run: () => Promise<ScenarioResult>,
 ): Promise<ScenarioResult> {
-  const measure = (): Promise<DataGrowth> =>
-    measureGrowth(scenario, growth, { seed, clock, signal, folder, onStep, onProgress: () => {} });
+  const options = { seed, clock, signal, folder, onStep, onProgress: () => {} };
+  const measure = (): Promise<DataGrowth> => measureGrowth(scenario, growth, options);
   const first = growth.command === undefined ? undefined : await measure();
   signal.throwIfAborted();
   if (first !== undefined && hasSeedFailed(first)) throw new LaunchError(`--grow-with added no data: ${first.problem}`);
   const result = await run();
-  return first === undefined && result.status !== 'complete' ? result : withGrowth(result, first ?? (await measure()));
+  if (first === undefined && result.status !== 'complete') return result;
+  const { dataGrowth, notes, deaths } = await explainGrowth(scenario, growth, options, first ?? (await measure()));
+  const failures = [...(dataGrowth.failures ?? []), ...doubtDeaths('growth test', deaths)];
+  return withNotes(withPassFailures(withGrowth(result, dataGrowth), failures), notes);
 }
 
 /** The findings of growth come first, because the user has asked for them. */

@@ -40,7 +40,7 @@ export interface CountingPass extends Pick<Survey, 'playRound' | 'endProfiles' |
 }
 
 export interface PassSettings {
-  /** Whether the services are profiled. Default false. */
+  /** Whether the services are profiled, which requires a start with `isSurveyed`. Default false. */
   readonly isProfiled?: boolean;
   /** See `SurveyOptions`. Default true. */
   readonly keepsThinkTime?: boolean;
@@ -72,7 +72,7 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });
   await using starting = new AsyncDisposableStack();
-  const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true, isSurveyed: true }, starting);
+  const launched = await startSystem(scenario, folder, { ...options, keepsLinks: true }, starting);
   const { system, watch } = launched;
   const stopped = starting.adopt(new AbortController(), (each) => each.abort());
   const { members: planned } = factsOf(scenario.system);

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { count, ms } from '../fields.ts';
 import { ownFunction } from './members.ts';
+import { passFailure } from './pass-failures.ts';
 
 export const GROWTH_SHAPES = ['flat', 'linear', 'linear or worse', 'superlinear'] as const;
 export type GrowthShape = (typeof GROWTH_SHAPES)[number];
@@ -46,6 +47,7 @@ export const dataGrowth = z.strictObject({
   routes: z.array(routeGrowth),
   missedSize: z.int().min(0).optional().describe('The next size, if the time for adding data ran out before it'),
   problem: z.string().optional().describe('Why the experiment has no answer, or only a partial one'),
+  failures: z.array(passFailure).optional().describe('The members that ended by themselves; absent without any'),
   remedy: z.string().optional(),
 });
 export type DataGrowth = z.infer<typeof dataGrowth>;

@@ -65,7 +65,7 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
       readings.push(await system.measure(false, (text) => onStep(`measuring the routes at size ${formatCount(size)}, ${text}`)));
       sizes.push(size);
     }
-    const routes = plan.sizes === undefined ? await addFunctions(summarise(), system, plan) : summarise();
+    const routes = summarise();
     const missedSize = chooseSize(sizes, readings, plan);
     return {
       source,
@@ -96,13 +96,21 @@ function chooseSize(sizes: readonly number[], readings: readonly SizeReading[], 
   return factor === undefined ? undefined : factor * last;
 }
 
-/** A profiler costs CPU time itself, so it runs only after the measurements. */
-async function addFunctions(routes: RouteGrowth[], system: GrowingSystem, { onStep }: GrowthPlan): Promise<RouteGrowth[]> {
-  const findBusyService = (route: RouteGrowth): string | undefined => {
-    const cpu = findSeries(route, 'CPU time');
-    return cpu !== undefined && isGrowing(cpu) && (cpu.values.at(-1) ?? 0) >= MIN_PROFILED_MS ? cpu.service : undefined;
-  };
-  if (!routes.some(findBusyService)) return routes;
+/** Returns the service whose CPU time grows enough for a profile to name a function. */
+export function findBusyService(route: RouteGrowth): string | undefined {
+  const cpu = findSeries(route, 'CPU time');
+  return cpu !== undefined && isGrowing(cpu) && (cpu.values.at(-1) ?? 0) >= MIN_PROFILED_MS ? cpu.service : undefined;
+}
+
+/** Brings a fresh system to the largest size of an experiment, and adds each route's hottest function. Rejects like `system`. */
+export async function addFunctions(
+  { routes, sizes }: DataGrowth,
+  system: GrowingSystem,
+  { onStep, budgetMs }: GrowthPlan,
+): Promise<RouteGrowth[]> {
+  const size = Math.max(...sizes);
+  onStep(`adding data up to size ${formatCount(size)} to a system with profilers`);
+  await system.grow(size, budgetMs);
   const profiled = await system.measure(true, (text) => onStep(`profiling the routes at the largest size, ${text}`));
   return routes.map((route) => {
     const computing = profiled

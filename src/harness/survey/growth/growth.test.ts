@@ -6,7 +6,7 @@ import { cannotPass, compareGrowth } from '../../gate/subjects/scenarios/counts/
 import { growthPart } from '../../report/page/calls/growth-part.ts';
 import { markup } from '../../report/page/html/markup.ts';
 import { dataGrowth } from '../../result/parts/data-growth.ts';
-import { growData } from './grow-data.ts';
+import { addFunctions, growData } from './grow-data.ts';
 import { listGrowthFindings } from './growth-findings.ts';
 import { findShape } from './shape.ts';
 
@@ -33,7 +33,7 @@ function readRoute(
   };
 }
 
-function grow(read, { msPerWrite = 4, name = 'GET /orders', ...plan } = {}) {
+function simulate(read, { msPerWrite = 4, name = 'GET /orders', ...plan } = {}) {
   let [size, nowMs] = [0, 0];
   const system = {
     source: 'writes',
@@ -48,8 +48,11 @@ function grow(read, { msPerWrite = 4, name = 'GET /orders', ...plan } = {}) {
         ['users\nPOST /orders', readRoute('POST /orders', { query: 'INSERT INTO orders VALUES (?)' })],
       ]),
   };
-  return growData(system, { budgetMs: 40_000, clock: { now: () => nowMs }, onStep() {}, ...plan });
+  return [system, { budgetMs: 40_000, clock: { now: () => nowMs }, onStep() {}, ...plan }];
 }
+
+const grow = (read, options) => growData(...simulate(read, options));
+const explain = async (read, measured) => ({ ...measured, routes: await addFunctions(measured, ...simulate(read)) });
 
 const byKey = () => ({});
 const paged = (limit) => (size) => ({ rows: Math.min(limit, size), api: 1 + Math.min(limit, size) / 10 });
@@ -81,7 +84,7 @@ describe('findings', () => {
   });
 
   test('name the table and the line', async () => {
-    const [{ sentence }] = listGrowthFindings(await grow(quadratic));
+    const [{ sentence }] = listGrowthFindings(await explain(quadratic, await grow(quadratic)));
     expect(sentence).toMatch(/grows faster than `orders`.*95% of it is in `mergeRows` \(`export.js:41`\)/);
   });
 });
@@ -130,7 +133,25 @@ test('the page has the points, and keeps names as text', async () => {
 
 describe('the gate', () => {
   const compare = (sides, thresholds = [], more = {}) =>
-    compareGrowth('shop', { budgetMs: 40_000 }, thresholds, (side, plan) => grow(sides[side], { ...plan, ...more[side] }));
+    compareGrowth(
+      'shop',
+      { budgetMs: 40_000 },
+      thresholds,
+      (side, plan) => grow(sides[side], { ...plan, ...more[side] }),
+      async (head) =>
+        more.profileFails
+          ? { dataGrowth: head, notes: ['no profile'] }
+          : { dataGrowth: await explain(sides.head, head), notes: [] },
+    );
+
+  test('profiles only after a slowdown, and keeps its verdict without a profile', async () => {
+    const sides = { base: whole, head: quadratic };
+    expect((await compare(sides)).changes).toMatchObject([{ verdict: 'slower', withData: { place: { name: 'mergeRows' } } }]);
+    const failed = await compare(sides, [], { profileFails: true });
+    expect(failed).toMatchObject({ changes: [{ verdict: 'slower' }], question: { answer: 'held' } });
+    expect(failed.notes).toContain('no profile');
+    expect((await compare({ ...sides, base: quadratic }, [], { profileFails: true })).notes).not.toContain('no profile');
+  });
 
   test.each([
     ['the same quadratic loop', quadratic, quadratic, []],

@@ -11,6 +11,7 @@ export async function blaming<T>(side: Side, { signal }: Surroundings, work: Pro
     return await work;
   } catch (error) {
     signal.throwIfAborted();
+    if (error instanceof ExperimentError) throw error;
     throw new ExperimentError(`${side.toUpperCase()}: ${errorMessage(error)}`, { cause: error });
   }
 }

@@ -11,6 +11,7 @@
 // Without turns, a round runs the whole scenario on a fresh system of each side. The order then alternates (ABBA), so that drift in the
 // machine's speed favours neither side.
 
+import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { cleanUp, createCleanup } from '../../../../runtime/clean-up.ts';
@@ -58,6 +59,7 @@ import { listNames } from '../../../report/text/comparison/change.ts';
 import { makeLabeller } from '../../../report/text/gate/gate-changes.ts';
 import { makeId } from '../../lists/listed-ids.ts';
 import type { GrowthOptions } from '../../../run/growth-pass.ts';
+import { areProfilesOff } from '../../../run/steps/with-profiler.ts';
 import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
 export interface ScenarioExperimentOptions extends SideLauncherOptions {
@@ -143,6 +145,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const answers = [
       ...(this.#counts?.questions ?? []),
       ...this.#leftOut,
+      ...this.deaths,
       ...(this.#dataGrowth ? [this.#dataGrowth.question] : []),
     ];
     if (this.#options.countsOnly === true)
@@ -159,6 +162,22 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         remedy: 'Give one name to requests that differ only in a value (`name`, or `tags.name` in k6).',
       });
     return [...answers, ...listUncompared(this.#scenario, this.#hasTurns)];
+  }
+
+  /** A failed answer for each member that ended by itself. Single requests may all succeed without it. */
+  get deaths(): Question[] {
+    const once = new Map(
+      this.#launcher.deaths.map((death) => [`survival of ${death.member} in ${death.side.toUpperCase()}`, death]),
+    );
+    return [...once].map(([figure, { side, reason }]) => ({
+      topic: 'scenario',
+      name: this.id,
+      figure,
+      answer: 'failed',
+      exitCode: EXIT.error,
+      summary: 'a service did not survive',
+      reason: `${this.id} in ${side.toUpperCase()}: ${reason}`,
+    }));
   }
 
   get isClearlyWorse(): boolean {
@@ -224,8 +243,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
     const { growth, thresholds = [] } = this.#options;
     if (growth === undefined || this.#failure !== undefined) return [];
-    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, (side, plan) =>
-      this.#launcher.grow(side, this.#scenario, plan, surroundings),
+    this.#dataGrowth = await compareGrowth(
+      this.id,
+      growth,
+      thresholds,
+      (side, plan) => this.#launcher.grow(side, this.#scenario, plan, surroundings),
+      (head) => this.#launcher.explainGrowth(this.#scenario, growth, head, surroundings),
     );
     for (const note of this.#dataGrowth.notes) this.notes.add(note);
     if (this.hasRounds && cannotPass(this.#dataGrowth, this.#options)) {
@@ -300,8 +323,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /**
-   * Profiles single requests of both sides. Systems that do not run are started for that only if a route's CPU time has grown.
-   * Rejects like `play`.
+   * Profiles single requests of both sides on fresh systems, after stopping those that have decided. Without turns, it does so only
+   * if a route's CPU time has grown. Rejects like `play`.
    */
   async profileRoutes(isSlower: (route: CountedRoute) => boolean, surroundings: Surroundings): Promise<readonly CountedRoute[]> {
     const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
@@ -309,9 +332,18 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const earlier = this.#latestRoutes ?? this.#counts.routes;
     const gains = compareRouteCpu(earlier).filter(({ record }) => record.grew);
     if (running === undefined && gains.length === 0) return [];
+    if (areProfilesOff()) return earlier;
     const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
+    await this[Symbol.asyncDispose]();
+    const start = async (side: Side, cleanup: AsyncDisposableStack): Promise<RunningSide> => {
+      const scenario = running === undefined ? countable : shortened(this.#constant, this.#turnMs);
+      const started = await this.#launcher.start(side, scenario, surroundings, cleanup, 'explains');
+      // The slowdown may show only with the load's data.
+      if (running !== undefined) await started.play();
+      return started;
+    };
     const { readings, notes } = await playProfiledPass(
-      (side, cleanup) => running?.get(side) ?? this.#launcher.start(side, countable, surroundings, cleanup),
+      start,
       smallest === undefined ? Infinity : smallest.head - smallest.base,
       surroundings,
     );
@@ -474,6 +506,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
         if (!isFirst || sides.size === 0 || !(error instanceof ExperimentError)) throw error;
         // The programs may need a port or a file for themselves. If HEAD is broken instead, it fails alone too.
         this.#restartedBecause = `both could not run at once (${error.message.split(/\n|\. /, 1)[0]})`;
+        this.#launcher.forgetDeaths();
         this.#metrics = this.#createMetrics();
         this.#noteRestarts();
         return undefined;

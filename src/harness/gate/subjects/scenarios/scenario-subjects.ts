@@ -111,7 +111,8 @@ async function countScenario(
   if (counts === undefined)
     return { experiment, losses: context.countsOnly === true ? [withoutCounts(name, 'undecided', NOT_COUNTABLE)] : [] };
   const failing = findFailing(counts.routes).filter((each) => !leftOut.some(({ operation }) => operation === each.operation));
-  const replanned = failing.length === 0 ? undefined : await context.planWithout?.([...leftOut, ...failing]);
+  const replanned =
+    failing.length === 0 || experiment.deaths.length > 0 ? undefined : await context.planWithout?.([...leftOut, ...failing]);
   if (replanned !== undefined) {
     // The sides may have different data now, so both start anew.
     await experiment[Symbol.asyncDispose]();

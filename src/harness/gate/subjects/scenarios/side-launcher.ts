@@ -4,10 +4,12 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
+import { type Death, findDeaths } from '../../../faults/members/member-failures.ts';
 import type { DataGrowth } from '../../../result/parts/data-growth.ts';
-import { type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
+import { type ExplainedGrowth, explainGrowth, type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
+import type { SystemEvent } from '../../../systems/running-system.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import { blaming } from './both-sides.ts';
 import { CallCounter } from './figures/call-counter.ts';
@@ -29,30 +31,64 @@ export interface SideLauncherOptions {
 export class SideLauncher {
   readonly #name: string;
   readonly #options: SideLauncherOptions;
+  #watched: { readonly side: Side; readonly events: readonly SystemEvent[] }[] = [];
 
   constructor(scenarioName: string, options: SideLauncherOptions) {
     this.#name = scenarioName;
     this.#options = options;
   }
 
-  /** Starts a system that runs until `cleanup` is disposed. @throws ExperimentError that names the side; the signal's reason */
+  /** The members that ended by themselves in a system of `start` or `grow`, unless that system had profilers. */
+  get deaths(): (Death & { readonly side: Side })[] {
+    return this.#watched.flatMap(({ side, events }) => findDeaths(events).map((death) => ({ ...death, side })));
+  }
+
+  /** Disregards the systems so far, because they have disturbed each other. */
+  forgetDeaths(): void {
+    this.#watched = [];
+  }
+
+  /**
+   * Starts a system that runs until `cleanup` is disposed.
+   * @param purpose only a system that explains gets profilers, because they may change the service
+   * @throws ExperimentError that names the side; the signal's reason
+   */
   async start(
     side: Side,
     scenario: ValidScenario,
     surroundings: Surroundings,
     cleanup: AsyncDisposableStack,
+    purpose: 'decides' | 'explains' = 'decides',
   ): Promise<RunningSide> {
     const { start = startSide, sides } = this.#options;
     const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
+    const more = purpose === 'explains' ? { isSurveyed: true } : this.#watch(side);
     options.onStep('starting');
-    return cleanup.use(await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, options)));
+    return cleanup.use(
+      await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, { ...options, ...more })),
+    );
   }
 
   /** Runs the growth experiment on a fresh system. */
   async grow(side: Side, scenario: ValidScenario, plan: GrowthOptions, surroundings: Surroundings): Promise<DataGrowth> {
     await using cleanup = createCleanup();
     const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
-    return await measureGrowth({ ...scenario, system: this.#options.sides[side].system }, plan, options);
+    return await measureGrowth({ ...scenario, system: this.#options.sides[side].system }, plan, {
+      ...options,
+      ...this.#watch(side),
+    });
+  }
+
+  /** Names the functions whose CPU time grows in HEAD. */
+  async explainGrowth(
+    scenario: ValidScenario,
+    plan: GrowthOptions,
+    measured: DataGrowth,
+    surroundings: Surroundings,
+  ): Promise<ExplainedGrowth> {
+    await using cleanup = createCleanup();
+    const options = { ...(await this.#optionsFor('head', surroundings, cleanup)), ...this.#identify('head', surroundings) };
+    return await explainGrowth({ ...scenario, system: this.#options.sides.head.system }, plan, options, measured);
   }
 
   /** Runs a scenario once, on a fresh system of one side. */
@@ -89,6 +125,10 @@ export class SideLauncher {
       ...where,
       ...(side === 'head' && headEnvironment && { environment: headEnvironment }),
     };
+  }
+
+  #watch(side: Side): Pick<SideOptions, 'onStart'> {
+    return { onStart: ({ system: { events } }) => void this.#watched.push({ side, events }) };
   }
 
   #identify(side: Side, { random }: Surroundings): { readonly systemId: string; readonly onStep: (step: string) => void } {

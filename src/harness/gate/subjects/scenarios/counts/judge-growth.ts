@@ -19,7 +19,7 @@ import { findShape, MIN_RISE, MIN_SIZES } from '../../../../survey/growth/shape.
 import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import { nameRoute } from './count-questions.ts';
-import type { GrowthOptions } from '../../../../run/growth-pass.ts';
+import type { ExplainedGrowth, GrowthOptions } from '../../../../run/growth-pass.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { dropSideEffects } from '../../../../survey/growth/side-effects.ts';
@@ -52,18 +52,25 @@ interface RoutePair {
   readonly head: RouteGrowth;
 }
 
-/** HEAD goes first and chooses the sizes, because its routes may get too slow sooner. */
+/**
+ * HEAD goes first and chooses the sizes, because its routes may get too slow sooner.
+ * @param explain adds the hottest functions, after a CPU time has been judged slower
+ */
 export async function compareGrowth(
   scenario: string,
   growth: GrowthOptions,
   thresholds: readonly Threshold[],
   measure: (side: Side, plan: GrowthOptions) => Promise<DataGrowth>,
+  explain: (head: DataGrowth) => Promise<Pick<ExplainedGrowth, 'dataGrowth' | 'notes'>>,
 ): Promise<JudgedGrowth> {
   const head = await measure('head', growth);
   const { sizes } = head;
   // BASE must reach the same sizes, even if it or the machine is slower.
   const base = sizes.length < MIN_SIZES ? undefined : await measure('base', { ...growth, budgetMs: 3 * growth.budgetMs, sizes });
-  return judgeGrowth(scenario, base, head, thresholds);
+  const judged = judgeGrowth(scenario, base, head, thresholds);
+  if (!judged.changes.some(({ verdict, measure }) => verdict === 'slower' && measure === 'cpu')) return judged;
+  const { dataGrowth, notes } = await explain(head);
+  return { ...judgeGrowth(scenario, base, dataGrowth, thresholds), notes: [...judged.notes, ...notes] };
 }
 
 /** Whether the gate fails whatever the timed load shows, or must be repeated with another command. */

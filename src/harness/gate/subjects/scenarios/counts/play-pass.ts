@@ -65,17 +65,17 @@ export interface ProfiledPass {
 
 /**
  * Plays single requests with profilers, on one side after the other, so that neither takes the other's CPU.
- * @param reach returns a side that runs already, or starts it. Rejects like `playPassTogether`
+ * @param start starts a side with profilers. Rejects like `playPassTogether`
  * @param gainMs the smallest gain of CPU time in one request that needs an explanation
  */
 export async function playProfiledPass(
-  reach: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide> | RunningSide,
+  start: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide>,
   gainMs: number,
   surroundings: PassSurroundings,
 ): Promise<ProfiledPass> {
   const play = async (side: Side, limit: PassLimit) => {
     await using cleanup = createCleanup();
-    const pass = await (await reach(side, cleanup)).beginPass({ isProfiled: true });
+    const pass = await (await start(side, cleanup)).beginPass({ isProfiled: true });
     const rounds = await repeat(() => pass.playRound(), limit, surroundings);
     const notes = (await pass.endProfiles()).map((note) => `In ${side.toUpperCase()}, ${note}.`);
     return { rounds, notes, reading: await pass.read(), names: pass.routeNames };
