@@ -8,6 +8,11 @@ import { isPortTaken, LaunchError } from '../../systems/running-system.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import type { StartedSystem } from '../started-system.ts';
 
+/** Whether the user has turned off all profiles but those of --cpu-profile. */
+export function areProfilesOff(): boolean {
+  return process.env['WINDTUNNEL_PROFILES'] === 'off';
+}
+
 /** @param cleanup gets the profiler before `start` is called, so that the system stops first */
 export async function startWithProfiler(
   scenario: ValidScenario,
@@ -15,24 +20,34 @@ export async function startWithProfiler(
   cleanup: AsyncDisposableStack,
   start: (profiling?: MemberProfiling) => Promise<StartedSystem>,
 ): Promise<StartedSystem> {
+  const started = await startAsAllowed(scenario, options, cleanup, start);
+  options.onStart?.(started);
+  return started;
+}
+
+async function startAsAllowed(
+  scenario: ValidScenario,
+  options: RunScenarioOptions,
+  cleanup: AsyncDisposableStack,
+  start: (profiling?: MemberProfiling) => Promise<StartedSystem>,
+): Promise<StartedSystem> {
   const { clock, signal, profiles = false, isSurveyed = options.onSurvey !== undefined } = options;
   const { members, services } = factsOf(scenario.system);
-  if (!profiles && (!isSurveyed || services.length === 0 || process.env['WINDTUNNEL_PROFILES'] === 'off')) return start();
+  if (!profiles && (!isSurveyed || services.length === 0 || areProfilesOff())) return start();
   const base = options.systemFolder ?? folderOf(scenario.basedOn ?? scenario.module);
   // A generated scenario lies in a temporary folder, far from its compose file.
   const [first] = attempt(() => systemKind(scenario.system).describePrograms?.(scenario.system, base))?.folders ?? [];
   const folder = first === undefined || first.startsWith(`${base}/`) ? base : first;
   const serviceOf = (member: string): string => members.find(({ id }) => id === member)?.service || member;
   const { SystemProfiler } = await import('../../observe/profiles/system-profiler.ts');
-  const profiler = cleanup.use(new SystemProfiler({ folder, serviceOf, clock }));
+  const profiler = cleanup.use(new SystemProfiler({ folder, serviceOf, clock, refusal: options.profilerGuard?.refusal }));
   try {
     return { ...(await start(profiler)), profiler };
   } catch (error) {
     const { attachedMembers } = profiler;
     if (!(error instanceof LaunchError) || signal.aborted || isPortTaken(error)) throw error;
-    // The error names the member, but need not mention the profiler: a script may set its own PYTHONPATH only if there is none.
-    const words = error.message.replace(/\n.*/s, '').split(/[^\w.-]+|\.(?!\w)/);
-    if (!attachedMembers.some((member) => words.includes(member) || words.includes(serviceOf(member)))) throw error;
+    // The error may name a member without a profiler, such as a job that waits for one with it.
+    if (attachedMembers.length === 0) throw error;
     const failure = `the system did not start with profilers (${error.message.replace(/(?:\. |\n).*/s, '')})`;
     options.onStep(`${failure}, so it starts again without them`, 'starting');
     for (const member of attachedMembers)
