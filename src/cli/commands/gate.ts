@@ -136,7 +136,7 @@ Examples:
     const inputs = await readGateInputs(invocation);
     const { patterns, commands } = subjectsOf(invocation, inputs);
     // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
-    await using loaded = await loadInputs(inputs, { leavesOut: 'refused' });
+    await using loaded = await loadInputs(inputs, { leavesOut: 'refused', repeatsLoad: true });
     await checkGrowth(growth, loaded.scenarios);
     for (const scenario of loaded.scenarios) await checkMachineFor(scenario);
     const builder = loaded.scenarios.map(({ system }) => systemKind(system)).find((kind) => kind.shareBuilds !== undefined);

@@ -22,7 +22,7 @@ import {
 } from '../command.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides, listPossibleScripts } from '../../harness/inputs/inputs.ts';
-import { loadInputs, printCoverage, printNote } from '../../harness/inputs/load-inputs.ts';
+import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
 import { K6_FLAGS, OTHER_FLAGS_OF_K6, passFlagsToScripts, prepareScriptOutput, saveStandardInput } from '../options/k6-flags.ts';
 import { passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';
@@ -205,11 +205,6 @@ More examples:
       maySplit: true,
       isVerbose: flag(invocation, 'verbose'),
     });
-    const isCompose = inputs.kind === 'described' && inputs.system.kind === 'compose';
-    if (isMeasured && isCompose && usesDefaultPasses && loaded.scenarios.every(({ passes }) => passes === undefined))
-      printNote(
-        'The survey is skipped, because its requests may change data outside the project. To run it anyway, add --passes both.',
-      );
     const scenarios = loaded.scenarios.map((scenario) => {
       const { script } = scenario;
       if (script?.onlyThresholds !== true) return withOverrides(scenario, overrides);

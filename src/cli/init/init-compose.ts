@@ -8,7 +8,6 @@ import { list } from '../command.ts';
 import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
 import { composeSource } from '../../harness/inputs/compose/compose-source.ts';
 import { describeMissingApp } from '../../harness/inputs/compose/missing-app.ts';
-import { reachesOutside } from '../../harness/inputs/compose/outside-state.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';
 
 /**
@@ -40,7 +39,6 @@ export async function initFromCompose(invocation: InitInvocation): Promise<numbe
     profiles,
     model,
     outline,
-    isSurveyed: !reachesOutside({ files, profiles, without: [] }),
   });
   await createFile(file, source);
   const override = files.length === 1 ? unusedOverride({ file: String(files[0]) }, process.cwd()) : undefined;

@@ -76,6 +76,14 @@ export const INPUT_OPTIONS = {
   env: ENV_OPTION,
   ...TRAFFIC_OPTIONS,
   ...COMPOSE_OPTIONS,
+  ...grouped('System', {
+    'allow-outside': {
+      multiple: true,
+      placeholder: 'HOST:PORT',
+      description:
+        "let the survey, the growth test and the trial of an OpenAPI document reach this server outside the run; also a host, '*:PORT', a Unix socket or 'all'; may be repeated",
+    },
+  }),
   ...HEADER_OPTIONS,
   ...URL_OPTIONS,
   ...OPENAPI_OPTIONS,

@@ -29,6 +29,7 @@ import {
   URL_OPTIONS,
 } from './input-options.ts';
 import type { ComposeInput, DescribedInputs, Inputs, SizeInput, TrafficInput } from '../../harness/inputs/inputs.ts';
+import { ALLOW_OUTSIDE, readAllowedServers } from '../../harness/systems/outside/allowed-servers.ts';
 
 const REQUEST_FLAGS = optionNames({ ...HEADER_OPTIONS, ...URL_OPTIONS });
 
@@ -39,12 +40,13 @@ interface NamedLoad {
 }
 
 /**
- * Reads the system and the load, and adds the variables of -e and --env-file to the environment.
+ * Reads the system and the load, and adds the values of -e, --env-file and --allow-outside to the environment.
  * @throws UsageError, ScenarioError
  */
 export async function readInputs(invocation: InputInvocation & SizeInvocation): Promise<Inputs> {
   setVariables(invocation);
   await loadEnvFiles(invocation);
+  allowOutsideServers(invocation.options['allow-outside'] ?? []);
   refuseMissingExample(invocation.positionals);
   const size = readSize(invocation);
   const flagged = optionNames(TRAFFIC_OPTIONS)
@@ -86,6 +88,11 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
   recordCommand(invocation);
   const described = files.length > 0 ? readProject(invocation, files, load) : readRunning(invocation, urls[0], load);
   return { kind: 'described', ...(await described), size };
+}
+
+function allowOutsideServers(servers: readonly string[]): void {
+  const all = [process.env[ALLOW_OUTSIDE] ?? [], servers].flat().join(',');
+  if (readAllowedServers(all).length > 0) process.env[ALLOW_OUTSIDE] = all;
 }
 
 /** The docs name examples by their path in a checkout, which a project has only after it has copied them. */

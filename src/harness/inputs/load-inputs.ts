@@ -22,7 +22,7 @@ import type { Inputs } from './inputs.ts';
 import type { ResolveOptions } from './resolve-inputs.ts';
 
 export interface LoadInputsOptions extends Partial<
-  Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate' | 'maySplit' | 'isVerbose'>
+  Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate' | 'maySplit' | 'isVerbose' | 'repeatsLoad'>
 > {
   /** The folder for a generated scenario. Default: a temporary one. */
   readonly folder?: string;

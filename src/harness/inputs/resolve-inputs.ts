@@ -1,7 +1,6 @@
 // Reads the document or the recording of a load.
 
 import { refuseMissingApp } from './compose/missing-app.ts';
-import { reachesOutside } from './compose/outside-state.ts';
 import { readHarFile } from './har/har-file.ts';
 import { fitSize } from './load-size.ts';
 import type { ResolvedInputs } from './source/input-source.ts';
@@ -17,7 +16,7 @@ export async function resolveInputs(
 ): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem'>>> {
   const { system, traffic } = given;
   if (system.kind === 'compose') refuseMissingApp(system);
-  const inputs = { ...given, isSurveyed: system.kind === 'compose' && !reachesOutside(system) };
+  const inputs = { ...given, isSurveyed: system.kind === 'compose' };
   if (traffic.kind === 'har') {
     const { recording, warnings } = await readHarFile(traffic.path);
     for (const warning of warnings) options.say(warning);

@@ -51,6 +51,7 @@ import { scriptResult } from './parts/script.ts';
 import { ledgerResult } from './parts/ledger.ts';
 import { surveyResult } from './parts/survey.ts';
 import { plannedQuestion, questions } from './parts/questions.ts';
+import { outsideUse } from './parts/outside.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;
@@ -211,6 +212,7 @@ const scenarioResult = z.strictObject({
     .describe('Operations that were acknowledged and did not survive; absent when no check could tell'),
   instrument,
   traces: scenarioTraces.optional().describe('Absent when the run was not traced'),
+  outside: outsideUse.optional().describe('Present if the survey was kept away from servers outside the run'),
   dataGrowth: dataGrowth.optional().describe('How the cost of each route grows with the data. Only with --grow'),
   diagnosis: diagnosis.optional().describe('Why it was slow or failed; absent in results of older versions'),
   thresholds: z.array(thresholdResult),

@@ -19,7 +19,7 @@ export function failsAlikeUnderLoad({ load, failure }: SurveyedRoute, scenario: 
 
 /** No statistic of the load has the survey's requests, so their failures would not show anywhere else. */
 export function describeSurveyFailures(routes: readonly SurveyedRoute[]): string[] {
-  const [first, ...others] = routes.filter(({ failed }) => failed > 0);
+  const [first, ...others] = routes.filter(({ failed, outside }) => failed > 0 && outside === undefined);
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : `, and so did requests of ${plural(others.length, 'other route')}`;
   return [

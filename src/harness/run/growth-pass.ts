@@ -8,17 +8,19 @@ import { type Death, describeDeaths, findDeaths } from '../faults/members/member
 import { type DataGrowth, hasSeedFailed } from '../result/parts/data-growth.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { toSurveyScenario } from '../scenario/passes.ts';
-import { folderOf, isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
+import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { addFunctions, findBusyService, growData, type GrowingSystem, type GrowthPlan } from '../survey/growth/grow-data.ts';
 import { listGrowthFindings } from '../survey/growth/growth-findings.ts';
 import { reduceReading, type SizeReading } from '../survey/growth/size-reading.ts';
 import { LaunchError, type ServiceCommand, type SystemEvent } from '../systems/running-system.ts';
-import { factsOf, systemKind } from '../systems/registry.ts';
+import { factsOf } from '../systems/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { blameForDeaths, doubtDeaths, withNotes, withPassFailures } from './pass-failures.ts';
 import type { StartedSystem } from './started-system.ts';
 import { areProfilesOff } from './steps/with-profiler.ts';
 import { startTurns, type Turns } from './turns.ts';
+import { adviseOnOutside, describeConnections, type OutsideUse } from '../result/parts/outside.ts';
+import { confine, type Confined, type Confinement, OutsideNeededError } from './outside/confine.ts';
 
 export interface GrowthOptions {
   /** The time for adding data. */
@@ -45,8 +47,6 @@ export function checkGrowable(scenario: ValidScenario, { command }: GrowthOption
     throw new UsageError(
       `--grow adds much data, so it needs services that the run starts and throws away, as from a compose file. The system of ${name} is not of that kind`,
     );
-  const [risk] = systemKind(system).describeRisks?.(system, folderOf(scenario.basedOn ?? scenario.module)) ?? [];
-  if (risk !== undefined) throw new UsageError(`--grow is refused, because it could add data outside the project: ${risk}`);
   if (Object.values(loads).every(({ workload }) => isChecked(workload)))
     throw new UsageError(
       `--grow skips loads that check consistency, and ${name} has no other load. Add one, or leave out --grow`,
@@ -66,12 +66,24 @@ export async function measureGrowth(
   growth: GrowthOptions,
   given: RunScenarioOptions,
 ): Promise<DataGrowth> {
-  const { value, problem, deaths } = await onGrowingSystem(scenario, growth, given, growData);
-  const source = growth.command === undefined ? 'writes' : 'command';
-  const measured: DataGrowth = value ?? { source, sizes: [], durationMs: 0, routes: [], problem };
+  const { value, problem, deaths, outside } = await onGrowingSystem(scenario, growth, given, growData);
+  const measured = withOutside(value ?? failGrowth(growth, problem), outside);
   if (deaths.length === 0) return measured;
   const { remedy: _, ...rest } = measured;
   return { ...rest, problem: describeDeaths(deaths), failures: blameForDeaths('growth test', deaths) };
+}
+
+function failGrowth({ command }: GrowthOptions, problem: string | undefined): DataGrowth {
+  return { source: command === undefined ? 'writes' : 'command', sizes: [], durationMs: 0, routes: [], problem };
+}
+
+/** Blocked servers are the likely cause of a problem, so they come before its own text, which may be a command's whole output. */
+function withOutside(measured: DataGrowth, outside: OutsideUse | undefined): DataGrowth {
+  if (outside === undefined) return measured;
+  if (measured.problem === undefined) return { ...measured, outside };
+  const problem =
+    outside.stoppedBecause ?? `${describeConnections(outside.connections)}, and with that blocked, ${measured.problem}`;
+  return { ...measured, outside, problem, remedy: adviseOnOutside(outside) };
 }
 
 export interface ExplainedGrowth {
@@ -108,7 +120,7 @@ async function onGrowingSystem<Value>(
   growth: GrowthOptions,
   given: RunScenarioOptions,
   use: (system: GrowingSystem, plan: GrowthPlan) => Promise<Value>,
-): Promise<{ readonly value?: Value; readonly problem?: string; readonly deaths: readonly Death[] }> {
+): Promise<Partial<Confined<Value>> & { readonly problem?: string; readonly deaths: readonly Death[] }> {
   const { command } = growth;
   const onStep = (text: string): void => given.onStep(`growth: ${text}`, 'surveying');
   const surveyed = toSurveyScenario(scenario, Math.max(MIN_TIMEOUT_MS, scenario.operationTimeoutMs));
@@ -117,14 +129,19 @@ async function onGrowingSystem<Value>(
     events = started.system.events;
     given.onStart?.(started);
   };
+  const folder = join(given.folder, given.isSurveyed === true ? 'growth.with-profilers' : 'growth');
   try {
-    await using turns = await startTurns(
-      { ...surveyed, backgroundWork: { drainTimeout: 0 } },
-      { ...given, folder: join(given.folder, given.isSurveyed === true ? 'growth.with-profilers' : 'growth'), onStep, onStart },
-    );
-    const system = command === undefined ? growByWrites(turns) : growByCommand(turns, command, given);
-    return { value: await use(system, { ...growth, clock: given.clock, onStep }), deaths: findDeaths(events) };
+    const confined = await confine({ ...given, onStep }, async (confinement) => {
+      await using turns = await startTurns(
+        { ...surveyed, backgroundWork: { drainTimeout: 0 } },
+        { ...given, ...confinement, folder, onStep, onStart },
+      );
+      const system = command === undefined ? growByWrites(turns, confinement) : growByCommand(turns, command, given);
+      return await use(system, { ...growth, clock: given.clock, onStep });
+    });
+    return { ...confined, deaths: findDeaths(events) };
   } catch (error) {
+    if (error instanceof OutsideNeededError) return { problem: error.message, deaths: error.deaths, outside: error.outside };
     return { problem: errorMessage(error), deaths: findDeaths(events) };
   }
 }
@@ -140,10 +157,15 @@ export async function runWithGrowth(
   const measure = (): Promise<DataGrowth> => measureGrowth(scenario, growth, options);
   const first = growth.command === undefined ? undefined : await measure();
   signal.throwIfAborted();
-  if (first !== undefined && hasSeedFailed(first)) throw new LaunchError(`--grow-with added no data: ${first.problem}`);
+  if (first !== undefined && hasSeedFailed(first) && first.outside === undefined)
+    throw new LaunchError(`--grow-with added no data: ${first.problem}`);
   const result = await run();
   if (first === undefined && result.status !== 'complete') return result;
-  const { dataGrowth, notes, deaths } = await explainGrowth(scenario, growth, options, first ?? (await measure()));
+  // If the survey has reached an outside server, the load's writes would reach it again before they are stopped.
+  const { outside } = result;
+  const wasReached = outside?.connections.some(({ blocked }) => !blocked) === true;
+  const measured = first ?? (wasReached ? withOutside(failGrowth(growth, outside.stoppedBecause), outside) : await measure());
+  const { dataGrowth, notes, deaths } = await explainGrowth(scenario, growth, options, measured);
   const failures = [...(dataGrowth.failures ?? []), ...doubtDeaths('growth test', deaths)];
   return withNotes(withPassFailures(withGrowth(result, dataGrowth), failures), notes);
 }
@@ -157,12 +179,18 @@ function withGrowth(result: ScenarioResult, dataGrowth: DataGrowth): ScenarioRes
   return { ...result, dataGrowth, diagnosis: { ...diagnosis, findings } };
 }
 
-function growByWrites(turns: Turns): GrowingSystem {
+function growByWrites(turns: Turns, { outsideGuard, signal }: Confinement): GrowingSystem {
   let written = 0;
   let rounds = ROUNDS;
   return {
     source: 'writes',
     async grow(size, limitMs) {
+      if (written === 0 && outsideGuard?.isWatching === true) {
+        // Rounds follow each other faster than connections are watched, so the first one goes alone.
+        written += await turns.repeatWrites(1, limitMs);
+        await outsideGuard.take();
+        signal.throwIfAborted();
+      }
       // The size is that of the middle round, whose counts are the median.
       const whileMeasuring = 1 + Math.ceil(rounds / 2);
       written += await turns.repeatWrites(size - whileMeasuring - written, limitMs);

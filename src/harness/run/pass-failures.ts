@@ -10,6 +10,7 @@ import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { blamesSystem } from '../verdict/blame.ts';
 import { reasonsFor } from '../verdict/decide.ts';
+import { hasBlockedRoute } from '../result/parts/survey.ts';
 
 export interface SurveyReasons {
   /** These fail the run. */
@@ -31,7 +32,7 @@ export function judgeSurveyPass(result: ScenarioResult): SurveyReasons {
       failures.push({ pass: 'survey', exitCode, summary: summariseFailure(reason, [result]), reason: sentence });
     else if (kind !== 'casualty' && !isOnCalls(reason, result)) loadFailures.push(sentence);
   }
-  return { failures, problem: findProblem(result), loadFailures };
+  return { failures, problem: findProblem(result), loadFailures: hasBlockedRoute(result.survey) ? [] : loadFailures };
 }
 
 export function blameForDeaths(pass: PassFailure['pass'], deaths: readonly Death[]): PassFailure[] {

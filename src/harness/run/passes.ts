@@ -1,13 +1,13 @@
 // Runs the passes of a scenario. The survey reads calls on one fresh system. The timed pass then measures another, undisturbed.
 
 import { join } from 'node:path';
-import { createCleanup } from '../../runtime/clean-up.ts';
+import { createCleanup, discardFolder } from '../../runtime/clean-up.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { onlyCallsExposed, onlyCallsScraped } from '../observe/metrics/call-metrics.ts';
 import { questionKey } from '../result/parts/questions.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
-import { hasSurveyPass, toSurveyScenario, toTimedScenario } from '../scenario/passes.ts';
+import { toSurveyScenario, toTimedScenario } from '../scenario/passes.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { systemKind } from '../systems/registry.ts';
 import { planQuestions } from '../verdict/planned-questions.ts';
@@ -16,11 +16,15 @@ import { runWithOwnSettings } from './profilers/keep-settings.ts';
 import { HiddenSettingError } from './profilers/profiler-guard.ts';
 import { surveyWithRetry } from './profilers/retry-survey.ts';
 import type { RunScenarioOptions } from './run-options.ts';
-import { observeScenario, runScenario } from './run.ts';
+import { runScenario } from './run.ts';
 import { failedResult } from './scenario-result.ts';
 import type { GrowthOptions } from './growth-pass.ts';
 import { formatDuration } from '../../runtime/duration.ts';
 import { withOverrides } from '../scenario/validate.ts';
+import { reasonsFor } from '../verdict/decide.ts';
+import { OutsideNeededError } from './outside/confine.ts';
+import { observeSurvey } from './outside/confined-survey.ts';
+import { blameForDeaths, withPassFailures } from './pass-failures.ts';
 
 /** Chooses the size of a generated load from the survey. */
 export interface LoadFit {
@@ -49,21 +53,59 @@ export async function runPasses(scenario: ValidScenario, { growth, ...options }:
 }
 
 async function runOwnPasses(scenario: ValidScenario, given: PassOptions): Promise<ScenarioResult> {
-  const { onSurvey, startedSystem, fit, onResize: _onResize, ...options } = given;
+  const { onSurvey, startedSystem, fit: _fit, onResize: _onResize, ...options } = given;
   const { passes = 'combined' } = scenario;
   if (passes === 'combined') return runScenario(scenario, options);
-  if (passes === 'both') return runBothPasses(scenario, options, { onSurvey, startedSystem }, given);
-  const played = hasSurveyPass(scenario) ? toSurveyScenario(scenario, fit?.surveyTimeoutMs) : toTimedScenario(scenario);
-  const { print: _, ...silent } = options;
-  const { result } =
-    passes === 'survey'
-      ? await surveyWithRetry(played.name, { ...silent, agents: undefined, startedSystem, onSurvey }, (each) =>
-          observeScenario(played, { ...each, ...fitShortLoad(played, { ...given, ...each }) }),
-        )
-      : await observeScenario(played, options);
+  if (passes === 'timed') return withLeftOut(scenario, toTimedScenario(scenario), (timed) => runScenario(timed, options));
+  if (passes === 'survey')
+    return withLeftOut(scenario, toSurveyScenario(scenario, given.fit?.surveyTimeoutMs), (short) =>
+      runSurveyAlone(short, options, given),
+    );
+  return runBothPasses(scenario, options, { onSurvey, startedSystem }, given).catch((error: unknown) =>
+    runWithoutSurvey(error, () => runScenario({ ...scenario, passes: 'combined' }, options), options),
+  );
+}
+
+/** Runs a part of the scenario, and lists the questions that this leaves out. */
+async function withLeftOut(
+  scenario: ValidScenario,
+  played: ValidScenario,
+  run: (played: ValidScenario) => Promise<ScenarioResult>,
+): Promise<ScenarioResult> {
   const asked = new Set(planQuestions(played).map(questionKey));
   const leftOut = planQuestions(scenario).filter((each) => !asked.has(questionKey(each)));
-  return { ...result, ...(leftOut.length > 0 && { leftOut }) };
+  return { ...(await run(played)), ...(leftOut.length > 0 && { leftOut }) };
+}
+
+/** Runs the user's own load, if `error` says that the survey was given up. */
+async function runWithoutSurvey(
+  error: unknown,
+  runLoad: () => Promise<ScenarioResult>,
+  { onStep }: RunScenarioOptions,
+): Promise<ScenarioResult> {
+  if (!(error instanceof OutsideNeededError)) throw error;
+  onStep(`the survey is given up, because ${error.message}`, 'starting');
+  return withPassFailures({ ...(await runLoad()), outside: error.outside }, blameForDeaths('survey', error.deaths));
+}
+
+/** The short load decides this run. If it has failed while servers were blocked, it runs again, and may then reach them. */
+async function runSurveyAlone(short: ValidScenario, options: RunScenarioOptions, given: PassOptions): Promise<ScenarioResult> {
+  const { onSurvey, startedSystem } = given;
+  const { print: _print, agents: _agents, ...silent } = options;
+  const runLoad = async (): Promise<ScenarioResult> => {
+    await discardFolder(join(options.folder, short.name));
+    return runScenario(short, silent);
+  };
+  try {
+    const { result } = await surveyWithRetry(short.name, { ...silent, startedSystem, onSurvey }, (each) =>
+      observeSurvey(short, { ...each, ...fitShortLoad(short, { ...given, ...each }) }),
+    );
+    const { survey, outside, casualties = [] } = result;
+    if (outside === undefined || reasonsFor(result).length === 0 || options.signal.aborted) return result;
+    return withPassFailures({ ...(await runLoad()), survey, outside }, blameForDeaths('survey', casualties));
+  } catch (error) {
+    return runWithoutSurvey(error, runLoad, options);
+  }
 }
 
 /** Returns the options that give the survey's short load the rate that the timed pass would have had. */
@@ -101,7 +143,7 @@ async function runBothPasses(
   const { seed, clock, signal } = options;
   const startedWallMs = clock.wallTime();
   const { result, evidence } = await surveyWithRetry(scenario.name, { ...toSurveyOptions(options), ...ofSurvey }, (each) =>
-    observeScenario(toSurveyScenario(scenario, fit?.surveyTimeoutMs), each),
+    observeSurvey(toSurveyScenario(scenario, fit?.surveyTimeoutMs), each),
   );
   const surveyed = { result, calls: evidence.calls };
   const { scenario: fitted = scenario, note } = (result.survey && fit?.resize(scenario, result.survey)) ?? {};

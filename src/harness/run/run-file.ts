@@ -40,3 +40,8 @@ export function runScenarioFile(file: string, options: RunFileOptions): Promise<
     killOnExit: true,
   }).outcome;
 }
+
+/** A launch prints its notes, and a failed launch has no result to keep them in. */
+export function listPrintedNotes({ problem, output }: Awaited<ReturnType<typeof runScenarioFile>>): string[] {
+  return problem === undefined ? output.split('\n').flatMap((line) => /^windtunnel: (.+)/.exec(line)?.[1] ?? []) : [];
+}

@@ -84,6 +84,8 @@ export interface RunScenarioOptions {
   readonly onSurvey?: ((survey: SurveyResult) => void) | undefined;
   /** Called after the survey. If it returns a scenario, fresh generators run the loads of that one on the same system. */
   readonly resizeLoads?: (() => ValidScenario | undefined) | undefined;
+  /** Present if the run must not reach servers outside it. `signal` must then be the guard's. */
+  readonly outsideGuard?: LaunchContext['outsideGuard'];
   /** The survey that another system has had. Its calls become those of this run. */
   readonly surveyed?: SurveyPass | undefined;
   /** A system of this scenario that runs already, and that the run stops. Default: the run starts one. */

@@ -1,6 +1,6 @@
 // A system that is ready for a load.
 
-import type { Launched } from '../systems/system-kind.ts';
+import type { LaunchContext, Launched } from '../systems/system-kind.ts';
 import type { MetricsEndpoint } from '../observe/metrics/run-metrics.ts';
 import type { SystemProfiler } from '../observe/profiles/system-profiler.ts';
 import type { SystemWatch } from '../systems/watch.ts';
@@ -16,6 +16,7 @@ export interface StartedSystem extends Pick<Launched, 'system' | 'addresses'> {
 export interface HandedSystem extends StartedSystem {
   /** The folder in which the members write their logs. */
   readonly logFolder: string;
+  readonly outsideGuard?: LaunchContext['outsideGuard'];
 }
 
 export function hasProfilers(started: StartedSystem | undefined): boolean {

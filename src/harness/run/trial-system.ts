@@ -22,7 +22,7 @@ export interface TrialSystem extends AsyncDisposable {
 }
 
 /** `folder` gets the logs of the members. */
-type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'onStep' | 'onNote'>;
+type TrialOptions = Pick<RunScenarioOptions, 'folder' | 'clock' | 'signal' | 'onStep' | 'onNote' | 'outsideGuard'>;
 
 /** @param readsCalls whether the system gets the links that a survey needs @throws LaunchError */
 export async function startTrialSystem(scenario: ValidScenario, options: TrialOptions, readsCalls = false): Promise<TrialSystem> {
@@ -34,7 +34,7 @@ export async function startTrialSystem(scenario: ValidScenario, options: TrialOp
   const kept = cleanup.move();
   return {
     endpoint: addresses.httpEndpoints[0],
-    started: { ...started, logFolder: options.folder },
+    started: { ...started, logFolder: options.folder, outsideGuard: options.outsideGuard },
     connect: (other) => connectUser(other, addresses, options),
     [Symbol.asyncDispose]: () => kept.disposeAsync(),
   };

@@ -24,6 +24,7 @@ import { WorkWatch } from '../survey/effects/work-watch.ts';
 import { countWorkerCalls, type WorkerCalls } from '../survey/effects/worker-calls.ts';
 import { sleep } from '../../runtime/clock.ts';
 import { abortable, poll } from '../../runtime/wait.ts';
+import { runSetup } from './outside/confined-load.ts';
 
 /** A service counts as idle if it uses at most this CPU time. */
 const IDLE = { cpuMs: 15, withinMs: 300 };
@@ -90,7 +91,7 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const firstWork = new WorkWatch({ ...options, links: firstLinks, onProgress: (text) => options.onStep(text, 'surveying') });
   firstLinks.listener = firstWork;
   if (drainTimeout > 0) await firstWork.begin(true);
-  await generators.hooks.setUp();
+  await runSetup(generators, options);
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
   let hasPlayed = false;

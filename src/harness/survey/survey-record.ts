@@ -14,6 +14,7 @@ import type { RouteFigures, SurveyedRoute, SurveyResult } from '../result/parts/
 import { findCallSites } from './call-sites.ts';
 import { listMeasured, summariseComputing } from './route-code.ts';
 import type { SurveyReading } from './survey.ts';
+import { describeServers } from '../result/parts/outside.ts';
 
 export interface RouteState {
   readonly route: SurveyedRoute;
@@ -26,7 +27,7 @@ const NEVER_SENT = 'the survey never sent it, although the load did';
 /** @param expected routes that are listed even if the survey has not sent them */
 export function recordRoutes(reading: SurveyReading, expected: readonly SentRequest[] = []): RouteState[] {
   const [sentOf, singleOf] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
-  const [inWarmUp, inLoad] = [new Set(reading.warmUp.map(routeKey)), new Set(expected.map(routeKey))];
+  const [inWarmUp, inLoad] = [Map.groupBy(reading.warmUp, routeKey), new Set(expected.map(routeKey))];
   const all = new Map([...reading.warmUp, ...reading.sent, ...expected].map((request) => [routeKey(request), request]));
   return [...all].map(([key, { load, name }]): RouteState => {
     const [sent = [], single = []] = [sentOf.get(key), singleOf.get(key)];
@@ -35,7 +36,8 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
     const figures = single.length < MIN_REQUESTS ? undefined : computeFigures(single, reading.links);
     const doubt =
       figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
-    const open = doubt ?? (figures && explainGap(reading));
+    const outside = listNeededServers([...(inWarmUp.get(key) ?? []), ...sent]);
+    const open = outside.length > 0 ? `it needs ${describeServers(outside)}` : (doubt ?? (figures && explainGap(reading)));
     const isHopeless = sent.length === 0 ? !inLoad.has(key) : sent.length >= MIN_REQUESTS && single.length === 0;
     return {
       route: {
@@ -46,9 +48,10 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
         ...(last !== undefined && { failure: describeFailure(last) }),
         ...(figures && { figures }),
         ...(sent.length > 0 && sent.every(({ isEmptyList }) => isEmptyList) && { emptyList: true }),
+        ...(outside.length > 0 && { outside }),
         ...(open !== undefined && { open }),
       },
-      needsMore: doubt !== undefined && !isHopeless,
+      needsMore: doubt !== undefined && !isHopeless && outside.length === 0,
     };
   });
 }
@@ -60,6 +63,14 @@ export function addMissedRoutes(record: SurveyResult, ofLoad: readonly SentReque
     .map(({ load, name }) => ({ load, name: hideSecrets(name), sent: 0, failed: 0, open: NEVER_SENT }))
     .filter((route) => !listed.has(routeKey(route)));
   return { ...record, routes: [...record.routes, ...missed] };
+}
+
+/** Telemetry may connect during any request, so a server counts only if most requests tried it, or one that failed. */
+function listNeededServers(sent: readonly SentRequest[]): string[] {
+  return [...new Set(sent.flatMap(({ outside = [] }) => outside))].filter((address) => {
+    const trying = sent.filter(({ outside }) => outside?.includes(address));
+    return 2 * trying.length > sent.length || trying.some(({ outcome }) => outcome !== 'ok');
+  });
 }
 
 /** A response with a good status may have failed a check. */

@@ -18,6 +18,7 @@ import { Pacer } from './pacer.ts';
 import { indexSamples } from './request-profiles.ts';
 import type { SurveyLinks } from './survey-links.ts';
 import { SurveyLog } from './survey-log.ts';
+import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
 
 /** A link reports a limited number of calls at a time, so it is also read during a slow request. */
 const POLL_INTERVAL_MS = 250;
@@ -41,6 +42,8 @@ export interface SurveyOptions {
   readonly profiler?: Pick<SystemProfiler, 'start' | 'stop'> | undefined;
   /** Samples Go services during each request. */
   readonly goProfiler?: GoRequestProfiler | undefined;
+  /** Present if connections to servers outside the run are blocked. */
+  readonly outsideGuard?: Pick<OutsideGuard, 'take' | 'stopIfBlocked'> | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -111,10 +114,12 @@ export class Survey {
 
   /** Plays a round that does not count, because first requests open connections and fill caches. Rejects like `playRound`. */
   async warmUp(): Promise<void> {
-    const { links, clock, profiler, signal } = this.#options;
+    const { links, clock, profiler, signal, outsideGuard } = this.#options;
     // Starting a profiler can discard compiled code, so it comes before the warm-up.
     await profiler?.start('requests', signal);
     const hurried = await this.#play();
+    if (this.#warmUp.length > 0 && this.#warmUp.every(({ outcome }) => outcome !== 'ok'))
+      await outsideGuard?.stopIfBlocked('every route');
     if (hurried.failures > 0 && hurried.hasCutThinkTime) {
       // The flow may need its think time, as when it waits for a job or keeps to a rate limit.
       this.#keepsThinkTime = true;
@@ -194,14 +199,23 @@ export class Survey {
   }
 
   async #step(): Promise<SingleStep> {
-    const { sender, links, startCpuMeter, goProfiler } = this.#options;
+    const { sender, links, startCpuMeter, goProfiler, outsideGuard } = this.#options;
+    // A connection during the pause belongs to a job or a timer.
+    if (outsideGuard !== undefined) await outsideGuard.take();
     const idleCores = this.#readIdleCores?.();
     const endGoProfiles = goProfiler && (await goProfiler.begin());
     const readCpu = this.#log && startCpuMeter?.();
     const step = await sender.step({ originMs: this.#originMs, keepsThinkTime: this.#keepsThinkTime });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
     const profiles = endGoProfiles && (await endGoProfiles());
-    const requests = step.requests.map((each): SentRequest => ({ ...links.describeRequest(each), cpuMs, idleCores, profiles }));
+    const outside = outsideGuard && (await outsideGuard.take());
+    const requests = step.requests.map((each): SentRequest => ({
+      ...links.describeRequest(each),
+      cpuMs,
+      idleCores,
+      profiles,
+      outside,
+    }));
     if (requests.length > 0) this.#readIdleCores = this.#startIdleMeter();
     if (requests.length > 0) this.#pacer.learn(requests);
     if (this.#log === undefined) this.#warmUp.push(...requests);

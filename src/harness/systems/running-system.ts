@@ -6,6 +6,7 @@ import type { CallSource, LinkGap } from '../links/call-report.ts';
 import type { SeenMember } from './members/seen-member.ts';
 import type { Part, Parts } from './parts.ts';
 import type { LinkTimes } from '../links/link-times.ts';
+import type { SystemExtent } from './outside/extent.ts';
 
 /** One instance of a service, as it is known before the system runs. */
 export interface Member {
@@ -98,6 +99,8 @@ export interface RunningSystem extends Parts {
   readonly unavailable?: Readonly<Partial<Record<Part, string>>> | undefined;
   /** The members whose processes, containers or logs the run can see. */
   readonly seen?: readonly SeenMember[] | undefined;
+  /** The processes and containers that the run has started. */
+  readonly extent?: SystemExtent | undefined;
   /** Notes on other observations, and on what could not be observed. Complete after `stop`. */
   readonly notes?: readonly string[] | undefined;
   /** Present if the system has links. Resolves with the times of each of their processes, always in the same order. */

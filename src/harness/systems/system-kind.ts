@@ -9,6 +9,7 @@ import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
 import type { MemberProfiling } from './members/member-profiling.ts';
+import type { OutsideGuard } from './outside/outside-guard.ts';
 
 /** A validated system as plain data. Only its kind knows the other options. */
 export interface SystemData {
@@ -155,6 +156,8 @@ export interface LaunchContext {
   readonly tracing?: (MemberTracing & TraceReceiverAddresses) | undefined;
   /** Present if members are profiled. */
   readonly profiling?: MemberProfiling | undefined;
+  /** Present if the system gets requests that the user's load does not ask for. It must cover the set-up commands too. */
+  readonly outsideGuard?: OutsideGuard | undefined;
   /** The faults that the scenario may inject. Default: none. */
   readonly faults?: readonly IntendedFault[];
   /** Aborted by Ctrl-C. */
@@ -229,11 +232,6 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    * @param folder where the scenario's relative paths start
    */
   sharedBetweenRuns?(system: Valid, folder?: string): string | undefined;
-  /**
-   * Returns notes on what a run may reach outside the system. A launch prints them too, so only commands that hide the output of
-   * their runs need this.
-   */
-  describeRisks?(system: Valid, folder: string): readonly string[];
   /** Tells the gate what the system runs, so that it knows which packages each commit needs. Undefined if that is unknown. */
   describePrograms?(system: Valid, folder: string): SystemPrograms | undefined;
   /**

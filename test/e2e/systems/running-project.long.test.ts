@@ -104,7 +104,7 @@ export default {
     run,
     store,
     outside,
-    note: `api has settings that point outside the project: MAIL (host.docker.internal:${port}).`,
+    note: `:${port}, which is outside the run. Your load may read and write there`,
   };
 }
 
@@ -145,7 +145,8 @@ describe.skipIf(problem !== undefined)("beside the user's own project", { timeou
       ['resilience', 'compose.yaml', '--openapi', 'openapi.json', '--only', 'slow', '--results', 'results'],
       { STORE: 'store:7000' },
     );
-    expect(output.split('finding the dependencies')[0]).toContain(note);
+    // The setting names the mock, but none of these routes connects to it.
+    expect(output).not.toContain(note);
     expect(code, output).toBe(0);
     expect(outside).toEqual([]);
   });

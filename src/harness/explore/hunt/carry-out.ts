@@ -21,7 +21,6 @@ import { createResultFolder, resultId } from '../../result/storage/files.ts';
 import { type Hunt, huntSchema } from '../../result/documents/hunt.ts';
 import { writeWhole } from '../../result/storage/whole-file.ts';
 import { scenarioIn } from '../../scenario/discover.ts';
-import { folderOf } from '../../scenario/valid-scenario.ts';
 import { variablesOf, rememberScenarioSecrets } from '../../scenario/variables.ts';
 import { systemKind } from '../../systems/registry.ts';
 import { shortPath } from '../../../runtime/folders.ts';
@@ -68,7 +67,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
     await discardFolder(folder);
     throw error;
   };
-  await using inputs = await loadInputs(order.inputs, { folder }).catch(removeFolder);
+  await using inputs = await loadInputs(order.inputs, { folder, repeatsLoad: true }).catch(removeFolder);
   const target = await loadHuntTarget(inputs).catch(removeFolder);
   const { space, notDrawn } = await survey(target, order).catch(removeFolder);
   using interruption = catchInterrupts(() =>
@@ -78,11 +77,14 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const kinds = [...new Set(space.choices.map(({ kind }) => kind))].join(', ');
   say(`hunting ${target.valid.name} for ${formatDuration(order.budgetMs)}, seed ${order.seed}, in ${shortPath(folder)}`);
   say(kinds === '' ? 'this system supports none of the faults that a hunt injects, so only the seeds vary' : `faults: ${kinds}`);
-  const { system, basedOn, module } = target.valid;
-  for (const note of systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? []) say(note);
 
   const startMs = clock.now();
+  const notes = new Set<string>();
   const player = {
+    onNote(note: string) {
+      if (!notes.has(note)) say(note);
+      notes.add(note);
+    },
     folder,
     members: space.members,
     clock,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
-import { runScenarioFile } from '../../run/run-file.ts';
+import { listPrintedNotes, runScenarioFile } from '../../run/run-file.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { brokenOutcome, type Outcome, outcomeOf } from './outcome.ts';
 import type { Plan } from './plan.ts';
@@ -16,6 +16,8 @@ export interface PlayerOptions {
   readonly members: readonly Member[];
   /** Returns the text of a plan's scenario, for a file at this path. */
   readonly sourceOf: (plan: Plan, file: string) => string;
+  /** Gets the notes that a try prints about its system, such as the outside servers that it uses. */
+  readonly onNote?: (note: string) => void;
   readonly clock: Clock;
   /** When aborted, the try ends as on Ctrl-C. */
   readonly signal: AbortSignal;
@@ -34,6 +36,7 @@ export async function play(plan: Plan, number: number, options: PlayerOptions): 
   await writeFile(file, options.sourceOf(plan, file));
   const timeoutMs = plan.durationMs + MAX_OVERRUN_MS;
   const run = await runScenarioFile(file, { seed: plan.seed, folder, timeoutMs, clock, signal });
+  for (const note of listPrintedNotes(run)) options.onNote?.(note);
   const outcome = run.problem === undefined ? outcomeOf(run.result, members) : brokenOutcome(run.problem);
   if (outcome.findings.length > 0) return { ...outcome, folder: name };
   await discardFolder(folder);

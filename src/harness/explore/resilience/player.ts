@@ -12,7 +12,7 @@ import { readChecked } from '../../result/storage/checked-json.ts';
 import { type Details, DETAILS_FILE, detailsSchema } from '../../result/documents/details.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import type { ChildOutcome } from '../../run/child-run.ts';
-import { runScenarioFile } from '../../run/run-file.ts';
+import { listPrintedNotes, runScenarioFile } from '../../run/run-file.ts';
 import type { Variant } from '../../scenario/scenario.ts';
 import { variantSource } from '../variant-source.ts';
 import { findLongCalls, type LongCall } from './long-calls.ts';
@@ -71,10 +71,7 @@ export async function playVariant(variant: Variant<string>, options: PlayOptions
   const surveyMs = run.result?.scenarios[0]?.survey?.durationMs ?? 0;
   const overheadMs = Math.max(0, options.clock.now() - startMs - durationMs - surveyMs);
   const cpuMs = 1_000 * (listedMachineTimes().busySeconds - busySeconds);
-  // A launch prints its notes, and a failed launch has no result to keep them in.
-  const printed =
-    run.problem === undefined ? run.output.split('\n').flatMap((line) => /^windtunnel: (.+)/.exec(line)?.[1] ?? []) : [];
-  const notes = [...new Set([...printed, ...(run.result?.scenarios[0]?.notes ?? [])])];
+  const notes = [...new Set([...listPrintedNotes(run), ...(run.result?.scenarios[0]?.notes ?? [])])];
   const outcome = { ...(await readOutcome(run, folder)), notes: notes.slice(0, MAX_NOTES), overheadMs, cpuMs };
   if ('problem' in outcome || run.result === undefined) return outcome;
   const { links, ...traced } = await readSpans(outcome.result, options);

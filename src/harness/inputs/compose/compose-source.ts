@@ -17,13 +17,11 @@ export interface ComposeSourceOptions {
   readonly model: ComposeModel;
   /** The project's services. At least one of them must be long-running. */
   readonly outline: readonly ServiceOutline[];
-  /** Whether `run` surveys the system. Default false. */
-  readonly isSurveyed?: boolean;
 }
 
 /** Returns the scenario's source code, and in `load` a description of its load for the user. */
 export function composeSource(options: ComposeSourceOptions): { readonly source: string; readonly load: string } {
-  const { name, module, files, profiles, model, outline, isSurveyed = false } = options;
+  const { name, module, files, profiles, model, outline } = options;
   const running = longRunning(outline);
   const front = frontOf(outline)?.service;
   const workload = front !== undefined && mayBeHttp(front, model) ? requests(front, model) : connections(front);
@@ -52,8 +50,8 @@ export default defineScenario({
   system: compose(${args.join(', ')}),
 
   // 'both' surveys each route on one fresh system, and times the load on another. 'combined' starts
-  // one system, and sends only the load. Choose that if the services keep state outside the project.
-  passes: '${isSurveyed ? 'both' : 'combined'}',
+  // one system, and sends only the load.
+  passes: 'both',
 
   loads: {
     requests: {

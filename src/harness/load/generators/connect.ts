@@ -14,12 +14,15 @@ import { iterationsWithRows, readLoadFiles } from '../../workloads/users/load-fi
 import { LoadUsers, type SetupResult } from '../../workloads/users/load-users.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
 import { type Acknowledged, Acknowledgements } from '../../workloads/acknowledgements.ts';
+import type { Boundary } from '../../systems/outside/boundary.ts';
 
 export interface RunAddresses extends Omit<SystemAddresses, 'names'> {
   /** Names of the members at `endpoints`. Default: their addresses. */
   readonly names?: readonly string[];
   /** Suffix for the names of the run's tables and keys. Default: none. */
   readonly namespace?: string;
+  /** If given, the load may connect only to what lies inside it. */
+  readonly boundary?: Boundary | undefined;
 }
 
 export interface ConnectOptions

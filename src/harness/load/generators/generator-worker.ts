@@ -119,6 +119,11 @@ class GeneratorHost {
     Object.assign(process.env, given.scenario.script?.variables);
     // The scenario's module may connect as soon as it is imported, and until this thread ends.
     const destination = given.tracing?.destination;
+    const { boundary } = given.addresses;
+    if (boundary !== undefined) {
+      const { refuseOutsideConnections } = await import('./outside-connections.ts');
+      refuseOutsideConnections(boundary, (address) => post({ type: 'refused-outside', address }));
+    }
     followMovedPorts(given.addresses.movedPorts, destination && 'url' in destination ? destination.url : undefined);
     await loadOwnKinds(given.scenario);
     // The run has checked its own machine, but cannot know an agent's limit.

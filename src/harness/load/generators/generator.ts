@@ -63,6 +63,7 @@ export class Generator {
   readonly #cancelChecks: Cancel;
   #onBatch: (batch: GeneratorBatch) => void = () => {};
   onPoints: (points: readonly Point[]) => void = () => {};
+  onRefusal: (address: string) => void = () => {};
   #metrics = '';
   #spans: { readonly all: Span[]; readonly resolve: (spans: readonly Span[]) => void } | undefined;
   #question: Question | undefined;
@@ -156,6 +157,7 @@ export class Generator {
     if (message.type === 'failed') this.#fail(`failed: ${message.reason}`);
     else if (message.type === 'batch') this.#onBatch(message);
     else if (message.type === 'points') this.onPoints(message.points);
+    else if (message.type === 'refused-outside') this.onRefusal(message.address);
     else if (message.type === 'metrics') this.#metrics = message.text;
     else if (message.type === 'secrets') addFingerprints(message.fingerprints);
     else if (message.type === 'spans') this.#hearSpans(message.spans);

@@ -53,6 +53,8 @@ export interface GeneratorsOptions {
   readonly tracing?: Omit<GeneratorTracing, 'seed'> | undefined;
   /** The agents, each of which runs as many generators as the scenario says. Default: threads of this process. */
   readonly agents?: readonly Agent[] | undefined;
+  /** Gets each address that a generator has refused, because it lies outside the `boundary` of `addresses`. */
+  readonly onRefusal?: ((address: string) => void) | undefined;
   /** Drivers that tests use instead of connecting to the system at `addresses`. */
   readonly drivers?: DriversModule;
   /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
@@ -121,6 +123,7 @@ export class Generators {
   private constructor(options: GeneratorsOptions, threads: readonly Generator[]) {
     this.#options = options;
     this.#threads = threads;
+    for (const thread of threads) thread.onRefusal = (address) => options.onRefusal?.(address);
     this.hooks = new RunHooks(options.scenario, options.addresses, options.clock, threads);
   }
 

@@ -20,7 +20,7 @@ export function followMovedPorts(movedPorts: Readonly<Record<string, string>> = 
   Socket.prototype.connect = function connect(this: Socket, ...given: unknown[]): Socket {
     // `net.connect` passes its arguments as one array.
     const args: unknown[] = Array.isArray(given[0]) ? given[0] : given;
-    const options = parseOptions(args);
+    const options = parseConnectOptions(args);
     const endpoint = options.path || Number(options.port) === exceptPort ? undefined : movedPorts[Number(options.port)];
     if (endpoint === undefined) return original.apply(this, given);
 
@@ -64,7 +64,11 @@ export function refuseEarlyConnections(movedPorts: Readonly<Record<string, strin
       ]);
 }
 
-function parseOptions([first, second]: readonly unknown[]): Partial<TcpSocketConnectOpts> & { readonly path?: string } {
+/** Parses the arguments of `Socket.prototype.connect`. */
+export function parseConnectOptions([first, second]: readonly unknown[]): Partial<TcpSocketConnectOpts> & {
+  readonly path?: string;
+} {
   if (typeof first === 'object') return first ?? {};
+  if (typeof first === 'string' && Number.isNaN(Number(first))) return { path: first };
   return { port: Number(first), ...(typeof second === 'string' && { host: second }) };
 }

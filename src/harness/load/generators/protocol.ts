@@ -124,6 +124,7 @@ export type FromGenerator =
     }
   | ({ readonly type: 'users-prepared' } & PreparedUsers)
   | { readonly type: 'points'; readonly points: readonly Point[] }
+  | { readonly type: 'refused-outside'; readonly address: string }
   | { readonly type: 'was-reset' }
   | { readonly type: 'repeated-writes'; readonly writes: RepeatedWrites }
   | { readonly type: 'sent-single'; readonly step: SingleStep }

@@ -83,6 +83,8 @@ export class RunHooks {
     if (!this.#owesTeardown) return {};
     this.#owesTeardown = false;
     const generator = this.#generators.find(({ isIdle }) => isIdle);
+    // This thread cannot keep to a boundary, and such a system is thrown away.
+    if (generator === undefined && this.#addresses.boundary !== undefined) return {};
     try {
       const outcome: HookOutcome = await (generator?.ask({ type: 'hook', name: 'teardown' }, 'hook-ended') ??
         this.#tearDownHere());

@@ -35,6 +35,8 @@ export interface SentRequest extends Interval {
   readonly service?: string | undefined;
   /** For an abandoned request: the time from which the survey has seen the system quiet. */
   readonly quietFromMs?: number | undefined;
+  /** The servers outside the run to which connections were blocked during the request. Only the survey looks. */
+  readonly outside?: readonly string[] | undefined;
   /** The CPU time of each service during the request. Only the survey measures it. */
   readonly cpuMs?: ReadonlyMap<string, number> | undefined;
   /** The cores that each service used in the pause before the request. */

@@ -38,6 +38,7 @@ import { timelineChart } from './figures/timeline-chart.ts';
 import { growthTable, warnOfEmptyLists } from './causes/data-growth.ts';
 import { labelLoad } from './load-labels.ts';
 import { countInstances } from './causes/member-format.ts';
+import { describeOutsideServers } from './causes/outside-servers.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -129,7 +130,8 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
   return lines;
 }
 
-function notes({ notes: all = [] }: ScenarioResult, style: Style, width: number): string[] {
+function notes(scenario: ScenarioResult, style: Style, width: number): string[] {
+  const all = [...describeOutsideServers(scenario), ...(scenario.notes ?? [])];
   return all.length === 0 ? [] : [`  ${style.strong('notes')}`, ...all.flatMap((note) => hang('    - ', note, width))];
 }
 

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { count, ms } from '../fields.ts';
 import { ownFunction } from './members.ts';
 import { passFailure } from './pass-failures.ts';
+import { outsideUse } from './outside.ts';
 
 export const GROWTH_SHAPES = ['flat', 'linear', 'linear or worse', 'superlinear'] as const;
 export type GrowthShape = (typeof GROWTH_SHAPES)[number];
@@ -48,6 +49,7 @@ export const dataGrowth = z.strictObject({
   missedSize: z.int().min(0).optional().describe('The next size, if the time for adding data ran out before it'),
   problem: z.string().optional().describe('Why the experiment has no answer, or only a partial one'),
   failures: z.array(passFailure).optional().describe('The members that ended by themselves; absent without any'),
+  outside: outsideUse.optional().describe('Present if the experiment was kept away from servers outside the run'),
   remedy: z.string().optional(),
 });
 export type DataGrowth = z.infer<typeof dataGrowth>;

@@ -55,6 +55,7 @@ const surveyedRoute = z.strictObject({
   failure: z.string().optional().describe('The status or the error code of the last request that failed'),
   figures: routeFigures.optional().describe('The figures of one request. Absent if too few requests succeeded alone'),
   emptyList: z.literal(true).optional().describe('Present if every response was a JSON list without items'),
+  outside: z.array(z.string()).optional().describe('The servers outside the run that the route needs, and that were blocked'),
   open: z
     .string()
     .optional()
@@ -88,4 +89,8 @@ export function hasSurvey(result: {
   readonly configuration: Readonly<Record<string, unknown>>;
 }): boolean {
   return result.survey !== undefined || result.configuration['countCalls'] === true;
+}
+
+export function hasBlockedRoute(survey: SurveyResult | undefined): boolean {
+  return survey?.routes.some(({ outside }) => outside !== undefined) === true;
 }

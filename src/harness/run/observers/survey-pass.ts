@@ -24,7 +24,7 @@ export function observeSurveyPass(pass: SurveyPass): Observer {
       },
       describe(timed) {
         if (!reasonsFor(timed).some(blamesSystem)) notes.push(...judgeSurveyPass(result).loadFailures);
-        if (result.failedTeardown !== undefined && timed.failedTeardown === undefined)
+        if (result.failedTeardown !== undefined && result.outside === undefined && timed.failedTeardown === undefined)
           notes.push(`in the survey, ${result.failedTeardown}`);
         return describeSurveyPass(pass);
       },
@@ -34,7 +34,9 @@ export function observeSurveyPass(pass: SurveyPass): Observer {
 }
 
 /** Returns the survey's parts of the scenario's result. */
-export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult, 'calls' | 'ledger' | 'survey' | 'passFailures'> {
+export function describeSurveyPass({
+  result,
+}: SurveyPass): Pick<ScenarioResult, 'calls' | 'ledger' | 'survey' | 'passFailures' | 'outside'> {
   const { name, calls, ledger, survey = { durationMs: 0, rounds: 0, routes: [] }, durationMs, requests, totals } = result;
   const { problem, failures } = judgeSurveyPass(result);
   const ownSystem = {
@@ -45,6 +47,7 @@ export function describeSurveyPass({ result }: SurveyPass): Pick<ScenarioResult,
   };
   return {
     ...(calls && { calls }),
+    ...(result.outside && { outside: result.outside }),
     ...(ledger && { ledger: { ...ledger, pass: 'survey' } }),
     survey: { ...survey, ownSystem },
     ...(failures.length > 0 && { passFailures: [...failures] }),

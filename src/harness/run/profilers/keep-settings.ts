@@ -17,6 +17,7 @@ import { doubtDeaths, withNotes, withPassFailures } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { startSystem } from '../steps/launch.ts';
 import { HiddenSettingError, ProfilerGuard } from './profiler-guard.ts';
+import { confine, OutsideNeededError } from '../outside/confine.ts';
 
 /** Rejects like `run`. */
 export async function runWithOwnSettings<Options extends RunScenarioOptions>(
@@ -76,12 +77,13 @@ async function readPlainSystem(scenario: ValidScenario, options: RunScenarioOpti
   options.onStep("starting once without profilers, to read the services' own settings", 'starting');
   const plain = { ...options, profiles: false, isSurveyed: false };
   try {
-    await guard.probe(
-      await startSystem({ ...scenario, readCalls: false, faults: [], nemesis: undefined }, folder, plain, cleanup),
+    const idle = { ...scenario, readCalls: false, faults: [], nemesis: undefined };
+    await confine({ ...options, startedSystem: undefined }, async (confinement) =>
+      guard.probe(await startSystem(idle, folder, { ...plain, ...confinement }, cleanup)),
     );
     return [];
   } catch (error) {
-    if (!(error instanceof LaunchError) && !options.signal.aborted) throw error;
+    if (!(error instanceof LaunchError || error instanceof OutsideNeededError) && !options.signal.aborted) throw error;
     const [why] = errorMessage(error).split(/\n|\. /);
     return [
       `it is not known whether the profilers kept the services' own settings, because a system without them did not start: ${why}`,

@@ -13,6 +13,7 @@ import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { hasProfilers, type StartedSystem } from '../started-system.ts';
 import type { ProfilerGuard } from './profiler-guard.ts';
+import { OutsideNeededError } from '../outside/confine.ts';
 
 type SurveyOptions = RunScenarioOptions & { readonly onSurvey: (survey: SurveyResult) => void };
 
@@ -32,7 +33,8 @@ function listRetryCauses({ outcome, deaths }: Attempt<Surveyed>): string[] {
   if (outcome.status === 'rejected') return [...ended, 'the survey could not begin'];
   const { result } = outcome.value;
   const { failures, problem = result.survey?.problem, loadFailures } = judgeSurveyPass(result);
-  const failing = result.survey?.routes.filter(({ sent, failed }) => sent > 0 && failed === sent) ?? [];
+  const failing =
+    result.survey?.routes.filter(({ sent, failed, outside }) => sent > 0 && failed === sent && outside === undefined) ?? [];
   return [
     ...ended,
     ...failing.map(({ name }) => `${name} always failed`),
@@ -75,7 +77,7 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   return outcome;
 }
 
-/** @throws HiddenSettingError */
+/** @throws HiddenSettingError, OutsideNeededError */
 async function attempt<Outcome>(
   guard: ProfilerGuard,
   options: SurveyOptions,
@@ -83,6 +85,7 @@ async function attempt<Outcome>(
 ): Promise<Attempt<Outcome>> {
   let started: StartedSystem | undefined = options.startedSystem;
   const [outcome] = await Promise.allSettled([survey({ ...options, onStart: (each) => (started = each) })]);
+  if (outcome.status === 'rejected' && outcome.reason instanceof OutsideNeededError) throw outcome.reason;
   const deaths = findDeaths(started?.system.events ?? []);
   guard.deaths.push(...deaths);
   guard.throwIfHidden();

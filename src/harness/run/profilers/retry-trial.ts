@@ -6,6 +6,7 @@ import { createCleanup } from '../../../runtime/clean-up.ts';
 import { type Death, describeDeaths, findDeaths } from '../../faults/members/member-failures.ts';
 import { ONLY_WITH_PROFILERS } from '../pass-failures.ts';
 import { hasProfilers, type StartedSystem } from '../started-system.ts';
+import { OutsideNeededError } from '../outside/confine.ts';
 
 const MAX_QUOTED_LINES = 10;
 
@@ -49,6 +50,7 @@ export async function runTrialWithRetry<Outcome>(trial: RetriedTrial<Outcome>): 
   ]);
   const error: unknown = outcome.status === 'rejected' ? outcome.reason : undefined;
   if (error instanceof ExpectedError && error.exitCode === EXIT.interrupted) throw error;
+  if (error instanceof OutsideNeededError && error.deaths.length === 0) throw error;
   const deaths = findDeaths(started?.system.events ?? []);
   if (hasProfilers(started) && (deaths.length > 0 || hasFailed(outcome))) {
     say(`${deaths[0]?.reason ?? 'some operations failed'}, so the operations are tried again without profilers`);

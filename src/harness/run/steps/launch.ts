@@ -29,6 +29,8 @@ import { checkClientSources } from './client-check.ts';
 import { withLeader } from './with-leader.ts';
 import { startWithProfiler } from './with-profiler.ts';
 import { assert } from '../../../runtime/assert.ts';
+import { THE_LOAD } from '../../result/parts/outside.ts';
+import { runSetup, widenForLoad } from '../outside/confined-load.ts';
 
 /** @param cleanup gets the steps that stop everything */
 export async function launchRun(
@@ -58,7 +60,7 @@ export async function launchRun(
   for (const observer of observers) await observer.attach?.(run);
   cleanup.defer(async () => void (await generators.hooks.tearDown()));
   if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
-  await generators.hooks.setUp();
+  await runSetup(generators, options);
   await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
   for (const observer of observers) await observer.prepare?.(run);
@@ -118,7 +120,7 @@ async function launchSystem(
   cleanup: AsyncDisposableStack,
   { tracing, profiling }: Pick<LaunchContext, 'tracing' | 'profiling'>,
 ): Promise<StartedSystem> {
-  const { clock, seed, environment, program } = options;
+  const { clock, seed, environment, program, outsideGuard } = options;
   const dataFolder = makeTemporaryFolder('data');
   cleanup.defer(() => discardFolder(dataFolder));
   const { name, module, faults, nemesis } = scenario;
@@ -145,12 +147,18 @@ async function launchSystem(
     program,
     tracing,
     profiling,
+    outsideGuard,
     faults: allFaults.map(({ kind, target }) => ({ kind, target, needs: faultKind(kind).needs })),
     signal: options.signal,
     onStep: (text) => options.onStep(text, 'starting'),
     onNote: options.onNote,
   });
   cleanup.defer(() => system.stop());
+  if (outsideGuard !== undefined) {
+    cleanup.defer(() => outsideGuard.release());
+    cleanup.defer(system.onEvent(outsideGuard.onEvent));
+    await outsideGuard.cover(system.extent ?? { processes: [] });
+  }
   const watch = new SystemWatch(system.events);
   return { system, addresses, metrics, watch };
 }
@@ -158,7 +166,7 @@ async function launchSystem(
 export async function startGenerators(
   scenario: ValidScenario,
   folder: string,
-  { seed, clock, onSurvey }: RunScenarioOptions,
+  { seed, clock, onSurvey, outsideGuard, traces }: RunScenarioOptions,
   { addresses, watch }: StartedSystem,
   agents: readonly Agent[] = [],
   { generatorTracing }: ObserverSettings = {},
@@ -169,7 +177,18 @@ export async function startGenerators(
   const tracing = agents.length > 0 ? undefined : generatorTracing;
   const surveyed = onSurvey === undefined ? scenario : { ...scenario, countCalls: true };
   try {
-    return await Generators.start({ agents, scenario: surveyed, addresses, folder, seed, clock, tracing });
+    const boundary = outsideGuard?.boundary && widenForLoad(outsideGuard.boundary, addresses, traces?.destination);
+    const onRefusal = (address: string): void => outsideGuard?.recordBlocked(THE_LOAD, address);
+    return await Generators.start({
+      agents,
+      scenario: surveyed,
+      addresses: { ...addresses, ...(boundary && { boundary }) },
+      onRefusal,
+      folder,
+      seed,
+      clock,
+      tracing,
+    });
   } catch (error) {
     // If a member exited by itself, report the exit. The client's error is only a consequence of that exit.
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });

@@ -31,6 +31,7 @@ export async function readBackAndStop(run: MeasuredRun, observers: readonly Obse
     problem: `the record of operations could not be completed: ${errorMessage(error)}`,
   }));
   if (factsOf(scenario.system).isLaunched) options.onStep('stopping the system', 'stopping');
+  await options.outsideGuard?.release();
   await system.stop();
   return { ...run, histories, checks: [...verified, ...asserted], teardownProblem, notes };
 }

@@ -29,7 +29,7 @@ export function summariseGrowth(
 
 /** Returns the readings up to the first size at which the route has no figures. */
 function selectMeasured(course: readonly (RouteAtSize | undefined)[]): RouteAtSize[] {
-  const end = course.findIndex((each) => each?.route.figures === undefined);
+  const end = course.findIndex((each) => each?.route.figures === undefined || each.route.outside !== undefined);
   return course.slice(0, end < 0 ? undefined : end).filter((each) => each !== undefined);
 }
 
@@ -55,7 +55,8 @@ function summariseRoute(
   const series = addShapes(sizes, plain);
   const used = new Set([...(last?.calls.values() ?? [])].flatMap((call) => [...tablesOf(call.name)]));
   const tables = [...used].filter((table) => grown.has(table));
-  const hasFailed = last !== undefined && next !== undefined && next.failed > 0 && next.failed === next.sent;
+  const hasFailed =
+    last !== undefined && next !== undefined && next.outside === undefined && next.failed > 0 && next.failed === next.sent;
   const open =
     last === undefined || measured.length < MIN_SIZES
       ? `it was measured at fewer than three sizes${next?.open === undefined ? '' : `, because ${next.open}`}`

@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import type { ContainerRuntimeClient } from 'testcontainers';
-import { FIRST_EPHEMERAL_PORT, parseListeners } from './links/listeners.ts';
+import { FIRST_EPHEMERAL_PORT, parseListeners, readTcpTables } from './links/listeners.ts';
 
 const TABLES = ['tcp', 'tcp6'];
 
@@ -41,6 +41,6 @@ async function readTables(engine: ContainerRuntimeClient, id: string): Promise<s
   // A shared network has the ports of other programs too.
   if (/^(host$|container:)/.test(facts.HostConfig.NetworkMode ?? '')) return '';
   const folder = await localProcessOf(facts);
-  if (folder !== undefined) return (await Promise.all(TABLES.map((table) => readOrEmpty(`${folder}/net/${table}`)))).join('');
+  if (folder !== undefined) return (await readTcpTables(folder)).join('');
   return (await engine.container.exec(container, ['cat', ...TABLES.map((table) => `/proc/net/${table}`)])).output;
 }

@@ -3,7 +3,7 @@
 import { isAbsolute } from 'node:path';
 
 /** A mount in a compose file: 'source:target:mode', 'target', or the long form with fields. */
-export type ComposeMount = string | { type?: string; source?: string; read_only?: boolean };
+export type ComposeMount = string | { type?: string; source?: string; target?: string; read_only?: boolean };
 
 export interface MountParts {
   readonly kind: 'path' | 'volume' | 'other';

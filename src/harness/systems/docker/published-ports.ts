@@ -60,10 +60,7 @@ export async function engineAddresses(engine: ContainerRuntimeClient): Promise<{
     .getNetwork('bridge')
     .inspect()
     .catch(() => undefined);
-  // An engine that has just made its default network lists no gateway. The gateway then has the subnet's first address.
-  const gateways = (bridge?.IPAM?.Config ?? []).map(
-    ({ Gateway: gateway, Subnet: subnet = '' }) => gateway ?? subnet.replace(/0\/\d+$/, '1'),
-  );
+  const gateways = (bridge?.IPAM?.Config ?? []).map(gatewayOf);
   const own = kind === 'here' || kind === 'forwarded' ? Object.values(networkInterfaces()).flatMap((each) => each ?? []) : [];
   const remote = kind === 'around' || kind === 'remote' ? [host.replaceAll(/[[\]]/g, '')] : [];
   const outside = own.filter(({ internal }) => !internal).map(({ address }) => address);
@@ -71,4 +68,15 @@ export async function engineAddresses(engine: ContainerRuntimeClient): Promise<{
     ofMembers: [...gateways, ...DESKTOP_HOSTS, ...outside, ...remote],
     ofLoad: [...own.map(({ address }) => address), ...remote],
   };
+}
+
+/** An engine that has just made a network may list no gateway. The gateway then has the subnet's first address. */
+export function gatewayOf({
+  Gateway: gateway,
+  Subnet: subnet = '',
+}: {
+  Gateway?: string | undefined;
+  Subnet?: string | undefined;
+}): string {
+  return gateway?.replace(/\/.*/, '') || subnet.replace(/(\d*)\/\d+$/, (_, last: string) => String(Number(last) + 1));
 }

@@ -51,10 +51,15 @@ export async function startSwitchContainer(engine: ContainerRuntimeClient, plan:
   }
 }
 
-export async function makeEmptyImage({ container: { dockerode } }: ContainerRuntimeClient): Promise<string> {
+export async function makeEmptyImage(
+  { container: { dockerode } }: ContainerRuntimeClient,
+  labels: Readonly<Record<string, string>> = {},
+): Promise<string> {
   // The tag is part of `repo`, because Podman ignores a separate tag.
   const repo = `windtunnel-switch:${randomBytes(6).toString('hex')}`;
-  const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), { repo })) as Readable;
+  const pairs = Object.entries(labels).map(([label, value]) => `${label}=${JSON.stringify(value)}`);
+  const options = { repo, ...(pairs.length > 0 && { changes: `LABEL ${pairs.join(' ')}` }) };
+  const progress = (await dockerode.importImage(Readable.from([EMPTY_ARCHIVE]), options)) as Readable;
   await finished(progress.resume());
   return repo;
 }

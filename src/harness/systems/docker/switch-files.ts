@@ -19,7 +19,7 @@ export const SWITCH_FOLDER = '/windtunnel';
 const PROGRAM = sourcePath('harness/systems/network/switch-program.ts');
 const RELAY = sourcePath('harness/systems/network/packet-relay-program.ts');
 
-const TOOLS = ['ip', 'tc', 'ss', 'nft', 'nsenter', 'unshare', 'mount', 'sh', 'cat', 'readlink'];
+const TOOLS = ['node', 'ip', 'tc', 'ss', 'nft', 'nsenter', 'unshare', 'mount', 'sh', 'cat', 'readlink'];
 
 /** Path of the program in the container. */
 export const SWITCH_PROGRAM = placeOf(PROGRAM);
@@ -36,13 +36,13 @@ export function programFiles(programs: readonly string[] = [PROGRAM, RELAY, file
 }
 
 /**
- * Returns Node and this machine's tools with their libraries, to copy into an empty image.
+ * Returns this machine's tools with their libraries, to copy into an empty image.
  * @param architecture the engine's architecture, as Go names it
  * @returns undefined if a tool is missing, or if the tools would not run there
  */
 export async function toolFiles(architecture: string, tools: readonly string[] = TOOLS): Promise<CopiedFile[] | undefined> {
   if (process.platform !== 'linux' || architecture !== (process.arch === 'x64' ? 'amd64' : process.arch)) return undefined;
-  const programs = [['node', process.execPath], ...tools.map((name) => [name, tool(name)] as const)] as const;
+  const programs = tools.map((name) => [name, name === 'node' ? process.execPath : tool(name)] as const);
   if (programs.some(([, path]) => !isAbsolute(path))) return undefined;
   // ldd fails for a program that needs no library.
   const listed = await Promise.all(programs.map(([, path]) => runTool(['ldd', path]).catch(() => '')));

@@ -21,6 +21,7 @@ import type { SeenMember } from './seen-member.ts';
 import { type ProcessHandle, spawnWindtunnel } from './process-handle.ts';
 import type { ServerProcess } from './server-process.ts';
 import type { LinkTimes } from '../../links/link-times.ts';
+import type { SystemExtent } from '../outside/extent.ts';
 
 export interface LocalSystemOptions {
   readonly systemId: string;
@@ -103,6 +104,10 @@ export abstract class LocalSystem<Server extends ServerProcess> implements Runni
 
   get seen(): readonly SeenMember[] {
     return [...this.servers.values()];
+  }
+
+  get extent(): SystemExtent {
+    return { processes: this.seen.flatMap(({ id: member, family }) => (family === undefined ? [] : { member, family })) };
   }
 
   /** Adds the part `sockets`, for members that are processes. Call this before any connection to a member is made. */

@@ -81,7 +81,7 @@ export class SocketReader {
 }
 
 /** Inodes of a process's sockets. */
-function socketsOf(pid: number): number[] {
+export function socketsOf(pid: number): number[] {
   return readdirSync(`/proc/${pid}/fd`).flatMap((descriptor) => {
     try {
       const [, inode] = /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${descriptor}`)) ?? [];
@@ -94,7 +94,7 @@ function socketsOf(pid: number): number[] {
 }
 
 /** Reads a socket table in /proc/PID/net. Returns '' if the process has ended, or the kernel has no IPv6. */
-function tableOf(pid: number, table: string): string {
+export function tableOf(pid: number, table: string): string {
   try {
     return readFileSync(`/proc/${pid}/net/${table}`, 'utf8');
   } catch (error) {
@@ -124,7 +124,7 @@ function ephemeralPorts(): [number, number] {
   return [lowest, highest];
 }
 
-function isGone(error: unknown): boolean {
+export function isGone(error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return code === 'ENOENT' || code === 'ESRCH';
 }

@@ -20,11 +20,20 @@ export interface IpSocket {
 /** TCP states in which no data can flow: SYN_SENT, TIME_WAIT and CLOSE. */
 const WITHOUT_DATA: readonly string[] = ['02', '06', '07'];
 
-/** Parses /proc/net/tcp or /proc/net/udp. @param isWanted receives the inode of each socket */
-export function ipSockets(table: string, protocol: IpSocket['protocol'], isWanted: (inode: number) => boolean): IpSocket[] {
+/**
+ * Parses /proc/net/tcp or /proc/net/udp.
+ * @param isWanted receives the inode of each socket
+ * @param skippedStates the TCP states to leave out
+ */
+export function ipSockets(
+  table: string,
+  protocol: IpSocket['protocol'],
+  isWanted: (inode: number) => boolean,
+  skippedStates: readonly string[] = WITHOUT_DATA,
+): IpSocket[] {
   return rows(table).flatMap((row) => {
     const [, local = '', remote = '', state = '', , , , , , inode] = row.trim().split(/\s+/);
-    if (!isWanted(Number(inode)) || (protocol === 'TCP' && WITHOUT_DATA.includes(state))) return [];
+    if (!isWanted(Number(inode)) || (protocol === 'TCP' && skippedStates.includes(state))) return [];
     return [
       { inode: Number(inode), protocol, local: endOf(local), remote: remote.endsWith(':0000') ? undefined : endOf(remote) },
     ];

@@ -92,7 +92,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     return finishReports(result, folder, order.reports);
   };
   // With less than one iteration a second, a short failure would meet no request.
-  const inputsOrCode = await loadInputs(order.inputs, { folder, say, minRate: 1 }).catch(reportFailedTrial);
+  const inputsOrCode = await loadInputs(order.inputs, { folder, say, minRate: 1, repeatsLoad: true }).catch(reportFailedTrial);
   if (typeof inputsOrCode === 'number') return inputsOrCode;
   await using inputs = inputsOrCode;
   const loaded = await loadTarget(order, known(inputs.scenarios[0], 'one scenario was loaded')).catch(removeFolder);
@@ -118,8 +118,6 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   if (compose !== undefined) say(describeFiles(compose));
   const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });
   const { system, basedOn, module } = target.valid;
-  const risks = systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? [];
-  for (const risk of risks) say(risk);
   // Containers get copies of the folders that they mount.
   const programs = systemKind(system).describePrograms?.(system, folderOf(basedOn ?? module));
   const appFolder = programs?.runsIn === 'host' ? programs.folders[0] : undefined;
@@ -142,7 +140,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
       return { ...played, overheadMs, cpuMs, ...(notes && { notes }) };
     },
     writeRepeat: repeatWriter(target, folder),
-    onProgress: (line) => (risks.includes(line) ? undefined : say(line)),
+    onProgress: say,
     onMatrix: async (soFar) => void (await saveResult(resultOf(soFar, 'running'), folder)),
   });
   return finishReports(resultOf(matrix, signal.aborted ? 'interrupted' : 'complete'), folder, order.reports);

@@ -50,3 +50,18 @@ test.for(['HTTP 401', 'HTTP_400'])('a login that is refused with %s ends the tri
   });
   expect(options.clock.now()).toBe(0);
 });
+
+test('an operation that needs a blocked server stays, with those that need its ids', async () => {
+  const requests = [
+    { name: 'create', durationMs: 1, failure: { code: 'HTTP_503', wasBlocked: true } },
+    { name: 'forbidden', durationMs: 1, failure: { code: 'HTTP_403' } },
+  ];
+  const needs: Record<string, string[]> = { attach: ['create'], download: ['attach'] };
+  const { failing, working } = await findFailingOperations(
+    ['download', 'create', 'attach', 'forbidden', 'unsent'],
+    async () => ({ requests, failure: undefined }),
+    { ...createOptions(), listNeeds: (name) => needs[name] ?? [] },
+  );
+  expect(working).toEqual(['download', 'create', 'attach']);
+  expect(failing.map(({ operation }) => operation)).toEqual(['forbidden', 'unsent']);
+});

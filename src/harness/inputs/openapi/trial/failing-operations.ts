@@ -62,16 +62,26 @@ export async function findFailingOperations(
     return countFailures(name) >= COSTLY_FAILURES && (last?.code === DEADLINE_EXCEEDED || (isLarge && !isServerError(last)));
   };
   const isRetried = (name: string): boolean => countFailures(name) > 0 && !isGivenUp(name);
+  /** The operations that need a blocked server. They stay in the load, which may reach it, and so do those that need their ids. */
+  const untried = new Set<string>();
   let isStarting = false;
   for (let count = 1; ; count++) {
     const open = operations.filter((name) => isRetried(name) || (!streaks.has(name) && listNeeds(name).some(isRetried)));
     const { requests, failure } = await iterate(count <= MIN_ITERATIONS || open.length === 0 || isStarting ? operations : open);
     signal.throwIfAborted();
+    if (failure?.code === LOGIN_FAILED && failure.wasBlocked === true)
+      return { failing: [], working: operations, failure: undefined };
     for (const [name, same] of Map.groupBy(requests, (request) => request.name)) {
       // A request that several flows send must work in all of them.
       const own = same.find((request) => request.failure !== undefined)?.failure;
-      streaks.set(name, own === undefined ? [] : [...(streaks.get(name) ?? []), own]);
+      if (own?.wasBlocked === true) untried.add(name);
+      streaks.set(name, own === undefined || untried.has(name) ? [] : [...(streaks.get(name) ?? []), own]);
     }
+    for (const source of untried)
+      for (const name of operations.filter((each) => !streaks.has(each) && listNeeds(each).includes(source))) {
+        untried.add(name);
+        streaks.set(name, []);
+      }
     const elapsedMs = clock.now() - startMs;
     const errors = [...streaks.values()].filter((streak) => isServerError(streak.at(-1))).length;
     const isLockedOut = failure?.code === LOGIN_FAILED;

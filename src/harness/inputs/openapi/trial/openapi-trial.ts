@@ -8,7 +8,6 @@ import { runTrialWithRetry, type TrialSettings } from '../../../run/profilers/re
 import type { HandedSystem } from '../../../run/started-system.ts';
 import { startTrialSystem, type TrialSystem } from '../../../run/trial-system.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { systemKind } from '../../../systems/registry.ts';
 import { LaunchError } from '../../../systems/running-system.ts';
 import { findPublishedHost } from '../../../workloads/http/published-hosts.ts';
 import { every, systemClock } from '../../../../runtime/clock.ts';
@@ -26,6 +25,8 @@ import { FIRST_TIMEOUT_MS } from '../../load-size.ts';
 import { loadGeneratedScenario, nameFlags } from '../../source/generated-scenario.ts';
 import type { ResolvedTraffic } from '../../source/input-source.ts';
 import type { DescribedInputs, OpenApiInput } from '../../inputs.ts';
+import { adviseOnOutside, describeConnections } from '../../../result/parts/outside.ts';
+import { confine, type Confinement, OutsideNeededError } from '../../../run/outside/confine.ts';
 
 export interface OpenApiTrialOptions {
   readonly isTypeScript: boolean;
@@ -37,6 +38,8 @@ export interface OpenApiTrialOptions {
   readonly maySplit?: boolean | undefined;
   /** Whether each operation that is left out gets a line of its own. Default false. */
   readonly isVerbose?: boolean | undefined;
+  /** Whether the command repeats the load as often as it needs, so that the trial may reach what the load does. Default false. */
+  readonly repeatsLoad?: boolean | undefined;
   readonly say: (line: string) => void;
   /** If given, the system of the trial keeps running for the survey, until this stack is disposed. */
   readonly keepsSystemIn?: AsyncDisposableStack | undefined;
@@ -78,6 +81,12 @@ export async function findWorkingFlow(
     ...options,
     run: (settings) => runTrial(inputs, api, { ...options, ...settings }),
     hasFailed: hasServiceFailed,
+  }).catch((error: unknown) => {
+    if (!(error instanceof OutsideNeededError) || inputs.system.kind !== 'compose') throw error;
+    options.say(`The operations are not tried before the load, because ${error.message}. ${adviseOnOutside(error.outside)}`);
+    // A system starts now only to serve its document.
+    const unprepared = { ...inputs, system: { ...inputs.system, setup: [] } };
+    return runTrial(unprepared, api, { ...options, leavesOut: 'none', keepsSystemIn: undefined, onStart() {} });
   });
   for (const line of describeLeftOut(working.flow.leftOut, options.isVerbose)) options.say(line);
   for (const warning of working.flow.warnings) options.say(`OpenAPI: ${warning}.`);
@@ -105,7 +114,7 @@ async function runTrial(
   let running: TrialSystem | undefined;
   await using cleanup = createCleanup();
   cleanup.defer(() => (keepsLogs ? undefined : discardFolder(folder)));
-  const start = async (scenario: ValidScenario): Promise<TrialSystem> => {
+  const start = async (scenario: ValidScenario, confinement: Confinement): Promise<TrialSystem> => {
     await mkdir(logFolder);
     // The list of members that are not ready yet would take a line for each change.
     const onStep = (step: string): void => (step.startsWith('waiting for') ? undefined : options.say(step));
@@ -116,16 +125,30 @@ async function runTrial(
         options.say(`the system is still starting (${formatDuration(systemClock.now() - startMs)})`),
       ),
     );
-    const ofSystem = { folder: logFolder, signal, clock: systemClock, onStep, onNote: (note: string) => notes.push(note) };
+    const ofSystem = {
+      ...confinement,
+      folder: logFolder,
+      clock: systemClock,
+      onStep,
+      onNote: (note: string) => notes.push(note),
+    };
     running = cleanup.use(await startTrialSystem(scenario, ofSystem, options.keepsSystemIn !== undefined));
     options.onStart(running.started);
     return running;
   };
   try {
-    const { flow, fastestMs } = await tryOperations(inputs, api, { ...options, folder, signal, start });
+    const tryAll = (confinement: Confinement): Promise<SettledFlow> =>
+      tryOperations(inputs, api, { ...options, ...confinement, folder, start: (scenario) => start(scenario, confinement) });
+    const { value, outside } = needsConfining(inputs, options)
+      ? await confine({ clock: systemClock, signal, onStep: options.say }, tryAll)
+      : { value: await tryAll({ signal }) };
     signal.throwIfAborted();
+    if (outside !== undefined)
+      options.say(
+        `${describeConnections(outside.connections)}. The operations that need it were not tried, and stay in the load. ${adviseOnOutside(outside)}`,
+      );
     options.keepsSystemIn?.use(cleanup.move());
-    return { flow, fastestMs, startedSystem: options.keepsSystemIn && running?.started };
+    return { ...value, startedSystem: options.keepsSystemIn && running?.started };
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
     for (const note of notes) options.say(note);
@@ -134,6 +157,10 @@ async function runTrial(
     const logs = keepsLogs ? `\nThe logs of the services are in ${logFolder}` : '';
     throw new TrialError(nameFlags(hideSecrets(error.message)) + logs, { cause: error });
   }
+}
+
+function needsConfining({ system }: DescribedInputs, { leavesOut, repeatsLoad = false }: OpenApiTrialOptions): boolean {
+  return system.kind === 'compose' && !repeatsLoad && (leavesOut !== 'none' || system.setup.length > 0);
 }
 
 async function tryOperations(
@@ -167,7 +194,6 @@ async function tryOperations(
   let flow = isServed && !isExternal ? undefined : await plan();
   if (flow !== undefined && leavesOut === 'none') return { flow, fastestMs: new Map() };
   const scenario = await load(flow);
-  for (const risk of systemKind(scenario.system).describeRisks?.(scenario.system, folder) ?? []) say(risk);
   say(isExternal ? 'trying each operation' : `starting the system to ${flow ? 'try each operation' : `read ${place}`}`);
   const running = await start(scenario);
   if (flow === undefined) {

@@ -50,6 +50,7 @@ import { phrase, quote } from './phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 import { labelLoad } from '../load-labels.ts';
 import { countInstances } from '../causes/member-format.ts';
+import { describeOutsideServers } from '../causes/outside-servers.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -84,6 +85,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     ...thresholds(scenario),
     sentences('·', describeLeftOut(scenario), { rank: RANK.cause, keep: 1 }),
     verdicts(scenario),
+    { ...sentences('!', describeOutsideServers(scenario), { rank: RANK.cause, keep: 2 }), tone: 'doubtful' },
     { ...sentences('!', describeWarnings(scenario), { rank: RANK.cause, keep: 1, more: moreWarnings }), tone: 'doubtful' },
     { ...sentences('!', [...redirected, ...faultDoubts(scenario)], { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },

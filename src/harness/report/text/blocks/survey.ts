@@ -75,8 +75,8 @@ function createRouteLabels({ routes }: SurveyResult): (route: SurveyedRoute) => 
 }
 
 /** Says why a route has no figures, or none that are exact. */
-export function remarkOnRoute({ sent, failed, failure, open }: SurveyedRoute): string | undefined {
-  if (failed === 0) return open;
+export function remarkOnRoute({ sent, failed, failure, open, outside }: SurveyedRoute): string | undefined {
+  if (failed === 0 || outside !== undefined) return open;
   const count = failed === sent ? 'every request' : `${formatCount(failed)} of ${plural(sent, 'request')}`;
   return `${count} failed${failure === undefined ? '' : ` (${toErrorCode(failure)})`}`;
 }

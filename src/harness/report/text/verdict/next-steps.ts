@@ -4,6 +4,7 @@ import { metricNameOf } from '../../../result/metric-names.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { hasHiddenValues } from '../../../result/storage/secrets.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
+import { quoteShellWord } from '../../../../runtime/shell-word.ts';
 
 export interface NextStep {
   readonly command: string;
@@ -83,14 +84,10 @@ export function runAgain(
 
 /** Returns a windtunnel command that can be pasted into a shell. */
 export function commandLine(args: readonly string[]): string {
-  return ['npx --no-install windtunnel', ...args.map(quoted)].join(' ');
+  return ['npx --no-install windtunnel', ...args.map(quoteShellWord)].join(' ');
 }
 
 /** Removes --seed and --write with their values. The file that --write created exists now, so that flag would fail. */
 function withoutSeedAndFile(args: readonly string[]): string[] {
   return args.filter((arg, at) => !/^--(seed|write)(=|$)/.test(arg) && !/^--(seed|write)$/.test(args[at - 1] ?? ''));
-}
-
-function quoted(arg: string): string {
-  return /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", `'\\''`)}'`;
 }

@@ -4,7 +4,7 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { PassFailure } from '../../../result/parts/pass-failures.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { toErrorCode } from '../../../result/survey-failures.ts';
-import type { SurveyedRoute } from '../../../result/parts/survey.ts';
+import { hasBlockedRoute, type SurveyedRoute } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
 import { namesInShort } from './reasons.ts';
@@ -31,7 +31,8 @@ function answerSurvey(scenario: ScenarioResult): Question[] {
   if (survey === undefined || status === 'interrupted') return [];
   const asked = new ScenarioTopics(name).survey();
   const problem = survey.problem ?? survey.ownSystem?.problem;
-  const failing = survey.routes.filter((route) => failsOnlyInSurvey(route, scenario));
+  // A route may fail for a blocked server without trying it, as behind a circuit breaker, or for want of another route's response.
+  const failing = hasBlockedRoute(survey) ? [] : survey.routes.filter((route) => failsOnlyInSurvey(route, scenario));
   if (problem === undefined && failing.length === 0) return [{ ...asked, answer: 'held' }];
   const logs = survey.ownSystem === undefined ? '' : `Its services' output is in ${survey.ownSystem.folder}, beside run.json. `;
   const failure = failing[0]?.failure === undefined ? '' : ` (${toErrorCode(failing[0].failure)})`;

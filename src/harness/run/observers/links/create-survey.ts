@@ -12,7 +12,7 @@ import { indexEntryMembers } from './entry-services.ts';
 import { RunCalls } from './run-calls.ts';
 
 interface SurveyedRun extends Pick<LaunchedRun, 'scenario' | 'system' | 'addresses'> {
-  readonly options: Pick<RunScenarioOptions, 'clock' | 'signal'>;
+  readonly options: Pick<RunScenarioOptions, 'clock' | 'signal' | 'outsideGuard'>;
   readonly generators: Pick<LaunchedRun['generators'], 'stepSingle' | 'cancelSingle'>;
 }
 
@@ -21,7 +21,7 @@ export function createSurvey(
   given: Pick<SurveyOptions, 'keepsThinkTime' | 'startCpuMeter' | 'profiler' | 'goProfiler'> & { readonly links: RunCalls },
 ): Survey {
   const [{ options }, sender] = [run, createSender(run)];
-  return new Survey({ ...given, sender, clock: options.clock, signal: options.signal });
+  return new Survey({ ...given, sender, clock: options.clock, signal: options.signal, outsideGuard: options.outsideGuard });
 }
 
 export function createSender({ generators }: Pick<SurveyedRun, 'generators'>): SurveySender {

@@ -42,7 +42,8 @@ class MountingContainer extends GenericContainer {
  * @throws LaunchError, or the engine's error
  */
 export async function makeLinkImage(engine: ContainerRuntimeClient, owner: string): Promise<LinkImage> {
-  const node = givenImage() === undefined ? await toolFiles((await engine.container.dockerode.version()).Arch, []) : undefined;
+  const node =
+    givenImage() === undefined ? await toolFiles((await engine.container.dockerode.version()).Arch, ['node']) : undefined;
   const withCopies = (): Promise<LinkImage> => buildImage(engine, owner, node, []);
   // Copying Node takes seconds, so an engine on this machine mounts it.
   if (node === undefined || (await enginePlace(engine)).kind !== 'here' || !node.every(isOpenToAll)) return withCopies();

@@ -8,7 +8,7 @@ import { carryOut, serveRequests } from '../../../links/serve-links.ts';
 import { EngineFilter } from './engine-filter.ts';
 import { relayPorts } from './host-relay.ts';
 import type { LinkContainerCommands } from './link-protocol.ts';
-import { readListeners } from './listeners.ts';
+import { readListeners, readTcpTables } from './listeners.ts';
 import { MemberLinks } from './member-links.ts';
 
 type AllCommands = LinkContainerCommands & NetworkCommands;
@@ -17,6 +17,7 @@ let started: MemberLinks | undefined;
 
 async function serve(request: RequestOf<AllCommands>): Promise<unknown> {
   if (request.command === 'listeners') return readListeners('/proc/self');
+  if (request.command === 'tcpTables') return readTcpTables('/proc/self');
   if (request.command === 'relay') return relayPorts(request.ports).then(() => null);
   if (request.command === 'filterEngine') return new EngineFilter(request).listen().then(() => null);
   if (request.command === 'start') started = new MemberLinks(request, systemClock);

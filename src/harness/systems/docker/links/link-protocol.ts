@@ -44,6 +44,8 @@ export interface LinkContainerCommands extends Pick<
   readonly stopping: { readonly ask: object; readonly answer: null };
   /** Reads the listeners of the container's own network namespace. */
   readonly listeners: { readonly ask: object; readonly answer: Listeners };
+  /** Reads the TCP tables of that namespace. */
+  readonly tcpTables: { readonly ask: object; readonly answer: string[] };
   /** Each of these replaces `start`, in a container that has no links. */
   readonly relay: { readonly ask: { readonly ports: readonly RelayedPort[] }; readonly answer: null };
   readonly filterEngine: { readonly ask: EngineFilterPlan; readonly answer: null };

@@ -26,3 +26,8 @@ export function parseListeners(tables: string, protocol: 'TCP' | 'UDP'): End[] {
   );
   return [...byPort.values()].flatMap((same) => same.slice(0, 1)).toSorted((a, b) => a.port - b.port);
 }
+
+/** Returns the texts of the tables for IPv4 and IPv6. @param folder as for `readListeners` */
+export function readTcpTables(folder: string): Promise<string[]> {
+  return Promise.all(['tcp', 'tcp6'].map((table) => readFile(`${folder}/net/${table}`, 'utf8').catch(() => '')));
+}

@@ -8,7 +8,6 @@ import { LaunchError } from '../../running-system.ts';
 import { launchedServices } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
 import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
-import { describeAppRisks } from './app/app-seal.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launch.ts';
@@ -17,7 +16,6 @@ import { composeFileSchema, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort, withApp } from './outline.ts';
 import { type ReadProject, readProject } from './read-model.ts';
 import { relocateProject } from './relocation.ts';
-import { describeOutsideSettings } from './seal/outside-settings.ts';
 import { findKeptPort } from './seal/port-plan.ts';
 import { type ProjectSettings, readSettings } from './seal/settings.ts';
 import { findSharedResource } from './shared-resources.ts';
@@ -46,11 +44,6 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
   },
   canRunTwice: (system, folder) => sharedBetweenRuns(system, folder) ?? true,
   sharedBetweenRuns,
-  describeRisks: (system, folder) =>
-    inspectSettings(system, folder, (model, settings) => [
-      ...describeOutsideSettings(model, settings),
-      ...describeAppRisks(system, folder, model),
-    ]) ?? [],
   facts(system) {
     const named = Object.keys(system.services);
     const { members, services } = system.found ?? {

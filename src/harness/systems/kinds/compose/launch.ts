@@ -20,7 +20,7 @@ import { launchOnFreePorts, startedOrStopped } from '../../members/launched-syst
 import { isPortTaken, LaunchError } from '../../running-system.ts';
 import { definition } from '../../services/options.ts';
 import { GUESSED_FRONT, type LaunchContext } from '../../system-kind.ts';
-import { checkAppSeal, describeAppRisks } from './app/app-seal.ts';
+import { checkAppSeal } from './app/app-seal.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
 import { APP } from './app/options.ts';
 import { planApp } from './app/plan.ts';
@@ -43,6 +43,8 @@ import { listNeighbours } from './seal/neighbours.ts';
 import { describeBypasses, planSeal, type SealPlan } from './seal/plan.ts';
 import { Seal } from './seal/seal.ts';
 import { ComposeSystem, type Created } from './system.ts';
+import { createCleanup } from '../../../../runtime/clean-up.ts';
+import { blockMountedSockets } from './seal/mounted-sockets.ts';
 
 export interface ComposeFileOptions extends Pick<
   LaunchContext,
@@ -52,6 +54,7 @@ export interface ComposeFileOptions extends Pick<
   | 'clock'
   | 'tracing'
   | 'profiling'
+  | 'outsideGuard'
   | 'onStep'
   | 'onNote'
   | 'packetFaults'
@@ -110,7 +113,6 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   const movesPorts = isShared ? needsAppLinks(choice, options) : system.ports === 'free';
   await checkAppSeal(system, folder, read.model, () => listNeighbours(engine, read.directory));
   const sealPlan = await planSeal(engine, read, outline, movesPorts);
-  for (const note of [...sealPlan.notes, ...describeAppRisks(system, folder, read.model)]) onNote(note);
   const moved = new Set(sealPlan.moved.filter(({ protocol }) => protocol === 'tcp').map(({ published }) => Number(published)));
   // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   const random = new Random(freshSeed());
@@ -194,11 +196,13 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
   const images = new BuiltImages(project, shared !== undefined);
   const guard = new Guard();
   const created: Created[] = [];
+  const standIns = createCleanup();
   let removal: Promise<void> | undefined;
   const remove = (): Promise<void> => {
     for (const { container } of created) container.leave();
     return (removal ??= removeMadeFor(engine, name, copies)
       .then(() => images.remove())
+      .then(() => standIns.disposeAsync())
       .then(() => guard.close()));
   };
   const interruption = new LaunchError('the run was interrupted before its load began');
@@ -239,6 +243,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         needsLinks: needsAppLinks(attempt.network, attempt),
         receiver: attempt.tracing?.receiver,
       });
+    if (attempt.outsideGuard !== undefined) await blockMountedSockets(model, attempt.outsideGuard, standIns);
     const seal = new Seal(attempt.sealPlan, engine, name, clock);
     await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])], observed?.targets);
     await project.create(model);
@@ -256,6 +261,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         observed,
         linkNetworks,
         relayAddresses,
+        relays: seal.relays,
         packetFaults,
         isEngineWatched,
         setup: system.setup,
@@ -264,6 +270,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     );
     const start = () =>
       abortable(running.start(), interrupted.signal).catch(async (error: Error) => {
+        await attempt.outsideGuard?.stopIfBlocked('the start');
         const isSuspected = signal?.aborted !== true && !isPortTaken(error) && (await running.mayLinksHaveCaused(error));
         if (isSuspected) throw new StartWithLinksError(error.message, { cause: error });
         return explainTakenPort(error, fixedPorts);

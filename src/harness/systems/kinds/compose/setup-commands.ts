@@ -31,6 +31,7 @@ export interface SetupSurroundings {
   readonly started: Promise<unknown>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly beforeCommand?: (() => Promise<void>) | undefined;
   readonly onStep?: ((step: string) => void) | undefined;
 }
 
@@ -60,6 +61,7 @@ export async function runSetupCommands(commands: readonly SetupCommand[], surrou
         unreadySinceMs = isUnready ? Math.min(unreadySinceMs, clock.now()) : Infinity;
         if (clock.now() - unreadySinceMs < UNREADY_MS) return false;
       }
+      await surroundings.beforeCommand?.();
       const which = commands.length === 1 ? 'the set-up command' : `set-up command ${at + 1} of ${commands.length}`;
       onStep?.(`running ${which} in ${command.service}`);
       try {

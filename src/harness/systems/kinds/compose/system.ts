@@ -20,7 +20,7 @@ import { LaunchError, memberAt } from '../../running-system.ts';
 import type { CommonDefinition, Member } from '../../services/options.ts';
 import { MAIN_PORT, type Place, ServiceSystem } from '../../services/service-system.ts';
 import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
-import { AppMember } from './app/app-member.ts';
+import { AppMember, markCommands } from './app/app-member.ts';
 import { AppNetwork } from './app/app-network.ts';
 import { joinLinks } from './app/joined-links.ts';
 import { APP } from './app/options.ts';
@@ -36,6 +36,8 @@ import type { ServiceOutline } from './outline.ts';
 import type { ComposeProject } from './project.ts';
 import { runCommand, runSetupCommands } from './setup-commands.ts';
 import { type Needs, startInOrder } from './startup.ts';
+import type { SystemExtent } from '../../outside/extent.ts';
+import { noteOutsideServers } from '../../outside/outside-notes.ts';
 
 /** A member or a job whose container has been created. */
 export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' | 'ports'> {
@@ -45,7 +47,8 @@ export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' |
   readonly start: { readonly needs: Needs; readonly isByCompose: boolean };
 }
 
-export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling'> {
+export interface ComposeSystemOptions
+  extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling' | 'outsideGuard'> {
   /** Present if an application runs on this machine. */
   readonly app?: AppPlan | undefined;
   readonly project: ComposeProject;
@@ -64,6 +67,8 @@ export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'>,
   readonly haveLinksFailed?: boolean;
   /** See `ContainerLinksOptions`. */
   readonly relayAddresses?: Readonly<Record<string, string>>;
+  /** The member for the name of each relay's container. */
+  readonly relays?: ReadonlyMap<string, string>;
   /** See `ComposeMemberOptions`. */
   readonly isEngineWatched: boolean;
   /** Seed for the jitter of faults. Default 0. */
@@ -105,6 +110,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   #switch: ContainerSwitch | undefined;
   #links: ContainerLinks | undefined;
   #appNetwork: AppNetwork | undefined;
+  #endOutsideNotes: Promise<() => Promise<void>> | undefined;
   #networkStart: Promise<void> | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
@@ -166,6 +172,17 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     return this.#appNetwork?.listener?.port;
   }
 
+  override get extent(): SystemExtent {
+    const { project, app, relays = [] } = this.#options;
+    const members = new Map([...[...this.#containers].map(([member, name]) => [name, member] as const), ...relays]);
+    const commands = { member: APP, family: { mark: markCommands(`${project.name}/${APP}`) } };
+    return {
+      // A private network leads nowhere.
+      processes: app === undefined || app.isPrivate ? [] : [...super.extent.processes, commands],
+      containers: { engine: project.engine, owner: project.name, members },
+    };
+  }
+
   /** Name of a member's container. */
   containerName(member: string): string {
     return known(this.#containers.get(member), `no such member: ${member}`);
@@ -183,6 +200,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.#connectSwitch();
     await this.#connectLinks();
     await this.#connectApp();
+    if (this.#options.outsideGuard !== undefined) return;
+    const { signal } = this.#stopping;
+    this.#endOutsideNotes = noteOutsideServers(this.extent, { clock: this.clock, signal, onNote: this.#keepNote });
+    await this.#endOutsideNotes;
   }
 
   /** After a failed start: whether links that only read calls may be the cause. Call this before `stop`. */
@@ -197,6 +218,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
     this.#options.project.cancel();
+    await this.#endOutsideNotes?.then((end) => end()).catch(() => {});
+    await this.#options.outsideGuard?.release();
     await this.closeClients();
     await this.#networkStart?.catch(() => {});
     await this.#switch?.stop();
@@ -227,7 +250,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   protected makeServer(place: ComposePlace, member: Member): ComposeServiceMember | AppMember {
     if ('plan' in place) return this.#makeApp(place, member);
     const { name, definition, outline, container } = place;
-    const { project, front, onNote, isEngineWatched } = this.#options;
+    const { project, front, isEngineWatched } = this.#options;
     return new ComposeServiceMember({
       member,
       service: definition,
@@ -240,12 +263,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       logFile: this.#logOf(name),
       clock: this.clock,
       onEvent: this.report,
-      onNote: (note) => {
-        this.notes.push(note);
-        onNote(note);
-      },
+      onNote: this.#keepNote,
     });
   }
+
+  readonly #keepNote = (note: string): void => {
+    this.notes.push(note);
+    this.#options.onNote(note);
+  };
 
   #makeApp({ plan, definition }: AppPlace, member: Member): AppMember {
     const { project, tracing, profiling, onNote } = this.#options;
@@ -334,8 +359,16 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   #setUp(commands: readonly SetupCommand[], started: Promise<unknown> = Promise.resolve()): Promise<void> {
     const memberOf = (service: string) =>
       this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? service);
-    const { onStep } = this.#options;
-    return runSetupCommands(commands, { memberOf, started, onStep, clock: this.clock, signal: this.#stopping.signal });
+    const { onStep, outsideGuard } = this.#options;
+    const beforeCommand = outsideGuard && (() => outsideGuard.cover(this.extent));
+    return runSetupCommands(commands, {
+      memberOf,
+      beforeCommand,
+      started,
+      onStep,
+      clock: this.clock,
+      signal: this.#stopping.signal,
+    });
   }
 
   readonly runCommand = (command: SetupCommand): Promise<void> => {
@@ -441,8 +474,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     for (const [sidecar, owner] of this.#networkOwners) {
       const note = `${sidecar} shares the network of ${member}, and has had none since ${member} was started again. Restart ${sidecar} too, with a fault \`restart\` after that`;
       if (owner !== member || this.notes.includes(note)) continue;
-      this.notes.push(note);
-      this.#options.onNote(note);
+      this.#keepNote(note);
     }
   }
 

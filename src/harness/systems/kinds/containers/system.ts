@@ -26,6 +26,7 @@ import { launchOnFreePorts, type LocalSystemOptions, startedOrStopped } from '..
 import { MountCopies } from '../../docker/mount-copies.ts';
 import { linkKey, MAIN_PORT, type Place, ServiceSystem } from '../../services/service-system.ts';
 import { tracingEnvironment, type TraceReceiverAddresses } from '../../members/tracing-environment.ts';
+import type { SystemExtent } from '../../outside/extent.ts';
 
 export interface ContainerSystemOptions
   extends LocalSystemOptions, Pick<LaunchContext, 'packetFaults' | 'needsLinks' | 'prefersLinks' | 'profiling'> {
@@ -87,6 +88,12 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
     this.#means = means;
     this.#places = places;
     this.#copies = new MountCopies(engineFiles(means.engine, labelsOf(means.name)));
+  }
+
+  override get extent(): SystemExtent {
+    const { engine, name: owner } = this.#means;
+    const members = new Map(this.#places.map((place) => [this.#containerOf(place), place.name]));
+    return { processes: [], containers: { engine, owner, members } };
   }
 
   override async start(): Promise<void> {

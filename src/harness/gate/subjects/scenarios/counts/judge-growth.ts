@@ -23,6 +23,7 @@ import type { ExplainedGrowth, GrowthOptions } from '../../../../run/growth-pass
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { dropSideEffects } from '../../../../survey/growth/side-effects.ts';
+import { describeBlocked } from '../../../../report/text/causes/outside-servers.ts';
 
 /**
  * A growing value fails at the first multiple of BASE's if its shape is worse too, and else at the second. The commits are measured
@@ -124,6 +125,7 @@ function judgeGrowth(
         ? []
         : [
             `The growth of ${plural(compared.size, 'route')} was compared up to size ${formatCount(base.sizes.at(-1) ?? 0)}. A cost that shows only with more data is not judged: --grow-for allows more time.`,
+            ...describeBlocked('The growth test', head.outside ?? base.outside),
             ...(head.routes.flatMap(listCpuServices).length === 0
               ? ['The growth of CPU time was not compared, because it could not be read.']
               : []),

@@ -36,6 +36,11 @@ const POLL_MS = 100;
 const HIGH_PORT_AFTER_MS = 45_000;
 const NETWORK_ERROR = /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|connect/i;
 
+/** Returns the value of `MARK` for the set-up and seed commands of the application that has `mark`. */
+export function markCommands(mark: string): string {
+  return `${mark}/command`;
+}
+
 export class AppMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
   readonly #options: AppMemberOptions;
   #listensSinceMs: number | undefined;
@@ -55,7 +60,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
 
   async execute(args: readonly string[]): Promise<CommandEnd> {
     // When a program exits, all processes with its mark are killed, and the application may be running.
-    const handle = (this.#setup = await this.#run(args, `${this.#options.mark}/command`));
+    const handle = (this.#setup = await this.#run(args, markCommands(this.#options.mark)));
     const tail = new LastLines();
     const keep = (line: string): void => {
       tail.add(line);

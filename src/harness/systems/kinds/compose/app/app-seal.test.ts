@@ -1,13 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { listen } from '../../../../../runtime/listen.ts';
 import { compose, composeFileSchema } from '../options.ts';
 import { outlineOf, outlineProblems, withApp } from '../outline.ts';
 import { toSettings } from '../seal/settings.ts';
-import { checkAppSeal, describeAppRisks, refuseContainerCallers } from './app-seal.ts';
+import { checkAppSeal, refuseContainerCallers } from './app-seal.ts';
 
 const makeShared = (port?: number) =>
   composeFileSchema.parse(compose('.', port ? { app: port } : {}, { app: { command: 'npm start', network: 'shared' } }));
@@ -22,15 +19,6 @@ test('a shared network needs the port of the application, and all ports must be 
   await expect(check(3000, [`${taken}:5432`])).rejects.toThrow(
     "would reach the program that listens there, and not the run's db",
   );
-});
-
-test('in a shared network, only the settings that point outside the project are named', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'windtunnel-app-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const variables = ['A_URL=postgres://localhost:5433/a', 'B_URL=http://localhost:3000', 'C_URL=redis://localhost:6379'];
-  writeFileSync(join(folder, '.env'), variables.join('\n'));
-  const risks = describeAppRisks(makeShared(3000), folder, { services: { db: { ports: ['5433:5432'] } } });
-  expect(risks.join().match(/\.env:\w+/g)).toEqual(['.env:C_URL']);
 });
 
 test('a container that would call the port of a private application on the machine is refused', () => {

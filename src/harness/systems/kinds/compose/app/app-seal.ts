@@ -7,23 +7,18 @@ import { listen } from '../../../../../runtime/listen.ts';
 import { ENGINE_HOST_NAME } from '../../../../../runtime/this-machine.ts';
 import { NAMESPACES } from '../../../namespaces/mechanisms.ts';
 import { LaunchError } from '../../../running-system.ts';
-import { definition } from '../../../services/options.ts';
-import type { ComposeModel, ModelService } from '../model.ts';
+import { listServerSockets } from '../../../sockets/server-sockets.ts';
+import type { ComposeModel } from '../model.ts';
 import type { ValidComposeFile } from '../options.ts';
-import { outlineOf } from '../outline.ts';
 import { createHostTest, findMentions } from '../seal/host-uses.ts';
-import { describeOutsideSettings } from '../seal/outside-settings.ts';
 import type { Neighbour } from '../seal/neighbours.ts';
 import { isSamePort, listProjectPorts } from '../seal/port-plan.ts';
-import { type ProjectSettings, readSettings } from '../seal/settings.ts';
-import { findNamespaceProblem, hasPrivateNetwork, listServerSockets } from './namespace.ts';
+import type { ProjectSettings } from '../seal/settings.ts';
+import { findNamespaceProblem, hasPrivateNetwork } from './namespace.ts';
 import { APP } from './options.ts';
 
 export const SHARED_NETWORK = "--app-network shared (in a scenario, network: 'shared' in `app`)";
 export const PORT_OPTION = `--port (in a scenario, { ${APP}: { port } })`;
-
-/** Inherited variables that may name a store. The shell has many other addresses, which the application does not use. */
-const STORE_VARIABLE = /DATABASE|DATASOURCE|(^|_)DB_|^PG|POSTGRES|MYSQL|MARIADB|MONGO|REDIS|AMQP|BROKER|KAFKA|ELASTIC/i;
 
 /** Call this before anything starts. @throws LaunchError */
 export async function checkAppSeal(
@@ -92,22 +87,4 @@ export function refuseContainerCallers(settings: ProjectSettings, port: number):
         `${service} connects to the port ${port} of this machine (${use.cause}), but ${APP} listens in a private network. Use ${SHARED_NETWORK}, or --without ${service}`,
       );
   }
-}
-
-/** Returns a note if the application shares this machine's network, and has settings that point outside the project. */
-export function describeAppRisks(system: ValidComposeFile, folder: string, model: ComposeModel): string[] {
-  if (system.app === undefined || hasPrivateNetwork(system.app)) return [];
-  const directory = resolve(folder, system.app.cwd);
-  // The application has the reach of a container on the host's network that is built from its folder.
-  const service: ModelService = {
-    network_mode: 'host',
-    command: system.app.command,
-    build: { context: directory },
-    environment: Object.fromEntries(Object.entries(process.env).filter(([name]) => STORE_VARIABLE.test(name))),
-  };
-  const alone = { services: { [APP]: service } };
-  const own = readSettings({ model: alone, directory }, outlineOf(alone, system[definition]));
-  const port = system.services[APP] ?? 0;
-  const ports = [`${port}:${port}`, ...Object.values(model.services ?? {}).flatMap((each) => each.ports ?? [])];
-  return describeOutsideSettings({ services: { [APP]: service, project: { ports } } }, new Map([...own, ['project', []]]));
 }

@@ -10,7 +10,6 @@ import { outlineOf } from '../outline.ts';
 import { hideSettings } from './hiding.ts';
 import { createHostTest } from './host-uses.ts';
 import type { Neighbour } from './neighbours.ts';
-import { describeOutsideSettings } from './outside-settings.ts';
 import { describeBypasses, refuseNeighbours } from './plan.ts';
 import { findKeptPort, listProjectPorts, planPorts, type PortSurroundings } from './port-plan.ts';
 import { readSettings } from './settings.ts';
@@ -130,58 +129,4 @@ test.each([
   expect(Object.keys(service.labels)).toEqual([...shown, 'windtunnel.cluster', 'traefik.enable', 'windtunnel.hidden']);
   expect([service.labels['traefik.enable'], 'VIRTUAL_HOST' in service.environment]).toEqual(['false', !isWatched]);
   expect(restoreSettings(service.labels)).toEqual({ labels: { ...labels, 'traefik.enable': 'true' }, env });
-});
-
-describe('settings that point outside', () => {
-  const noteOn = (list: string) => [
-    `api has settings that point outside the project: ${list}. The run may read and write there. If it must not, change these settings for the test`,
-  ];
-
-  test.each([
-    ['DATABASE_URL', 'postgres://me:secret@pg.invalid:5432/shop?password=a@secret', 'pg.invalid:5432'],
-    ['DATABASE_URL', 'postgres://me:se@cr/e#t@pg.invalid/shop', 'pg.invalid'],
-    ['DATABASE_URL', 'postgres://me:12?a=b@pg.invalid/shop', 'pg.invalid'],
-    ['DATABASE_URL', 'postgres://me:12;a=b@pg.invalid/shop', 'pg.invalid'],
-    ['MONGO', 'mongodb+srv://me:secret@a.invalid,b.invalid:1,db/shop', 'a.invalid, b.invalid:1'],
-    ['JDBC', 'jdbc:sqlserver://sql.invalid:1433;user=me;password=a@secret', 'sql.invalid:1433'],
-    ['SENTRY_DSN', 'https://secret@errors.invalid/1', 'errors.invalid'],
-    ['OAUTH_TOKEN_URL', 'https://login.invalid/secret', 'login.invalid'],
-    ['DSN', 'me:secret@tcp(sql.invalid:3306)/shop', 'sql.invalid:3306'],
-    ['ConnectionStrings__Main', 'Server=tcp:sql.invalid,1433;Password=a@secret.x:1', 'sql.invalid'],
-    ['PG', 'host=pg.invalid password=secret', 'pg.invalid'],
-    ['PGHOST', 'staging', 'staging'],
-    ['KAFKA_BROKERS', 'a.invalid:9092,198.51.100.1:9092', 'a.invalid:9092, 198.51.100.1:9092'],
-    ['MODEL', 'http://host.docker.internal:11434', 'host.docker.internal:11434'],
-  ])('%s=%s', (name, value, shown) => {
-    expect(describeOutsideSettings(...project({ environment: { [name]: value } }))).toEqual(noteOn(`${name} (${shown})`));
-  });
-
-  test('commands and files are named too', () => {
-    const files = {
-      '.env': 'A=redis://a.invalid\nB=redis://b.invalid',
-      'config/db.yml': 'host: pg.invalid\nhelp: https://docs.invalid',
-    };
-    const api = { files, environment: { B: 'redis://db' }, command: ['serve', '--db-host', 'c.invalid'] };
-    expect(describeOutsideSettings(...project(api))).toEqual(
-      noteOn('command (c.invalid), .env:A (a.invalid), config/db.yml (pg.invalid)'),
-    );
-  });
-
-  test('an ordinary project gets no note', () => {
-    const environment = {
-      DATABASE_URL: 'postgres://me:se@cret@db:5432/shop',
-      DB_HOST: 'shop-db',
-      HOST: '0.0.0.0',
-      PUBLIC_URL: 'http://localhost:3000',
-      STORE: 'http://host.docker.internal:15432',
-      CORS_ORIGIN: 'https://shop.invalid',
-      LISTENERS: 'A://:9092,B://db:9093',
-      FILE: 'sqlite:///data/a.db',
-      VERSION: '1.2.3',
-      PASSWORD: 'my.secret:123',
-      MAIL_FROM_ADDRESS: 'shop@mail.invalid',
-      NODE: '22.1',
-    };
-    expect(describeOutsideSettings(...project({ environment, command: 'serve --host 0.0.0.0' }))).toEqual([]);
-  });
 });

@@ -10,7 +10,6 @@ import type { ReadProject } from '../read-model.ts';
 import { findUnfilteredProxy } from './hiding.ts';
 import { createHostTest, findMentions } from './host-uses.ts';
 import { listNeighbours, type Neighbour } from './neighbours.ts';
-import { describeOutsideSettings } from './outside-settings.ts';
 import { findUse, planPorts, type PortPlan } from './port-plan.ts';
 import { type ProjectSettings, readSettings, type ServiceSetting, toSettings } from './settings.ts';
 import { surveyPorts } from './surroundings.ts';
@@ -21,7 +20,6 @@ export interface SealPlan extends PortPlan {
   readonly hidesSettings: boolean;
   /** The member for each `container_name`. */
   readonly containerNames: Readonly<Record<string, string>>;
-  readonly notes: readonly string[];
 }
 
 /**
@@ -46,8 +44,7 @@ export async function planSeal(
     return container === undefined || member === undefined ? [] : [[container, member] as const];
   });
   const hidesSettings = findUnfilteredProxy(model, settings) === undefined;
-  const notes = describeOutsideSettings(model, written);
-  return { ...ports, settings, neighbours, hidesSettings, containerNames: Object.fromEntries(containerNames), notes };
+  return { ...ports, settings, neighbours, hidesSettings, containerNames: Object.fromEntries(containerNames) };
 }
 
 /** Returns notes on published ports that services may use, and on whose traffic no network fault acts. */

@@ -73,6 +73,11 @@ export class Seal {
     this.#relays = leadToRelays(model, { ...this.#plan, project: this.#project, outline, linked, targets, machinePorts });
   }
 
+  /** The member for the name of each relay's container. */
+  get relays(): Map<string, string> {
+    return new Map(this.#relays.map(({ member, container }) => [container.name, member]));
+  }
+
   /** Call this when the networks exist. Returns the member for each IP address of a relay. @throws LaunchError */
   async startRelays(): Promise<Record<string, string>> {
     const starts = this.#relays.map(async ({ member, container: plan, ports }) => {

@@ -1,0 +1,41 @@
+// Runs the survey so that it reaches no server outside the run, and so that the system is not blamed for what was blocked.
+
+import { describeConnections } from '../../result/parts/outside.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { factsOf } from '../../systems/registry.ts';
+import { reasonsFor } from '../../verdict/decide.ts';
+import type { RunScenarioOptions } from '../run-options.ts';
+import { observeScenario } from '../run.ts';
+import { confine } from './confine.ts';
+import { hasBlockedRoute } from '../../result/parts/survey.ts';
+
+/** Rejects like `runScenario`, or with OutsideNeededError. */
+export async function observeSurvey(scenario: ValidScenario, options: RunScenarioOptions): ReturnType<typeof observeScenario> {
+  const { comesFrom, members } = factsOf(scenario.system);
+  // A running service is outside as a whole, and gets a survey only if the user asks for one.
+  if (comesFrom !== 'folder') return observeScenario(scenario, options);
+  const { value, outside } = await confine(options, async (confinement) => {
+    const { outsideGuard: guard } = confinement;
+    const onSurvey: RunScenarioOptions['onSurvey'] = (survey) => {
+      if (guard?.stopReason === undefined) options.onSurvey?.(survey);
+    };
+    const observed = await observeScenario(scenario, { ...options, ...confinement, onSurvey });
+    const obstacle = guard?.connections.length && findObstacle(scenario, observed.result);
+    if (obstacle) guard?.stop(`${describeConnections(guard.connections)}, and ${obstacle}`);
+    return observed;
+  });
+  if (outside === undefined) return value;
+  // A job that needs a blocked server stays undone.
+  const blocked = members.filter(({ id }) => outside.connections.some(({ from }) => from === id)).map(({ service }) => service);
+  const { ledger } = value.result;
+  const entries = ledger?.entries.filter(({ effect }) => !blocked.includes(effect.from)) ?? [];
+  return { ...value, result: { ...value.result, outside, ...(ledger && { ledger: { ...ledger, entries } }) } };
+}
+
+/** Says why a survey with blocked connections cannot stand, because it would change the run's exit code. */
+function findObstacle({ thresholds }: ValidScenario, result: ScenarioResult): string | undefined {
+  if (thresholds.length > 0 && hasBlockedRoute(result.survey)) return 'a threshold on calls needs the routes that use it';
+  const hasFailed = reasonsFor(result).some(({ kind }) => kind === 'violation' || kind === 'script-stopped');
+  return hasFailed ? 'the load stopped or failed a check when that was blocked' : undefined;
+}

@@ -1,0 +1,87 @@
+// The survey and the growth test beside a server outside the run. The right counts are those of the mock.
+
+import { describe, expect, test } from 'vitest';
+import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
+import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
+import { ITERATIONS, makeWritingProject, type ProjectOptions } from './testing/writing-project.ts';
+
+const image = await baseImage();
+const NIGHTLY = { tags: 'nightly' };
+const RUN = ['run', 'compose.yaml', '--script', 'load.js'];
+const makeProject = (options: Partial<ProjectOptions> = {}) =>
+  makeWritingProject({ image: image.name, runsIn: 'a container', ...options });
+
+describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside server', { timeout: 400_000 }, () => {
+  test('gets downloads and the load, and its route is listed with the flag that allows it', async () => {
+    const { run, received, mockPort } = await makeProject({ settings: { downloads: true } });
+    const { code, output, result } = await run([...RUN, '--setup', 'api: node app.cjs fill']);
+    expect(code, output).toBe(0);
+    expect(received.tcp).toEqual({ '/download': 2, '/fill': 1, '/order': ITERATIONS });
+    const address = result?.outside?.connections[0]?.address;
+    expect(address).toMatch(new RegExp(`:${mockPort}$`));
+    expect(result?.survey?.routes.map(({ figures, outside }) => [figures !== undefined, outside])).toEqual([
+      [true, undefined],
+      [false, [address]],
+    ]);
+    expect(output).toContain(`it needs ${address}`);
+    expect(output).toContain(`--allow-outside ${address}`);
+  });
+
+  test("gets a script's setup once", async () => {
+    const { run, write, script, received, mockPort } = await makeProject();
+    write('load.js', `${script}\nexport function setup() { http.post('http://localhost:${mockPort}/users'); }`);
+    const { code, output, result } = await run(RUN);
+    expect(code, output).toBe(0);
+    expect(received.tcp).toEqual({ '/users': 1, '/order': ITERATIONS });
+    expect(result?.configuration['passes']).toBe('combined');
+    expect(output).toContain(`--allow-outside localhost:${mockPort}`);
+  });
+
+  test('gets the survey once it is allowed', NIGHTLY, async () => {
+    const { run, received, mockPort, socketPath } = await makeProject({ hasSocket: true });
+    const { code, output, result } = await run([...RUN, '--allow-outside', `localhost:${mockPort},${socketPath}`]);
+    expect(code, output).toBe(0);
+    expect(result?.outside).toBeUndefined();
+    expect(result?.survey?.routes.map(({ failed }) => failed)).toEqual([0, 0]);
+    expect(received.tcp['/order']).toBeGreaterThan(2 * ITERATIONS);
+  });
+
+  test('is no reason to blame a service that ends without it', NIGHTLY, async () => {
+    const { run, received } = await makeProject({ settings: { onFailure: 'exit' }, service: { restart: 'always' } });
+    const { code, output, result } = await run(RUN);
+    expect(code, output).toBe(0);
+    expect(result?.outside?.stoppedBecause).toContain('it ended when that was blocked');
+    expect(received.tcp).toEqual({ '/order': ITERATIONS });
+  });
+
+  test('gets only the short load of --passes survey', NIGHTLY, async () => {
+    const { run, received } = await makeProject();
+    const { code, output, result } = await run([...RUN, '--passes', 'survey', '--strict']);
+    expect(code, output).toBe(0);
+    expect(result?.survey?.routes).toHaveLength(2);
+    expect(received.tcp).toEqual({ '/order': ITERATIONS });
+  });
+
+  test('gets no trial of an operation, which stays in the load', NIGHTLY, async () => {
+    const { run, received } = await makeProject();
+    const size = ['--rate', '2', '--duration', '2s', '--warmup', '0s'];
+    const { code, output, result } = await run(['run', 'compose.yaml', '--openapi', 'openapi.json', ...size]);
+    expect(code, output).toBe(0);
+    expect(received.tcp).toEqual({ '/order': result?.requests?.find(({ name }) => name === 'POST /orders')?.count ?? NaN });
+  });
+
+  test.for([
+    ['a container without a firewall', { runsIn: 'a container' }, []],
+    ['a shared network', { runsIn: 'the host' }, ['--app-network', 'shared']],
+  ] as const)('stops the survey and the growth test at the first request from %s', NIGHTLY, async ([, options, flags]) => {
+    const { run, system, received } = await makeProject(options);
+    // The base image has no nft.
+    const env = { WINDTUNNEL_SWITCH_IMAGE: image.name };
+    const { code, output, result } = await run(['run', ...system, ...flags, '--script', 'load.js', '--grow'], env);
+    expect(code, output).toBe(96);
+    expect(result?.outside?.connections).toMatchObject([{ blocked: false }]);
+    expect(result?.dataGrowth?.remedy).toContain('--allow-outside');
+    expect(result?.totals.ok).toBe(ITERATIONS);
+    expect(received.tcp['/order']).toBeLessThanOrEqual(ITERATIONS + 1);
+  });
+});

@@ -1,0 +1,169 @@
+// A git repository with writing-app.cjs, and mocks of the user's servers that count what reaches them.
+
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer } from 'node:http';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { onTestFinished } from 'vitest';
+import { start } from '../../../../src/cli/testing/windtunnel.ts';
+import type { Run } from '../../../../src/harness/result/schema.ts';
+import { freePorts } from '../../../../src/harness/systems/members/free-ports.ts';
+import { systemClock } from '../../../../src/runtime/clock.ts';
+import { listen } from '../../../../src/runtime/listen.ts';
+import { freshSeed, Random } from '../../../../src/runtime/random.ts';
+
+export type Account = 'root' | 'an ordinary user' | 'a user without namespaces';
+
+export interface ProjectOptions {
+  readonly image: string;
+  readonly runsIn: 'a container' | 'the host';
+  readonly account?: Account;
+  /** Further entries of settings.json. */
+  readonly settings?: object;
+  readonly service?: object;
+  readonly hasSocket?: boolean;
+}
+
+export const ITERATIONS = 3;
+const NOBODY = 65_534;
+/** The limit belongs to the new user namespace, so the machine keeps its own. */
+const DENY = `echo 1 > /proc/sys/user/max_user_namespaces && exec unshare -U --map-user=${NOBODY} --map-group=${NOBODY} "$@"`;
+
+export async function makeWritingProject(options: ProjectOptions) {
+  const { image, runsIn, account = 'root', hasSocket = false } = options;
+  const top = mkdtempSync(join(tmpdir(), 'windtunnel-writes-'));
+  onTestFinished(() => rmSync(top, { recursive: true, force: true }));
+  const cwd = join(top, 'shop');
+  const write = (name: string, content: string | object): void => {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content));
+  };
+  const [tcp, unix] = [makeMock(), makeMock()];
+  const isOnHost = runsIn === 'the host';
+  const server = { host: isOnHost ? '127.0.0.1' : 'host.docker.internal', port: await listen(tcp.server, 0, '0.0.0.0') };
+  const socketPath = join(top, 'store.sock');
+  await once(unix.server.listen(socketPath), 'listening');
+  chmodSync(socketPath, 0o666);
+  const [port, storePort] = await freePorts(2, new Random(freshSeed()));
+
+  write('settings.json', {
+    port,
+    server,
+    ...(hasSocket && { socketPath }),
+    ...(isOnHost && { checkout: cwd }),
+    ...options.settings,
+  });
+  write('app.cjs', readFileSync(join(import.meta.dirname, 'writing-app.cjs'), 'utf8'));
+  for (const name of ['data.txt', 'old-upload.txt', 'node_modules/client/index.js']) write(name, '// mine\n');
+  const packages = { 'node_modules/client': { version: '1.0.0' } };
+  const manifest = { name: 'shop', dependencies: { client: '1.0.0' } };
+  write('package.json', manifest);
+  write('package-lock.json', { lockfileVersion: 3, packages: { '': manifest, ...packages } });
+  write('node_modules/client/package.json', { name: 'client', version: '1.0.0' });
+  write('node_modules/.package-lock.json', { lockfileVersion: 3, packages });
+  const api = {
+    image,
+    command: ['node', 'app.cjs'],
+    working_dir: '/app',
+    environment: { APP_URL: 'https://shop.example.com' },
+    extra_hosts: ['host.docker.internal:host-gateway'],
+    volumes: ['.:/app', ...(hasSocket ? [`${socketPath}:${socketPath}`] : [])],
+    ports: [`127.0.0.1:${port}:${port}`],
+    ...options.service,
+  };
+  const store = { image, command: ['node', '-e', 'net.createServer().listen(6379)'], ports: [`127.0.0.1:${storePort}:6379`] };
+  write('compose.yaml', { services: isOnHost ? { store } : { api } });
+  const script = `import http from 'k6/http';
+    export const options = { iterations: ${ITERATIONS} };
+    export default function () {
+      http.get('http://localhost:${port}/items');
+      http.post('http://localhost:${port}/orders');
+    }`;
+  write('load.js', script);
+  const operation = { responses: { 200: { description: 'ok' } } };
+  const paths = { '/items': { get: operation }, '/orders': { post: operation } };
+  write('openapi.json', { openapi: '3.0.0', info: { title: 'shop', version: '1' }, paths });
+  write('.gitignore', 'node_modules\nresults\n');
+  for (const args of ['init -b main', 'add .', '-c user.name=a -c user.email=a@example.invalid commit -m base'])
+    execFileSync('git', args.split(' '), { cwd });
+
+  const asUser = account === 'root' ? { env: {} } : prepareUser(top, account);
+  const service = isOnHost ? 'app' : 'api';
+  return {
+    top,
+    write,
+    script,
+    service,
+    mockPort: server.port,
+    socketPath,
+    received: { tcp: tcp.counts, unix: unix.counts },
+    system: ['compose.yaml', ...(isOnHost ? ['--app', 'node app.cjs', '--port', String(port)] : [])],
+    hashFiles: () => hashFiles(cwd),
+    run: async (args: readonly string[], env: Record<string, string> = {}) => {
+      const running = start(args, { ...asUser, cwd, env: { ...asUser.env, ...env } });
+      const { code } = await running.ended;
+      const path = globSync(join(cwd, 'results/*/run.json')).toSorted().at(-1);
+      const result = path === undefined ? undefined : (JSON.parse(readFileSync(path, 'utf8')) as Run).scenarios[0];
+      return { code, result, output: (running.err() + running.out()).replaceAll(/\s+/g, ' ') };
+    },
+  };
+}
+
+/** Counts requests by their paths. It responds as late as a server in another building. */
+function makeMock() {
+  const counts: Record<string, number> = {};
+  const server = createServer({ headersTimeout: 0, requestTimeout: 0 }, ({ url = '' }, response) => {
+    counts[url] = (counts[url] ?? 0) + 1;
+    systemClock.schedule(10, () => response.end('{}'));
+  });
+  onTestFinished(() => server.close().closeAllConnections());
+  return { server, counts };
+}
+
+/** Gives `nobody` the project, Node, Compose and the group of the engine's socket. */
+function prepareUser(top: string, account: Account) {
+  const node = join(top, 'bin/node');
+  cpSync(process.execPath, node);
+  for (const plugin of globSync(join(process.env['DOCKER_CONFIG'] ?? join(homedir(), '.docker'), 'cli-plugins/docker-compose')))
+    cpSync(plugin, join(top, '.docker/cli-plugins/docker-compose'), { dereference: true });
+  mkdirSync(join(top, 'tmp'));
+  execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, top]);
+  const { gid } = statSync(process.env['DOCKER_HOST']?.replace('unix://', '') ?? '/var/run/docker.sock');
+  const user = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, `--groups=${gid}`];
+  return {
+    node,
+    before: account === 'an ordinary user' ? user : [...user, 'unshare', '-Ur', 'sh', '-c', DENY, 'sh'],
+    env: {
+      HOME: top,
+      TMPDIR: join(top, 'tmp'),
+      NODE_COMPILE_CACHE: join(top, 'cache'),
+      DOCKER_CONFIG: join(top, '.docker'),
+      PATH: `${dirname(node)}:/usr/local/bin:/usr/bin:/bin`,
+    },
+  };
+}
+
+/** Returns the hash of each file, also of those in .git, but not of the results. */
+function hashFiles(folder: string): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  const files = paths.filter((path) => !path.startsWith('results') && statSync(join(folder, path)).isFile());
+  const hash = (path: string): string =>
+    createHash('sha256')
+      .update(readFileSync(join(folder, path)))
+      .digest('hex');
+  return Object.fromEntries(files.map((path) => [path, hash(path)]));
+}
