@@ -2,6 +2,8 @@
 
 import { errorMessage } from '../../runtime/error-message.ts';
 import { shortPath } from '../../runtime/folders.ts';
+import { secretsOfEnvironment } from '../../runtime/hidden-values.ts';
+import { rememberSecrets } from '../../runtime/secrets.ts';
 import { ScenarioError } from '../options/options.ts';
 import { stackOf } from '../workloads/function-errors.ts';
 import { ScriptAddresses } from './addresses.ts';
@@ -30,6 +32,8 @@ export class LoadedScript extends SharedState {
 
   /** Reads the script, and runs its modules once to get its options. @throws ScenarioError */
   static async load(path: string, options: K6ScriptOptions, isQuiet: boolean): Promise<LoadedScript> {
+    // The script's top level may log a key before there is a scenario whose secrets a run would remember.
+    rememberSecrets(secretsOfEnvironment({ ...process.env, ...options.env }));
     const files = loading(
       path,
       undefined,
