@@ -124,7 +124,7 @@ describe('the gate', () => {
   });
 
   test('keeps its verdict if the profiled system dies', NIGHTLY, async () => {
-    const text = await gate({ dies: HAS_PROFILER, work: 'for (const end = Date.now() + 50; Date.now() < end; );' }, 94);
+    const text = await gate({ dies: HAS_PROFILER, work: 'require("crypto").pbkdf2Sync("a", "b", 1e5, 64, "sha512");' }, 94);
     expect(text).toContain('An error ended profiling the routes of site: HEAD: worker ended by itself');
     expect(text).not.toContain('site in HEAD: worker ended');
   });

@@ -8,7 +8,7 @@ import { OwnSettings } from './own-settings.ts';
 import { SystemProfiler } from './system-profiler.ts';
 
 const FILES = {
-  'wait.cjs': "console.error('ready'); setInterval(() => {}, 1000);",
+  'wait.cjs': "console.error('ready'); require('node:net').createServer().listen(0, '127.0.0.1');",
   'options.env': 'MODE=a\nNODE_OPTIONS="--no-warnings"\n',
   'other.env': '# NODE_OPTIONS=--no-warnings\nMODE=a\n',
 };
