@@ -157,7 +157,8 @@ test('a route whose CPU time has risen fails although its time may rise', NIGHTL
   const { verdict, causes } = find('/products CPU time of api') ?? {};
   // The profiler may charge a part of the loop to its caller, which is then a second cause.
   expect([verdict, causes?.[0]]).toMatchObject(['slower', CAUSE]);
-  expect(events.match(/start/g)).toHaveLength(4);
+  // Each side starts to measure, to confirm, and with profilers to explain.
+  expect(events.match(/start/g)).toHaveLength(6);
 });
 
 test('--cpu-profile also saves profiles of the load', NIGHTLY, async () => {
