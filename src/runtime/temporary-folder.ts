@@ -13,9 +13,9 @@ const HOST = hostname().replaceAll(/\W/g, '_');
 const PLACE = `${HOST}_${processNamespace()}`;
 
 /** Creates a temporary folder, and returns its real path, as Node uses for modules. `purpose` must be in lower case. */
-export function makeTemporaryFolder(purpose: string): string {
+export function makeTemporaryFolder(purpose: string, parent = tmpdir()): string {
   const owner = `${process.pid}-${startTimeOf(process.pid) ?? 0}-${PLACE}`;
-  return realpathSync(mkdtempSync(join(tmpdir(), `windtunnel-${purpose}-${owner}-`)));
+  return realpathSync(mkdtempSync(join(parent, `windtunnel-${purpose}-${owner}-`)));
 }
 
 /** Folders of this host whose process has ended. */

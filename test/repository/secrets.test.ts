@@ -46,7 +46,7 @@ const WRITERS: Listing = {
     systems/kinds/compose/app/links-program
     systems/kinds/compose/build-order systems/kinds/compose/project systems/network/switch-program systems/packaging/image-content`,
   "writes a member's own data": `faults/disks/damaged-files systems/disk/disk-program systems/disk/file-tree systems/disk/fuse-wire
-    systems/disk/unsynced-data`,
+    systems/disk/unsynced-data systems/files/moved-paths systems/files/private-files`,
   'writes no text from outside': `benchmarks/micro/yardstick cli/commands/cluster cli/commands/doctor cli/gate/gate-validation
     run/stage-file
     cli/gate/instructions-validation cli/init/init-example observe/profiles/member-agents

@@ -31,7 +31,7 @@ export function findOutsideUse({ seen = [], files }: Pick<RunningSystem, 'seen' 
   return [...new Set([...written, ...connected])].slice(0, MAX_FINDINGS);
 }
 
-function listWritableFiles(pid: number): string[] {
+export function listWritableFiles(pid: number): string[] {
   return (attempt(() => readdirSync(`/proc/${pid}/fd`)) ?? []).flatMap(
     (descriptor) =>
       attempt(() => {
