@@ -1,8 +1,8 @@
 // Gates an API that calls a second service, with a k6 script that has stages, hooks and a session.
 
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
@@ -35,6 +35,7 @@ function writeShop({ folder }: GatedRepository, { items = 0, echoes = 0, bytes =
   const files = {
     'load.js': SCRIPT,
     'shop.scenario.ts': `import { defineScenario, k6Script, processes } from '@windtunnel/harness/scenario';
+import { findMountProblem } from '../../../src/harness/systems/files/mounts.ts';
       export default defineScenario({ name: 'shop', description: 'A shop', warmup: '0s', operationTimeout: '10m',
         loads: k6Script('./load.js'),
         system: processes({
@@ -49,13 +50,14 @@ function writeShop({ folder }: GatedRepository, { items = 0, echoes = 0, bytes =
     'echo.cjs': `require('node:net')
       .createServer((socket) => socket.on('error', () => {}).pipe(socket))
       .listen(process.env.PORT, '127.0.0.1');`,
-    'api.cjs': `const log = (event) => require('node:fs').appendFileSync(${JSON.stringify(join(folder, '.git/events'))}, event + ' ');
+    'api.cjs': `const log = (event) => require('node:fs').appendFileSync(${JSON.stringify(`${folder}.events`)}, event + ' ');
       const call = async (path) => (await fetch('http://' + process.env.STORE + path)).text();
       const socket = require('node:net').connect(process.env.ECHO.split(':')[1], '127.0.0.1').on('error', () => {});
       const echo = () => new Promise((resolve) => socket.once('data', resolve).write('?'));
       function renderProducts() { ${work}; return 'x'.repeat(${bytes}); }
       const token = String(process.pid);
       log('start');
+      require('node:fs').writeFileSync(${JSON.stringify(join(folder, 'upload'))}, '');
       require('node:http').createServer(async ({ url, headers }, response) => {
         if (url === '/login') return response.setHeader('set-cookie', 'id=' + token).end(token);
         if (url === '/teardown') return log('teardown'), response.end();
@@ -73,6 +75,7 @@ function writeShop({ folder }: GatedRepository, { items = 0, echoes = 0, bytes =
 async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
   using repository = new GatedRepository();
   const { folder } = repository;
+  onTestFinished(() => rmSync(`${folder}.events`, { force: true }));
   writeShop(repository, {});
   repository.commit({ steps: 1, messages: 1 });
   writeShop(repository, head);
@@ -85,12 +88,13 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
     env: { GITHUB_ACTIONS: 'true' },
   });
   expect((await running.ended).code, running.err() + running.out()).toBe(exitCode);
+  expect(readdirSync(folder).includes('upload')).toBe(findMountProblem() !== undefined);
   const gate = gateSchema.parse(JSON.parse(running.out()));
   return {
     ...gate,
     stderr: running.err(),
     find: (name: string) => gate.subjects.find(({ id }) => id === `shop default: GET ${name}`),
-    events: readFileSync(join(folder, '.git/events'), 'utf8').trim(),
+    events: readFileSync(`${folder}.events`, 'utf8').trim(),
     files: readdirSync(join(folder, 'out', gate.id)),
   };
 }
@@ -98,7 +102,9 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
 const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
 
 test('--counts-only names two loops and a larger response, although its clean-up fails', { timeout: 120_000 }, async () => {
-  // git refuses to remove a locked worktree.
+  // git refuses to remove a locked worktree. An overlay would keep the lock out of the repository.
+  vi.stubEnv('WINDTUNNEL_MOUNTS', 'off');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const flags = ['--counts-only', '--prepare=git worktree lock .'];
   const { subjects, scenarios, find, stderr, files } = await gateShop({ items: 20, echoes: 30, bytes: 40_000 }, 94, ...flags);
   expect(stderr).toContain('could not clean up');

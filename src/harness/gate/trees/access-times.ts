@@ -1,17 +1,7 @@
 // Tells whether a file was read, by its access time. The kernel sets that time for every reader: module loaders, Vite, threads,
 // child processes and native code. The usual mount option `relatime` sets it too, if it is older than the file's content.
 
-import {
-  closeSync,
-  copyFileSync,
-  existsSync,
-  lstatSync,
-  lutimesSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-} from 'node:fs';
+import { closeSync, existsSync, lstatSync, lutimesSync, openSync, readdirSync, readSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
 
 /** The access time of a path that nobody has read since `markUnread`, in seconds since 1970. */
@@ -21,11 +11,6 @@ const UNREAD = 1_000_000;
 export function markUnread(path: string): void {
   const stats = attempt(() => lstatSync(path));
   if (stats === undefined) return;
-  // Give a hard link a file of its own, because the user's checkout or the other tree may share it.
-  if (stats.isFile() && stats.nlink > 1) {
-    copyFileSync(path, `${path}.windtunnel`);
-    renameSync(`${path}.windtunnel`, path);
-  }
   lutimesSync(path, UNREAD, stats.mtimeMs / 1_000);
 }
 

@@ -55,7 +55,5 @@ function isEqual(base: string, head: string, path: string, one: Stats | undefine
   const targetIn = (tree: string) => readlinkSync(join(tree, path)).replace(tree, '');
   if (one.isSymbolicLink()) return targetIn(base) === targetIn(head);
   if (!one.isFile() || one.size !== other.size) return false;
-  // Copied packages are hard links to the same files. Some file systems have numbers that are too large to be exact.
-  if (one.dev === other.dev && one.ino === other.ino && one.nlink > 1 && Number.isSafeInteger(one.ino)) return true;
   return attempt(() => readFileSync(join(base, path)).equals(readFileSync(join(head, path)))) === true;
 }

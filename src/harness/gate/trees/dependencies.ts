@@ -5,8 +5,9 @@ import { existsSync } from 'node:fs';
 import { lstat, mkdir, rm, symlink } from 'node:fs/promises';
 import { delimiter, dirname, join, matchesGlob, relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { ProgramError } from '../../../runtime/program.ts';
-import { copyFolder, isWithin } from './copy-folder.ts';
+import { isWithin } from '../../../runtime/real-path.ts';
+import { findProgram } from '../../systems/members/find-program.ts';
+import { breakHardLinks, copyPackages } from './copy-packages.ts';
 import { keepInstall, keptInstallPath, useKeptInstall } from './kept-installs.ts';
 import { type Manifest, manifestOf, manifestsBelow, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
@@ -27,9 +28,17 @@ const NPM: Manager = {
 
 const MANAGERS: readonly Manager[] = [
   NPM,
-  { name: 'pnpm', lockFiles: ['pnpm-lock.yaml'], install: ['install', '--no-frozen-lockfile', '--prefer-offline'] },
+  {
+    name: 'pnpm',
+    lockFiles: ['pnpm-lock.yaml'],
+    install: ['install', '--no-frozen-lockfile', '--prefer-offline', '--package-import-method=clone-or-copy'],
+  },
   { name: 'yarn', lockFiles: ['yarn.lock'], install: ['install'] },
-  { name: 'bun', lockFiles: ['bun.lock', 'bun.lockb'], install: ['install'] },
+  {
+    name: 'bun',
+    lockFiles: ['bun.lock', 'bun.lockb'],
+    install: ['install', ...(process.platform === 'linux' ? ['--backend=copyfile'] : [])],
+  },
 ];
 
 const SETTINGS = ['.npmrc', '.yarnrc', '.yarnrc.yml', 'pnpm-workspace.yaml', 'bunfig.toml'];
@@ -49,8 +58,6 @@ export interface DependencyOptions {
   readonly checkout: string;
   /** Folder of the project, relative to the root of the checkout or of the tree; '' for the root itself. */
   readonly project: string;
-  /** Whether something, such as a build, will write into the tree later. */
-  readonly isWritten: boolean;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
 }
@@ -111,32 +118,34 @@ function hasWorkspace({ place: outer, manifest }: Declared, place: string): bool
  * @param manifests folders of the package.json files that belong to it, relative to `place`
  */
 async function providePackages(place: string, manifests: readonly string[], options: DependencyOptions): Promise<void> {
-  const { tree, checkout, signal, onStep, isWritten } = options;
+  const { tree, checkout, signal, onStep } = options;
   const [folder, installed] = [join(tree, place), join(checkout, place)];
   const declared = await declarationsOf(folder, manifests);
   if (!declared.some(({ manifest }) => DECISIVE.some((field) => field in manifest))) return;
   const { manager, isLocked } = await managerOf(folder);
   await unlinkPackages(folder, manifests);
-  const copy = (shareFiles: boolean) => copyInstalled({ folder, installed, manifests, shareFiles, signal });
+  const copy = (): Promise<void> => {
+    onStep(`copying the dependencies of ${folder} from your checkout`);
+    return copyPackages(installed, folder, manifests, signal);
+  };
   if (manager === NPM && isLocked) {
     const isSame = isDeepStrictEqual(await inputsOf(folder, manifests), await inputsOf(installed, manifests));
-    if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return copy(!isWritten);
+    if (isSame && !declared.some(hasInstallScript) && (await npmHasInstalled(installed, manifests))) return copy();
   }
   const inputs = isLocked ? await reusableInputs(folder, declared) : undefined;
   const kept = inputs === undefined ? undefined : await keptInstallPath(checkout, [manager.name, place, inputs], signal);
-  const sharing = { manifests, shareFiles: !isWritten, signal };
   if (kept !== undefined && (await useKeptInstall(kept))) {
     onStep(`copying the dependencies of ${folder} from an earlier install`);
-    return copyInstalled({ ...sharing, folder, installed: kept });
+    return copyPackages(kept, folder, manifests, signal);
   }
   // Without a lock file, copy the checkout's packages first, so that npm keeps their versions where they fit package.json.
-  if (manager === NPM && !isLocked) await copy(false);
+  if (manager === NPM && !isLocked) await copy();
   onStep(`installing the dependencies of ${folder} with ${manager.name}`);
   await install(manager, folder, installed, signal);
   if (existsSync(join(folder, '.pnp.cjs')))
     throw new TreeError(`the gate cannot load packages from Yarn's Plug'n'Play: set nodeLinker to node-modules in .yarnrc.yml`);
   await linkOutside(declared, options, place);
-  if (kept !== undefined) await keepInstall(kept, (to) => copyInstalled({ ...sharing, folder: to, installed: folder }));
+  if (kept !== undefined) await keepInstall(kept, (to) => copyPackages(folder, to, manifests, signal));
 }
 
 /** Matches settings with which an install takes content from files that no lock file describes. */
@@ -220,21 +229,6 @@ async function managerOf(folder: string): Promise<{ readonly manager: Manager; r
   return { manager: named ?? NPM, isLocked: false };
 }
 
-async function copyInstalled(what: {
-  readonly folder: string;
-  readonly installed: string;
-  readonly manifests: readonly string[];
-  readonly shareFiles: boolean;
-  readonly signal: AbortSignal;
-}): Promise<void> {
-  for (const place of what.manifests) {
-    const from = join(what.installed, place, 'node_modules');
-    if (!existsSync(from)) continue;
-    const to = join(what.folder, place, 'node_modules');
-    await copyFolder({ from, to, root: what.installed, toRoot: what.folder, shareFiles: what.shareFiles }, what.signal);
-  }
-}
-
 async function install({ name, install: args }: Manager, folder: string, installed: string, signal: AbortSignal): Promise<void> {
   const environment = {
     // Put node_modules/.bin first, as a package script does, because the project may bring its own Node.
@@ -247,16 +241,12 @@ async function install({ name, install: args }: Manager, folder: string, install
     HUSKY: '0',
     SKIP_INSTALL_SIMPLE_GIT_HOOKS: '1',
   };
-  try {
-    await runInTree(name, args, { cwd: folder, signal, environment });
-  } catch (error) {
-    const { cause } = error as Error;
-    if (!(cause instanceof ProgramError) || cause.end.startError?.code !== 'ENOENT') throw error;
+  if (findProgram(name, environment.PATH, folder) === undefined)
     throw new TreeError(
       `the dependencies of a commit must be installed with ${name}, and there is no ${name} on the PATH: install it first`,
-      { cause: error },
     );
-  }
+  await runInTree(name, args, { cwd: folder, signal, environment });
+  await breakHardLinks(folder, signal);
 }
 
 /**

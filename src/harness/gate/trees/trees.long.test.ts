@@ -18,8 +18,10 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
+import { findMountProblem } from '../../systems/files/mounts.ts';
 import { keepInstall, useKeptInstall } from './kept-installs.ts';
 import { GatedRepository } from '../testing/gated-repository.ts';
+import { runInTree } from './run-in-tree.ts';
 import { prepareTrees, type TreeOptions } from './trees.ts';
 
 let repository: GatedRepository;
@@ -124,19 +126,50 @@ test('what is installed is copied when it is what the lock file says, and links 
   expect(steps.filter((step) => step.startsWith('installing'))).toEqual([]);
 });
 
-test('files are shared with the checkout only when no command may write into them', async () => {
+test.for([undefined, 'ln built.txt linked.txt'])('a tree has no hard links, with --prepare %s', async (command) => {
   installed('1.0.0');
+  put('built.txt', '');
   commit();
-  const inode = (root: string) => statSync(join(root, 'node_modules', 'dep', 'package.json')).ino;
-  for (const command of [undefined, 'echo built > built.txt']) {
-    await using cleanup = new AsyncDisposableStack();
-    const { base, head } = await prepare('HEAD', undefined, cleanup, { prepare: command });
-    expect(inode(base.folder) === inode(repository.folder)).toBe(command === undefined);
-    expect([base, head].map((tree) => existsSync(join(tree.folder, 'built.txt')))).toEqual([
-      command !== undefined,
-      command !== undefined,
-    ]);
+  await using cleanup = new AsyncDisposableStack();
+  const { base, head } = await prepare('HEAD', undefined, cleanup, { prepare: command });
+  for (const tree of [base, head]) {
+    expect(['node_modules/dep/package.json', 'built.txt'].map((path) => statSync(join(tree.folder, path)).nlink)).toEqual([1, 1]);
+    expect(existsSync(join(tree.folder, 'linked.txt'))).toBe(command !== undefined);
   }
+});
+
+test(
+  'a side keeps its writes to the checkout, the active Python and the other tree to itself',
+  { skip: findMountProblem() !== undefined },
+  async () => {
+    put('data', '');
+    commit();
+    const python = join(folder, 'venv');
+    mkdirSync(python);
+    writeFileSync(join(python, 'pyvenv.cfg'), '');
+    vi.stubEnv('VIRTUAL_ENV', python);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const files = [
+      join(repository.folder, 'data'),
+      join(python, 'pyvenv.cfg'),
+      join(folder, 'base/data'),
+      join(folder, 'head/data'),
+    ];
+    await using cleanup = new AsyncDisposableStack();
+    const { head } = await prepare('HEAD', undefined, cleanup, { prepare: `basename "$PWD" | tee -a ${files.join(' ')}` });
+    expect(await runInTree('cat', files, { cwd: head.folder })).toBe('head\nhead\nbase\nhead\nhead\n');
+    expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(['', '', 'base\n', 'head\n']);
+  },
+);
+
+test('without overlays, the gate says once what stays exposed', async () => {
+  commit();
+  vi.stubEnv('WINDTUNNEL_MOUNTS', 'off');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const notes: string[] = [];
+  await using cleanup = new AsyncDisposableStack();
+  await prepare('HEAD', undefined, cleanup, { onNote: (note) => notes.push(note) });
+  expect(notes).toEqual([expect.stringContaining('by an absolute path can change it')]);
 });
 
 test('a package of another version than the lock file says is not copied: the package manager is asked, and its refusal told', async () => {
@@ -171,10 +204,10 @@ test.each([
 
 /** Commits a project whose npm only writes the lock file into a package, and counts its calls. */
 function withOwnNpm(lock: string, manifest: object = {}): void {
-  put('.gitignore', 'node_modules\ninstalls\n');
+  put('.gitignore', 'node_modules\n');
   put('package.json', { dependencies: { dep: '*' }, ...manifest });
   put('package-lock.json', lock);
-  const script = `#!/bin/sh\nmkdir -p node_modules/dep; cp package-lock.json node_modules/dep/lock; printf x >> ${repository.folder}/installs`;
+  const script = `#!/bin/sh\nmkdir -p node_modules/dep; cp package-lock.json node_modules/dep/lock; printf x >> ${folder}/installs`;
   put('node_modules/.bin/npm', script);
   chmodSync(join(repository.folder, 'node_modules/.bin/npm'), 0o755);
   commit();
@@ -184,7 +217,7 @@ async function installedBy(base: string, more?: Partial<TreeOptions>): Promise<[
   await using cleanup = new AsyncDisposableStack();
   const trees = await prepare(base, undefined, cleanup, more);
   const lockIn = (tree: string) => readFileSync(join(tree, 'node_modules/dep/lock'), 'utf8');
-  return [lockIn(trees.base.folder), lockIn(trees.head.folder), statSync(join(repository.folder, 'installs')).size];
+  return [lockIn(trees.base.folder), lockIn(trees.head.folder), statSync(join(folder, 'installs')).size];
 }
 
 test.each([{ name: 'shop' }, undefined])(

@@ -7,11 +7,13 @@ import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.t
 import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
 import { checkOut } from './check-out.ts';
+import { breakHardLinks } from './copy-packages.ts';
 import { provideDependencies } from './dependencies.ts';
 import { listMeasuredPrograms, type Measured } from './measured-programs.ts';
 import { expandCommand } from './packages/expand-command.ts';
 import { adoptPreparedPython, providePackages } from './packages/provide-packages.ts';
 import { runInTree, TreeError } from './run-in-tree.ts';
+import { adviseOnOverlays, separateTrees } from './separate-trees.ts';
 import { warnOfSharedDatabase } from './shared-database.ts';
 import { compareTrackedFiles } from './tracked-files.ts';
 
@@ -36,6 +38,7 @@ export interface TreeOptions extends Measured {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
+  readonly onNote?: (note: string) => void;
 }
 
 type Isolation = Pick<Gate, 'unhonoured' | 'warnings' | 'packages'>;
@@ -73,12 +76,14 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   process.env[GATED_CHECKOUT] = root;
   cleanup.defer(() => void delete process.env[GATED_CHECKOUT]);
   await options.beforeInstall?.(trees);
+  const exposure = await separateTrees([trees.base.folder, trees.head.folder], root, cleanup);
+  if (exposure !== undefined) options.onNote?.(exposure);
   const isolation = await isolate(trees, options);
   for (const side of ['base', 'head'] as const) {
-    const where = { tree: trees[side].folder, checkout: root, project, isWritten: options.prepare !== undefined };
-    await provideDependencies({ ...where, signal, onStep });
+    await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
     if (options.prepare === undefined) continue;
     await build(options.prepare, side, trees[side], { ...options, checkout: root });
+    await breakHardLinks(trees[side].folder, signal);
     await adoptPreparedPython(trees[side]);
   }
   return { ...trees, isolation };
@@ -104,7 +109,8 @@ async function build(command: string, side: string, { project, commit }: Tree, o
   const environment = environmentForTree(project, options.checkout);
   await runInTree(shell, [flag, command], { cwd: project, signal, environment }).catch((error: unknown) => {
     signal.throwIfAborted();
-    throw new TreeError(`--prepare failed in ${where}: ${(error as Error).message}`, { cause: error });
+    const { message } = error as Error;
+    throw new TreeError(`--prepare failed in ${where}: ${message}${adviseOnOverlays(project, message)}`, { cause: error });
   });
 }
 

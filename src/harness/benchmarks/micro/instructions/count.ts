@@ -9,6 +9,7 @@ import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, runProgram, startProgram } from '../../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../../../runtime/clean-up.ts';
+import { commandInTree } from '../../../../runtime/tree-path.ts';
 import { NODE_FLAGS } from '../load.ts';
 import {
   ANSWER_FILE,
@@ -69,7 +70,8 @@ export async function countInstructions(
   await using cleanup = new AsyncDisposableStack();
   const folder = makeTemporaryFolder('count');
   cleanup.defer(() => discardFolder(folder));
-  const valgrind = startProgram(['valgrind', ...valgrindArgs({ ...benchmark, folder }, seed)], {
+  const command = ['valgrind', ...valgrindArgs({ ...benchmark, folder }, seed)];
+  const valgrind = startProgram(commandInTree(benchmark.project, command), {
     cwd: benchmark.project,
     signal,
     killSignal: 'SIGKILL',

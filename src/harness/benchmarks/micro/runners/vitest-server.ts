@@ -157,7 +157,7 @@ async function start(): Promise<Instance> {
     ...(isNamed && { config: configuration }),
     watch: false,
     run: true,
-    // Disable the caches: they are in node_modules, whose files may be hard-linked to the checkout.
+    // Disable the caches: they are in node_modules, which a measurement must leave as it is.
     cache: false,
     ...(vitest.major >= 5 ? { fsModuleCache: false } : { experimental: { fsModuleCache: false } }),
     coverage: { enabled: false },

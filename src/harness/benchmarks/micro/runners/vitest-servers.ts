@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sourcePath } from '../../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../../runtime/program.ts';
-import { pathForTree } from '../../../../runtime/tree-path.ts';
+import { commandInTree, pathForTree } from '../../../../runtime/tree-path.ts';
 import { discardFolderSync } from '../../../../runtime/clean-up.ts';
 import { describeUntested } from './vitest-project.ts';
 import { type FromServer, type Granted, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
@@ -83,7 +83,7 @@ function grant(client: Socket, server: Server): void {
 
 function startServer(key: string, path: string, { root, project, forbidden }: Wanted, first: Socket, servers: Set<Server>): void {
   // Detach the server, so that Ctrl-C does not kill it before the project's global teardown has run.
-  const program = startProgram([process.execPath, PROGRAM, key, path], {
+  const program = startProgram(commandInTree(root, [process.execPath, PROGRAM, key, path]), {
     cwd: root,
     // vitest passes its environment on to the benchmark's process.
     env: { ...process.env, PATH: pathForTree(project, forbidden) },

@@ -3,7 +3,7 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
-import { pathForTree } from '../../../../runtime/tree-path.ts';
+import { commandInTree, pathForTree } from '../../../../runtime/tree-path.ts';
 import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
 import { moveToCore, pinned } from '../cores.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
@@ -47,7 +47,7 @@ export class BenchmarkProcess {
       options.folder,
       ...(options.checkout === undefined ? [] : [options.checkout]),
     ]);
-    const program = startProgram(command, {
+    const program = startProgram(commandInTree(options.folder, command), {
       cwd: options.folder,
       env: { ...process.env, PATH: pathForTree(options.folder, options.checkout) },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

@@ -8,7 +8,7 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { describeEnd, startProgram } from '../../../../runtime/program.ts';
 import { readSavedText } from '../../../../runtime/saved-text.ts';
-import { environmentForTree } from '../../../../runtime/tree-path.ts';
+import { commandInTree, environmentForTree } from '../../../../runtime/tree-path.ts';
 import { discardFolder } from '../../../../runtime/clean-up.ts';
 import {
   type Figures,
@@ -102,7 +102,7 @@ async function written(path: string): Promise<string> {
 /** Runs a shell command and resolves with its standard output. Kills its whole process group at the end. */
 async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, clock, signal }: CommandOptions): Promise<string> {
   signal.throwIfAborted();
-  const program = startProgram(['sh', '-c', WATCHED, 'sh', line], {
+  const program = startProgram(commandInTree(tree.project, ['sh', '-c', WATCHED, 'sh', line]), {
     cwd: tree.project,
     env,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],

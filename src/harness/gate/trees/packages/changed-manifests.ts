@@ -1,8 +1,8 @@
 // Decides, for each manifest or lock file that differs, whether each side gets the packages that its own file asks for.
 
 import { basename, dirname, join, relative } from 'node:path';
+import { isWithin } from '../../../../runtime/real-path.ts';
 import type { UnhonouredFile } from '../../../result/documents/gate.ts';
-import { isWithin } from '../copy-folder.ts';
 import type { MeasuredPrograms } from '../measured-programs.ts';
 import type { TrackedFiles } from '../tracked-files.ts';
 import { type Ecosystem, ECOSYSTEMS, mayRun, programPattern, PYTHON } from './ecosystems.ts';

@@ -7,7 +7,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { z } from 'zod';
 import { withTimeout } from '../../../../runtime/wait.ts';
-import { environmentForTree, GATED_CHECKOUT } from '../../../../runtime/tree-path.ts';
+import { commandInTree, environmentForTree, GATED_CHECKOUT } from '../../../../runtime/tree-path.ts';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { MemberDisk } from '../../disk/member-disks.ts';
 import { command } from '../../services/options.ts';
@@ -171,7 +171,9 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     if (program === undefined) throw new LaunchError(this.#noProgram(args[0] as string, folder));
     this.log(`$ ${this.noted(args).join(' ')}`);
     // Entering the namespaces needs capabilities, so the user is switched only afterwards.
-    const before = isInside('mounts') ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
+    const before = isInside('mounts')
+      ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)]
+      : this.#enterTree(folder);
     const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
     return spawnGuarded(
       [...before, program, ...args.slice(1)],
@@ -179,6 +181,12 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
       guard,
       this.clock,
     );
+  }
+
+  /** Returns the arguments that keep a program of a gate's side out of the user's checkout. */
+  #enterTree(folder: string): string[] {
+    const enter = commandInTree(this.#options.folder, [], folder);
+    return enter.length === 0 || this.#user === undefined ? enter : [...enter, ...withoutCapabilities(this.#user)];
   }
 
   #environment(mark: string, folder: string): Readonly<Record<string, string | undefined>> {
