@@ -1,10 +1,10 @@
 // An application on the host, whose compose file has only its store. The user's own servers have all of its addresses.
 
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
 import { findNamespaceProblem } from '../../../src/harness/systems/kinds/compose/app/namespace.ts';
@@ -31,10 +31,14 @@ async function makeProject() {
   const write = (name: string, text: string): void => writeFileSync(join(cwd, name), text);
   const store = { image: image.name, command: ['node', '-e', STORE], ports: [`127.0.0.1:${storePort}:80`] };
   write('compose.yaml', JSON.stringify({ services: { store } }));
-  write('migrate.mjs', `await fetch('http://localhost:${storePort}/migrate');`);
+  write(
+    'migrate.mjs',
+    `await fetch('http://localhost:${storePort}/migrate'); (await import('fs')).writeFileSync('migrated', '');`,
+  );
   write(
     'server.cjs',
     `require('net').connect('store.sock').on('error', () => {});
+    require('fs').copyFileSync('${cwd}/migrated', 'started');
     const call = () => fetch('http://localhost:${storePort}/item').then(({ status }) => status, () => 503);
     require('http').createServer(async (_, response) => response.writeHead(Math.max(await call(), await call())).end())
       .listen(process.env.PORT ?? 3000);`,
@@ -53,14 +57,15 @@ async function makeProject() {
     return { code, result, output: running.out() + running.err() };
   };
   const app = ['--app', 'node server.cjs', '--port', String(port), '--setup', 'app: node migrate.mjs'];
-  return { run, write, own, stopOwnServers, inputs: ['compose.yaml', '--script', 'load.js', ...app] };
+  return { cwd, run, write, own, stopOwnServers, inputs: ['compose.yaml', '--script', 'load.js', ...app] };
 }
 
-test("its calls are read, and nothing reaches the user's own servers", { skip, timeout: 300_000 }, async () => {
-  const { run, inputs, own } = await makeProject();
+test("its calls are read, and nothing reaches the user's own servers and files", { skip, timeout: 300_000 }, async () => {
+  const { cwd, run, inputs, own } = await makeProject();
   const { code, output, result } = await run('run', ...inputs, '--passes', 'combined');
   expect(code, output).toBe(0);
   expect(own.connections).toBe(0);
+  expect(['migrated', 'started'].filter((name) => existsSync(join(cwd, name)))).toEqual([]);
   expect(result?.totals.ok).toBe(5);
   expect(result?.calls?.dependencies).toMatchObject([{ from: 'app', to: 'store', calls: 10 }]);
 });
@@ -74,6 +79,21 @@ test("the scenario of init runs in a shared network only when the user's servers
   const { code, output, result } = await run('run', 'shop.scenario.ts');
   expect(code, output).toBe(0);
   expect(result?.calls?.dependencies).toMatchObject([{ from: 'app', to: 'store', calls: 10 }]);
+});
+
+test("without mounts, it stops at a write to the user's file, unless that is allowed", NIGHTLY, async () => {
+  const { cwd, run, write, inputs } = await makeProject();
+  vi.stubEnv('WINDTUNNEL_MOUNTS', 'off');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const server = readFileSync(join(cwd, 'server.cjs'), 'utf8');
+  write('server.cjs', `require('fs').openSync('/' + '${cwd.slice(1)}/data', 'a'); ${server}`);
+  const refused = await run('run', ...inputs);
+  expect(refused.code, refused.output).toBe(1);
+  expect(refused.result?.statusReason).toContain(`your own file ${cwd}/data is being written`);
+  expect(refused.output.match(/cannot be fully isolated/g)).toHaveLength(1);
+  const allowed = await run('run', ...inputs, '--app-files', 'shared', '--passes', 'combined');
+  expect(allowed.code, allowed.output).toBe(0);
+  expect(existsSync(join(cwd, 'started'))).toBe(true);
 });
 
 test('its port is found, and faults act on it and on both of its links', NIGHTLY, async () => {

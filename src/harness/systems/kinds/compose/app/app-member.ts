@@ -10,11 +10,12 @@ import { LastLines, readLines } from '../../../members/output-lines.ts';
 import { MARK } from '../../../members/process-family.ts';
 import type { ChildHandle, ProcessEnd, ProcessHandle } from '../../../members/process-handle.ts';
 import { inheritedEnvironment } from '../../../members/tracing-environment.ts';
-import { LaunchError } from '../../../running-system.ts';
+import { type Happening, LaunchError } from '../../../running-system.ts';
 import type { CommonDefinition, Member } from '../../../services/options.ts';
 import { ServiceMember, type ServiceMemberOptions } from '../../../services/service-member.ts';
 import { isSidePort, mainFirst } from '../ports.ts';
 import type { CommandEnd, SetupMember } from '../setup-commands.ts';
+import type { AppFiles, ExposedWriteError } from './app-files.ts';
 import type { AppNetwork } from './app-network.ts';
 import { PORT_OPTION, refuseContainerCallers, SHARED_NETWORK } from './app-seal.ts';
 import { APP } from './options.ts';
@@ -23,6 +24,7 @@ import type { AppPlan } from './plan.ts';
 export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDefinition> {
   readonly plan: AppPlan;
   readonly network: AppNetwork;
+  readonly files: AppFiles;
   /** Value of `MARK`, which no other run has. */
   readonly mark: string;
   readonly guard: Guard;
@@ -32,6 +34,8 @@ export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDef
 }
 
 const POLL_MS = 100;
+/** Time between two searches for writes to the user's files, each of which reads the list of processes. */
+const WRITES_POLL_MS = { starting: 100, ready: 1_000 };
 /** A port in the ephemeral range is usually a build tool's. It counts as the application's if no other follows in this time. */
 const HIGH_PORT_AFTER_MS = 45_000;
 const NETWORK_ERROR = /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|connect/i;
@@ -39,7 +43,9 @@ const NETWORK_ERROR = /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resol
 export class AppMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
   readonly #options: AppMemberOptions;
   #listensSinceMs: number | undefined;
+  readonly #running = new Set<ChildHandle>();
   #setup: ChildHandle | undefined;
+  #exposedWrite: ExposedWriteError | undefined;
   /** The application's other ports, while it does not listen on the wanted one. */
   #otherPorts: readonly number[] | undefined;
 
@@ -62,7 +68,22 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
       this.log(line);
     };
     const [{ code }] = await Promise.all([handle.ended, readLines(handle.stdout, keep), readLines(handle.stderr, keep)]);
+    this.#refuseExposedWrite();
     return { exitCode: code ?? 1, output: `${tail.text}\n${this.#adviseOnNetwork(tail.text).trim()}` };
+  }
+
+  override async start(): Promise<void> {
+    await super.start().finally(() => this.#refuseExposedWrite());
+  }
+
+  protected override log(line: string): void {
+    this.#options.files.hear(line);
+    super.log(line);
+  }
+
+  protected override emit(what: Happening, wallMs?: number): void {
+    const how = this.#exposedWrite?.message;
+    super.emit(what.type === 'exited' && how !== undefined ? { ...what, how, isOurs: true } : what, wallMs);
   }
 
   override kill(): Promise<string> {
@@ -76,7 +97,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
 
   protected deleteData(): never {
     throw new LaunchError(
-      `${APP} cannot be wiped: it runs in your own folder, and the run deletes nothing there. Use the fault crash, or wipe another service`,
+      `${APP} cannot be wiped: the run cannot tell its data from the other files of the project. Use the fault crash, or wipe another service`,
     );
   }
 
@@ -140,22 +161,56 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     return true;
   }
 
-  #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
-    const { plan, network, guard } = this.#options;
+  /** Kills the application and its commands at the first sign of a write to the user's files. */
+  #stopAtExposedWrite(): void {
+    this.#exposedWrite ??= this.#options.files.findExposedWrite([...this.#running].flatMap(({ family }) => family ?? []));
+    if (this.#exposedWrite !== undefined) for (const handle of this.#running) handle.kill('SIGKILL');
+  }
+
+  #refuseExposedWrite(): void {
+    this.#stopAtExposedWrite();
+    if (this.#exposedWrite !== undefined) throw this.#exposedWrite;
+  }
+
+  #watchWrites(handle: ChildHandle): void {
+    const schedule = (): (() => void) =>
+      this.clock.schedule(
+        WRITES_POLL_MS[this.firstStartMs === undefined || handle === this.#setup ? 'starting' : 'ready'],
+        () => {
+          this.#stopAtExposedWrite();
+          cancel = schedule();
+        },
+      );
+    let cancel = schedule();
+    this.#running.add(handle);
+    void handle.ended.then(() => {
+      cancel();
+      this.#running.delete(handle);
+    });
+  }
+
+  async #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
+    const { plan, network, files, guard } = this.#options;
     const checkout = process.env[GATED_CHECKOUT];
     const environment: NodeJS.ProcessEnv = {
       ...inheritedEnvironment(process.env, this.#options.environment),
       ...environmentForTree(plan.folder, checkout, plan.folder),
       ...(plan.outline.ports[0] !== undefined && { PORT: String(plan.outline.ports[0]) }),
+      ...files.variables,
       ...this.variables(),
       [MARK]: mark,
     };
+    for (const [name, value] of Object.entries(environment)) environment[name] = value && files.rewrite(value);
     Object.assign(environment, profiling?.attach(this.id, { variables: environment }).variables);
     // With an absolute path into the user's checkout, both sides of a gate would run the same code.
     const own = this.noted(args).map((arg) =>
       arg.replaceAll(/(?<=^|[\s=])\/[^\s'";&|)]+|(?<=['"])\/[^'"]+/g, (path) => pathForTree(plan.folder, checkout, path) ?? path),
     );
     this.log(`$ ${own.join(' ')}`);
-    return spawnGuarded([...network.enter(plan.folder), ...own], { environment, folder: plan.folder, mark }, guard, this.clock);
+    const folder = files.rewrite(plan.folder);
+    const command = [...network.enter(folder), ...own.map((arg) => files.rewrite(arg))];
+    const handle = await spawnGuarded(command, { environment, folder, mark }, guard, this.clock);
+    this.#watchWrites(handle);
+    return handle;
   }
 }

@@ -15,14 +15,16 @@ import { RemoteLinks } from '../../../../links/remote-links.ts';
 import { CLIENT, type Direction } from '../../../../links/rule.ts';
 import { LINKS_LISTEN } from '../../../members/launched-system.ts';
 import { childrenOf } from '../../../members/process-family.ts';
+import { enterMounts } from '../../../namespaces/namespaces.ts';
 import { LaunchError, type SystemEvent } from '../../../running-system.ts';
 import { type End, ipSockets } from '../../../sockets/socket-tables.ts';
-import { enterAppNamespaces } from './namespace.ts';
+import type { AppFiles } from './app-files.ts';
 import { APP } from './options.ts';
 import type { AppPlan } from './plan.ts';
 
 export interface AppNetworkOptions {
   readonly plan: AppPlan;
+  readonly files: AppFiles;
   readonly seed?: number | undefined;
   readonly callReading?: CallReading | undefined;
   readonly observation: ObservationPlan | undefined;
@@ -44,10 +46,12 @@ export class AppNetwork {
   #isOpen = false;
 
   constructor(options: AppNetworkOptions) {
-    const { plan, seed = 0, clock, report } = options;
+    const { plan, files, seed = 0, clock, report } = options;
     this.#options = options;
     const program = sourcePath('harness/systems/kinds/compose/app/links-program.ts');
-    this.#program = startProgram([process.execPath, program, plan.isPrivate ? 'outer' : 'shared', String(seed)], {
+    // The private network's namespaces inherit the mounts of the files.
+    const enter = plan.isPrivate ? files.enter(plan.folder) : [];
+    this.#program = startProgram([...enter, process.execPath, program, plan.isPrivate ? 'outer' : 'shared', String(seed)], {
       stdio: ['pipe', 'pipe', 'pipe', plan.isPrivate ? 'pipe' : 'ignore'],
       detached: true,
     });
@@ -100,7 +104,9 @@ export class AppNetwork {
 
   /** Returns the arguments to put before a program of the application. */
   enter(folder: string): string[] {
-    return this.#options.plan.isPrivate ? enterAppNamespaces(known(this.#holder, 'the network is open'), folder) : [];
+    const { plan, files } = this.#options;
+    if (!plan.isPrivate) return files.enter(folder);
+    return enterMounts(known(this.#holder, 'the network is open'), folder, ['--net', '--ipc']);
   }
 
   /** Returns the addresses at which the application listens in its private network. */

@@ -8,6 +8,7 @@ import { ENGINE_HOST_NAME } from '../../../../../runtime/this-machine.ts';
 import { NAMESPACES } from '../../../namespaces/mechanisms.ts';
 import { LaunchError } from '../../../running-system.ts';
 import { definition } from '../../../services/options.ts';
+import { listServerSockets } from '../../../sockets/server-sockets.ts';
 import type { ComposeModel, ModelService } from '../model.ts';
 import type { ValidComposeFile } from '../options.ts';
 import { outlineOf } from '../outline.ts';
@@ -16,7 +17,7 @@ import { describeOutsideSettings } from '../seal/outside-settings.ts';
 import type { Neighbour } from '../seal/neighbours.ts';
 import { isSamePort, listProjectPorts } from '../seal/port-plan.ts';
 import { type ProjectSettings, readSettings } from '../seal/settings.ts';
-import { findNamespaceProblem, hasPrivateNetwork, listServerSockets } from './namespace.ts';
+import { findNamespaceProblem, hasPrivateNetwork } from './namespace.ts';
 import { APP } from './options.ts';
 
 export const SHARED_NETWORK = "--app-network shared (in a scenario, network: 'shared' in `app`)";

@@ -1,15 +1,10 @@
 // The Linux namespaces of an application on the host. Its loopback is its own there, so 'localhost:5432' cannot be the user's database.
 
-import { accessSync, constants, readFileSync, realpathSync } from 'node:fs';
-import { attempt } from '../../../../../runtime/attempt.ts';
 import { ProgramError, runProgramSync } from '../../../../../runtime/program.ts';
-import { inNamespaces, isRoot, tool } from '../../../namespaces/namespaces.ts';
-import { unixPaths } from '../../../sockets/socket-tables.ts';
+import { inNamespaces, tool } from '../../../namespaces/namespaces.ts';
+import { listServerSockets } from '../../../sockets/server-sockets.ts';
 import type { ValidHostApp } from './options.ts';
 
-/** Sockets that any program may need, for names, users, logs and displays. */
-const SYSTEM_SOCKET =
-  /^\/(dev|run\/(systemd|nscd|dbus|udev)|var\/lib\/sss|nix|tmp\/\.X11-unix)\/|\/snapd[^/]*$|^\/run\/user\/\d+\/bus$/;
 /** Covers each socket that is named before '--', and runs the remaining arguments. A socket may have gone meanwhile. */
 const HIDE_SOCKETS = 'while [ "$1" != -- ]; do mount -n --bind /dev/null "$1" || [ ! -S "$1" ]; shift; done; shift; exec "$@"';
 
@@ -32,25 +27,7 @@ export function hasPrivateNetwork({ network }: ValidHostApp): boolean {
   return network === undefined ? findNamespaceProblem() === undefined : network === 'private';
 }
 
-/**
- * Returns the Unix sockets of this machine's servers, which no network namespace blocks. A database's client may prefer one, and a
- * daemon such as Docker, pm2 or Spring would run the application's commands outside the namespaces.
- */
-export function listServerSockets(): string[] {
-  const table = attempt(() => readFileSync('/proc/net/unix', 'utf8')) ?? '';
-  const paths = unixPaths(table).flatMap(([, path]) => (path.startsWith('/') && attempt(() => realpathSync(path))) || []);
-  const isWritable = (path: string): boolean => attempt(() => (accessSync(path, constants.W_OK), true)) === true;
-  return [...new Set(paths)].filter((path) => !SYSTEM_SOCKET.test(path) && isWritable(path));
-}
-
 /** Returns the command that runs `args` in new namespaces, under the same process id. */
 export function createAppNamespaces(args: readonly string[]): string[] {
   return inNamespaces(['network'], ['/bin/sh', '-ec', HIDE_SOCKETS, 'sh', ...listServerSockets(), '--', ...args]);
-}
-
-/** Returns the arguments that run a program in the namespaces of `pid`. Entering a mount namespace resets the working directory. */
-export function enterAppNamespaces(pid: number, folder: string): string[] {
-  const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
-  const enter = [tool('nsenter'), `--target=${pid}`, ...user, '--net', '--mount', '--ipc'];
-  return [...enter, '/bin/sh', '-c', 'cd "$0" && exec "$@"', folder];
 }

@@ -18,6 +18,11 @@ export interface HostApp {
    * it uses this machine's network, so it needs a `port`, and all its ports must be free. Default: 'private' where that is possible.
    */
   readonly network?: 'private' | 'shared';
+  /**
+   * 'overlay' and 'copy': the application and its commands work on an overlay or a copy of the project, which the run discards.
+   * 'shared': they change your own files. Default: 'overlay' where that is possible, and otherwise 'copy'.
+   */
+  readonly files?: 'overlay' | 'copy' | 'shared';
 }
 
 export const hostAppSchema = deferred(() =>
@@ -28,6 +33,7 @@ export const hostAppSchema = deferred(() =>
         command: text("a command line such as 'npm start'"),
         cwd: text('a path').default('.'),
         network: oneOf('private', 'shared').optional(),
+        files: oneOf('overlay', 'copy', 'shared').optional(),
       },
       "a command line, or options such as { command: 'npm start', cwd: 'api' }",
     ),

@@ -2,8 +2,10 @@
 
 import { resolve } from 'node:path';
 import { known } from '../../../../../runtime/assert.ts';
+import { realPath } from '../../../../../runtime/real-path.ts';
 import { GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
 import type { EnginePlace } from '../../../docker/engine-place.ts';
+import { findProjectRoot } from '../../../files/project-folders.ts';
 import { LaunchError } from '../../../running-system.ts';
 import type { ComposeModel } from '../model.ts';
 import { longRunning, type ServiceOutline } from '../outline.ts';
@@ -23,6 +25,9 @@ export interface AppRoute {
 export interface AppPlan {
   readonly command: string;
   readonly folder: string;
+  /** The real path of the project that has `folder`. */
+  readonly root: string;
+  readonly files: ValidHostApp['files'];
   readonly outline: ServiceOutline;
   readonly isPrivate: boolean;
   /** The port of this machine's loopback at which the harness reaches the application. */
@@ -34,6 +39,8 @@ export interface AppPlan {
 
 export interface AppSurroundings {
   readonly folder: string;
+  /** Has the folder of the compose file. */
+  readonly read: { readonly directory: string };
   /** All services, with the application. */
   readonly outline: readonly ServiceOutline[];
   readonly sealPlan: SealPlan;
@@ -72,10 +79,13 @@ export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: numbe
     // Links neither read nor disturb a member's connections to itself.
     routes.set(upstream, { host, port: Number(port), to: APP, upstream });
   }
-  const folder = resolve(around.folder, app.cwd);
+  const named = resolve(around.folder, app.cwd);
+  const folder = realPath(pathForTree(around.folder, process.env[GATED_CHECKOUT], named) ?? named);
   return {
     command: app.command,
-    folder: pathForTree(around.folder, process.env[GATED_CHECKOUT], folder) ?? folder,
+    folder,
+    root: findProjectRoot(folder, [around.folder, around.read.directory]),
+    files: app.files,
     outline,
     isPrivate,
     entrance: known(isPrivate ? freePorts.pop() : outline.ports[0], 'the application has a port'),

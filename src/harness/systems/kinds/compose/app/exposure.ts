@@ -1,0 +1,24 @@
+// Says what an application on the host can reach because this machine cannot isolate it.
+
+import { findMountProblem } from '../../../files/mounts.ts';
+import { findNamespaceProblem } from './namespace.ts';
+import { APP, type ValidHostApp } from './options.ts';
+
+const told = new Set<string>();
+
+/** Gives the note once in a process. It leaves out what the user has chosen to share. */
+export function noteExposure(app: ValidHostApp | undefined, onNote: (note: string) => void): void {
+  if (app === undefined) return;
+  const ofFiles = app.files === 'shared' ? undefined : findMountProblem();
+  const ofNetwork = app.network === undefined ? findNamespaceProblem() : undefined;
+  if (ofFiles === undefined && ofNetwork === undefined) return;
+  const note = [
+    `${APP} cannot be fully isolated here: ${ofFiles ?? ofNetwork}`,
+    ofFiles && 'It works on a copy of the project, but an absolute path that it computes can still reach your files',
+    ofNetwork && "It shares this machine's network and Unix sockets, so it can reach your own servers",
+  ]
+    .filter(Boolean)
+    .join('. ');
+  if (!told.has(note)) onNote(note);
+  told.add(note);
+}
