@@ -15,6 +15,11 @@ export const TRAFFIC_OPTIONS = grouped('Load', {
 
 export const COMPOSE_OPTIONS = grouped('Compose', {
   app: { placeholder: 'COMMAND', description: "start the application on this machine, as the service app: 'npm start'" },
+  'app-files': {
+    placeholder: 'NAME',
+    description: "with --app: it works on an 'overlay' or a 'copy' of the project; 'shared' lets it change your own files",
+    defaultText: 'overlay where possible',
+  },
   'app-network': {
     placeholder: 'NAME',
     description: "with --app: 'private' reaches only the published ports, and 'shared' is this machine's network",

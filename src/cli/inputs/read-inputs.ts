@@ -159,7 +159,11 @@ function readApp(invocation: InputInvocation): ComposeInput['app'] {
     throw new UsageError("--app takes the command that starts the application, such as --app 'npm start'");
   if (network !== undefined && network !== 'private' && network !== 'shared')
     throw new UsageError(`--app-network takes private or shared, not '${network}'`);
-  return command === undefined ? undefined : { command, ...(network && { network }) };
+  const files = text(invocation, 'app-files');
+  if (command === undefined && files !== undefined) throw new UsageError('--app-files requires --app');
+  if (files !== undefined && files !== 'overlay' && files !== 'copy' && files !== 'shared')
+    throw new UsageError(`--app-files takes overlay, copy or shared, not '${files}'`);
+  return command === undefined ? undefined : { command, ...(network && { network }), ...(files && { files }) };
 }
 
 /** The error omits the value, which may have a password. */

@@ -236,6 +236,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   describeRisks?(system: Valid, folder: string): readonly string[];
   /** Tells the gate what the system runs, so that it knows which packages each commit needs. Undefined if that is unknown. */
   describePrograms?(system: Valid, folder: string): SystemPrograms | undefined;
+  /** Says once what this machine cannot isolate. A launch does so too, so only commands that hide their runs' output need this. */
+  noteExposure?(system: Valid, onNote: (note: string) => void): void;
   /**
    * Returns the system as another copy of its repository has it. This lets the gate use a scenario outside the repository.
    * @param findCopy maps an absolute path to that of its copy, and throws if there is none

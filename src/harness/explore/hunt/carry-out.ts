@@ -77,6 +77,7 @@ export async function carryOutHunt(order: HuntOrder): Promise<number> {
   const { signal } = interruption;
   const kinds = [...new Set(space.choices.map(({ kind }) => kind))].join(', ');
   say(`hunting ${target.valid.name} for ${formatDuration(order.budgetMs)}, seed ${order.seed}, in ${shortPath(folder)}`);
+  systemKind(target.valid.system).noteExposure?.(target.valid.system, say);
   say(kinds === '' ? 'this system supports none of the faults that a hunt injects, so only the seeds vary' : `faults: ${kinds}`);
   const { system, basedOn, module } = target.valid;
   for (const note of systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? []) say(note);

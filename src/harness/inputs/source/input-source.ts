@@ -105,11 +105,12 @@ function writeCompose({ files, service, port, profiles, without, setup, app }: C
   );
   const lists = Object.entries({ profiles: profiles.map(quote), without: without.map(quote), setup: commands });
   const more = objectOf([
-    ...optional('app', app, ({ command, network }) =>
+    ...optional('app', app, ({ command, network, files: appFiles }) =>
       objectOf([
         ['command', context.secrets.writeCommand(command, 'APP_COMMAND')],
         ['cwd', context.writePath('.')],
         ...optional('network', network, quote),
+        ...optional('files', appFiles, quote),
       ]),
     ),
     ...optional('requestsTo', service, quote),

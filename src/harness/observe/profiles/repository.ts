@@ -1,7 +1,7 @@
 // Finds the file in the user's repository that a service has run. A container has it under another path.
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, isAbsolute, join, relative } from 'node:path';
+import { basename, isAbsolute, join } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
 import { runProgramSync } from '../../../runtime/program.ts';
 import { realPath } from '../../../runtime/real-path.ts';
@@ -49,7 +49,9 @@ export class Repository {
   #search({ path, bytes, service }: RunFile): string | undefined {
     const { root, byName } = this.#list();
     const named = byName.get(basename(path)) ?? [];
-    if (isAbsolute(path) && named.includes(relative(root, path))) return relative(root, path);
+    // The copy of a project for an application on the host has a path that ends with the original's.
+    const exact = named.find((file) => path === join(root, file)) ?? named.find((file) => path.endsWith(join(root, file)));
+    if (exact !== undefined) return exact;
     const parts = path.split('/').reverse();
     const [best, second] = named
       .filter((file) => isAbsolute(path) || `/${file}`.endsWith(`/${path}`))

@@ -116,6 +116,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   });
 
   if (compose !== undefined) say(describeFiles(compose));
+  systemKind(target.valid.system).noteExposure?.(target.valid.system, say);
   const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });
   const { system, basedOn, module } = target.valid;
   const risks = systemKind(system).describeRisks?.(system, folderOf(basedOn ?? module)) ?? [];

@@ -3,6 +3,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
+import { commandInTree } from '../../../../runtime/tree-path.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { startChildRun } from '../../../run/child-run.ts';
 import { runScenario } from '../../../run/run.ts';
@@ -31,9 +32,10 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
     systemFile: systemFile ?? module,
     options: { folder, seed, systemFolder, traces, profiles },
   };
+  // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.
+  const command = inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]);
   const run = await startChildRun<ScenarioResult>({
-    // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.
-    command: inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]),
+    command: systemFolder === undefined ? command : commandInTree(systemFolder, command, process.cwd()),
     order,
     stdout: 'inherit',
     stderr: 'inherit',

@@ -9,6 +9,7 @@ import { launchedServices } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
 import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
 import { describeAppRisks } from './app/app-seal.ts';
+import { noteExposure } from './app/exposure.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launch.ts';
@@ -92,6 +93,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
   },
+  noteExposure: ({ app }, onNote) => noteExposure(app, onNote),
   shareBuilds,
   relocate: relocateProject,
   async launch(system, context) {

@@ -20,7 +20,9 @@ import { launchOnFreePorts, startedOrStopped } from '../../members/launched-syst
 import { isPortTaken, LaunchError } from '../../running-system.ts';
 import { definition } from '../../services/options.ts';
 import { GUESSED_FRONT, type LaunchContext } from '../../system-kind.ts';
+import { AppFiles, ExposedWriteError, withCopyIfNeeded } from './app/app-files.ts';
 import { checkAppSeal, describeAppRisks } from './app/app-seal.ts';
+import { noteExposure } from './app/exposure.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
 import { APP } from './app/options.ts';
 import { planApp } from './app/plan.ts';
@@ -108,6 +110,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
   // In this machine's network, the application's links take the published ports. Without links, the containers keep them.
   const isShared = system.app !== undefined && !hasPrivateNetwork(system.app);
   const movesPorts = isShared ? needsAppLinks(choice, options) : system.ports === 'free';
+  noteExposure(system.app, onNote);
   await checkAppSeal(system, folder, read.model, () => listNeighbours(engine, read.directory));
   const sealPlan = await planSeal(engine, read, outline, movesPorts);
   for (const note of [...sealPlan.notes, ...describeAppRisks(system, folder, read.model)]) onNote(note);
@@ -122,7 +125,9 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     launchOnFreePorts(most + ofApp + 2 * moved.size, random, async (ports) => {
       const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks, haveLinksFailed };
       const usable = ports.filter((port) => !moved.has(port));
-      const attempt = await launchOn(usable, { ...common, movesPorts, read: structuredClone(read) });
+      const attempt = await withCopyIfNeeded(system.app?.command, () =>
+        launchOn([...usable], { ...common, movesPorts, read: structuredClone(read) }),
+      );
       launched = attempt;
       return attempt.running;
     });
@@ -194,10 +199,12 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
   const images = new BuiltImages(project, shared !== undefined);
   const guard = new Guard();
   const created: Created[] = [];
+  let appFiles: AppFiles | undefined;
   let removal: Promise<void> | undefined;
   const remove = (): Promise<void> => {
     for (const { container } of created) container.leave();
     return (removal ??= removeMadeFor(engine, name, copies)
+      .then(() => appFiles?.[Symbol.asyncDispose]())
       .then(() => images.remove())
       .then(() => guard.close()));
   };
@@ -239,6 +246,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         needsLinks: needsAppLinks(attempt.network, attempt),
         receiver: attempt.tracing?.receiver,
       });
+    appFiles = app && (await AppFiles.open(app, attempt));
     const seal = new Seal(attempt.sealPlan, engine, name, clock);
     await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])], observed?.targets);
     await project.create(model);
@@ -252,6 +260,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         project,
         front,
         app,
+        appFiles,
         remove,
         observed,
         linkNetworks,
@@ -264,6 +273,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     );
     const start = () =>
       abortable(running.start(), interrupted.signal).catch(async (error: Error) => {
+        if (error instanceof ExposedWriteError) throw error;
         const isSuspected = signal?.aborted !== true && !isPortTaken(error) && (await running.mayLinksHaveCaused(error));
         if (isSuspected) throw new StartWithLinksError(error.message, { cause: error });
         return explainTakenPort(error, fixedPorts);

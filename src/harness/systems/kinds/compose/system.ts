@@ -20,6 +20,7 @@ import { LaunchError, memberAt } from '../../running-system.ts';
 import type { CommonDefinition, Member } from '../../services/options.ts';
 import { MAIN_PORT, type Place, ServiceSystem } from '../../services/service-system.ts';
 import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
+import type { AppFiles } from './app/app-files.ts';
 import { AppMember } from './app/app-member.ts';
 import { AppNetwork } from './app/app-network.ts';
 import { joinLinks } from './app/joined-links.ts';
@@ -48,6 +49,8 @@ export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' |
 export interface ComposeSystemOptions extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling'> {
   /** Present if an application runs on this machine. */
   readonly app?: AppPlan | undefined;
+  /** Present with `app`. */
+  readonly appFiles?: AppFiles | undefined;
   readonly project: ComposeProject;
   /** The service that receives requests that name only a path. */
   readonly front: string | undefined;
@@ -173,8 +176,9 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** Resolves when all members are ready, and all jobs and set-up commands have succeeded. @throws LaunchError */
   override async start(): Promise<void> {
-    const { app, setup = [] } = this.#options;
-    this.#appNetwork = app && new AppNetwork({ ...this.#options, plan: app, observation: this.observation, report: this.report });
+    const { app, appFiles: files, setup = [] } = this.#options;
+    this.#appNetwork =
+      app && files && new AppNetwork({ ...this.#options, plan: app, files, observation: this.observation, report: this.report });
     await (this.#networkStart = this.#startSwitch().then(() => this.#startLinks()));
     this.#stopping.signal.throwIfAborted();
     const started = Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
@@ -254,6 +258,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       service: definition,
       plan,
       network: known(this.#appNetwork, 'the network starts first'),
+      files: known(this.#options.appFiles, 'an application has files'),
       mark: `${project.name}/${APP}`,
       guard: this.guard,
       environment: tracing === undefined ? {} : tracingEnvironment(APP, tracing.receiver),
