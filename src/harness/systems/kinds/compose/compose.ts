@@ -8,6 +8,7 @@ import { LaunchError } from '../../running-system.ts';
 import { launchedServices } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
 import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
+import { noteExposure } from './app/exposure.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launch.ts';
@@ -85,6 +86,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
   },
+  noteExposure: ({ app }, onNote) => noteExposure(app, onNote),
   shareBuilds,
   relocate: relocateProject,
   async launch(system, context) {

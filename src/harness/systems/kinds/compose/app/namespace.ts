@@ -1,7 +1,7 @@
 // The Linux namespaces of an application on the host. Its loopback is its own there, so 'localhost:5432' cannot be the user's database.
 
 import { ProgramError, runProgramSync } from '../../../../../runtime/program.ts';
-import { inNamespaces, isRoot, tool } from '../../../namespaces/namespaces.ts';
+import { inNamespaces, tool } from '../../../namespaces/namespaces.ts';
 import { listServerSockets } from '../../../sockets/server-sockets.ts';
 import type { ValidHostApp } from './options.ts';
 
@@ -30,11 +30,4 @@ export function hasPrivateNetwork({ network }: ValidHostApp): boolean {
 /** Returns the command that runs `args` in new namespaces, under the same process id. */
 export function createAppNamespaces(args: readonly string[]): string[] {
   return inNamespaces(['network'], ['/bin/sh', '-ec', HIDE_SOCKETS, 'sh', ...listServerSockets(), '--', ...args]);
-}
-
-/** Returns the arguments that run a program in the namespaces of `pid`. Entering a mount namespace resets the working directory. */
-export function enterAppNamespaces(pid: number, folder: string): string[] {
-  const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
-  const enter = [tool('nsenter'), `--target=${pid}`, ...user, '--net', '--mount', '--ipc'];
-  return [...enter, '/bin/sh', '-c', 'cd "$0" && exec "$@"', folder];
 }
