@@ -29,7 +29,9 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
 
   test("gets a script's setup once", async () => {
     const { run, write, script, received, mockPort } = await makeProject();
-    write('load.js', `${script}\nexport function setup() { http.post('http://localhost:${mockPort}/users'); }`);
+    const setup = `options.hosts = { 'login.test': '127.0.0.1' };
+      export function setup() { http.post('http://login.test:${mockPort}/users'); }`;
+    write('load.js', `${script}\n${setup}`);
     const { code, output, result } = await run(RUN);
     expect(code, output).toBe(0);
     expect(received.tcp).toEqual({ '/users': 1, '/order': ITERATIONS });

@@ -16,9 +16,9 @@ const SEND = {
   TCP: 'for (const end of ends) net.connect(end).on("error", () => {}); setImmediate(process.exit)',
   UDP: 'for (const { host, port } of ends) dgram.createSocket("udp" + net.isIP(host)).unref().send("x", port, host, () => {})',
 };
-const SCRIPT = `"$1" link add a type veth peer name b; "$1" link set a up; "$1" link set b up
-"$1" address add 172.30.0.2/16 dev a; "$1" address add 2001:db8:1::2/64 dev a nodad
-"$1" route add default dev a; "$1" -6 route add default dev a
+const SCRIPT = `"$1" link add wt-a type veth peer name wt-b; "$1" link set wt-a up; "$1" link set wt-b up
+"$1" address add 172.30.0.2/16 dev wt-a; "$1" address add 2001:db8:1::2/64 dev wt-a nodad
+"$1" route add default dev wt-a; "$1" -6 route add default dev wt-a
 "$2" "$3"; "$4" -e "$5"; "$2" -j ${LIST_TABLE}`;
 
 test.skipIf(skip).for([

@@ -11,6 +11,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -95,7 +96,8 @@ export async function makeWritingProject(options: ProjectOptions) {
     }`;
   write('load.js', script);
   const operation = { responses: { 200: { description: 'ok' } } };
-  const paths = { '/items': { get: operation }, '/orders': { post: operation } };
+  const schema = { type: 'object', required: ['name'], properties: { name: { type: 'string' } } };
+  const paths = { '/items': { get: operation }, '/orders': { post: { ...operation, requestBody: { content: { 'application/json': { schema } } } } } };
   write('openapi.json', { openapi: '3.0.0', info: { title: 'shop', version: '1' }, paths });
   write('.gitignore', 'node_modules\nresults\n');
   for (const args of ['init -b main', 'add .', '-c user.name=a -c user.email=a@example.invalid commit -m base'])
@@ -139,7 +141,7 @@ function prepareUser(top: string, account: Account) {
   const node = join(top, 'bin/node');
   cpSync(process.execPath, node);
   for (const plugin of globSync(join(process.env['DOCKER_CONFIG'] ?? join(homedir(), '.docker'), 'cli-plugins/docker-compose')))
-    cpSync(plugin, join(top, '.docker/cli-plugins/docker-compose'), { dereference: true });
+    cpSync(realpathSync(plugin), join(top, '.docker/cli-plugins/docker-compose'));
   mkdirSync(join(top, 'tmp'));
   execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, top]);
   const { gid } = statSync(process.env['DOCKER_HOST']?.replace('unix://', '') ?? '/var/run/docker.sock');

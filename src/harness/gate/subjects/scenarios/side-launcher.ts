@@ -73,10 +73,12 @@ export class SideLauncher {
   async grow(side: Side, scenario: ValidScenario, plan: GrowthOptions, surroundings: Surroundings): Promise<DataGrowth> {
     await using cleanup = createCleanup();
     const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
-    return await measureGrowth({ ...scenario, system: this.#options.sides[side].system }, plan, {
-      ...options,
-      ...this.#watch(side),
-    });
+    const before = [...this.#watched];
+    const own = { ...scenario, system: this.#options.sides[side].system };
+    const measured = await measureGrowth(own, plan, { ...options, ...this.#watch(side) });
+    // The growth test does not blame a member that has ended for want of an outside server.
+    if (measured.failures === undefined) this.#watched = before;
+    return measured;
   }
 
   /** Names the functions whose CPU time grows in HEAD. */
