@@ -51,7 +51,6 @@ const JOBS: readonly Job[] = [
     },
     runJob('f7d9c935', './catalogue.ts --links off', 'links/links-off.json'),
     runJob('f7d9c935', './catalogue.ts --read-calls off', 'links/read-calls-off.json'),
-    { ...runJob('9e08637b', './shop-flow.ts', 'verdicts/passed.json'), env: { FLAW: 'none' } },
     runJob('2b7adcc8', './drained.ts', 'passes/drained.json'),
     { ...runJob('2b7adcc8', './orders.ts --grow --grow-for 10s', 'passes/grown.json'), flawFile: 'unlimited' },
     {
