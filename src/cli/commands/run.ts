@@ -233,7 +233,7 @@ More examples:
         import('../../harness/run/plan/try-once.ts'),
         import('../../harness/run/display/terminal-display.ts'),
       ]);
-      return tryOnce(scenarios, seed, createTerminalDisplay());
+      return await tryOnce(scenarios, seed, createTerminalDisplay());
     }
     const agents = await agentsOf(invocation, loadMs);
     const { measure } = await import('../measure.ts');
