@@ -45,13 +45,16 @@ export function readInodes(inodes: ReadonlySet<number>): ProcessSockets {
   return { ...sortSockets(tcp), paths };
 }
 
-/** Returns the paths of the servers to which these sockets lead. Only `ss` knows the peer of a Unix socket. */
-export function findUnixServers(inodes: ReadonlySet<number>): string[] {
+/** Returns the path of the server for each Unix socket that leads to one. Only `ss` knows the peer of a Unix socket. */
+export function findUnixServers(inodes: ReadonlySet<number>): [inode: number, path: string][] {
   const table = tableOf(process.pid, 'unix');
   if (![...inodes].some((inode) => table.includes(` ${inode}\n`))) return [];
   const paths = new Map(unixPaths(table));
   const peers = unixPeers(attempt(() => runTool(['ss', '-xaH'])) ?? '');
-  return peers.flatMap(([inode, peer]) => (inodes.has(inode) ? (paths.get(peer) ?? []) : []));
+  return peers.flatMap(([inode, peer]) => {
+    const path = paths.get(peer);
+    return inodes.has(inode) && path !== undefined ? [[inode, path]] : [];
+  });
 }
 
 /** Parses the field `n` of lsof, such as 'n*:80' or 'n[::1]:50000->[::1]:5432'. */

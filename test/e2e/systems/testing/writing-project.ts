@@ -97,7 +97,10 @@ export async function makeWritingProject(options: ProjectOptions) {
   write('load.js', script);
   const operation = { responses: { 200: { description: 'ok' } } };
   const schema = { type: 'object', required: ['name'], properties: { name: { type: 'string' } } };
-  const paths = { '/items': { get: operation }, '/orders': { post: { ...operation, requestBody: { content: { 'application/json': { schema } } } } } };
+  const paths = {
+    '/items': { get: operation },
+    '/orders': { post: { ...operation, requestBody: { content: { 'application/json': { schema } } } } },
+  };
   write('openapi.json', { openapi: '3.0.0', info: { title: 'shop', version: '1' }, paths });
   write('.gitignore', 'node_modules\nresults\n');
   for (const args of ['init -b main', 'add .', '-c user.name=a -c user.email=a@example.invalid commit -m base'])

@@ -27,6 +27,7 @@ import type { ResolvedTraffic } from '../../source/input-source.ts';
 import type { DescribedInputs, OpenApiInput } from '../../inputs.ts';
 import { adviseOnOutside, describeConnections } from '../../../result/parts/outside.ts';
 import { confine, type Confinement, OutsideNeededError } from '../../../run/outside/confine.ts';
+import { systemKind } from '../../../systems/registry.ts';
 
 export interface OpenApiTrialOptions {
   readonly isTypeScript: boolean;
@@ -194,6 +195,7 @@ async function tryOperations(
   let flow = isServed && !isExternal ? undefined : await plan();
   if (flow !== undefined && leavesOut === 'none') return { flow, fastestMs: new Map() };
   const scenario = await load(flow);
+  systemKind(scenario.system).noteExposure?.(scenario.system, say);
   say(isExternal ? 'trying each operation' : `starting the system to ${flow ? 'try each operation' : `read ${place}`}`);
   const running = await start(scenario);
   if (flow === undefined) {
