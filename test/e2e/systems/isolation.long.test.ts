@@ -58,6 +58,6 @@ describe.skipIf(skip).for(SETTINGS)('in %s, as %s', { timeout: 600_000 }, ([runs
       const asked = hasPrivateNetwork || orders === 0 ? {} : { '/order': orders ?? expect.any(Number) };
       expect(project.received, output).toEqual({ tcp: asked, unix: asked });
       expect(output.match(/cannot be fully isolated/g) ?? [], output).toHaveLength(Number(isWatched));
-      if (!hasPrivateNetwork) expect(output).toMatch(new RegExp(`connects to \\S+:${project.mockPort}`));
+      if (!hasPrivateNetwork) expect(output).toMatch(new RegExp(`connects to (\\S+, )?\\S+:${project.mockPort}`));
     });
 });

@@ -28,7 +28,7 @@ export interface ProjectCopyOptions {
 const MAX_BYTES = 10 * 2 ** 30;
 const PROGRESS_MS = 2_000;
 /** Results of runs, kept installs of gates, and the store of Git LFS. */
-export const NOT_COPIED = /\/\d{8}T\d{6}Z-[^/]*$|\/\.git\/(windtunnel|lfs)$/;
+export const NOT_COPIED = /\/(\d{8}T\d{6}Z-|hunt-\d{8}T\d{6}Z)[^/]*$|\/\.git\/(windtunnel|lfs)$/;
 
 const unused = new Map<string, ProjectCopy>();
 

@@ -32,6 +32,7 @@ async function writeEverywhere(cause) {
 }
 
 async function respond({ method }, response) {
+  if (!(await post({ ...settings.store, signal: AbortSignal.timeout(5_000) }, '/'))) return response.writeHead(503).end();
   const items = fs.existsSync('size') ? Number(fs.readFileSync('size', 'utf8')) : 0;
   if (method === 'GET') return response.end(JSON.stringify(Array.from({ length: 1 + items }, () => 'x'.repeat(5_000))));
   const isStored = await writeEverywhere(items > 0 ? 'order-after-seed' : 'order');

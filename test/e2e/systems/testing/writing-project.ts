@@ -64,6 +64,7 @@ export async function makeWritingProject(options: ProjectOptions) {
   write('settings.json', {
     port,
     server,
+    store: isOnHost ? { host: '127.0.0.1', port: storePort } : { host: 'store', port: 7000 },
     ...(hasSocket && { socketPath }),
     ...(isOnHost && { checkout: cwd }),
     ...options.settings,
@@ -79,6 +80,7 @@ export async function makeWritingProject(options: ProjectOptions) {
   const api = {
     image,
     command: ['node', 'app.cjs'],
+    depends_on: ['store'],
     working_dir: '/app',
     environment: { APP_URL: 'https://shop.example.com' },
     extra_hosts: ['host.docker.internal:host-gateway'],
@@ -86,8 +88,13 @@ export async function makeWritingProject(options: ProjectOptions) {
     ports: [`127.0.0.1:${port}:${port}`],
     ...options.service,
   };
-  const store = { image, command: ['node', '-e', 'net.createServer().listen(6379)'], ports: [`127.0.0.1:${storePort}:6379`] };
-  write('compose.yaml', { services: isOnHost ? { store } : { api } });
+  const store = {
+    image,
+    command: ['node', '-e', 'http.createServer((_, response) => response.end()).listen(7000)'],
+    ports: [`127.0.0.1:${storePort}:7000`],
+    stop_signal: 'SIGKILL',
+  };
+  write('compose.yaml', { services: isOnHost ? { store } : { api, store } });
   const script = `import http from 'k6/http';
     export const options = { iterations: ${ITERATIONS} };
     export default function () {
