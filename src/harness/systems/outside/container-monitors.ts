@@ -105,7 +105,7 @@ export class ContainerMonitors {
   }
 
   async #monitor(member: string, facts: Inspected, boundary: Boundary, isFirst: boolean): Promise<ConnectionMonitor | undefined> {
-    const { confines, clock } = this.#options;
+    const { confines } = this.#options;
     const mode = facts.HostConfig.NetworkMode ?? '';
     // A sidecar is covered by the member whose network it shares.
     if (mode === 'none' || mode.startsWith('container:')) return undefined;
