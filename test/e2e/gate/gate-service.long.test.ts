@@ -6,6 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
+import { findMountProblem } from '../../../src/harness/systems/files/mounts.ts';
 
 interface Shop {
   readonly items?: number;
@@ -35,7 +36,6 @@ function writeShop({ folder }: GatedRepository, { items = 0, echoes = 0, bytes =
   const files = {
     'load.js': SCRIPT,
     'shop.scenario.ts': `import { defineScenario, k6Script, processes } from '@windtunnel/harness/scenario';
-import { findMountProblem } from '../../../src/harness/systems/files/mounts.ts';
       export default defineScenario({ name: 'shop', description: 'A shop', warmup: '0s', operationTimeout: '10m',
         loads: k6Script('./load.js'),
         system: processes({
