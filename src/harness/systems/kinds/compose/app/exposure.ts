@@ -4,9 +4,10 @@ import { findMountProblem } from '../../../files/mounts.ts';
 import { findNamespaceProblem } from './namespace.ts';
 import { APP, type ValidHostApp } from './options.ts';
 
-const told = new Set<string>();
+/** Environment variable with the note that was given. The runs of `hunt` and `resilience` inherit it. */
+const NOTED = 'WINDTUNNEL_EXPOSURE_NOTED';
 
-/** Gives the note once in a process. It leaves out what the user has chosen to share. */
+/** Gives the note once for a command. It leaves out what the user has chosen to share. */
 export function noteExposure(app: ValidHostApp | undefined, onNote: (note: string) => void): void {
   if (app === undefined) return;
   const ofFiles = app.files === 'shared' ? undefined : findMountProblem();
@@ -19,6 +20,6 @@ export function noteExposure(app: ValidHostApp | undefined, onNote: (note: strin
   ]
     .filter(Boolean)
     .join('. ');
-  if (!told.has(note)) onNote(note);
-  told.add(note);
+  if (process.env[NOTED] !== note) onNote(note);
+  process.env[NOTED] = note;
 }
