@@ -6,22 +6,24 @@ import { parseArgs } from 'node:util';
 import { copyShop, POSTGRES_CLIENT } from '../gate/copy-shop.ts';
 import { refuse, wholeNumber } from '../peers/flags.ts';
 import { isInstalled, unpackPackage } from '../peers/peers.ts';
+import { measureFiles } from './files.ts';
 import { measureOverhead } from './overhead.ts';
 import { measureProfiles } from './profiles.ts';
 import { measureTimes } from './time.ts';
 
 const HELP = `Measures the two passes of \`windtunnel run compose.yaml\`.
 
-Usage: npm run bench:survey -- [overhead] [time] [profiles] [options]
+Usage: npm run bench:survey -- [overhead] [time] [profiles] [files] [options]
 
   overhead           throughput and median, beside wrk and autocannon after a plain \`docker compose up\`; needs wrk
   time               the time and the memory of a survey with 10 and with 200 routes; needs GNU time
   profiles           the time of a survey with and without CPU profiles
+  files              the time that an overlay and a copy of 1 GB of packages add to a start with --app
   (default: all, one after the other)
 
 Options:
   --route NAME       overhead: redis (20 calls) or postgres (5 queries); may be repeated (default: both)
-  --rounds N         overhead and profiles: number of rounds; intervals need 6 or more (default: 6)
+  --rounds N         overhead, profiles and files: number of rounds; intervals need 6 or more (default: 6)
   --seconds N        overhead: duration of each measurement, after a warm-up (default: 4)
   --warm-up N        overhead: seconds of load before a measurement (default: 3)
   --vus N            overhead: virtual users, or connections of a peer (default: 64)
@@ -33,7 +35,7 @@ It needs a Docker engine, and \`npm ci --prefix examples\`. Without a registry, 
 `;
 
 /** The program that each part needs. */
-const PARTS: Readonly<Record<string, string>> = { overhead: 'wrk', time: 'time', profiles: 'env' };
+const PARTS: Readonly<Record<string, string>> = { overhead: 'wrk', time: 'time', profiles: 'env', files: 'unshare' };
 const ROUTES = ['redis', 'postgres'];
 
 const { values, positionals } = parseArgs({
@@ -70,12 +72,15 @@ async function measure(parts: readonly string[]): Promise<void> {
     seconds: wholeNumber('seconds', values.seconds),
     warmUpSeconds: wholeNumber('warm-up', values['warm-up']),
   };
+  if (parts.includes('files')) printTable(await measureFiles(turns.rounds));
+  const ofShop = parts.filter((part) => part !== 'files');
+  if (ofShop.length === 0) return;
   using cleanup = new DisposableStack();
   const folder = copyShop(join(import.meta.dirname, 'shop'), [POSTGRES_CLIENT, '@redis/client']);
   cleanup.defer(() => rmSync(dirname(folder), { recursive: true, force: true }));
   const program = values.program === undefined ? await unpackPackage(dirname(folder)) : resolve(values.program);
   const load = { server: 'node', loop: 'closed', ...size, folder, program } as const;
-  for (const part of parts)
+  for (const part of ofShop)
     if (part === 'profiles') printTable(await measureProfiles(load, turns.rounds));
     else printTable(await (part === 'time' ? measureTimes(load) : measureOverhead(paths, load, turns)));
 }
