@@ -4,10 +4,10 @@ import { findMountProblem } from '../../../files/mounts.ts';
 import { findNamespaceProblem } from './namespace.ts';
 import { APP, type ValidHostApp } from './options.ts';
 
-/** Has the note that this process, or the command that started it, has given. */
-const NOTED = 'WINDTUNNEL_NOTED_EXPOSURE';
+/** Environment variable with the note that was given. The runs of `hunt` and `resilience` inherit it. */
+const NOTED = 'WINDTUNNEL_EXPOSURE_NOTED';
 
-/** Gives the note once in a command. It leaves out what the user has chosen to share. */
+/** Gives the note once for a command. It leaves out what the user has chosen to share. */
 export function noteExposure(app: ValidHostApp | undefined, onNote: (note: string) => void): void {
   if (app === undefined) return;
   const ofFiles = app.files === 'shared' ? undefined : findMountProblem();
