@@ -18,6 +18,7 @@ import type { StepListener } from './stage.ts';
 import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
+import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
 
 export interface ScenarioProgress {
   readonly elapsedMs: number;
@@ -85,7 +86,7 @@ export interface RunScenarioOptions {
   /** Called after the survey. If it returns a scenario, fresh generators run the loads of that one on the same system. */
   readonly resizeLoads?: (() => ValidScenario | undefined) | undefined;
   /** Present if the run must not reach servers outside it. `signal` must then be the guard's. */
-  readonly outsideGuard?: LaunchContext['outsideGuard'];
+  readonly outsideGuard?: OutsideGuard | undefined;
   /** The survey that another system has had. Its calls become those of this run. */
   readonly surveyed?: SurveyPass | undefined;
   /** A system of this scenario that runs already, and that the run stops. Default: the run starts one. */

@@ -1,9 +1,10 @@
 // A system that is ready for a load.
 
-import type { LaunchContext, Launched } from '../systems/system-kind.ts';
+import type { Launched } from '../systems/system-kind.ts';
 import type { MetricsEndpoint } from '../observe/metrics/run-metrics.ts';
 import type { SystemProfiler } from '../observe/profiles/system-profiler.ts';
 import type { SystemWatch } from '../systems/watch.ts';
+import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
 
 export interface StartedSystem extends Pick<Launched, 'system' | 'addresses'> {
   readonly metrics: readonly MetricsEndpoint[];
@@ -16,7 +17,7 @@ export interface StartedSystem extends Pick<Launched, 'system' | 'addresses'> {
 export interface HandedSystem extends StartedSystem {
   /** The folder in which the members write their logs. */
   readonly logFolder: string;
-  readonly outsideGuard?: LaunchContext['outsideGuard'];
+  readonly outsideGuard?: OutsideGuard | undefined;
 }
 
 export function hasProfilers(started: StartedSystem | undefined): boolean {

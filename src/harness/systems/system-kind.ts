@@ -9,7 +9,7 @@ import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
 import type { MemberProfiling } from './members/member-profiling.ts';
-import type { OutsideGuard } from './outside/outside-guard.ts';
+import type { LaunchGuard } from './outside/extent.ts';
 
 /** A validated system as plain data. Only its kind knows the other options. */
 export interface SystemData {
@@ -157,7 +157,7 @@ export interface LaunchContext {
   /** Present if members are profiled. */
   readonly profiling?: MemberProfiling | undefined;
   /** Present if the system gets requests that the user's load does not ask for. It must cover the set-up commands too. */
-  readonly outsideGuard?: OutsideGuard | undefined;
+  readonly outsideGuard?: LaunchGuard | undefined;
   /** The faults that the scenario may inject. Default: none. */
   readonly faults?: readonly IntendedFault[];
   /** Aborted by Ctrl-C. */

@@ -23,7 +23,7 @@ export function refuseOutsideConnections(boundary: Boundary, onRefusal: (address
       return Object.assign(new Error(`connect ECONNREFUSED ${address}, which is outside the run`), { code: 'ECONNREFUSED' });
     };
     // A failed look-up takes Node's own path for errors, which every client expects.
-    const refuseAtOnce: LookupFunction = (_name, _options, done) => void process.nextTick(done, refuse(), '');
+    const refuseAtOnce: LookupFunction = (_name, _options, done) => process.nextTick(done, refuse(), '');
     // Any name may lead to the run's own services.
     const refuseIfOutside: LookupFunction = (name, wanted, done) =>
       (options.lookup ?? lookup)(name, wanted, (error, found, family) => {

@@ -5,7 +5,7 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { attempt } from '../../../runtime/attempt.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { awaitAll, poll } from '../../../runtime/wait.ts';
-import { labelsOf } from '../docker/docker-engine.ts';
+import { dockerEngine, labelsOf } from '../docker/docker-engine.ts';
 import { LinkContainer, type LinkSetting, prepareLinkSetting } from '../docker/links/link-container.ts';
 import { readTcpTables } from '../docker/links/listeners.ts';
 import { localProcessOf } from '../docker/listening-ports.ts';
@@ -13,7 +13,7 @@ import { engineAddresses, gatewayOf } from '../docker/published-ports.ts';
 import { undefinedIfMissing } from '../docker/switch-wiring.ts';
 import { type Boundary, isInSubnets, isOutside } from './boundary.ts';
 import type { ConnectionMonitor, SystemContainers } from './extent.ts';
-import { Firewall, type FirewallImage, makeFirewallImage } from './firewall.ts';
+import { type ContainersInEngine, Firewall, type FirewallImage, makeFirewallImage } from './firewall.ts';
 import { NetworkTable } from './network-table.ts';
 import { ProcessMonitor } from './process-monitor.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
@@ -32,27 +32,31 @@ export interface ContainerMonitorOptions {
 }
 
 export class ContainerMonitors {
-  readonly containers: SystemContainers;
+  readonly #containers: ContainersInEngine;
   readonly #options: ContainerMonitorOptions;
   /** The start of each container that has a monitor. */
   readonly #started = new Map<string, Inspected>();
   #image: Promise<FirewallImage> | undefined;
   #linkSetting: Promise<LinkSetting> | undefined;
 
-  constructor(containers: SystemContainers, options: ContainerMonitorOptions) {
-    this.containers = containers;
+  static async create(containers: SystemContainers, options: ContainerMonitorOptions): Promise<ContainerMonitors> {
+    return new ContainerMonitors({ ...containers, engine: await dockerEngine() }, options);
+  }
+
+  private constructor(containers: ContainersInEngine, options: ContainerMonitorOptions) {
+    this.#containers = containers;
     this.#options = options;
   }
 
   /** Returns the networks and the published ports of all the system's containers, also of those that have not started yet. */
   async readBoundary(): Promise<Pick<Boundary, 'machine' | 'ports' | 'subnets'>> {
-    const { engine, owner } = this.containers;
+    const { engine, owner } = this.#containers;
     const { dockerode } = engine.container;
     const filters = { label: Object.entries(labelsOf(owner)).map((label) => label.join('=')) };
     const [networks, running, members, { ofMembers, ofLoad }] = await Promise.all([
       dockerode.listNetworks({ filters }),
       dockerode.listContainers({ filters }),
-      Promise.all([...this.containers.members.keys()].map((name) => this.#inspect(name))),
+      Promise.all([...this.#containers.members.keys()].map((name) => this.#inspect(name))),
       engineAddresses(engine),
     ]);
     // The subnet of a macvlan is the user's own network.
@@ -77,7 +81,7 @@ export class ContainerMonitors {
 
   /** Returns the first process of each container that is in this machine's own network. */
   async listHostProcesses(): Promise<number[]> {
-    const all = await Promise.all([...this.containers.members.keys()].map((name) => this.#inspect(name)));
+    const all = await Promise.all([...this.#containers.members.keys()].map((name) => this.#inspect(name)));
     const onHost = all.filter((each) => each?.HostConfig.NetworkMode === 'host') as Inspected[];
     return (
       await Promise.all(onHost.map(async (each) => ((await localProcessOf(each)) === undefined ? [] : each.State.Pid)))
@@ -89,7 +93,7 @@ export class ContainerMonitors {
    * @throws if the connections of one can be neither blocked nor seen
    */
   async monitorStarted(boundary: Boundary): Promise<[string, ConnectionMonitor][]> {
-    const tasks = [...this.containers.members].map(async ([name, member]): Promise<[string, ConnectionMonitor][]> => {
+    const tasks = [...this.#containers.members].map(async ([name, member]): Promise<[string, ConnectionMonitor][]> => {
       const before = this.#started.get(name);
       if (this.#options.confines && before !== undefined && !mayRestart(before)) return [];
       const facts = await this.#inspect(name);
@@ -113,7 +117,7 @@ export class ContainerMonitors {
     if (mode === 'host') return this.#monitorOnHost(member, facts, folder);
     if (!confines && folder === undefined) return undefined;
     if (confines && isFirst && folder !== undefined) await this.#awaitDownloads(member, folder, boundary);
-    const container = this.containers.engine.container.getById(facts.Id);
+    const container = this.#containers.engine.container.getById(facts.Id);
     const common = { member, kill: (): void => void container.kill().catch(() => {}), close: (): void => {} };
     const firewall = confines ? await this.#startFirewall(facts, boundary).catch(errorMessage) : undefined;
     if (firewall instanceof Firewall) return { ...common, isBlocking: true, read: () => firewall.read() };
@@ -123,8 +127,8 @@ export class ContainerMonitors {
   }
 
   async #startFirewall({ Id: id }: Inspected, boundary: Boundary): Promise<Firewall> {
-    this.#image ??= makeFirewallImage(this.containers);
-    return Firewall.start(this.containers, await this.#image, id, boundary, this.#options.clock);
+    this.#image ??= makeFirewallImage(this.#containers);
+    return Firewall.start(this.#containers, await this.#image, id, boundary, this.#options.clock);
   }
 
   #monitorOnHost(member: string, { State: state }: Inspected, folder: string | undefined): ConnectionMonitor | undefined {
@@ -150,7 +154,7 @@ export class ContainerMonitors {
 
   /** Reads the tables in a container that shares the member's network, because the member's image may have no tool for that. */
   async #startReader({ Id: id, Name: name, State: state }: Inspected): Promise<() => Promise<string[]>> {
-    const { engine, owner } = this.containers;
+    const { engine, owner } = this.#containers;
     this.#linkSetting ??= prepareLinkSetting(engine, owner, this.#options.clock, () => {});
     const plan = { name: `${name.replace(/^\//, '')}.connections-${Date.parse(state.StartedAt)}`, networks: id, ports: [] };
     const reader = await LinkContainer.start(await this.#linkSetting, plan);
@@ -158,7 +162,7 @@ export class ContainerMonitors {
   }
 
   #inspect(name: string): Promise<Inspected | undefined> {
-    return this.containers.engine.container.getById(name).inspect().catch(undefinedIfMissing);
+    return this.#containers.engine.container.getById(name).inspect().catch(undefinedIfMissing);
   }
 }
 

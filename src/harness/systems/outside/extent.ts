@@ -1,8 +1,8 @@
-// What a running system consists of, and the interface of those who block or watch its connections.
+// What a running system consists of, and the interfaces of those who block or watch its connections.
 
-import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Family } from '../members/process-family.ts';
 import type { Destination } from './boundary.ts';
+import type { AllowedServer } from './allowed-servers.ts';
 
 export interface MemberProcesses {
   readonly member: string;
@@ -10,7 +10,6 @@ export interface MemberProcesses {
 }
 
 export interface SystemContainers {
-  readonly engine: ContainerRuntimeClient;
   /** The system ID that was passed to `labelsOf`. */
   readonly owner: string;
   /** The member for the name of each container. A relay counts as the member whose connections it carries. */
@@ -34,4 +33,13 @@ export interface ConnectionMonitor {
   /** Ends the member at once. */
   kill(): void;
   close(): void;
+}
+
+/** The part of `OutsideGuard` that a system uses while it starts and stops. */
+export interface LaunchGuard {
+  readonly allowed: readonly AllowedServer[];
+  cover(extent: SystemExtent): Promise<void>;
+  recordBlocked(from: string, address: string): void;
+  stopIfBlocked(step: string): Promise<void>;
+  release(): Promise<void>;
 }

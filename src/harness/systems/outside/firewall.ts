@@ -1,7 +1,7 @@
 // A helper container that runs `nft` in the network of a member's container. The member itself gets no capability.
 
 import { randomBytes } from 'node:crypto';
-import { GenericContainer } from 'testcontainers';
+import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from '../docker/container-handle.ts';
@@ -17,6 +17,10 @@ import { type FirewallListing, LIST_TABLE, parseFirewall, writeFirewall } from '
 
 const RESPONSE_WITHIN_MS = 30_000;
 
+export interface ContainersInEngine extends SystemContainers {
+  readonly engine: ContainerRuntimeClient;
+}
+
 export interface FirewallImage {
   readonly name: string;
   /** `nft` and its libraries, unless the image has them. */
@@ -24,7 +28,7 @@ export interface FirewallImage {
 }
 
 /** The cleanup for `owner` removes the image. @throws if there is no `nft` that the engine could run. */
-export async function makeFirewallImage({ engine, owner }: SystemContainers): Promise<FirewallImage> {
+export async function makeFirewallImage({ engine, owner }: ContainersInEngine): Promise<FirewallImage> {
   const given = process.env['WINDTUNNEL_SWITCH_IMAGE'];
   if (given) return { name: given, files: [] };
   const files = await toolFiles((await engine.container.dockerode.version()).Arch, ['nft']);
@@ -42,7 +46,7 @@ export class Firewall {
 
   /** The cleanup for `owner` removes the helper container. @throws if the engine or its kernel does not allow the rules */
   static async start(
-    { engine, owner }: SystemContainers,
+    { engine, owner }: ContainersInEngine,
     image: FirewallImage,
     containerId: string,
     boundary: Boundary,

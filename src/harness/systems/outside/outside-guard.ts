@@ -8,7 +8,7 @@ import { describeConnections, type OutsideConnection } from '../../result/parts/
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import { type AllowedServer, allowsAll, readAllowedServers, resolveServers } from './allowed-servers.ts';
 import type { Boundary } from './boundary.ts';
-import type { SystemExtent } from './extent.ts';
+import type { LaunchGuard, SystemExtent } from './extent.ts';
 import { type OutsideSighting, SystemConnections } from './system-connections.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
 
@@ -24,7 +24,7 @@ export interface OutsideGuardOptions {
 }
 
 /** One guard serves one pass, which may start its system several times. */
-export class OutsideGuard {
+export class OutsideGuard implements LaunchGuard {
   /** Aborted if the given signal is, or if the pass must stop. */
   readonly signal: AbortSignal;
   readonly allowed: readonly AllowedServer[];

@@ -46,7 +46,7 @@ export class SystemConnections {
       const { confines, clock } = this.#options;
       if (containers !== undefined && this.#containers === undefined) {
         const { ContainerMonitors } = await import('./container-monitors.ts');
-        this.#containers = new ContainerMonitors(containers, this.#options);
+        this.#containers = await ContainerMonitors.create(containers, this.#options);
       }
       this.#families = processes.map(({ family }) => family);
       await this.#readBoundary();

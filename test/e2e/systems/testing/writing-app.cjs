@@ -46,7 +46,7 @@ async function main() {
   if (command !== undefined) return writeEverywhere(command);
   if (settings.downloads && !(await post({ ...settings.server, agent: false }, '/download'))) process.exit(1);
   if (settings.hasPool) net.connect(settings.server).on('error', () => {});
-  return http.createServer(respond).listen(settings.port);
+  return http.createServer((request, response) => void respond(request, response)).listen(settings.port);
 }
 
 void main();

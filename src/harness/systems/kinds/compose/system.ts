@@ -182,7 +182,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     return {
       // A private network leads nowhere.
       processes: app === undefined || app.isPrivate ? [] : [...super.extent.processes, commands],
-      containers: { engine: project.engine, owner: project.name, members },
+      containers: { owner: project.name, members },
     };
   }
 

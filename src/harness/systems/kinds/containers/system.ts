@@ -91,9 +91,8 @@ export class ContainerSystem extends ServiceSystem<Member, ContainerPlace, Conta
   }
 
   override get extent(): SystemExtent {
-    const { engine, name: owner } = this.#means;
     const members = new Map(this.#places.map((place) => [this.#containerOf(place), place.name]));
-    return { processes: [], containers: { engine, owner, members } };
+    return { processes: [], containers: { owner: this.#means.name, members } };
   }
 
   override async start(): Promise<void> {

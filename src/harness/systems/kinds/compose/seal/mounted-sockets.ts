@@ -9,16 +9,12 @@ import { discardFolder } from '../../../../../runtime/clean-up.ts';
 import { realPath } from '../../../../../runtime/real-path.ts';
 import { makeTemporaryFolder } from '../../../../../runtime/temporary-folder.ts';
 import { type ComposeMount, escaped, partsOf, withSource } from '../../../docker/mount-parts.ts';
-import type { OutsideGuard } from '../../../outside/outside-guard.ts';
+import type { LaunchGuard } from '../../../outside/extent.ts';
 import { isSystemSocket, listServerSockets } from '../../../sockets/server-sockets.ts';
 import { type ComposeModel, ENGINE_SOCKET, isEngineSocket } from '../model.ts';
 
 /** Changes `model`, so that each such socket leads to one that tells the guard, and closes the connection. */
-export async function blockMountedSockets(
-  model: ComposeModel,
-  guard: Pick<OutsideGuard, 'allowed' | 'recordBlocked'>,
-  cleanup: AsyncDisposableStack,
-): Promise<void> {
+export async function blockMountedSockets(model: ComposeModel, guard: LaunchGuard, cleanup: AsyncDisposableStack): Promise<void> {
   const allowed = guard.allowed.flatMap(({ path }) => (path === undefined ? [] : realPath(path)));
   const running = listServerSockets();
   for (const [member, { volumes = [] }] of Object.entries(model.services ?? {}))
