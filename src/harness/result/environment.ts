@@ -51,7 +51,7 @@ async function describeCheckout(folder: string, clock: Clock): Promise<Environme
   if (commit === undefined) return undefined;
   const branch = await git(folder, clock, 'symbolic-ref', '--short', '--quiet', 'HEAD');
   // Ignore untracked files, as `git describe --dirty` does. Result folders are usually untracked.
-  const changes = await git(folder, clock, 'status', '--porcelain', '--untracked-files=no');
+  const changes = await git(folder, clock, '--no-optional-locks', 'status', '--porcelain', '--untracked-files=no');
   // If git cannot say that the checkout is clean, it counts as dirty.
   return { commit, ...(branch ? { branch } : {}), dirty: changes !== '' };
 }
