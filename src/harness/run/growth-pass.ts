@@ -67,7 +67,7 @@ export async function measureGrowth(
   given: RunScenarioOptions,
 ): Promise<DataGrowth> {
   const { value, problem, deaths, outside } = await onGrowingSystem(scenario, growth, given, growData);
-  const measured = withOutside(value ?? failGrowth(growth, problem), outside);
+  const measured = withOutside(value ?? failGrowth(growth, problem), given.signal.aborted ? undefined : outside);
   if (deaths.length === 0) return measured;
   const { remedy: _, ...rest } = measured;
   return { ...rest, problem: describeDeaths(deaths), failures: blameForDeaths('growth test', deaths) };
@@ -77,12 +77,13 @@ function failGrowth({ command }: GrowthOptions, problem: string | undefined): Da
   return { source: command === undefined ? 'writes' : 'command', sizes: [], durationMs: 0, routes: [], problem };
 }
 
-/** Blocked servers are the likely cause of a problem, so they come before its own text, which may be a command's whole output. */
+/** Blocked servers are the likely cause of a problem, so they replace the output of a command that has failed. */
 function withOutside(measured: DataGrowth, outside: OutsideUse | undefined): DataGrowth {
   if (outside === undefined) return measured;
   if (measured.problem === undefined) return { ...measured, outside };
   const problem =
-    outside.stoppedBecause ?? `${describeConnections(outside.connections)}, and with that blocked, ${measured.problem}`;
+    outside.stoppedBecause ??
+    `${describeConnections(outside.connections)}, and with that blocked, ${measured.problem.replace(/:?\n.*/s, '')}`;
   return { ...measured, outside, problem, remedy: adviseOnOutside(outside) };
 }
 
@@ -184,13 +185,13 @@ function growByWrites(turns: Turns, { outsideGuard, signal }: Confinement): Grow
   let rounds = ROUNDS;
   return {
     source: 'writes',
+    async prepare(limitMs) {
+      // The first round goes alone, because it may wait for a blocked server, or reach one that can only be watched.
+      written += await turns.repeatWrites(1, limitMs);
+      await outsideGuard?.take();
+      signal.throwIfAborted();
+    },
     async grow(size, limitMs) {
-      if (written === 0 && outsideGuard?.isWatching === true) {
-        // Rounds follow each other faster than connections are watched, so the first one goes alone.
-        written += await turns.repeatWrites(1, limitMs);
-        await outsideGuard.take();
-        signal.throwIfAborted();
-      }
       // The size is that of the middle round, whose counts are the median.
       const whileMeasuring = 1 + Math.ceil(rounds / 2);
       written += await turns.repeatWrites(size - whileMeasuring - written, limitMs);

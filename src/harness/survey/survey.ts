@@ -214,7 +214,7 @@ export class Survey {
       cpuMs,
       idleCores,
       profiles,
-      outside,
+      outside: each.outside ?? outside,
     }));
     if (requests.length > 0) this.#readIdleCores = this.#startIdleMeter();
     if (requests.length > 0) this.#pacer.learn(requests);

@@ -1,5 +1,6 @@
 // The survey and the growth test beside a server outside the run. The right counts are those of the mock.
 
+import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
@@ -18,7 +19,7 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
     expect(code, output).toBe(0);
     expect(received.tcp).toEqual({ '/download': 2, '/fill': 1, '/order': ITERATIONS });
     const address = result?.outside?.connections[0]?.address;
-    expect(address).toMatch(new RegExp(`:${mockPort}$`));
+    expect(address).toBe(`localhost:${mockPort}`);
     expect(result?.survey?.routes.map(({ figures, outside }) => [figures !== undefined, outside])).toEqual([
       [true, undefined],
       [false, [address]],
@@ -54,6 +55,18 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
     expect(code, output).toBe(0);
     expect(result?.outside?.stoppedBecause).toContain('it ended when that was blocked');
     expect(received.tcp).toEqual({ '/order': ITERATIONS });
+  });
+
+  test('is awaited only once by the single requests of a route that hangs without it', NIGHTLY, async () => {
+    const { run, top, mockPort } = await makeProject({ settings: { onFailure: 'hang' } });
+    const { code, output, result } = await run([...RUN, '--passes', 'timed', '--grow-with', 'api: node app.cjs seed {size}']);
+    expect(code, output).toBe(0);
+    expect(result?.dataGrowth?.routes.map(({ open }) => open)).toEqual([
+      undefined,
+      expect.stringContaining(`it needs localhost:${mockPort}`),
+    ]);
+    const [log = ''] = globSync(`${top}/shop/results/*/growth/*/api.log`);
+    expect(readFileSync(log, 'utf8').match(/a request hangs/g)).toHaveLength(1);
   });
 
   test('gets only the short load of --passes survey', NIGHTLY, async () => {

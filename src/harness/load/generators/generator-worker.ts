@@ -217,6 +217,8 @@ class GeneratorHost {
       }
       case 'cancel-single':
         return this.#single?.cancel();
+      case 'was-blocked':
+        return this.#single?.responses.hanging.noteBlocked(message.address);
       case 'stop':
         return this.#stop.abort(new Error('the load was stopped because the run is ending'));
       case 'take-spans':

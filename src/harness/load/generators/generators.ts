@@ -263,6 +263,11 @@ export class Generators {
       .writes;
   }
 
+  /** Tells the sender of single requests that a connection to this server outside the run has just been blocked. */
+  noteBlocked(address: string): void {
+    this.#threads[0]?.tell({ type: 'was-blocked', address });
+  }
+
   /** Ends the round of single requests. */
   cancelSingle(): void {
     this.#threads[0]?.tell({ type: 'cancel-single' });

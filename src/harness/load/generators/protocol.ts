@@ -85,6 +85,7 @@ export type ToGenerator =
   | { readonly type: 'send-single'; readonly sharedOriginMs: number; readonly keepsThinkTime: boolean }
   | { readonly type: 'repeat-writes'; readonly order: WriteOrder }
   | { readonly type: 'cancel-single' }
+  | { readonly type: 'was-blocked'; readonly address: string }
   /** Starts no new operations. Operations in flight get their graceful stop. */
   | { readonly type: 'stop' }
   /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */

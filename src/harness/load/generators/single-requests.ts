@@ -20,7 +20,11 @@ const MAX_STREAM_WAIT_MS = 2_000;
 export type EndedRequest = Pick<
   Ended,
   'load' | 'operation' | 'outcome' | 'code' | 'message' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'
-> & { readonly isEmptyList?: boolean };
+> & {
+  readonly isEmptyList?: boolean;
+  /** Present if the request was held back, because it would wait for these blocked servers. */
+  readonly outside?: readonly string[];
+};
 
 export interface SingleRequestsOptions {
   readonly clock: Clock;

@@ -10,6 +10,7 @@ import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import type { ConnectOptions, Drivers } from './connect.ts';
 import { type EndedRequest, planRound, SingleRequests } from './single-requests.ts';
 import { SurveyResponses } from '../../workloads/http/survey-responses.ts';
+import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
 
 /** A longer iteration is cut off. The survey's pauses count only for a load that has been cut off before, as an endless one is. */
 const MAX_ITERATION_MS = 60_000;
@@ -160,8 +161,11 @@ export class SingleRounds {
   }
 
   #record(request: EndedRequest): void {
-    const { isEmptyList, wasSent } = this.responses.endRequest(request.outcome === 'ok');
-    if (wasSent) this.#requests.push({ ...request, ...(isEmptyList && { isEmptyList }) });
+    const { isEmptyList, wasSent, outside } = this.responses.endRequest(
+      request.outcome === 'ok',
+      request.code === DEADLINE_EXCEEDED,
+    );
+    if (wasSent) this.#requests.push({ ...request, ...(isEmptyList && { isEmptyList }), ...(outside && { outside }) });
   }
 
   #awaitStep(): Promise<void> {

@@ -179,7 +179,7 @@ export async function startGenerators(
   try {
     const boundary = outsideGuard?.boundary && widenForLoad(outsideGuard.boundary, addresses, traces?.destination);
     const onRefusal = (address: string): void => outsideGuard?.recordBlocked(THE_LOAD, address);
-    return await Generators.start({
+    const generators = await Generators.start({
       agents,
       scenario: surveyed,
       addresses: { ...addresses, ...(boundary && { boundary }) },
@@ -189,6 +189,8 @@ export async function startGenerators(
       clock,
       tracing,
     });
+    if (outsideGuard !== undefined) outsideGuard.onBlocked = (address) => generators.noteBlocked(address);
+    return generators;
   } catch (error) {
     // If a member exited by itself, report the exit. The client's error is only a consequence of that exit.
     if (watch.surprises.length > 0) throw new LaunchError(watch.surprises.join('; '), { cause: error });

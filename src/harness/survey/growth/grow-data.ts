@@ -21,6 +21,8 @@ const SEED_REMEDY = "Add a write to the load, or give a command that adds data: 
 
 export interface GrowingSystem {
   readonly source: DataGrowth['source'];
+  /** Runs before the time for adding data begins. Rejects like `grow`. */
+  prepare?(limitMs: number): Promise<void>;
   /** Adds data until it has this size or the time is up, and resolves with the size reached. @throws if no data can be added */
   grow(size: number, limitMs: number): Promise<number>;
   /** @param onProgress gets a text such as 'iteration 2 of 5' */
@@ -44,6 +46,7 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
   const [sizes, readings]: [number[], SizeReading[]] = [[], []];
   const summarise = (): RouteGrowth[] => summariseGrowth(sizes, readings, source === 'writes');
   try {
+    await system.prepare?.(budgetMs);
     let leftMs = budgetMs;
     for (
       let target = chooseSize(sizes, readings, plan);

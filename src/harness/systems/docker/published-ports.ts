@@ -54,7 +54,9 @@ export function publishedPortsOf(member: string, bindings: Bindings = {}): Membe
 }
 
 /** Returns the addresses of the engine's machine, as containers and as this process see it. The gateways of the members' own networks are not included. */
-export async function engineAddresses(engine: ContainerRuntimeClient): Promise<{ ofMembers: string[]; ofLoad: string[] }> {
+export async function engineAddresses(
+  engine: ContainerRuntimeClient,
+): Promise<{ ofMembers: string[]; ofLoad: string[]; gateways: string[] }> {
   const { kind, host } = await enginePlace(engine);
   const bridge = await engine.container.dockerode
     .getNetwork('bridge')
@@ -65,6 +67,7 @@ export async function engineAddresses(engine: ContainerRuntimeClient): Promise<{
   const remote = kind === 'around' || kind === 'remote' ? [host.replaceAll(/[[\]]/g, '')] : [];
   const outside = own.filter(({ internal }) => !internal).map(({ address }) => address);
   return {
+    gateways: [...gateways, ...DESKTOP_HOSTS],
     ofMembers: [...gateways, ...DESKTOP_HOSTS, ...outside, ...remote],
     ofLoad: [...own.map(({ address }) => address), ...remote],
   };

@@ -4,6 +4,7 @@ import { type Boundary, isOutside, nameDestination } from './boundary.ts';
 
 const makeBoundary = (allowed = ''): Boundary => ({
   machine: ['172.30.0.1'],
+  gateways: ['172.30.0.1'],
   ports: [4318],
   paths: ['/run/own.sock'],
   subnets: ['172.30.0.0/16', '2001:db8:1::/64', '203.0.113.9'],

@@ -9,6 +9,8 @@ import type { AllowedServer } from './allowed-servers.ts';
 export interface Boundary {
   /** The addresses of this machine and of the Docker engine's, including the gateways of the run's networks. */
   readonly machine: readonly string[];
+  /** The addresses among those that only containers use. */
+  readonly gateways?: readonly string[];
   /** The ports of those machines at which the run listens. */
   readonly ports: readonly number[];
   /** The Unix sockets at which the run listens. */
@@ -32,12 +34,11 @@ export function isOutside(boundary: Boundary, destination: Destination): boolean
   return isMachine(boundary, host) ? !ports.includes(port) : !isInSubnets(subnets, host);
 }
 
-/** Returns an address as --allow-outside takes it. The gateway of a run's network differs from run to run, so it gets a name. */
+/** Returns an address as --allow-outside takes it. A gateway may differ from run to run, so it gets a name. */
 export function nameDestination(boundary: Boundary, destination: Destination): string {
   if (typeof destination === 'string') return destination;
   const { host, port } = destination;
-  const isGateway = boundary.machine.includes(host) && isInSubnets(boundary.subnets, host);
-  return isGateway || isLoopback(host) ? `localhost:${port}` : formatEnd(destination);
+  return boundary.gateways?.includes(host) === true || isLoopback(host) ? `localhost:${port}` : formatEnd(destination);
 }
 
 export function isMachine({ machine }: Pick<Boundary, 'machine'>, host: string): boolean {

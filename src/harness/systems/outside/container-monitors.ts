@@ -49,11 +49,11 @@ export class ContainerMonitors {
   }
 
   /** Returns the networks and the published ports of all the system's containers, also of those that have not started yet. */
-  async readBoundary(): Promise<Pick<Boundary, 'machine' | 'ports' | 'subnets'>> {
+  async readBoundary(): Promise<Pick<Boundary, 'machine' | 'gateways' | 'ports' | 'subnets'>> {
     const { engine, owner } = this.#containers;
     const { dockerode } = engine.container;
     const filters = { label: Object.entries(labelsOf(owner)).map((label) => label.join('=')) };
-    const [networks, running, members, { ofMembers, ofLoad }] = await Promise.all([
+    const [networks, running, members, { ofMembers, ofLoad, gateways }] = await Promise.all([
       dockerode.listNetworks({ filters }),
       dockerode.listContainers({ filters }),
       Promise.all([...this.#containers.members.keys()].map((name) => this.#inspect(name))),
@@ -74,6 +74,7 @@ export class ContainerMonitors {
     ];
     return {
       machine: [...ofMembers, ...ofLoad, ...ranges.map(gatewayOf)],
+      gateways: [...gateways, ...ranges.map(gatewayOf)],
       ports: ports.map(Number).filter(Boolean),
       subnets: [...subnets, ...addresses.filter((address) => !isInSubnets(subnets, address))],
     };

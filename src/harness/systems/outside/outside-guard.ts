@@ -30,6 +30,7 @@ export class OutsideGuard implements LaunchGuard {
   readonly allowed: readonly AllowedServer[];
   /** The exits of members that had no connection to an outside server. */
   readonly unexplainedExits: SystemEvent[] = [];
+  onBlocked: ((address: string) => void) | undefined;
   readonly #options: OutsideGuardOptions;
   readonly #stop = new AbortController();
   readonly #connections = new Map<string, OutsideConnection>();
@@ -56,11 +57,6 @@ export class OutsideGuard implements LaunchGuard {
   /** Why the guard has stopped the pass, as a clause. */
   get stopReason(): string | undefined {
     return this.#stop.signal.aborted ? errorMessage(this.#stop.signal.reason) : undefined;
-  }
-
-  /** Whether some connections can only be watched. */
-  get isWatching(): boolean {
-    return this.#system?.isBlocked === false;
   }
 
   get boundary(): Boundary | undefined {
@@ -162,7 +158,10 @@ export class OutsideGuard implements LaunchGuard {
       const connection = { from: monitor.member, address, blocked: monitor.isBlocking };
       if (this.#connections.size < MAX_CONNECTIONS) this.#connections.set(`${monitor.member} ${address}`, connection);
       this.#recent.add(address);
-      if (monitor.isBlocking) continue;
+      if (monitor.isBlocking) {
+        this.onBlocked?.(address);
+        continue;
+      }
       monitor.kill();
       const why = monitor.whyNotBlocking === undefined ? '' : ` (${safeLine(monitor.whyNotBlocking, 300)})`;
       this.stop(`${describeConnections([connection])}, and the run cannot block that here${why}`);

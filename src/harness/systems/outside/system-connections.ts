@@ -103,13 +103,14 @@ export class SystemConnections {
   }
 
   async #readBoundary(): Promise<void> {
-    const { machine = [], ports = [], subnets = [] } = (await this.#containers?.readBoundary()) ?? {};
+    const { machine = [], gateways = [], ports = [], subnets = [] } = (await this.#containers?.readBoundary()) ?? {};
     // The harness and its children have the links, and the receiver of spans.
     const roots = [...(attempt(() => childrenOf(process.pid)) ?? []), ...((await this.#containers?.listHostProcesses()) ?? [])];
     const families = [...this.#families, ...roots.map((root) => ({ root }))];
     const own = attempt(() => readProcessSockets([process.pid, ...families.flatMap((family) => membersOfFamily(family))]));
     this.#boundary = {
       machine,
+      gateways,
       subnets,
       // A port stays the run's own while its member is down.
       ports: [...new Set([...(this.#boundary?.ports ?? []), ...ports, ...(own?.ports ?? [])])],

@@ -95,7 +95,7 @@ export class Hop implements Caller, AnswerReader {
   #replay({ status, headers, body }: KeptResponse): void {
     this.began(status, headers);
     this.received(body);
-    this.answered({ outcome: 'ok' });
+    this.answered(isExpected(this.outgoing, status) ? { outcome: 'ok' } : { outcome: 'fail', code: `HTTP_${status}` });
   }
 
   cancel(): void {

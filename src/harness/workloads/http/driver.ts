@@ -25,6 +25,7 @@ import { createRedirectScope, type RedirectScope } from './redirect-scope.ts';
 import { RedirectedOperation, type StartExchange } from './redirected-operation.ts';
 import { urlsOf } from './request.ts';
 import { HttpTransport } from './transport.ts';
+import { UNAVAILABLE } from './survey-responses.ts';
 
 interface Destination {
   readonly url: URL;
@@ -115,7 +116,9 @@ export class HttpDriver implements Driver<NumberedAction> {
       answerLater(caller, unanswered(outgoing, CANCELLED, false));
       return;
     }
-    if (this.#surveyResponses?.()?.substitute(outgoing) !== undefined) return answerLater(caller, { outcome: 'ok' });
+    const substitute = this.#surveyResponses?.()?.substitute(outgoing);
+    if (substitute === UNAVAILABLE) return answerLater(caller, unanswered(outgoing, `HTTP_${substitute.status}`, false));
+    if (substitute !== undefined) return answerLater(caller, { outcome: 'ok' });
     this.#watch(caller.signal);
     const deadlines = this.#transport.deadlinesFor(timeoutMs);
     if (this.#workload.followRedirects === true)

@@ -36,3 +36,18 @@ test('while data grows, only writes are repeated, besides polls and reads that s
   expect(playRounds(whileGrowing(), ['GET', 'GET'])[1]).toEqual(['GET']);
   expect(playRounds(whileGrowing(), ['GET'], { 'set-cookie': ['a=1'] })[1]).toEqual(['GET']);
 });
+
+test('a route is held back only if its first request timed out while a server was blocked', () => {
+  const responses = new SurveyResponses();
+  const request = (path, { isBlocked = true, hasTimedOut = true } = {}) => {
+    const outgoing = { method: 'POST', origin: 'http://api', path };
+    if (responses.substitute(outgoing) === undefined) responses.watch(outgoing);
+    if (isBlocked) responses.hanging.noteBlocked('localhost:6379');
+    return responses.endRequest(!hasTimedOut, hasTimedOut).outside;
+  };
+  request('/hangs/1');
+  request('/slow', { isBlocked: false });
+  request('/grows', { hasTimedOut: false });
+  request('/grows');
+  expect(['/hangs/2', '/slow', '/grows'].map((path) => request(path))).toEqual([['localhost:6379'], undefined, undefined]);
+});

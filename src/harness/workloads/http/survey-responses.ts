@@ -6,13 +6,18 @@ import type { KeptResponse, ResponseWatcher, WatchedRequest } from '../response-
 import { isExpected } from './answer.ts';
 import { decompressed } from './decoding.ts';
 import type { AnswerReader, Headers } from './read-exchange.ts';
+import { HangingRoutes } from './hanging-routes.ts';
 
 /** Limits for the responses that are kept to answer repeated reads. */
 const MAX_KEPT = { responses: 2_000, bytes: 2 ** 25 };
 const MAX_EMPTY_LIST_BYTES = 2_048;
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
+/** Stands in for the response of a route that would hang. */
+export const UNAVAILABLE: KeptResponse = { status: 503, headers: {}, body: Buffer.alloc(0) };
+
 export class SurveyResponses implements ResponseWatcher {
+  readonly hanging: HangingRoutes = new HangingRoutes();
   withholdsDeletions = false;
   replaysReads = false;
   /** Turned off for good if a flow needs fresh responses, as for a token that works only once. */
@@ -23,6 +28,7 @@ export class SurveyResponses implements ResponseWatcher {
   #keptBytes = 0;
   #latest: ResponseCopy | undefined;
   #wasSubstituted = false;
+  #awaitedServers: readonly string[] = [];
 
   beginRound(): void {
     this.#readInRound.clear();
@@ -31,6 +37,8 @@ export class SurveyResponses implements ResponseWatcher {
   substitute(outgoing: WatchedRequest): KeptResponse | undefined {
     // A redirect of a request that was sent is followed for real.
     if (this.#latest !== undefined) return undefined;
+    this.#awaitedServers = this.hanging.beginRequest(outgoing);
+    if (this.#awaitedServers.length > 0) return UNAVAILABLE;
     const response = outgoing.method === 'DELETE' ? this.#answerDeletion(outgoing) : this.#answerRead(outgoing);
     if (response === undefined || !isExpected(outgoing, response.status)) return undefined;
     this.#wasSubstituted = true;
@@ -45,7 +53,14 @@ export class SurveyResponses implements ResponseWatcher {
   }
 
   /** Ends the latest request. */
-  endRequest(hasSucceeded: boolean): { readonly wasSent: boolean; readonly isEmptyList: boolean } {
+  endRequest(
+    hasSucceeded: boolean,
+    hasTimedOut = false,
+  ): { readonly wasSent: boolean; readonly isEmptyList: boolean; readonly outside?: readonly string[] } {
+    const outside = this.#awaitedServers;
+    this.#awaitedServers = [];
+    if (outside.length > 0) return { wasSent: true, isEmptyList: false, outside };
+    if (this.#latest !== undefined) this.hanging.endRequest(this.#latest.outgoing, hasTimedOut);
     const [copy, wasSent] = [this.#latest, !this.#wasSubstituted];
     [this.#latest, this.#wasSubstituted] = [undefined, false];
     const response = hasSucceeded && copy !== undefined && isRead(copy.outgoing.method) ? copy.response : undefined;

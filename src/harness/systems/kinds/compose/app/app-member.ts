@@ -38,7 +38,8 @@ const POLL_MS = 100;
 const WRITES_POLL_MS = { starting: 100, ready: 1_000 };
 /** A port in the ephemeral range is usually a build tool's. It counts as the application's if no other follows in this time. */
 const HIGH_PORT_AFTER_MS = 45_000;
-const NETWORK_ERROR = /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|connect/i;
+const NETWORK_ERROR =
+  /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|\bconnect(ion)?\b(?![(.])|Connect(ion)?(Error|Exception)/i;
 
 /** Returns the value of `MARK` for the set-up and seed commands of the application that has `mark`. */
 export function markCommands(mark: string): string {
