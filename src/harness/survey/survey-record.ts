@@ -65,12 +65,13 @@ export function addMissedRoutes(record: SurveyResult, ofLoad: readonly SentReque
   return { ...record, routes: [...record.routes, ...missed] };
 }
 
-/** Telemetry may connect during any request, so a server counts only if most requests tried it, or one that failed. */
+/** Telemetry may connect during any request, so those servers count that most requests tried, or else those of a failed request. */
 function listNeededServers(sent: readonly SentRequest[]): string[] {
-  return [...new Set(sent.flatMap(({ outside = [] }) => outside))].filter((address) => {
-    const trying = sent.filter(({ outside }) => outside?.includes(address));
-    return 2 * trying.length > sent.length || trying.some(({ outcome }) => outcome !== 'ok');
-  });
+  const listTried = (requests: readonly SentRequest[]): string[] => [...new Set(requests.flatMap(({ outside = [] }) => outside))];
+  const usual = listTried(sent).filter(
+    (address) => 2 * sent.filter(({ outside }) => outside?.includes(address)).length > sent.length,
+  );
+  return usual.length > 0 ? usual : listTried(sent.filter(({ outcome }) => outcome !== 'ok'));
 }
 
 /** A response with a good status may have failed a check. */

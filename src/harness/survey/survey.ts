@@ -6,7 +6,7 @@ import { wallOffsetMs } from '../../runtime/wall-offset.ts';
 import type { Edge, LinkGap } from '../links/call-report.ts';
 import type { RouteNames } from '../links/route-names.ts';
 import type { SingleStep, StepOrder } from '../load/generators/single-rounds.ts';
-import { attributeCalls, type SingleRequest } from '../observe/calls/attribution.ts';
+import { attributeCalls, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
 import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
 import { liesWithin, routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
@@ -43,7 +43,7 @@ export interface SurveyOptions {
   /** Samples Go services during each request. */
   readonly goProfiler?: GoRequestProfiler | undefined;
   /** Present if connections to servers outside the run are blocked. */
-  readonly outsideGuard?: Pick<OutsideGuard, 'take' | 'stopIfBlocked'> | undefined;
+  readonly outsideGuard?: Pick<OutsideGuard, 'take' | 'matchClosed' | 'stopIfBlocked'> | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -202,6 +202,9 @@ export class Survey {
     const { sender, links, startCpuMeter, goProfiler, outsideGuard } = this.#options;
     // A connection during the pause belongs to a job or a timer.
     if (outsideGuard !== undefined) await outsideGuard.take();
+    // Reading all sockets of the machine is slow, and the first rounds are enough.
+    const matching = this.#rounds <= MIN_REQUESTS ? outsideGuard : undefined;
+    if (matching !== undefined) await matching.matchClosed();
     const idleCores = this.#readIdleCores?.();
     const endGoProfiles = goProfiler && (await goProfiler.begin());
     const readCpu = this.#log && startCpuMeter?.();
@@ -220,6 +223,7 @@ export class Survey {
     if (requests.length > 0) this.#pacer.learn(requests);
     if (this.#log === undefined) this.#warmUp.push(...requests);
     this.#ended.push(...requests);
+    if (matching !== undefined) await matching.matchClosed(requests.map(routeKey).join());
     return step;
   }
 

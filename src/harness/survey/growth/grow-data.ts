@@ -46,6 +46,7 @@ export async function growData(system: GrowingSystem, plan: GrowthPlan): Promise
   const [sizes, readings]: [number[], SizeReading[]] = [[], []];
   const summarise = (): RouteGrowth[] => summariseGrowth(sizes, readings, source === 'writes');
   try {
+    if (system.prepare !== undefined) onStep('sending the first iteration');
     await system.prepare?.(budgetMs);
     let leftMs = budgetMs;
     for (

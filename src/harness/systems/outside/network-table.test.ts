@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { ClosedConnections } from './closed-connections.ts';
 import { NetworkTable } from './network-table.ts';
 import { parseLsof } from './process-sockets.ts';
 
@@ -21,4 +22,18 @@ test('the listing of lsof has listeners, IPv6, and IPv4 inside IPv6', () => {
     'p7\nf3\nn*:80\nf4\nn[::1]:50000->[::1]:5432\nf5\nn[::127.0.0.1]:50001->[::ffff:127.0.0.1]:25\nn*:*\n',
   );
   expect(sockets.map(({ remote }) => remote)).toEqual([undefined, { host: '::1', port: 5432 }, { host: '127.0.0.1', port: 25 }]);
+});
+
+test('closed connections count only if they come with each request of a route, and never in a pause', () => {
+  const rows = [row(8025, 0, '0A', 1)];
+  const closed = new ClosedConnections(() => tableOf(...rows).join(''));
+  const close = (port: number) => rows.push(row(41_000 + rows.length, port, '06', 0));
+  const found = [1, 2, 3, 4].map((round) => {
+    if (round === 2) close(443);
+    closed.match(undefined);
+    for (const port of [6379, 443, ...(round === 3 ? [] : [25])]) close(port);
+    rows.push(row(8025, 42_000 + round, '06', 0));
+    return closed.match('POST /orders').map(({ port }) => port);
+  });
+  expect(found).toEqual([[], [], [], [6379, 8025]]);
 });

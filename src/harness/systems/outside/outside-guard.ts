@@ -97,6 +97,11 @@ export class OutsideGuard implements LaunchGuard {
     return recent;
   }
 
+  /** Looks for connections that were too short to be sampled: see `ClosedConnections.match`. Never rejects. */
+  async matchClosed(route?: string): Promise<void> {
+    this.#record((await this.#system?.matchClosed(route).catch(() => [])) ?? []);
+  }
+
   /** Records a connection that something else has refused for the guard. */
   recordBlocked(from: string, address: string): void {
     this.#record([{ monitor: { member: from, isBlocking: true, kill() {} }, address }]);
@@ -163,8 +168,11 @@ export class OutsideGuard implements LaunchGuard {
         continue;
       }
       monitor.kill();
-      const why = monitor.whyNotBlocking === undefined ? '' : ` (${safeLine(monitor.whyNotBlocking, 300)})`;
-      this.stop(`${describeConnections([connection])}, and the run cannot block that here${why}`);
+      const why =
+        monitor.whyNotBlocking === undefined
+          ? "in this machine's own network"
+          : `here (${safeLine(monitor.whyNotBlocking, 300)})`;
+      this.stop(`${describeConnections([connection])}. That cannot be blocked ${why}, so extra requests may have reached it`);
     }
   }
 

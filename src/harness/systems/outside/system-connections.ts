@@ -9,6 +9,7 @@ import type { ContainerMonitorOptions, ContainerMonitors } from './container-mon
 import type { ConnectionMonitor, SystemExtent } from './extent.ts';
 import { ProcessMonitor } from './process-monitor.ts';
 import { readProcessSockets } from './process-sockets.ts';
+import { ClosedConnections } from './closed-connections.ts';
 
 export interface OutsideSighting {
   readonly monitor: Pick<ConnectionMonitor, 'member' | 'isBlocking' | 'whyNotBlocking' | 'kill'>;
@@ -22,6 +23,7 @@ export class SystemConnections {
   readonly #monitors = new Map<string, ConnectionMonitor>();
   /** The addresses that were outside even after the boundary had been read again. */
   readonly #confirmed = new Set<string>();
+  readonly #closed = new ClosedConnections();
   #containers: ContainerMonitors | undefined;
   #families: readonly Family[] = [];
   #boundary: Boundary | undefined;
@@ -80,6 +82,21 @@ export class SystemConnections {
       const sightings = select();
       for (const { address } of sightings) this.#confirmed.add(address);
       return sightings;
+    });
+  }
+
+  /** Resolves with the outside servers that `ClosedConnections` finds. It cannot tell the members in this machine's network apart. */
+  matchClosed(route: string | undefined): Promise<OutsideSighting[]> {
+    return this.#enqueue(async () => {
+      const onHost = [...this.#monitors.values()].filter((monitor) => monitor instanceof ProcessMonitor);
+      if (onHost.length === 0 || process.platform !== 'linux') return [];
+      const servers = this.#closed.match(route);
+      if (servers.some((server) => isOutside(this.boundary, server))) await this.#readBoundary();
+      const member = [...new Set(onHost.map((each) => each.member))].join(' or ');
+      const monitor = { member, isBlocking: false, kill: (): void => onHost.forEach((each) => each.kill()) };
+      return servers
+        .filter((server) => isOutside(this.boundary, server))
+        .map((server) => ({ monitor, address: nameDestination(this.boundary, server) }));
     });
   }
 
