@@ -36,7 +36,7 @@ async function respond({ method }, response) {
   const items = fs.existsSync('size') ? Number(fs.readFileSync('size', 'utf8')) : 0;
   if (method === 'GET') return response.end(JSON.stringify(Array.from({ length: 1 + items }, () => 'x'.repeat(5_000))));
   const isStored = await writeEverywhere(items > 0 ? 'order-after-seed' : 'order');
-  if (!isStored && settings.onFailure === 'hang') return console.log('a request hangs');
+  if (!isStored && settings.onFailure === 'hang') return process.stdout.write('a request hangs\n');
   if (!isStored && settings.onFailure === 'exit') process.exit(1);
   return response.writeHead(isStored || settings.onFailure === 'ignore' ? 200 : 503).end('{}');
 }
