@@ -1,6 +1,7 @@
 // The ProcessHandle of a container.
 
-import { PassThrough, type Readable, type Writable } from 'node:stream';
+import { addAbortSignal, PassThrough, type Readable, type Writable } from 'node:stream';
+import { json } from 'node:stream/consumers';
 import { finished, pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import { type ContainerRuntimeClient, GenericContainer, type WaitStrategy } from 'testcontainers';
@@ -59,6 +60,7 @@ export interface ContainerLimits {
 
 type Engine = ContainerRuntimeClient;
 type Inspected = Awaited<ReturnType<Engine['container']['inspect']>>;
+type WaitCondition = 'next-exit' | 'not-running';
 
 const MAX_PAUSES = 5;
 
@@ -68,6 +70,8 @@ export class ContainerHandle implements ProcessHandle {
   readonly #engine: Engine;
   readonly #id: string;
   readonly #left = new AbortController();
+  /** Resolves when the engine has begun to wait for the exit, or has refused to. */
+  readonly #waitAccepted: Promise<unknown>;
   #wasSignalled = false;
   readonly stdin: Writable;
   readonly stdout = new PassThrough();
@@ -175,7 +179,10 @@ export class ContainerHandle implements ProcessHandle {
       hijack: true,
       statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
     });
-    return new ContainerHandle(engine, id, stream as Readable & Writable, afterwards, hasTerminal);
+    const handle = new ContainerHandle(engine, id, stream as Readable & Writable, afterwards, hasTerminal);
+    // The request to start could overtake the request to wait. A quick exit would then be missed, and `ended` would never settle.
+    await handle.#waitAccepted;
+    return handle;
   }
 
   private constructor(
@@ -184,7 +191,7 @@ export class ContainerHandle implements ProcessHandle {
     stream: Readable & Writable,
     afterwards: Afterwards,
     hasTerminal: boolean,
-    condition: 'next-exit' | 'not-running' = 'next-exit',
+    condition: WaitCondition = 'next-exit',
   ) {
     this.#engine = engine;
     this.#id = id;
@@ -194,10 +201,9 @@ export class ContainerHandle implements ProcessHandle {
     // With a terminal, the engine does not multiplex stdout and stderr, so the stream is plain output.
     if (hasTerminal) stream.pipe(this.stdout, { end: false });
     else engine.container.dockerode.modem.demuxStream(stream, this.stdout, this.stderr);
-    // Start waiting before the container starts, so that a quick exit is not missed.
-    const exit = engine.container.getById(id).wait({ condition, abortSignal: this.#left.signal }) as Promise<{
-      StatusCode: number;
-    }>;
+    const response = requestExit(engine, id, condition, this.#left.signal);
+    this.#waitAccepted = response.catch(() => {});
+    const exit = response.then((body) => json(body) as Promise<{ StatusCode: number }>);
     this.ended = this.#end(exit, stream, afterwards);
     this.ended.catch(() => {});
   }
@@ -284,6 +290,23 @@ export class ContainerHandle implements ProcessHandle {
       this.stderr.end();
     }
   }
+}
+
+/**
+ * Resolves with the response's body as soon as its headers arrive. The engine sends the headers when it begins to wait, and the body
+ * at the exit. Dockerode's `wait` tells only of the body.
+ */
+async function requestExit(engine: Engine, id: string, condition: WaitCondition, signal: AbortSignal): Promise<Readable> {
+  const { modem } = engine.container.dockerode;
+  const body = await promisify(modem.dial.bind(modem))({
+    method: 'POST',
+    path: `/containers/${encodeURIComponent(id)}/wait?`,
+    options: { condition },
+    abortSignal: signal,
+    isStream: true,
+    statusCodes: { 200: true, 400: 'bad parameter', 404: 'no such container', 500: 'server error' },
+  });
+  return addAbortSignal(signal, body as Readable);
 }
 
 /** A wait strategy that does not wait, because the servers report readiness on their standard output. */

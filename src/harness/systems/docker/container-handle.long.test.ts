@@ -1,0 +1,47 @@
+// Needs a Docker engine and a base image: see testing/base-image.ts.
+
+import { text } from 'node:stream/consumers';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { systemClock } from '../../../runtime/clock.ts';
+import { baseImage } from '../testing/base-image.ts';
+import { ContainerHandle } from './container-handle.ts';
+import { dockerEngine, labelsOf } from './docker-engine.ts';
+
+const image = await baseImage();
+
+async function createContainer() {
+  const engine = await dockerEngine();
+  const { dockerode } = engine.container;
+  const container = await dockerode.createContainer({
+    Image: image.name,
+    Entrypoint: ['sh', '-c', 'echo no config; exit 5'],
+    Labels: labelsOf(`handle${process.pid}`),
+    HostConfig: { NetworkMode: 'none' },
+  });
+  onTestFinished(() => container.remove({ force: true }).catch(() => {}));
+  return { engine, container, modem: dockerode.modem };
+}
+
+describe.skipIf(image.problem !== undefined)('a container', () => {
+  test('that exits at once is seen to end, although the engine gets the request to wait late', async () => {
+    const { engine, container, modem } = await createContainer();
+    const dial = modem.dial.bind(modem);
+    using _ = vi.spyOn(modem, 'dial').mockImplementation((request, callback) => {
+      systemClock.schedule(request.path.includes('/wait') ? 3_000 : 0, () => dial(request, callback));
+    });
+    const handle = await ContainerHandle.expect(engine, await container.inspect());
+    await container.start();
+    expect(await handle.ended).toEqual({ code: 5, signal: null });
+    expect(await text(handle.stdout)).toBe('no config\n');
+  });
+
+  test('is lost if the engine refuses to wait for it', async () => {
+    const { engine, container, modem } = await createContainer();
+    const dial = modem.dial.bind(modem);
+    using _ = vi.spyOn(modem, 'dial').mockImplementation((request, callback) => {
+      dial({ ...request, path: request.path.replace('/wait', '-gone/wait') }, callback);
+    });
+    const handle = await ContainerHandle.expect(engine, await container.inspect());
+    expect(await handle.ended).toMatchObject({ code: null, remark: expect.stringMatching(/^lost: .*no such container/) });
+  });
+});
