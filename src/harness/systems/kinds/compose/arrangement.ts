@@ -12,7 +12,7 @@ import type { ComposeProject } from './project.ts';
 import { networkOwner, openInternalNetworks, publish } from './publishing.ts';
 import { splitReplicas } from './replicas.ts';
 import { needsComposeToStart, needsOf } from './startup.ts';
-import { type Created, insidePorts } from './system.ts';
+import { type Created, insidePorts } from './places.ts';
 import { setVariables } from './variables.ts';
 
 export interface ArrangementOptions {

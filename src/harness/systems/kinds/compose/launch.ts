@@ -44,7 +44,8 @@ import { type ReadProject, readProject, unusedOverride } from './read-model.ts';
 import { listNeighbours } from './seal/neighbours.ts';
 import { describeBypasses, planSeal, type SealPlan } from './seal/plan.ts';
 import { Seal } from './seal/seal.ts';
-import { ComposeSystem, type Created } from './system.ts';
+import type { Created } from './places.ts';
+import { ComposeSystem } from './system.ts';
 import { createCleanup } from '../../../../runtime/clean-up.ts';
 import { blockMountedSockets } from './seal/mounted-sockets.ts';
 

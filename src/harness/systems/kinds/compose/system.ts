@@ -17,8 +17,8 @@ import { tracingEnvironment } from '../../members/tracing-environment.ts';
 import type { LocalSystemOptions } from '../../members/launched-system.ts';
 import type { DisconnectControl } from '../../parts.ts';
 import { LaunchError, memberAt } from '../../running-system.ts';
-import type { CommonDefinition, Member } from '../../services/options.ts';
-import { MAIN_PORT, type Place, ServiceSystem } from '../../services/service-system.ts';
+import type { Member } from '../../services/options.ts';
+import { MAIN_PORT, ServiceSystem } from '../../services/service-system.ts';
 import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
 import type { AppFiles } from './app/app-files.ts';
 import { AppMember, markCommands } from './app/app-member.ts';
@@ -28,25 +28,17 @@ import { APP } from './app/options.ts';
 import type { AppPlan } from './app/plan.ts';
 import type { ServiceContainer } from './container.ts';
 import { disconnectingOf } from './disconnecting.ts';
-import { hasHealthCheck, healthBudgetMs, healthOf } from './health.ts';
+import { hasHealthCheck, healthOf } from './health.ts';
 import { Job, JOB_WITHIN_MS } from './job.ts';
 import { ComposeServiceMember } from './member.ts';
 import type { ObservedServices } from './observed-services.ts';
 import type { SetupCommand } from './options.ts';
-import type { ServiceOutline } from './outline.ts';
+import { type AppPlace, type ComposePlace, type Created, insidePorts, placeApp, placeOf } from './places.ts';
 import type { ComposeProject } from './project.ts';
 import { runCommand, runSetupCommands } from './setup-commands.ts';
-import { type Needs, startInOrder } from './startup.ts';
+import { startInOrder } from './startup.ts';
 import type { SystemExtent } from '../../outside/extent.ts';
 import { noteOutsideServers } from '../../outside/outside-notes.ts';
-
-/** A member or a job whose container has been created. */
-export interface Created extends Pick<Place<Member>, 'name' | 'index' | 'host' | 'ports'> {
-  readonly outline: ServiceOutline;
-  readonly container: ServiceContainer;
-  /** `isByCompose`: whether Compose must start the container. */
-  readonly start: { readonly needs: Needs; readonly isByCompose: boolean };
-}
 
 export interface ComposeSystemOptions
   extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling' | 'outsideGuard'> {
@@ -81,14 +73,6 @@ export interface ComposeSystemOptions
   readonly remove: () => Promise<void>;
 }
 
-type ContainerPlace = Place<Member, CommonDefinition> & Created;
-type AppPlace = Place<Member, CommonDefinition> & { readonly outline: ServiceOutline; readonly plan: AppPlan };
-type ComposePlace = ContainerPlace | AppPlace;
-
-/** Default time for a member to become ready, beyond the time that its health check may take. */
-const READY_WITHIN_MS = 60_000;
-/** The command of an application on the host may compile it first. */
-const APP_READY_WITHIN_MS = 120_000;
 /** Time to start the containers, besides the waits for dependencies. */
 const COMPOSE_WITHIN_MS = 30_000;
 const HEALTH_POLL_MS = 100;
@@ -495,39 +479,4 @@ function seenOfReturn(container: ServiceContainer | undefined): string {
   const mounted = mounts.filter(({ Type: type }) => type === 'tmpfs').map(({ Destination: place }) => place);
   const lost = [...new Set([...Object.keys(config.Tmpfs ?? {}), ...mounted])];
   return lost.length === 0 ? 'came back on its data' : `came back without its files in ${lost.join(', ')} (tmpfs)`;
-}
-
-/** Returns the ports inside a service's containers that the harness must reach, by name. */
-export function insidePorts({ ports: [main], settings, isJob }: ServiceOutline): Readonly<Record<string, number>> {
-  return isJob ? {} : { ...(main !== undefined && { [MAIN_PORT]: main }), ...settings.ports };
-}
-
-function placeOf(created: Created): ContainerPlace {
-  const { name: service, members, settings } = created.outline;
-  const facts = created.container.created;
-  const { StopSignal: signal, StopTimeout: graceS = 10 } = facts.Config as { StopSignal?: string; StopTimeout?: number };
-  const definition: CommonDefinition = {
-    count: members.length,
-    after: [],
-    ready: 'started',
-    readyWithin: settings.readyWithin ?? READY_WITHIN_MS + healthBudgetMs(facts),
-    stop: { signal: signal === 'SIGINT' || signal === 'SIGQUIT' ? signal : 'SIGTERM', grace: graceS * 1_000 },
-    role: settings.role,
-  };
-  return { ...created, service, definition };
-}
-
-function placeApp(plan: AppPlan): AppPlace {
-  const { outline, entrance } = plan;
-  const { env, role, ready = 'tcp', readyWithin = APP_READY_WITHIN_MS } = outline.settings;
-  const definition: CommonDefinition = {
-    count: 1,
-    after: [],
-    env,
-    role,
-    ready,
-    readyWithin,
-    stop: { signal: 'SIGTERM', grace: 10_000 },
-  };
-  return { name: APP, service: APP, index: 0, ports: { [MAIN_PORT]: entrance }, definition, outline, plan };
 }
