@@ -10,7 +10,8 @@ import type { Reason } from '../result/parts/reasons.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { blamesSystem } from '../verdict/blame.ts';
 import { reasonsFor } from '../verdict/decide.ts';
-import { hasBlockedRoute } from '../result/parts/survey.ts';
+import { hasBlockedFailure } from '../result/parts/survey.ts';
+import type { OutsideNeededError } from './outside/confine.ts';
 
 export interface SurveyReasons {
   /** These fail the run. */
@@ -32,7 +33,7 @@ export function judgeSurveyPass(result: ScenarioResult): SurveyReasons {
       failures.push({ pass: 'survey', exitCode, summary: summariseFailure(reason, [result]), reason: sentence });
     else if (kind !== 'casualty' && !isOnCalls(reason, result)) loadFailures.push(sentence);
   }
-  return { failures, problem: findProblem(result), loadFailures: hasBlockedRoute(result.survey) ? [] : loadFailures };
+  return { failures, problem: findProblem(result), loadFailures: hasBlockedFailure(result.survey) ? [] : loadFailures };
 }
 
 export function blameForDeaths(pass: PassFailure['pass'], deaths: readonly Death[]): PassFailure[] {
@@ -58,6 +59,20 @@ export function doubtDeaths(pass: PassFailure['pass'], deaths: readonly Death[])
 
 export const ONLY_WITH_PROFILERS =
   'That did not happen on a system without profilers, so the cause is a rare fault or the profiler. Set WINDTUNNEL_PROFILES=off to run without them';
+
+/** Returns the deaths in a survey that was given up. If the cause of one is not known, the run has no answer. */
+export function judgeGivenUpSurvey({ deaths, doubtfulDeaths }: OutsideNeededError): PassFailure[] {
+  const doubts = blameForDeaths('survey', doubtfulDeaths).map((failure) => ({
+    ...failure,
+    exitCode: EXIT.invalid,
+    summary: 'a service ended while an outside server was blocked',
+    reason: `${failure.reason}. ${MAY_NOT_NEED_SERVER}, or run without the survey with --passes combined`,
+  }));
+  return [...blameForDeaths('survey', deaths), ...doubts];
+}
+
+export const MAY_NOT_NEED_SERVER =
+  'It had kept running without its blocked server, so it may have a fault of its own. If its output blames that server, allow it with --allow-outside';
 
 export function withPassFailures(result: ScenarioResult, added: readonly PassFailure[]): ScenarioResult {
   return added.length === 0 ? result : { ...result, passFailures: [...(result.passFailures ?? []), ...added] };

@@ -24,7 +24,7 @@ import { withOverrides } from '../scenario/validate.ts';
 import { reasonsFor } from '../verdict/decide.ts';
 import { OutsideNeededError } from './outside/confine.ts';
 import { observeSurvey } from './outside/confined-survey.ts';
-import { blameForDeaths, withPassFailures } from './pass-failures.ts';
+import { blameForDeaths, judgeGivenUpSurvey, withPassFailures } from './pass-failures.ts';
 
 /** Chooses the size of a generated load from the survey. */
 export interface LoadFit {
@@ -85,7 +85,7 @@ async function runWithoutSurvey(
 ): Promise<ScenarioResult> {
   if (!(error instanceof OutsideNeededError)) throw error;
   onStep(`the survey is given up, because ${error.message}`, 'starting');
-  return withPassFailures({ ...(await runLoad()), outside: error.outside }, blameForDeaths('survey', error.deaths));
+  return withPassFailures({ ...(await runLoad()), outside: error.outside }, judgeGivenUpSurvey(error));
 }
 
 /** The short load decides this run. If it has failed while servers were blocked, it runs again, and may then reach them. */

@@ -43,7 +43,7 @@ export interface SurveyOptions {
   /** Samples Go services during each request. */
   readonly goProfiler?: GoRequestProfiler | undefined;
   /** Present if connections to servers outside the run are blocked. */
-  readonly outsideGuard?: Pick<OutsideGuard, 'take' | 'matchClosed' | 'stopIfBlocked'> | undefined;
+  readonly outsideGuard?: Pick<OutsideGuard, 'take' | 'matchClosed' | 'stopIfBlocked' | 'countSuccessfulRound'> | undefined;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -187,7 +187,9 @@ export class Survey {
           failures: summary.failures + step.failures.length + step.requests.filter(({ outcome }) => outcome !== 'ok').length,
           hasCutThinkTime: summary.hasCutThinkTime || step.hasCutThinkTime,
         };
-        if (step.isRoundOver) return summary;
+        if (!step.isRoundOver) continue;
+        if (summary.failures === 0) this.#options.outsideGuard?.countSuccessfulRound();
+        return summary;
       }
     } catch (error) {
       sender.cancel();

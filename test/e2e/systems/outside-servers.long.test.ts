@@ -57,6 +57,14 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
     expect(received.tcp).toEqual({ '/order': ITERATIONS });
   });
 
+  test('is no excuse for the crash of a service that works without it', NIGHTLY, async () => {
+    const { run, received } = await makeProject({ settings: { onFailure: 'ignore', crashesAtOrder: ITERATIONS + 1 } });
+    const { code, output } = await run(RUN);
+    expect(code, output).toBe(96);
+    expect(output).toMatch(/a fault of its own.*in the survey, api ended by itself/);
+    expect(received.tcp).toEqual({ '/order': ITERATIONS });
+  });
+
   test('is awaited only once by the single requests of a route that hangs without it', NIGHTLY, async () => {
     const { run, top, mockPort } = await makeProject({ settings: { onFailure: 'hang' } });
     const { code, output, result } = await run([...RUN, '--passes', 'timed', '--grow-with', 'api: node app.cjs seed {size}']);

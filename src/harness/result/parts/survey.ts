@@ -94,3 +94,8 @@ export function hasSurvey(result: {
 export function hasBlockedRoute(survey: SurveyResult | undefined): boolean {
   return survey?.routes.some(({ outside }) => outside !== undefined) === true;
 }
+
+/** Whether a route has failed for want of a server outside the run. */
+export function hasBlockedFailure(survey: SurveyResult | undefined): boolean {
+  return survey?.routes.some(({ outside, failed }) => outside !== undefined && failed > 0) === true;
+}

@@ -3,6 +3,7 @@
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { type Death, findDeaths } from '../../faults/members/member-failures.ts';
 import type { OutsideUse } from '../../result/parts/outside.ts';
+import type { OutsideGuard } from '../../systems/outside/outside-guard.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 
 /** The pass was given up, because it needs a server outside the run. That is no failure of the system. */
@@ -11,11 +12,14 @@ export class OutsideNeededError extends ExpectedError {
   readonly outside: OutsideUse;
   /** The deaths in that pass that no blocked connection explains. */
   readonly deaths: readonly Death[];
+  /** The deaths that a blocked connection may or may not have caused. */
+  readonly doubtfulDeaths: readonly Death[];
 
-  constructor(reason: string, connections: OutsideUse['connections'], deaths: readonly Death[]) {
+  constructor(reason: string, { connections, unexplainedExits, doubtfulExits }: OutsideGuard) {
     super(reason);
     this.outside = { connections, stoppedBecause: reason };
-    this.deaths = deaths;
+    this.deaths = findDeaths(unexplainedExits);
+    this.doubtfulDeaths = findDeaths(doubtfulExits);
   }
 }
 
@@ -33,17 +37,16 @@ export async function confine<Value>(
   { clock, signal, onStep, startedSystem }: Pick<RunScenarioOptions, 'clock' | 'signal' | 'onStep' | 'startedSystem'>,
   pass: (confinement: Confinement) => Promise<Value>,
 ): Promise<Confined<Value>> {
-  const { OutsideGuard } = await import('../../systems/outside/outside-guard.ts');
+  const guards = await import('../../systems/outside/outside-guard.ts');
   const guard =
     startedSystem === undefined
-      ? await OutsideGuard.create({ clock, signal, onStep: (step) => onStep(step, 'starting') })
+      ? await guards.OutsideGuard.create({ clock, signal, onStep: (step) => onStep(step, 'starting') })
       : startedSystem.outsideGuard;
   if (guard === undefined) return { value: await pass({ signal }) };
   const [outcome] = await Promise.allSettled([pass({ signal: AbortSignal.any([signal, guard.signal]), outsideGuard: guard })]);
   await guard.take();
   const { stopReason, connections } = guard;
-  if (stopReason !== undefined && !signal.aborted)
-    throw new OutsideNeededError(stopReason, connections, findDeaths(guard.unexplainedExits));
+  if (stopReason !== undefined && !signal.aborted) throw new OutsideNeededError(stopReason, guard);
   if (outcome.status === 'rejected') throw outcome.reason;
   return { value: outcome.value, ...(connections.length > 0 && { outside: { connections } }) };
 }

@@ -5,6 +5,7 @@ import type { ScenarioResult } from '../../result/schema.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
+import { withNotes } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { observeScenario } from '../run.ts';
 import { confine } from './confine.ts';
@@ -26,11 +27,22 @@ export async function observeSurvey(scenario: ValidScenario, options: RunScenari
     return observed;
   });
   if (outside === undefined) return value;
-  // A job that needs a blocked server stays undone.
   const blocked = members.filter(({ id }) => outside.connections.some(({ from }) => from === id)).map(({ service }) => service);
-  const { ledger } = value.result;
-  const entries = ledger?.entries.filter(({ effect }) => !blocked.includes(effect.from)) ?? [];
-  return { ...value, result: { ...value.result, outside, ...(ledger && { ledger: { ...ledger, entries } }) } };
+  return { ...value, result: withoutBlockedWork({ ...value.result, outside }, blocked) };
+}
+
+/** A job that needs a blocked server stays undone, or is retried. Such work gets a note in place of a finding. */
+export function withoutBlockedWork(result: ScenarioResult, blockedServices: readonly string[]): ScenarioResult {
+  const { ledger } = result;
+  if (ledger === undefined) return result;
+  const { kept = [], doubtful = [] } = Object.groupBy(ledger.entries, ({ effect, missing, twice, backlog }) =>
+    blockedServices.includes(effect.from) && (missing > 0 || twice > 0 || backlog !== undefined) ? 'doubtful' : 'kept',
+  );
+  const notes = [...new Set(doubtful.map(({ effect }) => effect.from))].map(
+    (service) =>
+      `in the survey, some jobs of \`${service}\` were unfinished, repeated or late. That is not judged, because its outside server was blocked`,
+  );
+  return withNotes({ ...result, ledger: { ...ledger, entries: kept } }, notes);
 }
 
 /** Says why a survey with blocked connections cannot stand, because it would change the run's exit code. */

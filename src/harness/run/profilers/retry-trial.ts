@@ -4,7 +4,7 @@
 import { EXIT, ExpectedError } from '../../../runtime/exit-code.ts';
 import { createCleanup } from '../../../runtime/clean-up.ts';
 import { type Death, describeDeaths, findDeaths } from '../../faults/members/member-failures.ts';
-import { ONLY_WITH_PROFILERS } from '../pass-failures.ts';
+import { MAY_NOT_NEED_SERVER, ONLY_WITH_PROFILERS } from '../pass-failures.ts';
 import { hasProfilers, type StartedSystem } from '../started-system.ts';
 import { OutsideNeededError } from '../outside/confine.ts';
 
@@ -50,7 +50,8 @@ export async function runTrialWithRetry<Outcome>(trial: RetriedTrial<Outcome>): 
   ]);
   const error: unknown = outcome.status === 'rejected' ? outcome.reason : undefined;
   if (error instanceof ExpectedError && error.exitCode === EXIT.interrupted) throw error;
-  if (error instanceof OutsideNeededError && error.deaths.length === 0) throw error;
+  if (error instanceof OutsideNeededError && error.deaths.length === 0)
+    throw error.doubtfulDeaths.length === 0 ? error : new TrialDeathError(error.doubtfulDeaths, MAY_NOT_NEED_SERVER);
   const deaths = findDeaths(started?.system.events ?? []);
   if (hasProfilers(started) && (deaths.length > 0 || hasFailed(outcome))) {
     say(`${deaths[0]?.reason ?? 'some operations failed'}, so the operations are tried again without profilers`);

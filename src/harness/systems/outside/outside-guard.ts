@@ -7,6 +7,7 @@ import { poll } from '../../../runtime/wait.ts';
 import { describeConnections, type OutsideConnection } from '../../result/parts/outside.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import { type AllowedServer, allowsAll, readAllowedServers, resolveServers } from './allowed-servers.ts';
+import { BlockedAttempts } from './blocked-attempts.ts';
 import type { Boundary } from './boundary.ts';
 import type { LaunchGuard, SystemExtent } from './extent.ts';
 import { type OutsideSighting, SystemConnections } from './system-connections.ts';
@@ -30,11 +31,14 @@ export class OutsideGuard implements LaunchGuard {
   readonly allowed: readonly AllowedServer[];
   /** The exits of members that had no connection to an outside server. */
   readonly unexplainedExits: SystemEvent[] = [];
+  /** The exits of members whose blocked connections are not known to be the cause. */
+  readonly doubtfulExits: SystemEvent[] = [];
   onBlocked: ((address: string) => void) | undefined;
   readonly #options: OutsideGuardOptions;
   readonly #stop = new AbortController();
   readonly #connections = new Map<string, OutsideConnection>();
   readonly #recent = new Set<string>();
+  readonly #attempts = new BlockedAttempts();
   #system: SystemConnections | undefined;
   #covering = 0;
 
@@ -107,12 +111,19 @@ export class OutsideGuard implements LaunchGuard {
     this.#record([{ monitor: { member: from, isBlocking: true, kill() {} }, address }]);
   }
 
-  /** A member that ends after a blocked connection is not to blame, and its restart would have no firewall at first. */
+  /** See `BlockedAttempts`. */
+  countSuccessfulRound(): void {
+    this.#attempts.countSuccessfulRound();
+  }
+
+  /** The exit of a member with a blocked connection stops the pass, because its restart would have no firewall at first. */
   readonly onEvent = (event: SystemEvent): void => {
     if (event.type !== 'exited' || event.expected || event.isOurs === true || this.signal.aborted) return;
+    const exitMs = this.#options.clock.now();
     void this.#read().then(() => {
       const own = this.connections.filter(({ from }) => from === event.member);
       if (own.length === 0) return void this.unexplainedExits.push(event);
+      if (!this.#attempts.explainsExit(event.member, exitMs)) this.doubtfulExits.push(event);
       this.#system?.kill(event.member);
       this.stop(`${describeConnections(own)}, and it ended when that was blocked`);
     });
@@ -164,6 +175,7 @@ export class OutsideGuard implements LaunchGuard {
       if (this.#connections.size < MAX_CONNECTIONS) this.#connections.set(`${monitor.member} ${address}`, connection);
       this.#recent.add(address);
       if (monitor.isBlocking) {
+        this.#attempts.add(monitor.member, address, this.#options.clock.now());
         this.onBlocked?.(address);
         continue;
       }

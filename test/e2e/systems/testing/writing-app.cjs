@@ -7,6 +7,7 @@ const net = require('node:net');
 
 const settings = JSON.parse(fs.readFileSync('settings.json', 'utf8'));
 const [command, size] = process.argv.slice(2);
+let orders = 0;
 
 /** Resolves with whether the server has answered. */
 function post(target, path) {
@@ -36,6 +37,7 @@ async function respond({ method }, response) {
   const items = fs.existsSync('size') ? Number(fs.readFileSync('size', 'utf8')) : 0;
   if (method === 'GET') return response.end(JSON.stringify(Array.from({ length: 1 + items }, () => 'x'.repeat(5_000))));
   const isStored = await writeEverywhere(items > 0 ? 'order-after-seed' : 'order');
+  if (++orders === settings.crashesAtOrder) throw new Error('a fault of its own');
   if (!isStored && settings.onFailure === 'hang') return process.stdout.write('a request hangs\n');
   if (!isStored && settings.onFailure === 'exit') process.exit(1);
   return response.writeHead(isStored || settings.onFailure === 'ignore' ? 200 : 503).end('{}');

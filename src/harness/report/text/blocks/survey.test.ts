@@ -62,9 +62,18 @@ test.for([
   ['worked', { survey: surveyOf(quick) }, 'held'],
   ['has a route that fails under load too', { survey: surveyOf(failing), requests: underLoad(10) }, 'held'],
   ['has a route that fails only there', { survey: surveyOf(failing), requests: underLoad(0) }, 'not answered'],
+  ['was given up', { outside: { connections: [], stoppedBecause: 'api needs a server' } }, 'outside the scope'],
   ['lost a service', { survey: { ...surveyOf(quick), ownSystem: { ...ownSystem, problem: 'api ended' } } }, 'not answered'],
 ] as const)('the question of a survey that %s', ([, parts, answer]) => {
   expect(answerPasses({ ...sample, ...parts })).toMatchObject([{ topic: 'survey', answer }]);
+});
+
+test.for([
+  ['succeeds does not excuse', { figures: figures(1) }, ['not answered']],
+  ['fails is listed with', { failed: 4 }, ['held', 'outside the scope', 'outside the scope']],
+] as const)('a route with a blocked server that %s another route that fails', ([, parts, answers]) => {
+  const survey = surveyOf(route('POST /login', { outside: ['10.0.0.5:443'], ...parts }), failing);
+  expect(answerPasses({ ...sample, survey, requests: underLoad(0) }).map(({ answer }) => answer)).toEqual(answers);
 });
 
 test('a single pass is named, with what it leaves out', () => {

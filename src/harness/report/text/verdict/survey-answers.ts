@@ -1,10 +1,11 @@
 // Answers the questions that the passes of a scenario add: whether the survey worked, and what the user has left out.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
+import { describeServers } from '../../../result/parts/outside.ts';
 import type { PassFailure } from '../../../result/parts/pass-failures.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { toErrorCode } from '../../../result/survey-failures.ts';
-import { hasBlockedRoute, type SurveyedRoute } from '../../../result/parts/survey.ts';
+import { hasBlockedFailure, type SurveyedRoute, type SurveyResult } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
 import { namesInShort } from './reasons.ts';
@@ -16,6 +17,7 @@ export function answerPasses(scenario: ScenarioResult): Question[] {
   return [
     ...(scenario.passFailures ?? []).map((failure) => answerFailure(scenario.name, failure)),
     ...answerSurvey(scenario),
+    ...listBlockedRoutes(scenario),
     ...(scenario.dataGrowth ? [answerGrowth(scenario.name, scenario.dataGrowth)] : []),
     ...leftOut.map((asked): Question => ({ ...asked, answer: 'outside the scope', reason })),
   ];
@@ -27,12 +29,15 @@ function answerFailure(name: string, { pass, member, exitCode, summary, reason }
 }
 
 function answerSurvey(scenario: ScenarioResult): Question[] {
-  const { name, status, survey } = scenario;
-  if (survey === undefined || status === 'interrupted') return [];
+  const { name, status, survey, outside } = scenario;
+  if (status === 'interrupted') return [];
   const asked = new ScenarioTopics(name).survey();
+  if (survey === undefined)
+    return outside?.stoppedBecause === undefined
+      ? []
+      : [{ ...asked, answer: 'outside the scope', reason: outside.stoppedBecause }];
   const problem = survey.problem ?? survey.ownSystem?.problem;
-  // A route may fail for a blocked server without trying it, as behind a circuit breaker, or for want of another route's response.
-  const failing = hasBlockedRoute(survey) ? [] : survey.routes.filter((route) => failsOnlyInSurvey(route, scenario));
+  const failing = survey.routes.filter((route) => failsOnlyInSurvey(route, scenario) && !mayNeedBlockedServer(route, survey));
   if (problem === undefined && failing.length === 0) return [{ ...asked, answer: 'held' }];
   const logs = survey.ownSystem === undefined ? '' : `Its services' output is in ${survey.ownSystem.folder}, beside run.json. `;
   const failure = failing[0]?.failure === undefined ? '' : ` (${toErrorCode(failing[0].failure)})`;
@@ -48,6 +53,25 @@ function answerSurvey(scenario: ScenarioResult): Question[] {
       remedy: `${logs}To run without the survey, add --passes timed.`,
     },
   ];
+}
+
+/** A route may fail for a blocked server without trying it, as behind a circuit breaker, or for want of another route's response. */
+function mayNeedBlockedServer({ outside, failed }: SurveyedRoute, survey: SurveyResult): boolean {
+  return outside !== undefined || (failed > 0 && hasBlockedFailure(survey));
+}
+
+/** Lists the routes that a passed survey says nothing about. */
+function listBlockedRoutes({ name, survey }: ScenarioResult): Question[] {
+  const blocked = survey?.routes.filter((route) => route.figures === undefined && mayNeedBlockedServer(route, survey)) ?? [];
+  return blocked.map((route) => ({
+    topic: 'surveyed route',
+    name: `${name}: ${route.load}: ${route.name}`,
+    answer: 'outside the scope',
+    reason:
+      route.outside === undefined
+        ? 'it failed while the outside server of another route was blocked'
+        : `it needs ${describeServers(route.outside)}`,
+  }));
 }
 
 /** The load's own rules judge a route that fails under load too. */
