@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { SystemEvent } from '../../systems/running-system.ts';
 import { SystemWatch } from '../../systems/watch.ts';
 import { findMemberFailures } from './member-failures.ts';
+import { memberFailure } from '../../result/parts/faults.ts';
 
 const power = { kind: 'power-failure', nodes: ['db'], startMs: 3_000, endMs: 4_000, restarts: true };
 const exit = (atMs: number, more: object = {}): SystemEvent => ({
@@ -95,4 +96,8 @@ test.for([
   const partition = { kind: 'partition', nodes: ['api'], startMs: 8_000, endMs: 9_000 };
   const pause = { kind: 'pause', nodes: ['cache'], startMs: 3_500, endMs: 3_700 };
   expect(judge([exit(atMs)], [power, pause, partition]).casualties[0]?.reason).toBe(`db ended by itself (exit code 1) ${words}`);
+});
+
+test('an exit before the load can be stored', () => {
+  expect(memberFailure.parse(judge([exit(-20)]).casualties[0]).atMs).toBe(0);
 });

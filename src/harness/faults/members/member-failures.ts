@@ -92,7 +92,15 @@ function describeFailure(exit: Exit, atMs: number, earlier: readonly Cause[], wi
   const suspect = failedStart === undefined ? nearestFault(earlier, member, atMs) : (starter ?? own.at(-1) ?? earlier.at(-1));
   const cause = excused ? excuse : suspect;
   if (failedStart === 'late' && mayHaveWaited(starter ?? cause, earlier, atMs)) return undefined;
-  return { member, what, atMs, reason: reasonOf(exit, atMs, cause), lastLines: outputTail?.split('\n') ?? [], excused };
+  // A member may end before the load begins, but a result has no earlier time than 0.
+  return {
+    member,
+    what,
+    atMs: Math.max(0, atMs),
+    reason: reasonOf(exit, atMs, cause),
+    lastLines: outputTail?.split('\n') ?? [],
+    excused,
+  };
 }
 
 /**
