@@ -66,13 +66,13 @@ export function judgeGivenUpSurvey({ deaths, doubtfulDeaths }: OutsideNeededErro
     ...failure,
     exitCode: EXIT.invalid,
     summary: 'a service ended while an outside server was blocked',
-    reason: `${failure.reason}. ${MAY_NOT_NEED_SERVER}, or run without the survey with --passes combined`,
+    reason: `${failure.reason}. ${MAY_NOT_NEED_SERVER}. --passes combined skips the survey`,
   }));
   return [...blameForDeaths('survey', deaths), ...doubts];
 }
 
 export const MAY_NOT_NEED_SERVER =
-  'It had kept running without its blocked server, so it may have a fault of its own. If its output blames that server, allow it with --allow-outside';
+  'Its output does not blame the blocked server, so it may have a fault of its own. To find out, allow that server with --allow-outside';
 
 export function withPassFailures(result: ScenarioResult, added: readonly PassFailure[]): ScenarioResult {
   return added.length === 0 ? result : { ...result, passFailures: [...(result.passFailures ?? []), ...added] };

@@ -37,7 +37,8 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
     const doubt =
       figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
     const outside = listNeededServers([...(inWarmUp.get(key) ?? []), ...sent]);
-    const open = outside.length > 0 ? `it needs ${describeServers(outside)}` : (doubt ?? (figures && explainGap(reading)));
+    const relation = failed.length === 0 && figures !== undefined ? 'was measured without' : 'needs';
+    const open = outside.length > 0 ? `it ${relation} ${describeServers(outside)}` : (doubt ?? (figures && explainGap(reading)));
     const isHopeless = sent.length === 0 ? !inLoad.has(key) : sent.length >= MIN_REQUESTS && single.length === 0;
     return {
       route: {

@@ -53,7 +53,7 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
     const { run, received } = await makeProject({ settings: { onFailure: 'exit' }, service: { restart: 'always' } });
     const { code, output, result } = await run(RUN);
     expect(code, output).toBe(0);
-    expect(result?.outside?.stoppedBecause).toContain('it ended when that was blocked');
+    expect(result?.outside?.stoppedBecause).toContain('it ended while that was blocked');
     expect(received.tcp).toEqual({ '/order': ITERATIONS });
   });
 

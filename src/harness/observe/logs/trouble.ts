@@ -51,6 +51,10 @@ export function withoutColours(line: string): string {
   return line.includes('\u001B') ? line.replaceAll(COLOURS, '') : line;
 }
 
+export function namesException(line: string): boolean {
+  return EXCEPTION.test(line);
+}
+
 /** Recognises an error or warning. Undefined for an ordinary line. If a line names its level, that level decides. */
 export function troubleIn(line: string): Trouble | undefined {
   const record = line.startsWith('{') ? jsonObjectIn(line) : undefined;

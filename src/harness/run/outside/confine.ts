@@ -5,6 +5,7 @@ import { type Death, findDeaths } from '../../faults/members/member-failures.ts'
 import type { OutsideUse } from '../../result/parts/outside.ts';
 import type { OutsideGuard } from '../../systems/outside/outside-guard.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
+import { isCausedByBlocking } from './exit-cause.ts';
 
 /** The pass was given up, because it needs a server outside the run. That is no failure of the system. */
 export class OutsideNeededError extends ExpectedError {
@@ -15,11 +16,11 @@ export class OutsideNeededError extends ExpectedError {
   /** The deaths that a blocked connection may or may not have caused. */
   readonly doubtfulDeaths: readonly Death[];
 
-  constructor(reason: string, { connections, unexplainedExits, doubtfulExits }: OutsideGuard) {
+  constructor(reason: string, { connections, unexplainedExits, blockedExits }: OutsideGuard) {
     super(reason);
     this.outside = { connections, stoppedBecause: reason };
     this.deaths = findDeaths(unexplainedExits);
-    this.doubtfulDeaths = findDeaths(doubtfulExits);
+    this.doubtfulDeaths = findDeaths(blockedExits.filter((each) => !isCausedByBlocking(each)).map(({ exit }) => exit));
   }
 }
 

@@ -1,5 +1,5 @@
-// Decides whether a blocked connection explains the exit of a member. Many services try an outside server that they do not need, as
-// for telemetry, and that must not excuse their crashes.
+// Records when members try blocked servers, to judge an exit that leaves no error in the output. Many services try an outside server
+// that they do not need, as for telemetry, and that must not excuse their crashes.
 
 /** Time for a service to shut down after a refused connection, and for the engine to report its exit. */
 const EXIT_WITHIN_MS = 10_000;

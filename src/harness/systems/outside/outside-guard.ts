@@ -24,6 +24,14 @@ export interface OutsideGuardOptions {
   readonly onStep?: ((step: string) => void) | undefined;
 }
 
+/** The exit of a member that had a connection to an outside server. */
+export interface BlockedExit {
+  readonly exit: SystemEvent & { readonly type: 'exited' };
+  readonly addresses: readonly string[];
+  /** Whether the member had just tried a server that it was not seen to work without. */
+  readonly followsAttempt: boolean;
+}
+
 /** One guard serves one pass, which may start its system several times. */
 export class OutsideGuard implements LaunchGuard {
   /** Aborted if the given signal is, or if the pass must stop. */
@@ -31,8 +39,7 @@ export class OutsideGuard implements LaunchGuard {
   readonly allowed: readonly AllowedServer[];
   /** The exits of members that had no connection to an outside server. */
   readonly unexplainedExits: SystemEvent[] = [];
-  /** The exits of members whose blocked connections are not known to be the cause. */
-  readonly doubtfulExits: SystemEvent[] = [];
+  readonly blockedExits: BlockedExit[] = [];
   onBlocked: ((address: string) => void) | undefined;
   readonly #options: OutsideGuardOptions;
   readonly #stop = new AbortController();
@@ -123,9 +130,10 @@ export class OutsideGuard implements LaunchGuard {
     void this.#read().then(() => {
       const own = this.connections.filter(({ from }) => from === event.member);
       if (own.length === 0) return void this.unexplainedExits.push(event);
-      if (!this.#attempts.explainsExit(event.member, exitMs)) this.doubtfulExits.push(event);
+      const followsAttempt = this.#attempts.explainsExit(event.member, exitMs);
+      this.blockedExits.push({ exit: event, addresses: own.map(({ address }) => address), followsAttempt });
       this.#system?.kill(event.member);
-      this.stop(`${describeConnections(own)}, and it ended when that was blocked`);
+      this.stop(`${describeConnections(own)}, and it ended while that was blocked`);
     });
   };
 

@@ -22,7 +22,13 @@ export function routeHeading(row: RouteRow): Part {
   );
   return markup`<details class="opener"><summary>${row.label}${[...badges].map(
     ([kind, classes]) => markup` <span class="${classes}">${nameKind(kind)}</span>`,
-  )}${row.failed === 0 && isFailing(row) && markup` <span class="badge">failed in the survey</span>`}</summary></details>`;
+  )}${row.failed === 0 && isFailing(row) && surveyBadge(row)}</summary></details>`;
+}
+
+function surveyBadge({ surveyed }: RouteRow): Part {
+  return surveyed?.outside === undefined
+    ? markup` <span class="badge">failed in the survey</span>`
+    : markup` <span class="badge minor">blocked in the survey</span>`;
 }
 
 function nameKind(kind: string): string {
@@ -45,7 +51,8 @@ function describeSurvey(route: SurveyedRoute): Part {
     .map(([service, ms]) => `${service} ${formatLatency(ms)}`)
     .join(', ');
   return [
-    remark !== undefined && markup`<p class="${failed > 0 ? 'bad' : 'note'}">In the survey, ${remark}.</p>`,
+    remark !== undefined &&
+      markup`<p class="${failed > 0 && route.outside === undefined ? 'bad' : 'note'}">In the survey, ${remark}.</p>`,
     figures &&
       markup`<p>Without other load, a request took ${formatLatency(figures.timeMs.min)} to ${formatLatency(figures.timeMs.max)}.${cpu && ` CPU time: ${cpu}.`}</p>`,
     figures?.computing?.map(({ service, functions = [] }) => ownFunctionTable(service, functions)),

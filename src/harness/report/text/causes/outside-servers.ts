@@ -20,6 +20,6 @@ export function describeOutsideServers({ outside, dataGrowth }: Pick<ScenarioRes
 export function describeBlocked(passes: string, outside: OutsideUse | undefined): string[] {
   if (outside === undefined) return [];
   return [
-    `${describeConnections(outside.connections)}. ${passes} blocked that, and did not measure the work that needs it. ${adviseOnOutside(outside)}`,
+    `${describeConnections(outside.connections)}. ${passes} blocked that, so any work that needs it is not measured. ${adviseOnOutside(outside)}`,
   ];
 }
