@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
 import { type Family, membersOfFamily } from './process-family.ts';
-import { listCommands } from './ps.ts';
+import { listEnvironments } from './ps.ts';
 
 export interface FamilyEnvironments {
   /** The entries 'NAME=value' of all processes that could be read. */
@@ -13,7 +13,7 @@ export interface FamilyEnvironments {
 }
 
 export function readEnvironments(family: Family): FamilyEnvironments {
-  const listed = process.platform === 'linux' ? undefined : listCommands('-E');
+  const listed = process.platform === 'linux' ? undefined : listEnvironments();
   const entries: string[] = [];
   const unread: number[] = [];
   for (const pid of membersOfFamily(family)) {

@@ -27,15 +27,24 @@ export function listWithPs(): ListedProcess[] {
  */
 export function findByEnvironment(entry: string): Set<number> {
   const hasEntry = (text: string): boolean => `${text} `.includes(` ${entry} `);
-  const candidates = [...listCommands('-E')].filter(([, text]) => hasEntry(text));
-  if (candidates.length === 0) return new Set();
-  // -E appends the environment to the arguments. A process that only has the entry as an argument, as `grep` may, must not match.
+  return new Set([...listEnvironments(hasEntry)].filter(([, text]) => hasEntry(text)).map(([pid]) => pid));
+}
+
+/**
+ * Returns the environment of each process, by its id. A space precedes each entry.
+ * @param isCandidate gets the arguments and the environment. If no process passes, a second call of `ps` is saved
+ */
+export function listEnvironments(isCandidate: (text: string) => boolean = () => true): Map<number, string> {
+  const candidates = [...listCommands('-E')].filter(([, text]) => isCandidate(text));
+  if (candidates.length === 0) return new Map();
+  // -E appends the environment to the arguments. Those may look like entries too, as the arguments of `sh -c` or `grep` do.
   const commands = listCommands();
-  const found = candidates.filter(([pid, text]) => {
-    const command = commands.get(pid);
-    return command !== undefined && text.startsWith(command) && hasEntry(text.slice(command.length));
-  });
-  return new Set(found.map(([pid]) => pid));
+  return new Map(
+    candidates.flatMap(([pid, text]) => {
+      const command = commands.get(pid);
+      return command !== undefined && text.startsWith(command) ? [[pid, text.slice(command.length)] as const] : [];
+    }),
+  );
 }
 
 /** Returns the whole command line of each process, by its id. */
