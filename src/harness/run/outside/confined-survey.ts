@@ -8,7 +8,9 @@ import { reasonsFor } from '../../verdict/decide.ts';
 import { withNotes } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { observeScenario } from '../run.ts';
+import type { StartedSystem } from '../started-system.ts';
 import { confine } from './confine.ts';
+import { noteHiddenCrash } from './hidden-crashes.ts';
 import { hasBlockedRoute } from '../../result/parts/survey.ts';
 
 /** Rejects like `runScenario`, or with OutsideNeededError. */
@@ -16,19 +18,30 @@ export async function observeSurvey(scenario: ValidScenario, options: RunScenari
   const { comesFrom, members } = factsOf(scenario.system);
   // A running service is outside as a whole, and gets a survey only if the user asks for one.
   if (comesFrom !== 'folder') return observeScenario(scenario, options);
+  let started: StartedSystem | undefined = options.startedSystem;
+  let readyMs = options.clock.wallTime();
+  const onStart: RunScenarioOptions['onStart'] = (each) => {
+    started = each;
+    readyMs = options.clock.wallTime();
+    options.onStart?.(each);
+  };
   const { value, outside } = await confine(options, async (confinement) => {
     const { outsideGuard: guard } = confinement;
     const onSurvey: RunScenarioOptions['onSurvey'] = (survey) => {
       if (guard?.stopReason === undefined) options.onSurvey?.(survey);
     };
-    const observed = await observeScenario(scenario, { ...options, ...confinement, onSurvey });
+    const observed = await observeScenario(scenario, { ...options, ...confinement, onSurvey, onStart });
     const obstacle = guard?.connections.length && findObstacle(scenario, observed.result);
     if (obstacle) guard?.stop(`${describeConnections(guard.connections)}, and ${obstacle}`);
     return observed;
   });
   if (outside === undefined) return value;
-  const blocked = members.filter(({ id }) => outside.connections.some(({ from }) => from === id)).map(({ service }) => service);
-  return { ...value, result: withoutBlockedWork({ ...value.result, outside }, blocked) };
+  const isBlocked = ({ id }: { readonly id: string }): boolean => outside.connections.some(({ from }) => from === id);
+  const services = members.filter(isBlocked).map(({ service }) => service);
+  const result = withoutBlockedWork({ ...value.result, outside }, services);
+  const endMs = Date.parse(result.startedAt) + result.durationMs;
+  const notes = (started?.system.seen ?? []).filter(isBlocked).map((member) => noteHiddenCrash(member, readyMs, endMs));
+  return { ...value, result: withNotes(result, (await Promise.all(notes)).flat()) };
 }
 
 /** A job that needs a blocked server stays undone, or is retried. Such work gets a note in place of a finding. */

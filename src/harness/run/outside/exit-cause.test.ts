@@ -11,16 +11,16 @@ test.for([
   `${OWN}\n${REFUSED}\nNode.js v26.0.0`,
   `${REFUSED}\nerror Command failed with exit code 1.`,
   `TypeError: fetch failed\n  [cause]: ${REFUSED}`,
-  "AggregateError: \n  code: 'ECONNREFUSED',",
   "Error: P1001: Can't reach database server at `db.example.com:5432`",
-  'ConnectionRefusedError: [Errno 111] Connection refused',
-  'attempt 4: ECONNREFUSED\ngiving up',
+  "ConnectionError: HTTPConnectionPool(host='db', port=5432): Max retries exceeded",
+  'dial tcp 172.17.0.1:5432: connect: connection refused',
 ])('blocking explains an exit after %j, even without a recent attempt', (output) => {
   expect(judge(output, false)).toBe(true);
 });
 
 test.for([
   OWN,
+  'AxiosError: connect ECONNREFUSED 127.0.0.1:8081',
   `${REFUSED}\n${OWN}`,
   "KeyError: 'id'\nWARNING Retrying after [Errno 111] Connection refused",
   'panic: runtime error: index out of range [3] with length 3',
@@ -30,8 +30,16 @@ test.for([
   expect(judge(output, true)).toBe(false);
 });
 
-test('the attempts decide if the output has no error', () => {
-  expect([judge('listening', true), judge('listening', false)]).toEqual([true, false]);
+test.for([
+  'listening',
+  "AggregateError: \n  code: 'ECONNREFUSED',",
+  'ConnectionRefusedError: [Errno 111] Connection refused',
+  'attempt 4: ECONNREFUSED\ngiving up',
+  'OperationalError: server closed the connection unexpectedly',
+  'psycopg.OperationalError: the connection is closed',
+  'dial tcp 172.17.0.1:5432: connect: connection refused\nstock of item 17 is negative',
+])('the attempts decide after %j', (output) => {
+  expect([judge(output, true), judge(output, false)]).toEqual([true, false]);
 });
 
 test('blocking explains no signal', () => {

@@ -6,15 +6,21 @@ import type { BlockedExit } from '../../systems/outside/outside-guard.ts';
 
 /** The words of operating systems and drivers for a connection that was refused or cut. */
 const CONNECTION_ERROR =
-  /ECONNRE(?:FUSED|SET)|EPIPE|broken pipe|(?:connection|socket) (?:is |was )?(?:refused|reset|closed|terminated|lost)|max retries/i;
+  /ECONNRE(?:FUSED|SET)|EPIPE|broken pipe|(?:connection|socket) (?:is |was )?(?:refused|reset|closed|terminated|lost)|closed the connection|max retries/i;
+const IP_AND_PORT = /\b\d+(?:\.\d+){3}:\d+/;
 
 export function isCausedByBlocking({ exit, addresses, followsAttempt }: BlockedExit): boolean {
   if (exit.signal !== null) return false;
-  const output = withoutColours(exit.outputTail ?? '');
-  const blamesServer = (text: string): boolean =>
-    CONNECTION_ERROR.test(text) || addresses.some((address) => namesServer(text, address));
-  const error = findLastError(output.split('\n'));
-  return error === undefined ? followsAttempt || blamesServer(output) : blamesServer(error);
+  const lines = withoutColours(exit.outputTail ?? '').split('\n');
+  const error = findLastError(lines);
+  const message = error ?? lines.at(-1) ?? '';
+  if (addresses.some((address) => namesServer(message, address))) return true;
+  if (error === undefined) return followsAttempt;
+  return followsAttempt && isConnectionError(error) && !IP_AND_PORT.test(error);
+}
+
+export function isConnectionError(text: string): boolean {
+  return CONNECTION_ERROR.test(text);
 }
 
 /** Returns the error with its indented details. An exception comes first, because a launcher may log an error after it. */
@@ -29,6 +35,6 @@ function findLastError(lines: readonly string[]): string | undefined {
 
 /** A member knows a server by another host name than its firewall does, so only the port is compared. */
 function namesServer(text: string, address: string): boolean {
-  const port = /:\d+$/.exec(address)?.[0];
-  return port === undefined ? text.includes(address) : new RegExp(`${port}\\b`).test(text);
+  const port = /:(\d+)$/.exec(address)?.[1];
+  return port === undefined ? text.includes(address) : new RegExp(`(?::|port[=: ]+)${port}\\b`).test(text);
 }
