@@ -166,7 +166,7 @@ describe('the page of a comparison', () => {
 test.for([
   [undefined, 'failed in the survey'],
   [['10.0.0.5:25'], 'blocked in the survey'],
-])('a route that fails only in the survey, with the outside servers %j, has the badge "%s"', ([outside, badge]) => {
+] as const)('a route that fails only in the survey, with the outside servers %j, has the badge "%s"', ([outside, badge]) => {
   const routes = [{ load: 'users', name: 'POST /mail', sent: 3, failed: 3, outside }];
   expect(shown({ survey: { durationMs: 900, rounds: 3, routes } }).body).toContain(`>${badge}</span>`);
 });
