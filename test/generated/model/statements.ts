@@ -1,0 +1,60 @@
+// Writes the queries and the schema of an application in the language of its database.
+
+import type { Statement } from './interpreter.ts';
+import { type Application, listSteps, type Query, resolveName, WIDE_BYTES, type Write, type WriteForm } from './trial.ts';
+
+const WRITE = 'the write';
+
+const SQL_FORMS: Readonly<Record<WriteForm, readonly string[]>> = {
+  plain: [WRITE],
+  transaction: ['BEGIN', WRITE, 'COMMIT'],
+  savepoint: ['BEGIN', 'SAVEPOINT part', WRITE, 'RELEASE SAVEPOINT part', 'COMMIT'],
+  'before-savepoint': ['BEGIN', WRITE, 'SAVEPOINT part', 'ROLLBACK TO SAVEPOINT part', 'COMMIT'],
+  'rolled-back': ['BEGIN', WRITE, 'ROLLBACK'],
+  'rolled-back-to-savepoint': ['BEGIN', 'SAVEPOINT part', WRITE, 'ROLLBACK TO SAVEPOINT part', 'COMMIT'],
+};
+
+function quote(application: Application, key: string): string {
+  const name = resolveName(application, key);
+  return application.database === 'mysql' ? `\`${name}\`` : `"${name}"`;
+}
+
+export function writeQuery(application: Application, { table, rows, ms = 0, hasNewColumn, isWide }: Query): Statement {
+  const { database } = application;
+  const rowBytes = 12 + (hasNewColumn ? 8 : 0) + (isWide ? WIDE_BYTES : 0);
+  if (database === 'redis') {
+    const text = `LRANGE ${resolveName(application, table)}:{i} 0 ${rows - 1}`;
+    return { text, role: 'read', table, response: { rows, rowBytes, ms: 0 } };
+  }
+  const columns = ['id', 'label', ...(hasNewColumn ? ['note'] : []), ...(isWide ? ['body'] : [])].join(', ');
+  const pause = ms === 0 ? '' : `, (SELECT ${database === 'mysql' ? 'SLEEP' : 'pg_sleep'}(${ms / 1_000})) AS pause`;
+  const text = `SELECT ${columns} FROM ${quote(application, table)}${pause} WHERE id > {i} LIMIT ${rows}`;
+  return { text, role: 'read', table, response: { rows, rowBytes, ms } };
+}
+
+export function writeWrite(application: Application, write: Write): Statement[] {
+  const { table, form } = write;
+  const inRedis = form === 'plain' ? [WRITE] : ['MULTI', WRITE, form.startsWith('rolled-back') ? 'DISCARD' : 'EXEC'];
+  return (application.database === 'redis' ? inRedis : SQL_FORMS[form]).map((text) =>
+    text === WRITE ? { text: writeInsert(application, write), role: 'write', table } : { text, role: 'control' },
+  );
+}
+
+function writeInsert(application: Application, { table, column, conflict }: Write): string {
+  const { database } = application;
+  if (database === 'redis') return `${conflict === 'unique-index' ? 'SADD' : 'RPUSH'} ${resolveName(application, table)} {id}`;
+  const rest = `INTO ${quote(application, table)} (${quote(application, column)}) VALUES ('{id}')`;
+  if (conflict === 'no-clause') return `INSERT ${rest}`;
+  return database === 'mysql' ? `INSERT IGNORE ${rest}` : `INSERT ${rest} ON CONFLICT DO NOTHING`;
+}
+
+/** Returns the SQL that creates the empty tables. */
+export function writeSchema(application: Application): string[] {
+  const tables = listSteps(application).flatMap((step) => {
+    if (step.kind === 'query') return `${quote(application, step.table)} (id int PRIMARY KEY, label text, note text, body text)`;
+    if (step.kind !== 'write') return [];
+    const index = step.conflict === 'unique-index' ? ' UNIQUE' : '';
+    return `${quote(application, step.table)} (${quote(application, step.column)} varchar(100)${index})`;
+  });
+  return [...new Set(tables)].map((table) => `CREATE TABLE ${table};`);
+}
