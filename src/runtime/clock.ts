@@ -54,6 +54,13 @@ export const systemClock: Clock = {
  * ```
  */
 export function sharedTimeOffsetMs(): number {
+  return (measuredOffsetMs ??= measureOffsetMs());
+}
+
+/** Both clocks have the same source, so their offset never changes. */
+let measuredOffsetMs: number | undefined;
+
+function measureOffsetMs(): number {
   let [shortestMs, offsetMs] = [Infinity, 0];
   for (let attempt = 0; attempt < 1_000; attempt++) {
     const beforeMs = machineTimeMs();

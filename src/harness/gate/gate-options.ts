@@ -5,6 +5,7 @@ import type { PlayOptions } from '../compare/rounds/play-rounds.ts';
 import type { Shard } from './shard.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
 import type { GrowthOptions } from '../run/growth-pass.ts';
+import type { VirtualMachine } from '../run/run-options.ts';
 
 export interface FailingRequest {
   readonly operation: string;
@@ -64,6 +65,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   /** The part of the benchmarks and scenarios to measure. Default: all. */
   readonly shard?: Shard | undefined;
   readonly command: readonly string[];
+  readonly virtualMachine?: VirtualMachine;
   /** Receives notes for the user, such as that accepted.json or thresholds.json uses ids of version 0.1. */
   readonly onNote?: (note: string) => void;
 }

@@ -53,7 +53,7 @@ export interface GateOutcome {
  * aborted before the first round
  */
 export async function runGate(options: GateOptions, cleanup: AsyncDisposableStack): Promise<GateOutcome> {
-  const { clock, seed, signal, onProgress, shard } = options;
+  const { clock, onProgress } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const entries = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
   const accepted = entries.filter((each) => each.unanswered === undefined);
@@ -71,10 +71,28 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
   const lapsed = await lapsedAcceptances(accepted, trees.head, clock);
   const environment = await captureEnvironment(clock, { folder: trees.head.folder });
   const cores = pinnableCores();
+  const lists = { acceptances: holding, thresholds };
+  const found = { trees, folder, gaps, renamings, valgrind, cores, lists, lapsed, environment };
+  return judgeTrees({ ...options, ...found, startMs, startedWallMs, cleanup, onStep });
+}
+
+/** Everything that a gate has read from the repository and from the machine. */
+export interface PreparedGate extends Omit<GateContext, 'random' | 'profiles'> {
+  readonly lists: GateLists;
+  readonly lapsed: NonNullable<Gate['lapsed']>;
+  readonly environment: Gate['environment'];
+  readonly startMs: number;
+  readonly startedWallMs: number;
+}
+
+/** Measures and judges two trees that are ready. Rejects like `runGate`. */
+export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
+  const { lists, lapsed, environment, startMs, startedWallMs, ...options } = prepared;
+  const { clock, seed, signal, shard, trees, gaps, cores } = options;
   const random = new Random(seed).fork('gate');
   const profiles: GateContext['profiles'] = new Map();
-  const context = { ...options, trees, folder, gaps, renamings, valgrind, cores, random, cleanup, profiles, onStep };
-  const { listings, acceptances } = await listSubjects(context, { acceptances: holding, thresholds });
+  const context = { ...options, random, profiles };
+  const { listings, acceptances } = await listSubjects(context, lists);
   const skipped = listings.flatMap((each) => each.skipped ?? []);
   const groups: SubjectGroup[] = [];
   for (const listing of listings) groups.push(await listing.prepare());
@@ -99,7 +117,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
     seed,
     budgetSeconds: budgetMs / 1_000,
     setUpSeconds,
-    pinnedTo: cores,
+    pinnedTo: [...cores],
     ...(options.injection && { injected: options.injection }),
     ...(shard && { shard }),
     ...ignoreSmallChanges(measured, options.minChange),

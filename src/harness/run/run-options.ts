@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentsOptions } from '../load/generators/agents/agents.ts';
-import type { GenerateOptions } from '../load/generators/generators.ts';
+import type { GenerateOptions, GeneratorsOptions } from '../load/generators/generators.ts';
 import type { RequestLog } from '../load/statistics/files/request-log.ts';
 import type { RecorderSnapshot } from '../load/statistics/recorder.ts';
 import type { CallAnalysis } from '../observe/calls/call-analysis.ts';
@@ -49,7 +49,15 @@ export interface TraceOptions {
   readonly readFrom?: string | undefined;
 }
 
+/** Replaces the threads and the CPU clocks of this machine, so that a run can take place in virtual time. */
+export interface VirtualMachine {
+  readonly startGenerator: NonNullable<GeneratorsOptions['startGenerator']>;
+  /** Returns a function that gives the CPU time of each service since then. */
+  readonly startCpuMeter: (system: StartedSystem['system']) => () => ReadonlyMap<string, number>;
+}
+
 export interface RunScenarioOptions {
+  readonly virtualMachine?: VirtualMachine | undefined;
   readonly seed: number;
   readonly clock: Clock;
   /** When aborted, the load ends, and what has been measured becomes the result. */

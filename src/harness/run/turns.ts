@@ -78,7 +78,7 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const stopped = starting.adopt(new AbortController(), (each) => each.abort());
   const { members: planned } = factsOf(scenario.system);
   const serviceOf = (member: string): string => planned.find(({ id }) => id === member)?.service || member;
-  const startCpuMeter = meterServices(launched, serviceOf, stopped.signal);
+  const startCpuMeter = meterServices({ system, options }, serviceOf, stopped.signal);
   const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched);
   starting.defer(() => generators.terminate());
   starting.defer(async () => {

@@ -47,7 +47,7 @@ export interface GeneratorsOptions {
   /** Folder for the histories. */
   readonly folder: string;
   readonly seed: number;
-  /** The clock. It must be the machine's real clock, because threads share no other. */
+  /** The clock. Threads need the machine's real clock, because they share no other. */
   readonly clock: Clock;
   /** Tracing options. Default: nothing is traced. */
   readonly tracing?: Omit<GeneratorTracing, 'seed'> | undefined;
@@ -57,6 +57,8 @@ export interface GeneratorsOptions {
   readonly onRefusal?: ((address: string) => void) | undefined;
   /** Drivers that tests use instead of connecting to the system at `addresses`. */
   readonly drivers?: DriversModule;
+  /** Starts a generator on this machine. Default: a thread. */
+  readonly startGenerator?: typeof generatorThread | undefined;
   /** Time for a generator to connect. Default 90 s, as the system may take 30 s to become ready. */
   readonly startLimitMs?: number;
   /** How long a generator may send nothing before it counts as stuck. Default 30 s, so that slow generators are not failed. */
@@ -140,6 +142,7 @@ export class Generators {
       drivers,
       tracing,
       agents = [],
+      startGenerator = generatorThread,
       startLimitMs = 90_000,
       silenceLimitMs = 30_000,
     } = options;
@@ -155,7 +158,7 @@ export class Generators {
       const data = { scenario, addresses, seed, share: { index, of }, folder, historyPart, drivers, tracing: own };
       return new Generator({
         name: agent === undefined ? number : `${number} (${agent.name})`,
-        wire: agent === undefined ? generatorThread(data) : agent.generator(index, data, folder),
+        wire: agent === undefined ? startGenerator(data) : agent.generator(index, data, folder),
         ids: own && new OperationIds(own.seed, own.sample),
         clock,
         startLimitMs,

@@ -166,7 +166,7 @@ async function launchSystem(
 export async function startGenerators(
   scenario: ValidScenario,
   folder: string,
-  { seed, clock, onSurvey, outsideGuard, traces }: RunScenarioOptions,
+  { seed, clock, onSurvey, outsideGuard, traces, virtualMachine }: RunScenarioOptions,
   { addresses, watch }: StartedSystem,
   agents: readonly Agent[] = [],
   { generatorTracing }: ObserverSettings = {},
@@ -184,6 +184,7 @@ export async function startGenerators(
       scenario: surveyed,
       addresses: { ...addresses, ...(boundary && { boundary }) },
       onRefusal,
+      startGenerator: virtualMachine?.startGenerator,
       folder,
       seed,
       clock,

@@ -45,7 +45,7 @@ export class ClientRequest implements HopOptions {
     this.#first = first;
     this.options = options;
     this.#measures = withTags(measures, options.tags);
-    this.name = nameIn(options) ?? (use.isFlow ? nameOf(shared, first, options) : undefined);
+    this.name = nameIn(options) ?? (use.isFlow ? nameRequest(shared, first, options) : undefined);
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MAX_REDIRECTS : 0 } = options;
     const timeout = options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined);
     this.timeout = use.chooseTimeout('http', timeout, clients?.http?.timeoutMs);
@@ -148,7 +148,11 @@ export class ClientRequest implements HopOptions {
   }
 }
 
-function nameOf(shared: SharedHttp, { method, url }: RequestTarget, { graphql, json }: RequestOptions): string {
+export function nameRequest(
+  shared: Pick<SharedHttp, 'nameOf'>,
+  { method, url }: Pick<RequestTarget, 'method' | 'url'>,
+  { graphql, json }: RequestOptions,
+): string {
   const name = shared.nameOf(method, url.pathname);
   const operation = graphql === true ? findOperationName(json ?? Object.fromEntries(url.searchParams)) : undefined;
   return operation === undefined ? name : `${name} ${operation}`;

@@ -18,7 +18,7 @@ import { type RunningSide, startSide } from './running-side.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
 
-export interface SideLauncherOptions {
+export interface SideLauncherOptions extends Pick<SideOptions, 'virtualMachine'> {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
   readonly folder: string;
   readonly headEnvironment?: ((node: string) => Readonly<Record<string, string>>) | undefined;
@@ -123,6 +123,7 @@ export class SideLauncher {
       signal,
       onStep: () => {},
       onNote: this.#options.onNote,
+      virtualMachine: this.#options.virtualMachine,
       onProgress: () => {},
       ...where,
       ...(side === 'head' && headEnvironment && { environment: headEnvironment }),

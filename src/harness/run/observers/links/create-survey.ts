@@ -12,7 +12,7 @@ import { indexEntryMembers } from './entry-services.ts';
 import { RunCalls } from './run-calls.ts';
 
 interface SurveyedRun extends Pick<LaunchedRun, 'scenario' | 'system' | 'addresses'> {
-  readonly options: Pick<RunScenarioOptions, 'clock' | 'signal' | 'outsideGuard'>;
+  readonly options: Pick<RunScenarioOptions, 'clock' | 'signal' | 'outsideGuard' | 'virtualMachine'>;
   readonly generators: Pick<LaunchedRun['generators'], 'stepSingle' | 'cancelSingle'>;
 }
 
@@ -30,10 +30,11 @@ export function createSender({ generators }: Pick<SurveyedRun, 'generators'>): S
 
 /** A service has a time only if all its running members can be read. `signal` ends the look-up of containers. */
 export function meterServices(
-  { system }: Pick<SurveyedRun, 'system'>,
+  { system, options: { virtualMachine } }: Pick<SurveyedRun, 'system' | 'options'>,
   serviceOf: (member: string) => string,
   signal: AbortSignal,
 ): NonNullable<SurveyOptions['startCpuMeter']> {
+  if (virtualMachine !== undefined) return () => virtualMachine.startCpuMeter(system);
   const members = system.seen ?? [];
   const meter = new CpuMeter(members, signal);
   return () => {
