@@ -20,7 +20,10 @@ export function planSchedule({ command }: Trial): Readonly<Record<string, unknow
 /** Returns the scenario without its system. @param flow the workload of the load 'users', unless each URL has its own load */
 export function planScenario(trial: Trial, { routes }: Program, flow: unknown): Readonly<Record<string, unknown>> {
   const ofUrl = { executor: 'constant-arrival-rate', rate: 2, duration: '4s', preAllocatedVUs: 20 };
-  const urls = routes.map((route, at) => [`url${at + 1}`, { ...ofUrl, workload: { kind: 'http', ...makeRequest(route, 1) } }]);
+  const urls = routes.map((route, at) => {
+    const { json, ...line } = makeRequest(route, 1);
+    return [`url${at + 1}`, { ...ofUrl, workload: { kind: 'http', ...line, ...(json && { body: json }) } }];
+  });
   return {
     name: 'shop',
     description: `The application of the seed ${trial.seed}.`,

@@ -1,0 +1,18 @@
+// The kinds of mistake that the product still makes. Remove a kind with its repair, and never narrow the generator instead.
+
+import type { Trial } from './model/trial.ts';
+import type { Mistake } from './oracle/mistake.ts';
+
+export interface KnownKind {
+  readonly name: string;
+  /** A seed that is expected to show it. */
+  readonly seed: number;
+  readonly needsRealPlayer?: true;
+  explains(mistake: Mistake, trial: Trial): boolean;
+}
+
+export const KNOWN_KINDS: readonly KnownKind[] = [];
+
+export function findKnownKind(mistake: Mistake, trial: Trial): KnownKind | undefined {
+  return KNOWN_KINDS.find((kind) => kind.explains(mistake, trial));
+}

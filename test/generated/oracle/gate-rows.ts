@@ -1,0 +1,40 @@
+// Checks that a gate which fails does so for the right route, with the right counts and the right query.
+
+import type { GateSubject } from '../../../src/harness/result/documents/gate.ts';
+import type { Journal } from '../model/outcome.ts';
+import type { Trial } from '../model/trial.ts';
+import { type Mistake, namesRoute, namesTable } from './mistake.ts';
+import { listHarmful } from './verdict.ts';
+
+export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], journals: readonly Journal[]): Mistake[] {
+  const { application } = trial;
+  const harmful = listHarmful(trial);
+  if (harmful.length === 0) return [];
+  return subjects.flatMap(({ id, verdict, counted: count, causes = [], ...values }): Mistake[] => {
+    if (verdict !== 'slower' || count === undefined) return [];
+    const isOfJobs = id.includes(' jobs of ');
+    const named = application.routes.find(({ key }) => namesRoute(id, application, key))?.key;
+    const route = isOfJobs ? harmful.find((each) => 'place' in each && each.place === 'job')?.route : named;
+    const change = harmful.find((each) => each.route === route);
+    const wrong = (check: string, detail: string): Mistake[] => [
+      { category: 'wrong figure', check, detail: `${id}: ${detail}`, route: route ?? harmful[0]?.route },
+    ];
+    if (route === undefined && !isOfJobs) return wrong('no row names the route', 'it failed the gate');
+    if (change === undefined) return wrong('the gate blames another route', `${values.base} became ${values.head}`);
+    if (count.quantity !== 'statements') return [];
+    for (const side of ['base', 'head'] as const) {
+      const entries = journals.flatMap((each) => (each.side === side ? each[isOfJobs ? 'jobs' : 'requests'] : []));
+      // A job also acknowledges itself to the queue.
+      const truths = new Set(entries.flatMap((each) => (each.route === route ? each.statements + Number(isOfJobs) : [])));
+      const shown = values[side] ?? NaN;
+      if (!(shown >= Math.min(...truths) - Number(isOfJobs) && shown <= Math.max(...truths)))
+        return wrong(
+          isOfJobs ? "the gate's count of a job" : "the gate's count",
+          `${shown} in ${side}, but it made ${[...truths].join(' or ')}`,
+        );
+    }
+    const tables = trial.changes.flatMap((each) => ('step' in each && each.step.kind === 'query' ? each.step.table : []));
+    const innocent = causes.find(({ name }) => !tables.some((table) => namesTable(name, application, table)));
+    return innocent === undefined ? [] : wrong('the gate names another query', innocent.name);
+  });
+}
