@@ -14,7 +14,7 @@ const SQL_FORMS: Readonly<Record<WriteForm, readonly string[]>> = {
   'rolled-back-to-savepoint': ['BEGIN', 'SAVEPOINT part', WRITE, 'ROLLBACK TO SAVEPOINT part', 'COMMIT'],
 };
 
-function quote(application: Application, key: string): string {
+export function quote(application: Application, key: string): string {
   const name = resolveName(application, key);
   return application.database === 'mysql' ? `\`${name}\`` : `"${name}"`;
 }
@@ -23,7 +23,9 @@ export function writeQuery(application: Application, { table, rows, ms = 0, hasN
   const { database } = application;
   const rowBytes = 12 + (hasNewColumn ? 8 : 0) + (isWide ? WIDE_BYTES : 0);
   if (database === 'redis') {
-    const text = `LRANGE ${resolveName(application, table)}:{i} 0 ${rows - 1}`;
+    // Redis has no columns, so items of another size are in another list.
+    const list = `${resolveName(application, table)}${hasNewColumn ? ':noted' : ''}${isWide ? ':full' : ''}`;
+    const text = `LRANGE ${list}:{i} 0 ${rows - 1}`;
     return { text, role: 'read', table, response: { rows, rowBytes, ms: 0 } };
   }
   const columns = ['id', 'label', ...(hasNewColumn ? ['note'] : []), ...(isWide ? ['body'] : [])].join(', ');
