@@ -1,6 +1,5 @@
 // Compares everything that the product has said about a trial with what the player did.
 
-import { known } from '../../../src/runtime/assert.ts';
 import { applyChanges } from '../model/changes.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Trial } from '../model/trial.ts';
@@ -17,7 +16,9 @@ export function findMistakes(trial: Trial, outcome: Outcome): Mistake[] {
 
 function checkFigures(trial: Trial, { journals, run, gate, weaknesses = [] }: Outcome): Mistake[] {
   const head = applyChanges(trial);
-  const journal = known(journals.at(-1), 'the command has started a system');
+  // A command may start a further system only to read its environment.
+  const journal = journals.findLast(({ requests }) => requests.length > 0);
+  if (journal === undefined) return [{ category: 'error', check: 'the application got no request', detail: '' }];
   if (journals.some(({ hasCrashed }) => hasCrashed)) return [];
   switch (trial.command) {
     case 'survey':

@@ -23,5 +23,5 @@ export function checkVerdict(trial: Trial, { exitCode, reasons, journals }: Outc
   if (exitCode === (harm === undefined ? EXIT.passed : failure)) return [];
   if (exitCode === EXIT.invalid) return [{ category: 'exit code 96', ...about }];
   if (exitCode === EXIT.passed) return [{ category: 'false pass', ...about }];
-  return [{ category: harm === undefined ? 'false alarm' : 'error', ...about }];
+  return [{ category: exitCode === failure ? 'false alarm' : 'error', ...about }];
 }

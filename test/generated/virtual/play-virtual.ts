@@ -20,6 +20,7 @@ import type { ValidScenario } from '../../../src/harness/scenario/valid-scenario
 import { validateScenario } from '../../../src/harness/scenario/validate.ts';
 import { varied } from '../../../src/harness/scenario/variant.ts';
 import { planQuestions } from '../../../src/harness/verdict/planned-questions.ts';
+import { ExpectedError } from '../../../src/runtime/exit-code.ts';
 import { forgetSecrets } from '../../../src/runtime/secrets.ts';
 import type { Outcome, Player } from '../model/outcome.ts';
 import { compile } from '../model/program.ts';
@@ -33,7 +34,7 @@ type Answer = Omit<Outcome, 'journals'>;
 const { environment: ENVIRONMENT } = sampleRun();
 
 const COMMANDS: Readonly<Record<Command, (world: World) => Promise<Answer>>> = {
-  survey: (world) => run(world, toSurveyScenario(validate(world)), { onSurvey() {}, isSurveyed: false }),
+  survey: (world) => run(world, toSurveyScenario(validate(world)), { onSurvey() {} }),
   drain: (world) => run(world, validate(world)),
   counts: (world) => gate(world, true),
   gate: (world) => gate(world, false),
@@ -44,6 +45,9 @@ export const playVirtual: Player = async (trial) => {
   const world = new World(trial, mkdtempSync(join(tmpdir(), 'windtunnel-generated-')));
   try {
     return { ...(await runInVirtualTime(world.clock, COMMANDS[trial.command](world))), journals: world.journals };
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    return { exitCode: error.exitCode, reasons: [error.message], journals: world.journals };
   } finally {
     forgetSecrets();
     rmSync(world.folder, { recursive: true, force: true });

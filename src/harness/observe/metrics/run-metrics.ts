@@ -45,6 +45,8 @@ export interface RunMetricsOptions extends HarnessMetricsOptions, Pick<ScraperOp
   readonly folder: string;
   readonly endpoints: readonly MetricsEndpoint[];
   readonly clock: Clock;
+  /** Whether the record gets the harness's own metrics. Those scrapes also call `readLinks`. Default true. */
+  readonly scrapesHarness?: boolean;
   /** Reports when members end and start, because their counters then begin anew. */
   readonly system?: Pick<RunningSystem, 'onEvent'>;
 }
@@ -60,12 +62,17 @@ export class RunMetrics {
   readonly #unsubscribe: (() => void) | undefined;
 
   constructor(options: RunMetricsOptions) {
-    const { folder, endpoints, clock, system, onScrape } = options;
+    const { folder, endpoints, clock, system, onScrape, scrapesHarness = true } = options;
     this.harness = new HarnessMetrics(options);
     this.path = join(folder, METRICS_FILE);
     this.#record = new MetricsRecorder(this.path);
     const self = { job: HARNESS_JOB, instance: 'harness', read: () => this.harness.families() };
-    this.#scraper = new Scraper({ targets: [...endpoints.map(targetOf), self], record: this.#record, clock, onScrape });
+    this.#scraper = new Scraper({
+      targets: [...endpoints.map(targetOf), ...(scrapesHarness ? [self] : [])],
+      record: this.#record,
+      clock,
+      onScrape,
+    });
     this.#unsubscribe = system?.onEvent(({ type, member, wallMs }) => {
       if (type === 'exited' || type === 'started') this.#scraper.lived(member, type, wallMs);
     });

@@ -195,6 +195,7 @@ class Measurement {
       },
       folder,
       endpoints: metrics,
+      scrapesHarness: this.#options.virtualMachine === undefined || this.#scenario.recordDetails === true,
       system,
       clock: this.#options.clock,
     });

@@ -8,9 +8,9 @@ import { isPortTaken, LaunchError } from '../../systems/running-system.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import type { StartedSystem } from '../started-system.ts';
 
-/** Whether the user has turned off all profiles but those of --cpu-profile. */
-export function areProfilesOff(): boolean {
-  return process.env['WINDTUNNEL_PROFILES'] === 'off';
+/** Whether all profiles but those of --cpu-profile are off. A virtual machine has no process to profile. */
+export function areProfilesOff({ virtualMachine }: Pick<RunScenarioOptions, 'virtualMachine'> = {}): boolean {
+  return virtualMachine !== undefined || process.env['WINDTUNNEL_PROFILES'] === 'off';
 }
 
 /** @param cleanup gets the profiler before `start` is called, so that the system stops first */
@@ -33,7 +33,7 @@ async function startAsAllowed(
 ): Promise<StartedSystem> {
   const { clock, signal, profiles = false, isSurveyed = options.onSurvey !== undefined } = options;
   const { members, services } = factsOf(scenario.system);
-  if (!profiles && (!isSurveyed || services.length === 0 || areProfilesOff())) return start();
+  if (!profiles && (!isSurveyed || services.length === 0 || areProfilesOff(options))) return start();
   const base = options.systemFolder ?? folderOf(scenario.basedOn ?? scenario.module);
   // A generated scenario lies in a temporary folder, far from its compose file.
   const [first] = attempt(() => systemKind(scenario.system).describePrograms?.(scenario.system, base))?.folders ?? [];

@@ -332,7 +332,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const earlier = this.#latestRoutes ?? this.#counts.routes;
     const gains = compareRouteCpu(earlier).filter(({ record }) => record.grew);
     if (running === undefined && gains.length === 0) return [];
-    if (areProfilesOff()) return earlier;
+    if (areProfilesOff(this.#options)) return earlier;
     const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     await this[Symbol.asyncDispose]();
     const start = async (side: Side, cleanup: AsyncDisposableStack): Promise<RunningSide> => {
