@@ -25,6 +25,10 @@ export interface CallName extends Edge {
   readonly role?: 'control' | 'wait' | undefined;
 }
 
+/** The fate of a write is unknown if the connection ended before the response to its commit. */
+export const FATES = ['committed', 'undone', 'unknown'] as const;
+export type Fate = (typeof FATES)[number];
+
 export interface ObservedCall extends CallName {
   /** When the request arrived. For a pipelined call, when the call before it ended, if that is later. */
   readonly startMs: number;
@@ -46,6 +50,10 @@ export interface ObservedCall extends CallName {
   readonly connection: number;
   /** Numbers the explicit transactions of one connection, from BEGIN to COMMIT or ROLLBACK inclusive. */
   readonly transaction?: number | undefined;
+  /** Numbers the savepoints of one transaction. A call has the number of the latest, or 0. */
+  readonly savepoint?: number | undefined;
+  /** Present if the call decides the fate of its transaction's writes, from its own `savepoint` on. */
+  readonly fate?: Fate | undefined;
   /** The W3C trace context of a header or an SQL comment. */
   readonly traceId?: string | undefined;
   readonly parentSpanId?: string | undefined;

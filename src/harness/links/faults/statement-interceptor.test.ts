@@ -10,6 +10,8 @@ import type { RequestRule } from './call-rules.ts';
 const done = (tag: string): string => pg.message('C', `${tag}\0`);
 const query = (text: string, tag: string, state = 'I'): RoundTrip => [pg.query(text), done(tag) + pg.ready(state)];
 const [BEGIN, COMMIT] = [query('BEGIN', 'BEGIN', 'T'), query('COMMIT', 'COMMIT')];
+const SAVEPOINT = query('SAVEPOINT a', 'SAVEPOINT', 'T');
+const ROLLBACK_TO = query('ROLLBACK TO a', 'ROLLBACK', 'T');
 const insert = (state: string, rows = 1) => query('INSERT INTO t VALUES (1)', `INSERT 0 ${rows}`, state);
 const PING: RoundTrip = [resp('PING'), '+PONG\r\n'];
 const MULTI = resp('MULTI') + resp('INCR', 'n') + resp('EXEC');
@@ -49,7 +51,8 @@ describe.each([1, 7, Infinity])('in chunks of %d bytes', (size) => {
     ['a write without a transaction', [insert('I')], [true]],
     ['a transaction', [BEGIN, insert('T'), insert('T', 0), COMMIT], [true, false]],
     ['a transaction that replaces rows', [BEGIN, query('DELETE FROM t', 'DELETE 1', 'T'), insert('T'), COMMIT], [false, false]],
-    ['a savepoint', [BEGIN, insert('T'), query('ROLLBACK TO a', 'ROLLBACK', 'T'), COMMIT], [false]],
+    ['a write before a savepoint', [BEGIN, insert('T'), SAVEPOINT, ROLLBACK_TO, COMMIT], [true]],
+    ['a write that a savepoint undoes', [BEGIN, SAVEPOINT, insert('T'), ROLLBACK_TO, COMMIT], []],
     ['a transaction that only reads', [BEGIN, query('SELECT 1', 'SELECT 1', 'T'), COMMIT], []],
     ['a commit that became a rollback', [BEGIN, insert('T'), query('COMMIT', 'ROLLBACK')], []],
     ['a commit that fails', [BEGIN, insert('T'), [COMMIT[0], pg.error('40001') + pg.ready()]], []],

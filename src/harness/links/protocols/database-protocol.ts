@@ -11,7 +11,6 @@ export interface StatementTraits {
   readonly tables: readonly string[];
   /** Whether it removes rows or keys, so that later writes of its transaction may only replace them. */
   readonly deletes: boolean;
-  readonly rollsBack: boolean;
   /** Whether it asks if the server is the primary, as the test of a pooled connection may. */
   readonly asksForRole: boolean;
 }

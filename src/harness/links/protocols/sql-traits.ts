@@ -27,7 +27,6 @@ const byText = cacheByText((masked): StatementTraits => {
     write: writes.length === 0 ? undefined : writes.includes('cumulative') && !deletes ? 'cumulative' : 'other',
     tables: findTables(text),
     deletes,
-    rollsBack: statements.some((each) => /^(?:rollback|abort)\b/.test(each)),
     asksForRole: statements.some((each) => ROLE_QUESTION.test(each)),
   };
 });

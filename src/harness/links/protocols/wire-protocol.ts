@@ -1,7 +1,7 @@
 // The interface of a protocol whose calls links can read. A decoder has no socket and no clock: it gets bytes, and tells a sink
 // at once where calls begin and end. So it can follow a copy of the traffic, or be asked about a chunk before that is forwarded.
 
-import type { CallName, EdgeTotals } from '../call-report.ts';
+import type { CallName, EdgeTotals, Fate } from '../call-report.ts';
 
 export type Sender = 'caller' | 'member';
 
@@ -35,6 +35,8 @@ export interface PendingCall {
   requestBytes: number;
   responseBytes: number;
   transaction: number | undefined;
+  savepoint: number | undefined;
+  fate: Fate | undefined;
   /** Whether the response says that a write has changed no row, or that a commit has become a rollback. */
   hasNoEffect: boolean | undefined;
 }
@@ -52,6 +54,8 @@ export function createPendingCall(label: CallLabel, requestBytes: number, startM
     requestBytes,
     responseBytes: 0,
     transaction: undefined,
+    savepoint: undefined,
+    fate: undefined,
     hasNoEffect: undefined,
   };
 }

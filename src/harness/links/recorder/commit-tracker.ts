@@ -1,6 +1,7 @@
 // Follows the statements of one connection, and finds the reply that commits each write.
 
 import type { Clock } from '../../../runtime/clock.ts';
+import { takeDecided, Transaction } from '../protocols/transaction.ts';
 import {
   type CallLabel,
   type CallSink,
@@ -12,6 +13,7 @@ import type { OpenStatement } from './call-recorder.ts';
 
 interface Write {
   readonly statement: OpenStatement;
+  readonly savepoint: number | undefined;
   /** Whether it is known to have added something that a repeat would add again. */
   isCumulative: boolean;
 }
@@ -22,7 +24,8 @@ export class CommitTracker implements CallSink {
   readonly #clock: Clock;
   readonly #statements = new WeakMap<PendingCall, OpenStatement>();
   #isInTransaction = false;
-  #uncommitted: Write[] = [];
+  readonly #transaction = new Transaction();
+  readonly #uncommitted: Write[] = [];
   /** The tables from which the transaction has deleted. Redis has the one table `undefined`. */
   readonly #cleared = new Set<string | undefined>();
   #committed: Write[] = [];
@@ -60,29 +63,22 @@ export class CommitTracker implements CallSink {
 
   report(call: PendingCall): void {
     const statement = this.#statements.get(call);
-    const { error, endMs, hasNoEffect = false } = call;
+    const { error, endMs } = call;
     if (statement !== undefined) Object.assign(statement.record, { endMs, error });
     if (statement?.effect?.action === 'lock' && error !== undefined) statement.counters.timedOut++;
-    const isWrite = statement?.traits.write !== undefined;
-    // A call that is no statement, such as a reset of the connection, commits nothing.
-    const isUndone = error !== undefined || (statement?.traits.rollsBack ?? !this.#isInTransaction) || (hasNoEffect && !isWrite);
-    if (isUndone) this.#undo();
-    else if (isWrite) this.#addWrite(statement, hasNoEffect);
-    if (this.#isInTransaction) return;
-    for (const write of this.#uncommitted.splice(0)) this.#committed.push(write);
-    this.#cleared.clear();
+    this.#transaction.follow(call, this.#isInTransaction);
+    // An error may take the earlier writes of its batch with it.
+    if (error !== undefined) for (const write of this.#committed) write.isCumulative = false;
+    else if (statement?.traits.write !== undefined) this.#addWrite(statement, call);
+    const decided = call.fate === undefined ? [] : takeDecided(this.#uncommitted, call);
+    if (call.fate === 'committed') for (const write of decided) this.#committed.push(write);
+    if (!this.#isInTransaction) this.#cleared.clear();
   }
 
-  #addWrite(statement: OpenStatement, hasNoEffect: boolean): void {
+  #addWrite(statement: OpenStatement, { hasNoEffect = false, savepoint }: PendingCall): void {
     const { write, deletes, tables } = statement.traits;
     const isCumulative = write === 'cumulative' && !hasNoEffect && !this.#cleared.has(tables[0]);
     if (deletes) this.#cleared.add(tables[0]);
-    if (this.#uncommitted.length < MAX_PENDING_CALLS) this.#uncommitted.push({ statement, isCumulative });
-  }
-
-  /** A savepoint may keep some writes of an open transaction, and an error may take those of its batch with it. */
-  #undo(): void {
-    if (!this.#isInTransaction) this.#uncommitted = [];
-    for (const write of [...this.#uncommitted, ...this.#committed]) write.isCumulative = false;
+    if (this.#uncommitted.length < MAX_PENDING_CALLS) this.#uncommitted.push({ statement, savepoint, isCumulative });
   }
 }

@@ -31,6 +31,8 @@ export class CallAccount {
   /** The calls that found nothing to change. */
   unchanged = 0;
   failed = 0;
+  /** The failed calls that had changed something before they were rolled back. */
+  undone = 0;
   maxBytes = 0;
 
   constructor(call: CallName) {
@@ -42,6 +44,13 @@ export class CallAccount {
   /** The name for results. */
   get shownName(): string {
     return shortenStatement(this.call.name);
+  }
+
+  /** Counts a write that was rolled back. @param error that of its commit, which may meet a deferred unique key */
+  undo({ affectedRows }: CallOutcome, error = ''): void {
+    if (CONFLICT.test(error)) return void this.unchanged++;
+    this.failed++;
+    if (affectedRows !== 0) this.undone++;
   }
 
   /** @param times the number of calls that the outcome stands for. Its rows are those of all of them */

@@ -27,6 +27,8 @@ export function learnFromTotals(ledger: Ledger, nowMs: number, findRecorded?: Fi
     const totals = [
       ...(hasRepeats ? [['calls', recorded.distinct] as const] : []),
       ...UNITS.map((unit) => [unit, account[unit].total] as const),
+      // Each job has made the write, but some have rolled it back.
+      ['calls', account.calls.total + account.undone] as const,
     ];
     for (const [unit, total] of totals) {
       const ratio = findRatio(total, listPossibleCauses(account, ledger));

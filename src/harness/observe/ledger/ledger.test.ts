@@ -20,7 +20,8 @@ const disturb =
   (calls: Partial<ObservedCall>[]): Job =>
   (number) =>
     number < 5 ? calls : [{}];
-const control = (name: string, error?: string) => ({ name, role: 'control', transaction: 1, error }) as const;
+const control = (name: string, fate: ObservedCall['fate'], error?: string) =>
+  ({ name, role: 'control', transaction: 1, fate, error }) as const;
 
 function summarise(job: Job, healthy = once) {
   const ledger = playJobs(job);
@@ -38,6 +39,7 @@ describe('learning', () => {
     ['a write within the request', (number) => [{ from: 'api', endMs: 100 * number + 5 }], []],
     ['an empty poll', () => [{ name: 'UPDATE jobs SET taken = ?', affectedRows: 0 }], []],
     ['a debounced write', (number) => (number % 3 === 0 ? [{}] : []), []],
+    ['a write that some jobs roll back', disturb([{ transaction: 1 }, control('ROLLBACK', 'undone')]), [1]],
     ['a read', () => [{ name: 'SELECT * FROM orders' }], []],
   ])('%s', ([, job, times]) => {
     expect(learn(job).map(({ causes }) => causes[0]?.times)).toEqual(times);
@@ -72,9 +74,9 @@ describe('the balance', () => {
     ['dropped jobs', [], { missing: 5 }],
     ['refused writes', [{ error: '25006' }], { missing: 5 }],
     ['retried writes', [{ error: '25006' }, {}], {}],
-    ['a commit', [{ transaction: 1 }, control('COMMIT')], {}],
-    ['a rollback', [{ transaction: 1 }, control('ROLLBACK')], { missing: 5 }],
-    ['a commit without a response', [{ transaction: 1 }, control('COMMIT', 'closed')], { unsure: 5 }],
+    ['a commit', [{ transaction: 1 }, control('COMMIT', 'committed')], {}],
+    ['a rollback', [{ transaction: 1 }, control('ROLLBACK', 'undone')], { missing: 5 }],
+    ['a commit without a response', [{ transaction: 1 }, control('COMMIT', 'unknown', 'closed')], { unsure: 5 }],
     ['a retry that meets the unique key', [{ error: 'closed' }, { error: '23505' }], {}],
     ['another statement on the table', [{ name: 'INSERT INTO receipts (id, late) VALUES (?)' }], { unsure: 5 }],
     ['jobs whose rows exist already', [{ affectedRows: 0 }], { unsure: 5 }],

@@ -3,7 +3,8 @@
 import type { Interval } from '../../../runtime/intervals.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
-import type { CallName, CallReport, ObservedCall } from '../../links/call-report.ts';
+import type { CallName, CallReport, Fate, ObservedCall } from '../../links/call-report.ts';
+import { takeDecided } from '../../links/protocols/transaction.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import { ABANDONED_MS, TRAILING_MS } from '../calls/background.ts';
 import { routeKey, type SentRequest } from '../calls/call.ts';
@@ -23,7 +24,7 @@ export interface RouteAccount {
 
 interface OpenTransaction {
   readonly number: number;
-  readonly writes: (readonly [CallAccount, ObservedCall])[];
+  readonly writes: (ObservedCall & { readonly account: CallAccount })[];
 }
 
 /** Limit for the different calls, and for the routes. */
@@ -32,8 +33,6 @@ const MAX_KEPT_REQUESTS = 2_000;
 const MAX_UNCOMMITTED = 20_000;
 /** The clocks of the links and of the generators agree within this time. */
 const SLACK_MS = 5;
-const COMMIT = /(?:^|; ?)(?:commit|end)\b/i;
-const ROLLBACK = /^(?:rollback|abort)\b(?!.*\bto\b)/i;
 
 export class Ledger {
   readonly roles: ServiceRoles;
@@ -120,33 +119,34 @@ export class Ledger {
   #addCall(call: ObservedCall): void {
     const account = this.#findAccount(call);
     account?.sent.add(call.endMs);
-    // The commands of a transaction in Redis are reported with their results, after EXEC.
-    if (call.transaction === undefined || call.protocol === 'redis') return account?.add(call);
+    if (call.transaction === undefined) return account?.add(call);
     const connection = `${call.from} ${call.to} ${call.connection}`;
-    if (this.#transactions.get(connection)?.number !== call.transaction) this.#endTransaction(connection, { error: 'closed' });
-    if (account?.write === undefined) account?.add(call);
-    else if (call.error === 'closed' && !COMMIT.test(call.name)) account.failed++;
-    else if (call.error !== undefined) account.add(call);
+    if (this.#transactions.get(connection)?.number !== call.transaction) this.#decide(connection, 'unknown');
+    if (account?.write === undefined || (call.error !== undefined && call.error !== 'closed')) account?.add(call);
     else {
       const open = this.#transactions.get(connection) ?? { number: call.transaction, writes: [] };
       this.#transactions.set(connection, open);
-      open.writes.push([account, call]);
+      open.writes.push({ ...call, account });
       if (++this.#uncommitted > MAX_UNCOMMITTED) this.#assumeCommits();
     }
-    if (COMMIT.test(call.name)) this.#endTransaction(connection, { error: call.error, endMs: call.endMs });
-    else if (ROLLBACK.test(call.name)) this.#endTransaction(connection, { error: 'rollback' });
+    if (call.fate !== undefined) this.#decide(connection, call.fate, call);
   }
 
-  #endTransaction(connection: string, end: Partial<Pick<ObservedCall, 'error' | 'endMs'>>): void {
-    const writes = this.#transactions.get(connection)?.writes ?? [];
-    this.#transactions.delete(connection);
-    this.#uncommitted -= writes.length;
-    for (const [account, call] of writes) account.add({ ...call, ...end });
+  /** @param end the call that decides. Without it, the fate is that of all open writes */
+  #decide(connection: string, fate: Fate, end?: ObservedCall): void {
+    const open = this.#transactions.get(connection)?.writes ?? [];
+    for (const { account, ...write } of takeDecided(open, end ?? {})) {
+      this.#uncommitted--;
+      if (fate === 'committed') account.add({ ...write, endMs: end?.endMs ?? write.endMs });
+      else if (fate === 'unknown') account.unanswered++;
+      else account.undo(write, end?.error);
+    }
+    if (open.length === 0) this.#transactions.delete(connection);
   }
 
   #assumeCommits(): void {
     this.isApproximate = true;
-    for (const connection of this.#transactions.keys()) this.#endTransaction(connection, {});
+    for (const connection of this.#transactions.keys()) this.#decide(connection, 'committed');
   }
 
   /** Adds the calls that a report has only in its totals. */

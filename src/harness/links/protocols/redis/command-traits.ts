@@ -22,7 +22,6 @@ const byName = cacheByText((name): StatementTraits => {
     write: CUMULATIVE.test(verb) ? 'cumulative' : isOtherWrite ? 'other' : undefined,
     tables: [],
     deletes,
-    rollsBack: verb === 'DISCARD' || verb === 'RESET',
     asksForRole: verb === 'ROLE',
   };
 });

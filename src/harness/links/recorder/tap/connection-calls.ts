@@ -2,6 +2,7 @@
 // decoder can read the connection, its round trips and bytes are counted.
 
 import { detectProtocol, type FirstBytes } from '../../protocols/detector.ts';
+import { Transaction } from '../../protocols/transaction.ts';
 import {
   type Batch,
   type CallDecoder,
@@ -38,6 +39,7 @@ export class ConnectionCalls implements CallSink {
   #nowMs: number;
   readonly #times: TurnTimes;
   readonly #cursors = new OpenCursors((call) => this.#tally.addCall(this.#connection, call, call.endMs ?? this.#nowMs));
+  readonly #fates = new Transaction();
   #transactions = 0;
   #transaction: number | undefined;
 
@@ -118,6 +120,7 @@ export class ConnectionCalls implements CallSink {
   }
 
   report(call: PendingCall): void {
+    if (call.transaction !== undefined) this.#fates.follow(call, this.#transaction !== undefined);
     this.#cursors.add(call, this.#transaction !== undefined);
   }
 

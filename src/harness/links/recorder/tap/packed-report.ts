@@ -1,7 +1,7 @@
 // The form in which a report leaves the links' process. Single calls are rows of numbers, because writing thousands of objects as
 // JSON would hold up the traffic for milliseconds.
 
-import type { CallReport, CallTotals, ObservedCall } from '../../call-report.ts';
+import { type CallReport, type CallTotals, FATES, type ObservedCall } from '../../call-report.ts';
 import type { PendingCall } from '../../protocols/wire-protocol.ts';
 import { type PackedUnreadTraffic, unpackUnreadTraffic } from './unread-tally.ts';
 
@@ -21,6 +21,8 @@ const COLUMN = {
   error: 9,
   trace: 10,
   affectedRows: 11,
+  savepoint: 12,
+  fate: 13,
 };
 const COLUMNS = Object.keys(COLUMN).length;
 const ABSENT = -1;
@@ -54,6 +56,8 @@ export class CallPacker {
     rows[at + COLUMN.responseBytes] = call.responseBytes;
     rows[at + COLUMN.connection] = connection;
     rows[at + COLUMN.transaction] = call.transaction ?? ABSENT;
+    rows[at + COLUMN.savepoint] = call.savepoint ?? ABSENT;
+    rows[at + COLUMN.fate] = call.fate === undefined ? FATES.length : FATES.indexOf(call.fate);
     rows[at + COLUMN.error] = this.#addText(call.error);
     rows[at + COLUMN.trace] = this.#addText(call.label.trace);
     return true;
@@ -101,6 +105,8 @@ export function unpackReport(packed: PackedReport, offsetMs: number): CallReport
       responseBytes: read(COLUMN.responseBytes),
       connection: read(COLUMN.connection),
       transaction: optional(COLUMN.transaction),
+      savepoint: optional(COLUMN.savepoint),
+      fate: FATES[read(COLUMN.fate)],
       traceId,
       parentSpanId,
     };
