@@ -238,3 +238,24 @@ test.each([
   const machineUse = { cores: 2, at: [2_000, 4_000], busyCores: [busy, busy] };
   expect(sentences(traffic, { machineUse }).some((each) => each.startsWith('idle-transaction'))).toBe(isNamed);
 });
+
+test('a finding in a service hides no slow call of another route to it', () => {
+  const traffic = new MadeTraffic()
+    .requests('GET /report', 1_000, (r) => r.call('GET /forecast', 500, HTTP))
+    .requests(
+      'GET /price',
+      1_000,
+      (r) => r.call('GET /quote', 302, HTTP).own(-301).call(SEARCH, 300, { from: 'pricing' }).own(1),
+      600,
+    );
+  expect(sentences(traffic)).toEqual([
+    expect.stringMatching(/^slow-downstream: .*forecast/),
+    expect.stringMatching(/^slow-statement: `pricing`/),
+  ]);
+});
+
+test('lookups that are scattered over a request claim none of the queries between them', () => {
+  const traffic = every(500, (r) => repeat(65, (at) => (at % 16 === 0 ? r.call(ITEM, 1) : r.call(`SELECT part${at}`, 3))));
+  const loop = traffic.diagnose().diagnosis.findings.find(({ kind }) => kind === 'n-plus-one');
+  expect([loop.minor, loop.evidence[0]]).toEqual([true, expect.stringMatching(/whole loop takes 5(\.0+)?ms/)]);
+});

@@ -135,7 +135,7 @@ export function replaces(cause: Found, other: Found): boolean {
     return seen.service === service && seen.title === computingRoute.title;
   // A proxy waits for the service behind it, whose own finding says why.
   if (other.detector === slowDownstream && seen.peer === service && seen.service !== cause.detection.peer)
-    return cause.finding.share !== undefined;
+    return cause.finding.share !== undefined && coversRoutes(cause.finding, other.finding);
   if (cause.detector === nPlusOne && other.detector === nPlusOne)
     return (
       other.sample.requests.length === 0 &&
@@ -146,6 +146,12 @@ export function replaces(cause: Found, other: Found): boolean {
   if (isQuickLoop(cause) || (cause.detector === nPlusOne && other.detector === lock)) return false;
   if (seen.subject === undefined || DETECTORS.indexOf(cause.detector) >= DETECTORS.indexOf(other.detector)) return false;
   return (subject === seen.subject && service === seen.service) || covers.includes(seen.subject);
+}
+
+/** A finding without routes is about the whole service, and so may slow down any route. */
+function coversRoutes({ routes: ofCause = [] }: Finding, { routes = [] }: Finding): boolean {
+  const keys = new Set(ofCause.map(routeKey));
+  return keys.size === 0 || routes.every((route) => keys.has(routeKey(route)));
 }
 
 /** Whether `symptom` is a queue that `cause` fills, or a CPU that it keeps busy. */

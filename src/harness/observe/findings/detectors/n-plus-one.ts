@@ -1,6 +1,15 @@
 // Detects a request that repeats one statement or call for each item, instead of fetching all items at once.
 
-import { extentOf, lengthOf, overlapMs, quantileOf, totalMs, type Interval } from '../../../../runtime/intervals.ts';
+import {
+  extentOf,
+  lengthOf,
+  overlapMs,
+  overlapWith,
+  quantileOf,
+  totalMs,
+  unionOf,
+  type Interval,
+} from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
@@ -63,7 +72,13 @@ function repetitionsOf({ trace, kept, steps: allSteps }: Request, { steps, resul
   const control = new Set(allSteps.filter(({ call }) => call?.role === 'control').map(({ name }) => name));
   const calls = trace.spans.filter((span) => services.includes(span.service) && !hasFailed(span) && !isBookkeeping(span));
   const byId = new Map(trace.spans.map((span) => [span.spanId, span]));
-  return [...Map.groupBy(calls, (span) => labelOf(span).part).values()].flatMap((all) => {
+  const groups = [...Map.groupBy(calls, (span) => labelOf(span).part).values()];
+  const toInterval = ({ startMs, endMs }: ReceivedSpan): Interval => ({ fromMs: startMs - originMs, toMs: endMs - originMs });
+  const unrepeated = groups
+    .filter(({ length }) => length < MIN_CALLS)
+    .flat()
+    .filter((span) => ['statement', 'call'].includes(labelOf(span).kind));
+  return groups.flatMap((all) => {
     const described = all[0] && labelOf(all[0]);
     if (described === undefined || all.length < MIN_CALLS || FRAMING.test(described.name) || control.has(described.name))
       return [];
@@ -71,14 +86,28 @@ function repetitionsOf({ trace, kept, steps: allSteps }: Request, { steps, resul
     // If the service is called many times and runs the statement once per call, the loop is in its caller.
     const [spans = []] = [...Map.groupBy(all, (span) => servedIn(span, byId)).values()].toSorted((a, b) => b.length - a.length);
     if (countRoundTrips(spans, described.kind) < MIN_CALLS) return [];
-    const intervals = spans.map(({ startMs, endMs }) => ({ fromMs: startMs - originMs, toMs: endMs - originMs }));
+    const intervals = spans.map(toInterval);
     const loop = extentOf(intervals);
     const longestMs = maxStepMs(intervals);
+    const others = unrepeated.filter(({ service }) => service === described.service).map(toInterval);
+    const elsewhereMs = overlapWith(findInterruptions(intervals, others));
     const own = steps.filter(
-      (step) => step.traceId === kept.traceId && overlapMs(step, loop) > lengthOf(step) / 2 && lengthOf(step) <= longestMs,
+      (step) =>
+        step.traceId === kept.traceId &&
+        overlapMs(step, loop) - elsewhereMs(step) > lengthOf(step) / 2 &&
+        lengthOf(step) <= longestMs,
     );
     return [{ ...described, lengthsMs: intervals.map(lengthOf), loop, steps: own }];
   });
+}
+
+/** Returns the gaps between repeated calls in which the service made other calls. Fetching all items at once would not save them. */
+function findInterruptions(repeated: readonly Interval[], others: readonly Interval[]): Interval[] {
+  const busy = unionOf(repeated);
+  return busy
+    .slice(1)
+    .map((next, at) => ({ fromMs: (busy[at] as Interval).toMs, toMs: next.fromMs }))
+    .filter((gap) => others.some((other) => overlapMs(other, gap) > lengthOf(other) / 2));
 }
 
 /** Other slow work may run between the calls, and a call may wait for a lock. Such a long step is not the loop's cost. */
