@@ -1,5 +1,5 @@
 // Measures the CPU time of each member during a single request. The scheduler counts each thread's time in nanoseconds, whereas
-// /proc/PID/stat counts in ticks of 10 ms. Only the time of child processes that have ended is taken from there.
+// /proc/PID/stat counts in ticks of 10 ms. Only the time of threads and child processes that have ended is taken from there.
 
 import { sum } from '../../../runtime/sum.ts';
 import type { ContainerProcess, SeenMember } from '../../systems/members/seen-member.ts';
@@ -7,8 +7,13 @@ import type { Family } from '../../systems/members/process-family.ts';
 import { isInContainer, numbersIn, readThreadName, statOf, threadTimesOf } from './proc-files.ts';
 import { ProcessOwners } from './process-owners.ts';
 
-/** Seconds so far, by thread. The negative id of a process stands for its children that have ended. */
-type ThreadSeconds = ReadonlyMap<number, number>;
+/** The seconds so far of a process, and of the children that it has waited for. */
+interface ProcessSeconds {
+  readonly own: number;
+  readonly children: number;
+}
+
+type FamilySeconds = ReadonlyMap<number, ProcessSeconds>;
 
 /** The threads of profilers, and those of the JVM's compilers, which are busy with a young process whatever it serves. */
 const NOT_FOR_REQUESTS = /^(windtunnel$|v8:ProfEvntProc|JFR |C[12] CompilerThre)/;
@@ -17,6 +22,8 @@ export class CpuMeter {
   readonly #members: readonly SeenMember[];
   readonly #containers = new Map<string, ContainerProcess>();
   #owners = new ProcessOwners();
+  /** The seconds of each process's threads that have ended. */
+  #endedSeconds = new Map<number, number>();
 
   /** The first process of a container is known once its engine has reported its usage, which takes up to a second. */
   constructor(members: readonly SeenMember[], signal: AbortSignal) {
@@ -31,8 +38,7 @@ export class CpuMeter {
       new Map(
         [...this.#read()].flatMap(([member, after]): [string, number][] => {
           const earlier = before.get(member);
-          if (earlier === undefined) return [];
-          return [[member, 1_000 * sum([...after], ([thread, seconds]) => Math.max(0, seconds - (earlier.get(thread) ?? 0)))]];
+          return earlier === undefined ? [] : [[member, 1_000 * subtractSeconds(after, earlier)]];
         }),
       );
   }
@@ -45,15 +51,35 @@ export class CpuMeter {
     this.#owners = new ProcessOwners();
   }
 
-  #read(): Map<string, ThreadSeconds> {
+  #read(): Map<string, FamilySeconds> {
     const families = this.#members.flatMap(({ id, family }): [string, Family][] => {
       const root = this.#containers.get(id)?.pid;
       return root === undefined ? (family === undefined ? [] : [[id, family]]) : [[id, { root }]];
     });
     if (families.length === 0 || process.platform !== 'linux') return new Map();
-    const all = [...this.#owners.find(new Map(families))].map(([member, pids]) => [member, readThreads(pids)] as const);
+    const endedBefore = this.#endedSeconds;
+    this.#endedSeconds = new Map();
+    const readFamily = (pids: readonly number[]): FamilySeconds =>
+      new Map(pids.flatMap((pid) => this.#readProcess(pid, endedBefore.get(pid))));
+    const all = [...this.#owners.find(new Map(families))].map(([member, pids]) => [member, readFamily(pids)] as const);
+    return new Map(all.filter(([, { size }]) => size > 0));
+  }
+
+  #readProcess(pid: number, endedBefore = 0): [number, ProcessSeconds][] {
+    const stat = statOf(pid);
+    let living = 0;
+    let notForRequests = 0;
+    for (const thread of numbersIn(`/proc/${pid}/task`) ?? []) {
+      const seconds = threadTimesOf(pid, thread)?.seconds ?? 0;
+      living += seconds;
+      if (thread !== pid && NOT_FOR_REQUESTS.test(readThreadName(pid, thread))) notForRequests += seconds;
+    }
     // A kernel without scheduler statistics reports zeros.
-    return new Map(all.filter(([, threads]) => [...threads].some(([thread, seconds]) => thread > 0 && seconds > 0)));
+    if (stat === undefined || living === 0) return [];
+    // Ticks are rounded down, so each reading is a lower bound. Keeping the highest adds no noise while no thread ends.
+    const ended = Math.max(endedBefore, stat.seconds - living);
+    this.#endedSeconds.set(pid, ended);
+    return [[pid, { own: living + ended - notForRequests, children: stat.childSeconds }]];
   }
 }
 
@@ -66,13 +92,10 @@ export async function findContainerProcess({ usage }: SeenMember, signal: AbortS
   return container && isInContainer(container.pid, container.id) ? container : undefined;
 }
 
-function readThreads(pids: readonly number[]): ThreadSeconds {
-  const threads = new Map<number, number>();
-  for (const pid of pids) {
-    threads.set(-pid, statOf(pid)?.childSeconds ?? 0);
-    for (const thread of numbersIn(`/proc/${pid}/task`) ?? [])
-      if (thread === pid || !NOT_FOR_REQUESTS.test(readThreadName(pid, thread)))
-        threads.set(thread, threadTimesOf(pid, thread)?.seconds ?? 0);
-  }
-  return threads;
+function subtractSeconds(after: FamilySeconds, before: FamilySeconds): number {
+  const rise = (part: keyof ProcessSeconds): number =>
+    sum([...after], ([pid, seconds]) => Math.max(0, seconds[part] - (before.get(pid)?.[part] ?? 0)));
+  // A child that has ended gives its parent all its time, also that from before the first reading.
+  const inherited = sum([...before], ([pid, { own, children }]) => (after.has(pid) ? 0 : own + children));
+  return rise('own') + Math.max(0, rise('children') - inherited);
 }
