@@ -38,7 +38,8 @@ export function findCountCauses(base: RouteCalls, head: RouteCalls, quantity: Co
   const kind = quantity === 'calls' ? 'call' : 'statement';
   const unit = quantity === 'calls' || quantity === 'statements' ? 'calls' : 'rows';
   const match = matchStatements([...base.byName, ...head.byName].map(({ name }) => name));
-  const [before = [], after = []] = [base, head].map(({ byName }) => byName.map((each) => ({ ...each, name: match(each.name) })));
+  const [former = [], after = []] = [base, head].map(({ byName }) => byName.map((each) => ({ ...each, name: match(each.name) })));
+  const before = followColumnChanges(former, after);
   const [inBase, inHead] = [Map.groupBy(before, callKey), Map.groupBy(after, callKey)];
   const valueIn = (byKey: typeof inBase, key: string): number => sum(byKey.get(key) ?? [], (each) => each[unit]?.median ?? 0);
   const named = new Map([...before, ...after].map((each) => [callKey(each), each]));
@@ -48,6 +49,17 @@ export function findCountCauses(base: RouteCalls, head: RouteCalls, quantity: Co
       : [],
   );
   return selectLargest(causes, direction);
+}
+
+/** Gives a statement of BASE its name in HEAD, if only its list of columns has changed. */
+function followColumnChanges(before: RouteCalls['byName'], after: RouteCalls['byName']): RouteCalls['byName'] {
+  const withoutColumns = (name: string): string => name.replace(/^select .*? from |(?<=^insert into \S+ )\(.*?\)/i, '');
+  const inBase = new Set(before.map(callKey));
+  const inHead = new Set(after.map(callKey));
+  const added = new Map(after.filter((each) => !inBase.has(callKey(each))).map(({ name }) => [withoutColumns(name), name]));
+  return before.map((each) =>
+    inHead.has(callKey(each)) ? each : { ...each, name: added.get(withoutColumns(each.name)) ?? each.name },
+  );
 }
 
 /** Returns the few causes that changed most in the given direction, the largest first. */

@@ -6,7 +6,7 @@ import { codePlace } from '../parts/members.ts';
 /** The quantities that the pass of single requests counts for each route. */
 export const COUNTED_QUANTITIES = ['statements', 'calls', 'rows', 'response bytes'] as const;
 
-/** The gate also judges each statement or call by itself, and the traffic of each link that cannot be read. */
+/** The gate also judges each statement or call by itself, and the traffic of each link. */
 export const GATED_QUANTITIES = [
   ...COUNTED_QUANTITIES,
   'repeated statements',

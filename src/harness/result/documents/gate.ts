@@ -77,8 +77,9 @@ export type GrownFunction = z.infer<typeof grownFunction>;
 const routeCount = z.strictObject({
   route: z.string().describe("The name of the request, such as 'GET /orders'"),
   quantity: z.enum(GATED_QUANTITIES),
-  service: z.string().optional().describe('The called service, for the round trips and bytes of a link that cannot be read'),
+  service: z.string().optional().describe('The called service, for the round trips and bytes of a link'),
   requests: z.int().min(1).describe('Single requests on the side that had fewer'),
+  risen: z.int().min(1).optional().describe('Present if only this many requests of HEAD have risen. `head` is then their median'),
   limit: z.number().min(0).describe('The highest value of HEAD that passes'),
 });
 export type RouteCount = z.infer<typeof routeCount>;

@@ -1,4 +1,4 @@
-// Pairs the single requests of both sides by route, and finds the totals of a route that have changed.
+// Pairs the single requests of both sides by route, and counts the totals of each request.
 
 import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
@@ -12,7 +12,7 @@ import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Edge, LinkGap } from '../../../../links/call-report.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
-import { compareCounts, type CountChange } from './count-change.ts';
+import { type CountSamples, selectRisen } from './count-samples.ts';
 import { addAsRoundTrips } from './unread-links.ts';
 
 export type PassReadings = Readonly<Record<Side, SurveyReading & { readonly workers?: WorkerCalls | undefined }>>;
@@ -102,12 +102,23 @@ export function isMuchSlower(route: CountedRoute): boolean {
   return countRequests(route) >= MIN_REQUESTS && [0, 0.5].every((share) => timeAt('head', share) > 2 * timeAt('base', share));
 }
 
-export function findChangedTotals(route: CountedRoute): CountChange[] {
-  return COUNTED_QUANTITIES.flatMap((quantity) => {
-    const valuesOf = (side: Side): number[] => route[side].requests.flatMap((request) => VALUES[quantity](request) ?? []);
-    const change = compareCounts(quantity, valuesOf('base'), valuesOf('head'));
-    if (change === undefined) return [];
-    const [before, after] = [summariseRoute(route.base.requests), summariseRoute(route.head.requests)];
-    return [{ ...change, causes: findCountCauses(before, after, quantity, Math.sign(change.head - change.base)) }];
+export function sampleTotals({ base, head }: CountedRoute): CountSamples[] {
+  return COUNTED_QUANTITIES.map((quantity) => {
+    const valueOf = VALUES[quantity];
+    const measured = head.requests.filter((request) => valueOf(request) !== undefined);
+    return {
+      quantity,
+      before: base.requests.flatMap((request) => valueOf(request) ?? []),
+      after: measured.flatMap((request) => valueOf(request) ?? []),
+      explain(change) {
+        // The costly requests of HEAD are set against those of BASE, so that a branch of both commits is not blamed.
+        const alike = change.risen === undefined ? base.requests : base.requests.filter((each) => valueOf(each) === change.base);
+        const direction = Math.sign(change.head - change.base);
+        return {
+          ...change,
+          causes: findCountCauses(summariseRoute(alike), summariseRoute(selectRisen(measured, change)), quantity, direction),
+        };
+      },
+    };
   });
 }

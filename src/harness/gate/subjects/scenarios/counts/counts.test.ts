@@ -21,6 +21,7 @@ interface Behaviour {
   readonly items?: number;
   readonly rows?: number;
   readonly bytes?: number;
+  readonly rowBytes?: number;
   readonly ordersMs?: number;
   readonly ownMs?: number;
   readonly outcome?: 'ok' | 'failed';
@@ -38,6 +39,7 @@ function createRequest({
   items = 0,
   rows = 20,
   bytes = 2_000,
+  rowBytes = 0,
   ordersMs = 1,
   ownMs = 1,
   outcome = 'ok',
@@ -58,7 +60,12 @@ function createRequest({
   const unread = new Map(tls && [['api -> db', traffic]]);
   const calls = tls
     ? []
-    : [call('BEGIN', 0, 0, { role: 'control' }), call('SELECT orders', 0, ordersMs, { rows }), ...loop, ...further];
+    : [
+        call('BEGIN', 0, 0, { role: 'control' }),
+        call('SELECT orders', 0, ordersMs, { rows, responseBytes: rows * rowBytes }),
+        ...loop,
+        ...further,
+      ];
   const window = { fromMs: 0, toMs: ordersMs + items + ownMs };
   return {
     load: 'web',
@@ -110,6 +117,9 @@ test.for<[Behaviour, Behaviour, ...string[]]>([
   [{ rows: 0 }, { rows: 101 }, 'rows 0 101 slower'],
   [{ bytes: 100 }, { bytes: 900 }, 'response bytes 100 900 same'],
   [{}, { bytes: 40_000 }, 'response bytes 2000 40000 slower'],
+  [{ rowBytes: 50 }, { rowBytes: 500 }],
+  [{ rowBytes: 50 }, { rowBytes: 15_000 }, 'link bytes 1000 300000 slower'],
+  [{ rowBytes: 50 }, { rowBytes: 50, rows: 6_000 }, 'rows 20 6000 slower'],
   [{ tls: {} }, { tls: {} }],
   [{ tls: {} }, { tls: { roundTrips: 2, bytes: 5_000 } }, 'round trips 1 2 same'],
   [{ tls: {} }, { tls: { roundTrips: 31 } }, 'round trips 1 31 slower'],
@@ -384,4 +394,51 @@ test('a route that a threshold names stays open if no single request reached it'
   expect(listUnreached({ name: 'shop', thresholds }, judge(read(), read()).questions)).toMatchObject([
     { name: 'shop GET /export', answer: 'not answered' },
   ]);
+});
+
+const inEvery = (every: number, some: Behaviour, usual: Behaviour = {}, length = 30) =>
+  read((round) => (round % every === every - 1 ? some : usual), length);
+
+test('a loop in some requests fails, with their share and its statement', () => {
+  expect(judge(read({}, 30), inEvery(3, { items: 40 })).changes).toMatchObject([
+    { verdict: 'slower', base: 1, head: 41, reason: 'in 10 of 30 requests', causes: [{ name: 'SELECT items', head: 40 }] },
+  ]);
+});
+
+const busy = (others = {}): Behaviour => ({ others: { ...singles('option'), ...others } });
+
+test.for<[string, SurveyReading, SurveyReading, ...string[]]>([
+  ['is rare', read({}, 30), inEvery(10, { items: 40 }), 'statements 1 41 undecided'],
+  ['is rare among many', read({}, 110), inEvery(10, { items: 40 }, {}, 110), 'statements 1 41 slower'],
+  ['stands beside a harmless query', read({}, 30), inEvery(3, { items: 40 }, { items: 1 }), 'statements 1 41 slower'],
+  ['is hidden by the total', read(busy(), 30), inEvery(3, busy({ meta: 12 }), busy()), 'repeated statements 1 12 slower'],
+  ['grows', read(busy({ meta: 5 }), 30), inEvery(3, busy({ meta: 20 }), busy({ meta: 5 })), 'repeated statements 5 20 slower'],
+  ['is behind TLS', read({ tls: {} }, 30), inEvery(3, { tls: { roundTrips: 41 } }, { tls: {} }), 'round trips 1 41 slower'],
+  ['is beside a timer', inEvery(4, { doubtful: 1 }), inEvery(3, { items: 40 }), 'statements 2 41 slower'],
+  ['is a timer', inEvery(4, { doubtful: 12 }), inEvery(4, { doubtful: 12 })],
+  ['fills a cache in both commits', inEvery(10, { items: 40 }), inEvery(5, { items: 40 })],
+  ['has only changed its text', inEvery(3, { others: { old: 20 } }), inEvery(3, { others: { reworded: 20 } })],
+])('a loop in some requests that %s', ([, base, head, ...changes]) => {
+  expect(listChanges(base, head)).toEqual(changes);
+});
+
+test.for([
+  [10, true],
+  [30, false],
+] as const)('one costly request among %d is no change, and asks for more: %s', ([length, needsMore]) => {
+  expect(judge(read({}, length), inEvery(length, { items: 40 }, {}, length))).toMatchObject({ changes: [], needsMore });
+});
+
+test('wider rows name their statement', () => {
+  expect(judge(read({ items: 2 }), read({ items: 2, rowBytes: 5_000 })).changes).toMatchObject([
+    { id: 'shop web: GET /orders bytes to and from db', reason: expect.stringContaining('SELECT orders') },
+  ]);
+});
+
+test('a statement with a new column is not blamed for a loop beside it', () => {
+  const { changes } = judge(
+    read({ others: { 'SELECT a FROM t': 30 } }),
+    read({ items: 20, others: { 'SELECT a, b FROM t': 30 } }),
+  );
+  expect(changes).toMatchObject([{ causes: [{ name: 'SELECT items' }] }]);
 });

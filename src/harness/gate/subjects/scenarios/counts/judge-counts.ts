@@ -1,7 +1,8 @@
 // Turns a pass of single requests into subjects of the gate's result.
 
 import { plural } from '../../../../../runtime/numbers.ts';
-import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
+import { compareMedians, compareSamples } from '../../../../compare/figures/compare-samples.ts';
+import { type CountedQuantity, countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { includeDoubtful, isInDoubt, MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
@@ -11,20 +12,21 @@ import { nameCount, showFigure } from '../../../../result/shown-names.ts';
 import type { Edge } from '../../../../links/call-report.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
-import type { CountChange } from './count-change.ts';
+import type { CountSamples, ExplainedChange } from './count-samples.ts';
 import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
 import {
   alwaysFails,
   type CountedRoute,
   countRequests,
-  findChangedTotals,
   isCompared,
   listUnreadLinks,
   pairRoutes,
   type PassReadings,
+  sampleTotals,
 } from './counted-routes.ts';
-import { findRepeatedCalls } from './repeated-calls.ts';
-import { findTrafficChanges } from './unread-links.ts';
+import { sampleRepeatedCalls } from './repeated-calls.ts';
+import { sampleStatementBytes } from './statement-bytes.ts';
+import { sampleUnreadTraffic } from './unread-links.ts';
 import { compareWorkers } from './worker-counts.ts';
 
 export interface JudgedCounts {
@@ -55,12 +57,17 @@ interface CountOwner {
   readonly requests: number;
 }
 
-/** The median of a count with two usual values, as behind a cache, jumps by chance. From this many requests on, the mean can clear it. */
-const MIN_REQUESTS_FOR_MEAN = 20;
+type Count = Pick<CountSamples, 'quantity' | 'link'>;
+
+interface JudgedRoute {
+  readonly subjects: readonly GateSubject[];
+  readonly hasOutlier: boolean;
+}
+
 const MIN_ROUNDS_FOR_BRANCHES = 20;
 const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
 /** The total that includes each count of a single statement or call. */
-const TOTALS: Partial<Record<CountChange['quantity'], CountChange['quantity']>> = {
+const TOTALS: Partial<Record<CountedQuantity, CountedQuantity>> = {
   'repeated statements': 'statements',
   'repeated calls': 'calls',
 };
@@ -90,8 +97,9 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
   const ofWorkers = workers.flatMap((each) =>
     each.changes.flatMap((change) => judgeChange({ ...each, topic: 'worker' }, change, context)),
   );
+  const judged = judgeRoutes(routes, context);
   // A queue's own commands vary with the timing of its jobs, so a worker's change within the limit is not shown.
-  const changes = [...judgeRoutes(routes, context), ...ofWorkers.filter(({ verdict }) => verdict !== 'same')];
+  const changes = [...judged.flatMap(({ subjects }) => subjects), ...ofWorkers.filter(({ verdict }) => verdict !== 'same')];
   const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
@@ -112,7 +120,10 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
       ...answerLinks(scenario, readings),
       ...workers.map(({ question }) => question),
     ],
-    needsMore: changes.some(({ fewSamples }) => fewSamples) || routes.some((route) => isRare(route, readings.head.rounds)),
+    needsMore:
+      judged.some(({ hasOutlier }) => hasOutlier) ||
+      changes.some(({ fewSamples }) => fewSamples) ||
+      routes.some((route) => isRare(route, readings.head.rounds)),
     notes: describeLinks(context).filter((note) => !changes.some(({ reason }) => reason === note)),
   };
 }
@@ -137,7 +148,7 @@ function isRare(route: CountedRoute, rounds: number): boolean {
 }
 
 /** Where timers may have made some calls, a count is a range. The routes are then judged in the best and in the worst case for HEAD. */
-function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): GateSubject[] {
+function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): JudgedRoute[] {
   const { readings } = context;
   const open = new Set([...readings.base.single, ...readings.head.single].filter(isInDoubt).map(routeKey));
   const pairWithMost = (side: Side): Map<string, CountedRoute> => {
@@ -146,15 +157,21 @@ function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): Ga
     return new Map(pairRoutes(widened).map((route) => [routeKey(route), route]));
   };
   const [best, worst] = [pairWithMost('base'), pairWithMost('head')];
-  return routes.filter(isCompared).flatMap((route) => {
+  return routes.filter(isCompared).map((route) => {
     const key = routeKey(route);
     if (!open.has(key)) return judgeRoute(route, context);
-    return judgeRanges(judgeRoute(best.get(key) ?? route, context), judgeRoute(worst.get(key) ?? route, context));
+    const atBest = judgeRoute(best.get(key) ?? route, context);
+    // A timer meets only some requests, so in the worst case these would always look like a new loop.
+    const atWorst = judgeRoute(worst.get(key) ?? route, context, (...args) => ({
+      change: compareMedians(...args),
+      hasOutlier: false,
+    }));
+    return { ...atBest, subjects: judgeRanges(atBest.subjects, atWorst.subjects) };
   });
 }
 
 function judgeRanges(best: readonly GateSubject[], worst: readonly GateSubject[]): GateSubject[] {
-  const certain = best.filter(({ verdict }) => verdict === 'slower');
+  const certain = best.filter(({ verdict, counted }) => verdict === 'slower' || counted?.risen !== undefined);
   const possible = worst.flatMap((subject): GateSubject[] => {
     const { id, verdict, base, head } = subject;
     if (certain.some((each) => each.id === id)) return [];
@@ -166,22 +183,38 @@ function judgeRanges(best: readonly GateSubject[], worst: readonly GateSubject[]
   return [...certain, ...possible];
 }
 
-function judgeRoute(route: CountedRoute, context: CountContext): GateSubject[] {
+function judgeRoute(route: CountedRoute, context: CountContext, compare = compareSamples): JudgedRoute {
   const owner = { topic: 'route', id: nameRoute(context.scenario, route), name: route.name, requests: countRequests(route) };
-  const judge = (changes: readonly CountChange[]): GateSubject[] =>
-    changes.flatMap((change) => judgeChange(owner, change, context));
-  const totals = judge(findChangedTotals(route));
-  // A total names its loops already. A second row with the same verdict would need a second entry in accepted.json.
-  const isCovered = ({ quantity, isCertain }: CountChange): boolean => {
-    const verdict = totals.find(({ counted }) => counted?.quantity === TOTALS[quantity])?.verdict;
-    return verdict === 'slower' || (verdict === 'undecided' && !isCertain);
+  let hasOutlier = false;
+  const judge = (samples: CountSamples): GateSubject[] => {
+    const compared = compare(samples, findLimit(owner.id, samples, context));
+    const change = compared.change && samples.explain(compared.change);
+    hasOutlier ||= compared.hasOutlier;
+    return change === undefined ? [] : judgeChange(owner, { ...samples, ...change }, context, samples.after.length);
   };
-  const loops = findRepeatedCalls(route).filter((loop) => !isCovered(loop));
-  const traffic = context.unreadLinks.flatMap((link) => findTrafficChanges(link, route.base.requests, route.head.requests));
-  const parts = judge([...loops, ...traffic]).filter(
+  const totals = sampleTotals(route).flatMap(judge);
+  // A total names its loops already. A second row with the same verdict would need a second entry in accepted.json.
+  const isCovered = (loop: GateSubject): boolean => {
+    const verdict = totals.find(({ counted }) => counted?.quantity === (loop.counted && TOTALS[loop.counted.quantity]))?.verdict;
+    return verdict === 'slower' || (verdict === 'undecided' && loop.verdict === 'undecided');
+  };
+  const loops = sampleRepeatedCalls(route)
+    .flatMap(judge)
+    .filter((loop) => !isCovered(loop));
+  // More queries or rows bring more bytes, which for the same reason get no row of their own.
+  const bytes = [...totals, ...loops].some(isLargeRise) ? [] : sampleStatementBytes(route);
+  const unread = context.unreadLinks.flatMap((link) =>
+    sampleUnreadTraffic(link, describeUnreadLink(link, context.readings), route.base.requests, route.head.requests),
+  );
+  const parts = [...loops, ...[...bytes, ...unread].flatMap(judge)].filter(
     ({ verdict, counted }) => verdict !== 'same' || counted?.quantity === 'round trips',
   );
-  return [...totals, ...[...Map.groupBy(parts, ({ id }) => id).values()].flatMap(selectWorst)];
+  return { subjects: [...totals, ...[...Map.groupBy(parts, ({ id }) => id).values()].flatMap(selectWorst)], hasOutlier };
+}
+
+/** Whether a count has risen beyond its default limit, even if thresholds.json allows that. */
+function isLargeRise({ counted, base = 0, head = 0 }: GateSubject): boolean {
+  return counted !== undefined && head > countLimit(counted.quantity, base);
 }
 
 /** The loops of a route share an id, and so do its links to one service. The worst stands for all, and names their causes. */
@@ -195,12 +228,16 @@ function selectWorst(subjects: readonly GateSubject[]): GateSubject[] {
     .map((worst) => (worst.causes === undefined ? worst : { ...worst, causes: [...new Set([...worst.causes, ...causes])] }));
 }
 
-function judgeChange(owner: CountOwner, change: CountChange, context: CountContext): GateSubject[] {
-  const { quantity, base, head, isCertain, means, link, causes = [] } = change;
+function judgeChange(
+  owner: CountOwner,
+  change: Count & ExplainedChange,
+  context: CountContext,
+  headRequests = owner.requests,
+): GateSubject[] {
+  const { quantity, base, head, isCertain, risen, note, link, causes = [] } = change;
   const { topic, id: name, requests } = owner;
   const limitFor = findLimit(name, change, context);
   const limit = limitFor(base);
-  if (!isCertain && (head <= limit || (requests >= MIN_REQUESTS_FOR_MEAN && means.head <= limitFor(means.base)))) return [];
   // Among readable statements, a new loop of this size would fail. Round trips cannot tell it from as many different statements.
   const loopLimit = findLimit(name, change, context, (value) => value + countLimit('repeated statements', 0))(base);
   const mayBeLoop = quantity === 'round trips' && head > loopLimit && head <= limit;
@@ -209,6 +246,11 @@ function judgeChange(owner: CountOwner, change: CountChange, context: CountConte
     requests < MIN_REQUESTS
       ? `only ${plural(requests, 'request')} could be counted. Send the route in every iteration`
       : `the count varies too much among ${requests} requests. Let them ask for the same data, or raise the limit in thresholds.json`;
+  const remarks = [
+    risen && `in ${risen.length} of ${plural(headRequests, 'request')}`,
+    verdict === 'slower' && note,
+    !isCertain && `too few samples: ${doubt}`,
+  ].filter((each) => typeof each === 'string');
   return [
     {
       ...COUNT,
@@ -216,8 +258,8 @@ function judgeChange(owner: CountOwner, change: CountChange, context: CountConte
       question: { topic, name, figure: nameCount(quantity, link?.to) },
       ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
-      ...(link !== undefined && verdict === 'slower' && { reason: describeUnreadLink(link, context.readings) }),
-      ...(!isCertain && { fewSamples: true, suspected: true, reason: `too few samples: ${doubt}` }),
+      ...(remarks.length > 0 && { reason: remarks.join('; ') }),
+      ...(!isCertain && { fewSamples: true, suspected: true }),
       ...(mayBeLoop && { reason: `the ${head - base} further round trips may be one query in a loop`, remedy: LOOP_REMEDY }),
       base,
       head,
@@ -227,6 +269,7 @@ function judgeChange(owner: CountOwner, change: CountChange, context: CountConte
         quantity,
         ...(link !== undefined && { service: link.to }),
         requests,
+        ...(risen && { risen: risen.length }),
         limit: mayBeLoop ? loopLimit : limit,
       },
       ...(causes.length > 0 && { causes }),
@@ -237,7 +280,7 @@ function judgeChange(owner: CountOwner, change: CountChange, context: CountConte
 /** Returns a function that gives the highest passing value for a value of BASE. */
 function findLimit(
   route: string,
-  { quantity, link }: CountChange,
+  { quantity, link }: Count,
   { scenario, thresholds }: CountContext,
   defaultLimit = (base: number): number => countLimit(quantity, base),
 ): (base: number) => number {

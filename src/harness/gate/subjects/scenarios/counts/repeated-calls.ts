@@ -1,12 +1,14 @@
 // Finds the statements and calls that a request repeats more often in HEAD. A route's total hides such a loop among many others.
 
 import { known } from '../../../../../runtime/assert.ts';
-import { quantileOf } from '../../../../../runtime/intervals.ts';
+import { largestOf, quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
+import { selectLargest } from '../../../../compare/figures/count-rule.ts';
+import type { GateCause } from '../../../../result/documents/causes.ts';
 import { type Call, isCounted } from '../../../../observe/calls/call.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import { SIDES } from '../../benchmarks/paired-round.ts';
-import { compareCounts, type CountChange } from './count-change.ts';
+import { type CountSamples, selectRisen } from './count-samples.ts';
 import type { CountedRoute } from './counted-routes.ts';
 
 /** A statement that a request makes this often is taken for a loop. */
@@ -21,8 +23,33 @@ interface NamedCounts {
   readonly head: number;
 }
 
-export function findRepeatedCalls(route: CountedRoute): CountChange[] {
-  return [...Map.groupBy(countByName(route), ({ call }) => call.protocol).values()].flatMap(compareLoops);
+export function sampleRepeatedCalls(route: CountedRoute): CountSamples[] {
+  const byProtocol = Map.groupBy(countByName(route), ({ call }) => call.protocol);
+  return [...byProtocol.values()].flatMap((all) => [...sampleUsualLoops(all), ...sampleOccasionalLoops(all)]);
+}
+
+/** For the loops that most requests lack, a request has the length of its longest, so that a change of their text does not matter. */
+function sampleOccasionalLoops(all: readonly NamedCounts[]): CountSamples[] {
+  const loops = all.filter(({ head, after }) => head < MIN_REPEATS && largestOf(after) >= MIN_REPEATS);
+  const [first] = loops;
+  if (first === undefined) return [];
+  const former = all.filter(({ head }) => head < MIN_REPEATS);
+  const kind = first.call.kind === 'call' ? 'call' : 'statement';
+  const explain: CountSamples['explain'] = (change) => {
+    const causes = loops.map(({ call, before, after }): GateCause => {
+      const head = quantileOf(selectRisen(after, change), 0.5);
+      return { kind, name: call.name, service: call.to, unit: 'calls', base: Math.min(change.base, largestOf(before)), head };
+    });
+    return change.head < change.base ? undefined : { ...change, causes: selectLargest(causes) };
+  };
+  return [
+    {
+      quantity: `repeated ${kind}s`,
+      before: first.before.map((_, at) => largestOf(former.map(({ before }) => before[at] ?? 0))),
+      after: first.after.map((_, at) => largestOf(loops.map(({ after }) => after[at] ?? 0))),
+      explain,
+    },
+  ];
 }
 
 function countByName(route: CountedRoute): NamedCounts[] {
@@ -36,10 +63,10 @@ function countByName(route: CountedRoute): NamedCounts[] {
 }
 
 /** A loop whose text changed looks new. So the calls that HEAD no longer makes count as BASE's part of the loops that grew. */
-function compareLoops(all: readonly NamedCounts[]): CountChange[] {
+function sampleUsualLoops(all: readonly NamedCounts[]): CountSamples[] {
   const dropOf = ({ base, head }: NamedCounts): number => base - head;
   const { grown = [], others = [] } = Object.groupBy(all, ({ base, head }) =>
-    head > base && head >= MIN_REPEATS ? 'grown' : 'others',
+    head >= base && head >= MIN_REPEATS ? 'grown' : 'others',
   );
   const shrunk = others.filter((each) => dropOf(each) > 0);
   const formerLoops = shrunk.filter(({ base }) => base >= MIN_REPEATS);
@@ -50,16 +77,16 @@ function compareLoops(all: readonly NamedCounts[]): CountChange[] {
   const scaleAt = (at: number): number => sum(shrunk, ({ before }) => before[at] ?? 0) / (sum(shrunk, ({ base }) => base) || 1);
   return grown
     .toSorted((a, b) => Number(hasTwin(b)) - Number(hasTwin(a)) || dropOf(b) - dropOf(a))
-    .flatMap(({ call, before, after, base, head }): CountChange[] => {
+    .map(({ call, before, after, base, head }): CountSamples => {
       const inherited = Math.min(removed, head - base);
       removed -= inherited;
       const kind = call.kind === 'call' ? 'call' : 'statement';
-      const change = compareCounts(
-        `repeated ${kind}s`,
-        before.map((count, at) => count + Math.round(inherited * scaleAt(at))),
+      const cause = { kind, name: call.name, service: call.to, unit: 'calls', base } as const;
+      return {
+        quantity: `repeated ${kind}s`,
+        before: before.map((count, at) => count + (inherited && Math.round(inherited * scaleAt(at)))),
         after,
-      );
-      if (change === undefined || change.head < change.base) return [];
-      return [{ ...change, causes: [{ kind, name: call.name, service: call.to, unit: 'calls', base, head }] }];
+        explain: (change) => (change.head < change.base ? undefined : { ...change, causes: [{ ...cause, head: change.head }] }),
+      };
     });
 }

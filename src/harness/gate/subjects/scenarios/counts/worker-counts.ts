@@ -8,7 +8,10 @@ import { callKey } from '../../../../result/parts/calls.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
-import type { CountChange } from './count-change.ts';
+import type { CountSamples, ExplainedChange } from './count-samples.ts';
+
+/** The calls of a worker are known only as totals, so there are no samples to compare. */
+type CountChange = ExplainedChange & Pick<CountSamples, 'quantity'>;
 
 export interface CountedWorker {
   /** The worker's name in ids and questions. */
@@ -59,7 +62,7 @@ function compareKind(kind: CallName['kind'], before: WorkerCalls['calls'], after
     head: countIn(after, key),
   }));
   const create = (quantity: CountChange['quantity'], base: number, head: number): CountChange[] => [
-    { quantity, base, head, isCertain: true, means: { base, head }, causes: selectLargest(causes, Math.sign(head - base)) },
+    { quantity, base, head, isCertain: true, causes: selectLargest(causes, Math.sign(head - base)) },
   ];
   const [base, head] = [sum(causes, (each) => each.base), sum(causes, (each) => each.head)];
   if (base === head) return [];
