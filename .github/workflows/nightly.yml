@@ -104,9 +104,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        area: [verdict, thresholds, checkers, proofs]
+        area: [verdict, thresholds, checkers, proofs, survey, observe, gate, compare]
     env:
       AREA: ${{ matrix.area }}
+      # A survivor in the other areas plays the generated applications, which takes up to a minute.
+      SAMPLE: ${{ contains('verdict thresholds checkers proofs', matrix.area) && 1500 || 200 }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -116,5 +118,5 @@ jobs:
       - run: npm ci --prefix tools/mutation/.stryker
       - name: the score and the survivors
         run: |
-          npm run --silent test:mutation -- "$AREA" --sample 1500 --seed "$GITHUB_RUN_NUMBER" --concurrency 2 > score.txt
+          npm run --silent test:mutation -- "$AREA" --sample "$SAMPLE" --seed "$GITHUB_RUN_NUMBER" --concurrency 2 > score.txt
           sed 's/^/    /' score.txt | tee -a "$GITHUB_STEP_SUMMARY"

@@ -10,6 +10,9 @@ export interface Area {
   readonly exclude?: readonly string[];
 }
 
+/** The generated applications, in virtual time. */
+const GENERATED = '../../test/generated/seeds.test.ts';
+
 export const AREAS: Readonly<Record<string, Area>> = {
   verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/verdict/exit.test.ts'] },
   thresholds: {
@@ -42,5 +45,29 @@ export const AREAS: Readonly<Record<string, Area>> = {
       // These files damage real files.
       'faults/**/{corrupt-file,damaged-files,damaged-files.test}.ts',
     ],
+  },
+  survey: { sources: ['survey/**/*.ts'], tests: ['survey/**/*.test.ts', GENERATED] },
+  // The other folders of observe/ read processes, write files or serve ports.
+  observe: {
+    sources: ['observe/{calls,findings,ledger}/**/*.ts'],
+    tests: ['observe/{calls,findings,ledger}/**/*.test.ts', 'survey/**/*.test.ts', GENERATED],
+  },
+  // The other folders of gate/ run git, installers and benchmarks.
+  gate: {
+    sources: ['gate/{gate-verdict,shard}.ts', 'gate/{lists,subjects/scenarios}/**/*.ts'],
+    tests: ['gate/*.test.ts', 'gate/{lists,subjects/scenarios}/**/*.test.ts', GENERATED],
+    exclude: [
+      // These files start programs, or copy and remove files.
+      'gate/lists/accepted{,.test}.ts',
+      'gate/subjects/scenarios/{explain-slower,scenario-process,scenario-program,scenario-sides,scenario-sides.test,side-launcher}.ts',
+      // This file serves a port.
+      'gate/subjects/scenarios/figures/call-counter.ts',
+    ],
+  },
+  compare: {
+    sources: ['compare/**/*.ts'],
+    tests: ['compare/**/*.test.ts', 'gate/subjects/scenarios/counts/*.test.ts', GENERATED],
+    // This file runs git.
+    exclude: ['compare/trends/commit-graph.ts'],
   },
 };

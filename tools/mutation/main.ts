@@ -27,7 +27,7 @@ function parseCount(flag: string, text: string): number {
 
 function findFiles(patterns: readonly string[], exclude: readonly string[]): string[] {
   return globSync(patterns, { cwd: 'src/harness', exclude })
-    .map((path) => `src/harness/${path}`)
+    .map((path) => join('src/harness', path))
     .sort();
 }
 
