@@ -32,6 +32,7 @@ const APPS = 'test/apps/**';
 const PACKAGES = '**/node_modules/**';
 /** Need registries to which no other test has added kinds of its own, or a thread without other responses in flight. */
 const ALONE = [
+  'test/generated/*.test.ts',
   'test/repository/kinds.test.ts',
   'test/repository/releases.test.ts',
   'src/cli/kind-list.test.ts',

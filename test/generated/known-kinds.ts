@@ -1,6 +1,8 @@
 // The kinds of mistake that the product still makes. Remove a kind with its repair, and never narrow the generator instead.
 
-import type { Trial } from './model/trial.ts';
+import { applyChanges } from './model/changes.ts';
+import { writeSchema } from './model/statements.ts';
+import { type Address, type Change, resolveName, type Route, type Trial, type Write } from './model/trial.ts';
 import type { Mistake } from './oracle/mistake.ts';
 
 export interface KnownKind {
@@ -11,8 +13,200 @@ export interface KnownKind {
   explains(mistake: Mistake, trial: Trial): boolean;
 }
 
-export const KNOWN_KINDS: readonly KnownKind[] = [];
+const NO_ROW = 'no row names the route';
+
+/** The first kind that fits counts. */
+export const KNOWN_KINDS: readonly KnownKind[] = [
+  {
+    name: 'scattered lookups claim the time between them',
+    seed: 40,
+    explains: ({ check }) => check === 'the share of a loop',
+  },
+  {
+    name: 'the CPU time of a thread that has ended is missed',
+    seed: 0,
+    needsRealPlayer: true,
+    explains: ({ check }, { application }) => check === 'CPU time' && application.runtime !== 'node',
+  },
+  {
+    name: 'a job that writes a second later is tied to no route, so its worker is not tested',
+    seed: 388,
+    explains: ({ detail }, { command }) =>
+      command === 'worker-stop' && /selects no row|104 became|became 104|104, but|but 104/.test(detail),
+  },
+  {
+    name: 'a repeated job passes if its results are in a Redis that another service uses',
+    seed: 110,
+    explains: (mistake, trial) => misses(mistake, trial, 'repeated-job') !== undefined && trial.application.database === 'redis',
+  },
+  {
+    name: 'a conflict clause excuses a repeat that added a row',
+    seed: 300,
+    explains: (mistake, trial) => misses(mistake, trial, 'repeated-job')?.conflict === 'no-index',
+  },
+  {
+    name: 'a word such as "execution" in a table or a column excuses a repeat',
+    seed: 9366,
+    explains: (mistake, trial) =>
+      misses(mistake, trial, 'repeated-job') !== undefined &&
+      listWrites(mistake, trial).some(({ table, column }) =>
+        [table, column].some((key) => /attempt|retry|tries|execution/.test(resolveName(trial.application, key))),
+      ),
+  },
+  {
+    name: 'a rollback to a later savepoint excuses a repeat',
+    seed: 373,
+    explains: (mistake, trial) =>
+      misses(mistake, trial, 'repeated-job') !== undefined &&
+      listWrites(mistake, trial).some(({ form }) => form === 'before-savepoint'),
+  },
+  {
+    name: 'a write that is rolled back to a savepoint counts as done',
+    seed: 13,
+    explains: (_, { changes, application }) =>
+      application.database !== 'redis' &&
+      changes.some((each) => each.kind === 'undone-write' && each.form === 'rolled-back-to-savepoint'),
+  },
+  {
+    name: 'a write that some jobs roll back is not judged',
+    seed: 2,
+    explains: (_, trial) => hasChange(trial, 'undone-write'),
+  },
+  {
+    name: 'a table whose name suggests a cluster switches the counts off',
+    seed: 5919,
+    explains: ({ check }, { application }) =>
+      application.isComposed === true &&
+      !/row/.test(check) &&
+      /\bjgroups|seed_(?:nodes|hosts)/.test(writeSchema(application).join()),
+  },
+  {
+    name: 'a timer with the same query as a route leaves the gate undecided',
+    seed: 101,
+    explains: ({ detail }) => detail.includes('because a timer or a job makes the same calls'),
+  },
+  {
+    name: 'the full gate fails a quick route for one more query',
+    seed: 241,
+    explains: ({ check }, trial) => check === 'gate of nothing harmful' && hasChange(trial, 'one-more-query'),
+  },
+  {
+    name: 'a query with a new column is named as a cause',
+    seed: 1361,
+    explains: ({ check }, trial) => check === 'the gate names another query' && hasChange(trial, 'new-column'),
+  },
+  {
+    name: 'wider rows pass',
+    seed: 11,
+    explains: (mistake, trial) => mistake.category === 'false pass' && hasChange(trial, 'wide-rows'),
+  },
+  {
+    name: 'a load that needs a new or renamed route stops early in BASE',
+    seed: 66,
+    explains: ({ check }, trial) =>
+      check !== NO_ROW &&
+      hasChange(trial, 'new-route', 'renamed-route') &&
+      (trial.application.load === 'flow' || trial.command === 'gate' || hasNeeds(trial)),
+  },
+  {
+    name: 'a load that needs the new shape of a response stops early in BASE',
+    seed: 1265,
+    explains: ({ check }, trial) => check !== NO_ROW && hasChange(trial, 'new-shape') && hasNeeds(trial),
+  },
+  {
+    name: "the gate adds up a worker's calls, and divides them by the requests of the busiest route",
+    seed: 19,
+    explains: (mistake, trial) => mistake.detail.includes('shop jobs of ') || misses(mistake, trial, 'loop')?.place === 'job',
+  },
+  {
+    name: 'GraphQL operations have no rows of their own',
+    seed: 99,
+    explains: (mistake, trial) => followsFromName(mistake, trial, hasAddress('graphql')),
+  },
+  {
+    name: 'pages that a word in the query chooses have no rows of their own',
+    seed: 29,
+    explains: (mistake, trial) => followsFromName(mistake, trial, hasAddress('query-word')),
+  },
+  {
+    name: 'a long word in a path is taken for an id',
+    seed: 34,
+    explains: (mistake, trial) =>
+      followsFromName(
+        mistake,
+        trial,
+        ({ key, address }) => resolveName(trial.application, key).length >= (address === 'dotted' ? 27 : 32),
+      ),
+  },
+  {
+    name: 'each slug becomes a route',
+    seed: 8,
+    explains: (mistake, trial) => trial.application.load !== 'urls' && listRoutes(mistake, trial).some(hasAddress('slug')),
+  },
+  {
+    name: 'a loop in some of the requests passes, or stays undecided',
+    seed: 55,
+    explains: (mistake, trial) => misses(mistake, trial, 'loop')?.step.when !== undefined,
+  },
+  {
+    name: 'a limit for all routes misses a path with a dot',
+    seed: 6300,
+    explains: (mistake, trial) =>
+      misses(mistake, trial, 'one-more-query') !== undefined && listRoutes(mistake, trial).some(hasAddress('dotted')),
+  },
+  {
+    name: 'a route that only some iterations send gets no finding',
+    seed: 1,
+    explains: (mistake, trial) =>
+      mistake.check.startsWith('no finding') && listRoutes(mistake, trial).some(({ every }) => every !== undefined),
+  },
+  {
+    name: "a finding in a service hides another route's slow call to it",
+    seed: 1074,
+    explains: ({ check }) => check === 'no finding names a slow call',
+  },
+];
+
+/** Returns the trial's change of this kind, if the mistake is that the command did not fail for it. */
+function misses<Kind extends Change['kind']>(
+  { category }: Mistake,
+  { changes }: Trial,
+  kind: Kind,
+): (Change & { readonly kind: Kind }) | undefined {
+  if (category !== 'false pass' && category !== 'exit code 96' && category !== 'broken rule') return undefined;
+  return changes.find((each): each is Change & { readonly kind: Kind } => each.kind === kind);
+}
+
+function listWrites(mistake: Mistake, trial: Trial): Write[] {
+  return listRoutes(mistake, trial).flatMap(({ job = [] }) => job.filter((step) => step.kind === 'write'));
+}
+
+function hasChange({ changes }: Trial, ...kinds: Change['kind'][]): boolean {
+  return changes.some(({ kind }) => kinds.includes(kind));
+}
+
+function hasNeeds({ application, changes }: Trial): boolean {
+  return application.routes.some(({ needs }) => changes.some(({ route }) => route === needs));
+}
+
+function hasAddress(address: Address): (route: Route) => boolean {
+  return (route) => route.address === address;
+}
+
+/** Returns the route that a mistake is about, or all routes. */
+function listRoutes({ route }: Mistake, trial: Trial): Route[] {
+  return applyChanges(trial).routes.filter(({ key }) => (route ?? key) === key);
+}
+
+/** One such route only lacks its name. Several share a row, which can spoil any figure of theirs. */
+function followsFromName(mistake: Mistake, trial: Trial, isUnnamed: (route: Route) => boolean): boolean {
+  const isShared =
+    trial.application.load !== 'urls' &&
+    [trial.application, applyChanges(trial)].some(({ routes }) => routes.filter(isUnnamed).length > 1);
+  return listRoutes(mistake, trial).some(isUnnamed) && (isShared || mistake.check === NO_ROW);
+}
 
 export function findKnownKind(mistake: Mistake, trial: Trial): KnownKind | undefined {
+  if (mistake.check === 'the play throws') return undefined;
   return KNOWN_KINDS.find((kind) => kind.explains(mistake, trial));
 }

@@ -49,6 +49,7 @@ export const playVirtual: Player = async (trial) => {
     if (!(error instanceof ExpectedError)) throw error;
     return { exitCode: error.exitCode, reasons: [error.message], journals: world.journals };
   } finally {
+    world.ended.abort();
     forgetSecrets();
     rmSync(world.folder, { recursive: true, force: true });
   }
@@ -70,7 +71,7 @@ function listOptions(world: World) {
     clock,
     folder,
     seed: trial.seed,
-    signal: new AbortController().signal,
+    signal: world.ended.signal,
     onStep() {},
     onProgress() {},
   };

@@ -21,6 +21,7 @@ import { listServices, VirtualServices } from './services.ts';
 import { EPOCH_MS } from './virtual-time.ts';
 
 const START_MS = 300;
+const STOP_MS = 5;
 
 const schema = z.strictObject({ kind: z.literal('generated'), names: z.array(z.string()) });
 const worlds = new WeakMap<Clock, World>();
@@ -47,6 +48,8 @@ systemKinds.register({ generatedKind }, 'generated applications');
 
 export class World implements VirtualMachine {
   readonly clock = new VirtualClock(EPOCH_MS);
+  /** Node keeps a combined signal with a listener until it is aborted, and with it the whole play. */
+  readonly ended = new AbortController();
   readonly trial: Trial;
   /** A temporary folder. Paths below its folder 'base' belong to BASE, and all others to HEAD. */
   readonly folder: string;
@@ -149,7 +152,7 @@ function controlProcesses(
     processes: {
       crash: unsupported,
       ended: unsupported,
-      shutDown: (member) => Promise.resolve(end(member, 0)),
+      shutDown: (member) => sleep(clock, STOP_MS).then(() => end(member, 0)),
       async restart(member) {
         await sleep(clock, START_MS / 2);
         services.start(member);
