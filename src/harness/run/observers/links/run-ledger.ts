@@ -1,6 +1,7 @@
 // Observes the background work of a run: learns which writes follow accepted requests, and waits for them after the load.
 
 import { largestOf } from '../../../../runtime/intervals.ts';
+import type { WaitState } from '../../../observe/ledger/activity.ts';
 import { balanceEffects } from '../../../observe/ledger/balance.ts';
 import { traceExpected } from '../../../observe/ledger/job-waits.ts';
 import { learnFromTotals } from '../../../observe/ledger/learn-effects.ts';
@@ -88,10 +89,16 @@ export class RunLedger implements Observer {
     };
     const wasStopped = this.#effects.some(({ from }) => plan.stopped.has(from));
     const usualMs = DRAIN_TIMEOUT_MS[wasStopped ? 'afterStop' : hasFaults && this.#effects.length > 0 ? 'afterFault' : 'healthy'];
+    // A threshold on the time to drain also waits for the writes that only this load has shown to be missing.
+    const describeLearned = (state: WaitState): string | undefined =>
+      describeOpenWrites(ledger, plan, state) ??
+      (state.waitedMs < plan.minWaitMs
+        ? describeOpenEffects(ledger, { ...plan, effects: learnFromTotals(ledger, state.nowMs) }, state)
+        : undefined);
     this.#stage = 'reading-back';
     await watch.waitWhile(
       scenario.backgroundWork?.drainTimeout ?? Math.max(usualMs, plan.minWaitMs),
-      (state) => describeOpenEffects(ledger, plan, state) ?? (learns ? describeOpenWrites(ledger, plan, state) : undefined),
+      (state) => describeOpenEffects(ledger, plan, state) ?? (learns ? describeLearned(state) : undefined),
     );
     const closedMs = options.clock.wallTime();
     watch.restart();
