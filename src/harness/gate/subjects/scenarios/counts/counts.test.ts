@@ -415,6 +415,7 @@ test.for<[string, SurveyReading, SurveyReading, ...string[]]>([
   ['grows', read(busy({ meta: 5 }), 30), inEvery(3, busy({ meta: 20 }), busy({ meta: 5 })), 'repeated statements 5 20 slower'],
   ['is behind TLS', read({ tls: {} }, 30), inEvery(3, { tls: { roundTrips: 41 } }, { tls: {} }), 'round trips 1 41 slower'],
   ['is beside a timer', inEvery(4, { doubtful: 1 }), inEvery(3, { items: 40 }), 'statements 2 41 slower'],
+  ['looks like a new timer', read({}, 30), inEvery(10, { doubtful: 40 }), 'statements 1 41 undecided'],
   ['is a timer', inEvery(4, { doubtful: 12 }), inEvery(4, { doubtful: 12 })],
   ['fills a cache in both commits', inEvery(10, { items: 40 }), inEvery(5, { items: 40 })],
   ['has only changed its text', inEvery(3, { others: { old: 20 } }), inEvery(3, { others: { reworded: 20 } })],

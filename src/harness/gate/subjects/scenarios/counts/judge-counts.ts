@@ -166,7 +166,18 @@ function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): Ju
       change: compareMedians(...args),
       hasOutlier: false,
     }));
-    return { ...atBest, subjects: judgeRanges(atBest.subjects, atWorst.subjects) };
+    // A rare loop looks like a timer. With all doubtful calls on both sides, the timers cancel out, and the loop remains.
+    const withAll = judgeRoute({ ...route, base: (best.get(key) ?? route).base, head: (worst.get(key) ?? route).head }, context);
+    const subjects = judgeRanges(atBest.subjects, atWorst.subjects);
+    const isFlagged = subjects.some(({ verdict }) => verdict === 'slower' || verdict === 'undecided');
+    const rare = isFlagged ? [] : withAll.subjects.filter(({ counted }) => counted?.risen !== undefined);
+    return {
+      subjects: [
+        ...subjects.filter(({ id }) => !rare.some((each) => each.id === id)),
+        ...rare.map((each) => ({ ...each, ...OPEN_RANGE, reason: `${each.reason}; a timer or a job may have made these calls` })),
+      ],
+      hasOutlier: atBest.hasOutlier || withAll.hasOutlier,
+    };
   });
 }
 
