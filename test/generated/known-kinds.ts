@@ -9,7 +9,6 @@ export interface KnownKind {
   readonly name: string;
   /** A seed that is expected to show it. */
   readonly seed: number;
-  readonly needsRealPlayer?: true;
   explains(mistake: Mistake, trial: Trial): boolean;
 }
 
@@ -17,17 +16,6 @@ const NO_ROW = 'no row names the route';
 
 /** The first kind that fits counts. */
 export const KNOWN_KINDS: readonly KnownKind[] = [
-  {
-    name: 'scattered lookups claim the time between them',
-    seed: 40,
-    explains: ({ check }) => check === 'the share of a loop',
-  },
-  {
-    name: 'the CPU time of a thread that has ended is missed',
-    seed: 0,
-    needsRealPlayer: true,
-    explains: ({ check }, { application }) => check === 'CPU time' && application.runtime !== 'node',
-  },
   {
     name: 'a job that writes a second later is tied to no route, so its worker is not tested',
     seed: 388,
@@ -54,22 +42,8 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       ),
   },
   {
-    name: 'a rollback to a later savepoint excuses a repeat',
-    seed: 373,
-    explains: (mistake, trial) =>
-      misses(mistake, trial, 'repeated-job') !== undefined &&
-      listWrites(mistake, trial).some(({ form }) => form === 'before-savepoint'),
-  },
-  {
-    name: 'a write that is rolled back to a savepoint counts as done',
-    seed: 13,
-    explains: (_, { changes, application }) =>
-      application.database !== 'redis' &&
-      changes.some((each) => each.kind === 'undone-write' && each.form === 'rolled-back-to-savepoint'),
-  },
-  {
-    name: 'a write that some jobs roll back is not judged',
-    seed: 2,
+    name: "a job's lost writes pass if their total fits another route, or are too few to judge",
+    seed: 668,
     explains: (_, trial) => hasChange(trial, 'undone-write'),
   },
   {
@@ -89,16 +63,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     name: 'the full gate fails a quick route for one more query',
     seed: 241,
     explains: ({ check }, trial) => check === 'gate of nothing harmful' && hasChange(trial, 'one-more-query'),
-  },
-  {
-    name: 'a query with a new column is named as a cause',
-    seed: 1361,
-    explains: ({ check }, trial) => check === 'the gate names another query' && hasChange(trial, 'new-column'),
-  },
-  {
-    name: 'wider rows pass',
-    seed: 11,
-    explains: (mistake, trial) => mistake.category === 'false pass' && hasChange(trial, 'wide-rows'),
   },
   {
     name: 'a load that needs a new or renamed route stops early in BASE',
@@ -144,8 +108,8 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: (mistake, trial) => trial.application.load !== 'urls' && listRoutes(mistake, trial).some(hasAddress('slug')),
   },
   {
-    name: 'a loop in some of the requests passes, or stays undecided',
-    seed: 55,
+    name: 'the gate sends too few requests to meet or to prove a rare loop',
+    seed: 642,
     explains: (mistake, trial) => misses(mistake, trial, 'loop')?.step.when !== undefined,
   },
   {
@@ -159,11 +123,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     seed: 1,
     explains: (mistake, trial) =>
       mistake.check.startsWith('no finding') && listRoutes(mistake, trial).some(({ every }) => every !== undefined),
-  },
-  {
-    name: "a finding in a service hides another route's slow call to it",
-    seed: 1074,
-    explains: ({ check }) => check === 'no finding names a slow call',
   },
 ];
 

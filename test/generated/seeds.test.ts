@@ -8,13 +8,12 @@ import { findKnownKind, KNOWN_KINDS } from './known-kinds.ts';
 import { drawTrial } from './model/draw-trial.ts';
 
 const SEEDS = Array.from({ length: 200 }, (_, at) => at + 1);
-const VIRTUAL_KINDS = KNOWN_KINDS.filter(({ needsRealPlayer }) => needsRealPlayer !== true);
 /** A known kind would also excuse a new fault in its applications. So this file holds the mistakes of each fixed seed. */
 const RECORD = join(import.meta.dirname, 'wrong-seeds.txt');
 const isUpdating = process.env['UPDATE_SEEDS'] === '1';
 const recorded = isUpdating ? [] : readFileSync(RECORD, 'utf8').split('\n');
 
-test.for([...new Set([...SEEDS, ...VIRTUAL_KINDS.map(({ seed }) => seed)])])('the seed %d', async (seed) => {
+test.for([...new Set([...SEEDS, ...KNOWN_KINDS.map(({ seed }) => seed)])])('the seed %d', async (seed) => {
   const trial = drawTrial(seed);
   const mistakes = await examine(trial);
   const wrong = mistakes.filter(({ category }) => category !== 'open figure');
@@ -23,7 +22,7 @@ test.for([...new Set([...SEEDS, ...VIRTUAL_KINDS.map(({ seed }) => seed)])])('th
 
   expect(wrong.filter((each) => findKnownKind(each, trial) === undefined)).toEqual([]);
   expect(lines, JSON.stringify(mistakes)).toEqual(recorded.filter((line) => line.startsWith(`${seed} `)));
-  const expected = VIRTUAL_KINDS.filter((kind) => kind.seed === seed).map(({ name }) => name);
+  const expected = KNOWN_KINDS.filter((kind) => kind.seed === seed).map(({ name }) => name);
   expect(
     wrong.map((each) => findKnownKind(each, trial)?.name),
     'remove a kind that is repaired',
