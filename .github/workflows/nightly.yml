@@ -85,7 +85,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        step: [simulate, check, machines, kubernetes, quick, bench, gate, long, apps, outages, docker, macos]
+        step: [simulate, check, machines, kubernetes, quick, bench, gate, long, apps, outages, generated, docker, macos]
     env:
       NIGHTLY: 1
     steps:

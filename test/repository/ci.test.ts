@@ -63,6 +63,6 @@ test('the workflows run every step, and an unknown step is refused', () => {
   const steps = run('--list').stdout.match(/^\w+/gm) ?? [];
   const stepsOf = (workflow: string) => parse(read(`.github/workflows/${workflow}.yml`)).jobs.test.strategy.matrix.step;
   expect(stepsOf('nightly')).toEqual(steps);
-  expect(stepsOf('test')).toEqual(steps.filter((step) => !['apps', 'outages', 'docker', 'macos'].includes(step)));
+  expect(stepsOf('test')).toEqual(steps.filter((step) => !['apps', 'outages', 'generated', 'docker', 'macos'].includes(step)));
   expect(run('quick', 'qiuck')).toMatchObject({ status: 2, stderr: expect.stringContaining("there is no step 'qiuck'") });
 });
