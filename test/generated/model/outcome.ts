@@ -10,6 +10,8 @@ export interface JournalEntry extends Usage {
   readonly route: string;
   readonly number: number;
   readonly ms: number;
+  /** Statements with which a real driver set up a connection, such as SET NAMES. Like BEGIN, they are not among `statements`. */
+  readonly handshakes?: number;
 }
 
 /** The record of one system, from its start to its end. No code of the product takes part in it. */

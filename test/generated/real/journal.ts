@@ -68,7 +68,10 @@ export function makeJournal(trial: Trial, record: SystemRecord): Journal {
   const listEntries = (kind: RecordedTask['kind']): JournalEntry[] =>
     ended
       .filter(({ task }) => task.kind === kind)
-      .map(({ task, usage, ms }) => ({ ...usage, route: task.route, number: task.number, ms }));
+      .map(({ task, usage, ms }) => {
+        const handshakes = (byAttempt.get(task.attempt) ?? []).filter(({ role }) => role === 'handshake').length;
+        return { ...usage, statements: usage.statements - handshakes, handshakes, route: task.route, number: task.number, ms };
+      });
   const hasCrashed = events.some(({ event }) => event === 'crashed');
   return { side, requests: listEntries('request'), jobs: listEntries('job'), stored, hasCrashed };
 }
