@@ -10,6 +10,7 @@ import type { Question } from '../../../src/harness/result/parts/questions.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
 import { known } from '../../../src/runtime/assert.ts';
 import { errorMessage } from '../../../src/runtime/error-message.ts';
+import { EXIT } from '../../../src/runtime/exit-code.ts';
 import { PACKAGE_ROOT } from '../../../src/runtime/package-files.ts';
 import { ProgramError, runProgram, runProgramSync } from '../../../src/runtime/program.ts';
 import { makeTemporaryFolder } from '../../../src/runtime/temporary-folder.ts';
@@ -35,7 +36,9 @@ export const playReal: Player = async (trial) => {
   try {
     mkdirSync(records);
     const exitCode = await runWindtunnel(writeProject(trial, project), project, records, output);
-    return { exitCode, ...readAnswer(trial, project), journals: readJournals(trial, records) };
+    // A command that refuses its input leaves no result.
+    const answer = exitCode === EXIT.configuration ? { reasons: output.slice(-1) } : readAnswer(trial, project);
+    return { exitCode, ...answer, journals: readJournals(trial, records) };
   } catch (cause) {
     throw new Error([`The seed ${trial.seed} could not be played. ${errorMessage(cause)}`, ...output.slice(-40)].join('\n'), {
       cause,
@@ -85,7 +88,7 @@ function makeFolderUntilExit(): string {
 
 function readAnswer(trial: Trial, project: string): Omit<Outcome, 'exitCode' | 'journals'> {
   const read = (name: string): unknown => {
-    const [file] = globSync(`results/*/${name}`, { cwd: project });
+    const [file] = globSync(`results/**/${name}`, { cwd: project });
     if (file === undefined) throw new Error(`The command wrote no ${name}.`);
     return JSON.parse(readFileSync(join(project, file), 'utf8'));
   };
