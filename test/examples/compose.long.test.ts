@@ -96,10 +96,7 @@ test(
 
 test('the scenario of init --compose runs with its commented faults', { tags: 'nightly', timeout: TIMEOUT_MS }, async () => {
   expect(await initFromTwoFiles()).toMatchObject({ code: 0 });
-  const path = join(folder.path, 'load/shop.scenario.ts');
-  expect(uncomment(path)).toBe(3);
-  // The load must outlast the restart of a container, which takes many seconds on a busy machine.
-  writeFileSync(path, readFileSync(path, 'utf8').replace("duration: '20s'", "duration: '45s'"));
-  const { proven, output } = await resultOf(path);
+  expect(uncomment(join(folder.path, 'load/shop.scenario.ts'))).toBe(3);
+  const { proven, output } = await resultOf(join(folder.path, 'load/shop.scenario.ts'));
   expect(proven?.toSorted(), output).toEqual(['crash', 'latency', 'partition']);
 });

@@ -58,7 +58,8 @@ export default defineScenario({
       // Operations begin on schedule, whether or not earlier ones have finished.
       executor: 'constant-arrival-rate',
       rate: 20, // operations per second
-      duration: '20s',
+      // The load must outlast the restart after the crash below, and the recovery.
+      duration: '45s',
       // How many operations may wait at once. During an outage, 20 more pile up every second.
       preAllocatedVUs: 50,
       maxVUs: 1_000,
