@@ -160,9 +160,7 @@ test('a route whose CPU time has risen fails although its time may rise', NIGHTL
     { benchmark: 'shop', change: '99999999%' },
   ];
   const { find, events } = await gateShop({ work: LOOP, thresholds }, 94, '--vus=1', '--budget=20s');
-  const { verdict, causes } = find('/products CPU time of api') ?? {};
-  // The profiler may charge a part of the loop to its caller, which is then a second cause.
-  expect([verdict, causes?.[0]]).toMatchObject(['slower', CAUSE]);
+  expect(find('/products CPU time of api')).toMatchObject({ verdict: 'slower', causes: [CAUSE] });
   // Each side starts to measure, to confirm, and with profilers to explain.
   expect(events.match(/start/g)).toHaveLength(6);
 });

@@ -9,6 +9,10 @@ const frame = (functionName) => ({ functionName, url: '/srv/app.js', lineNumber:
 test.each([
   ['  const rows = await this.merge(order.items, 2);', 'merge 0.75, handle 0.25'],
   ['  return merge()', 'merge 0.75, handle 0.25'],
+  ["  if (url === '/orders') return response.end(merge());", 'merge 0.75, handle 0.25'],
+  ['  res.json(await merge(rows));', 'merge 0.75, handle 0.25'],
+  ['  if (ids.includes(id)) return merge(rows);', 'handle 1'],
+  ['  res.end(JSON.stringify(merge(rows)));', 'handle 1'],
   ['  return JSON.stringify(merge(rows));', 'handle 1'],
   ['  return merge(...rows);', 'handle 1'],
   ['  rows.sort();', 'handle 1'],
