@@ -38,8 +38,11 @@ function testForm(form: string, flags: string): ReturnType<typeof runMatrix> {
 }
 
 test.for([
-  // Callers make up to four attempts, and the store can serve them all at this rate.
-  ['queues', '--only=stall,surge --rate=5'],
+  // The surge exceeds the store's capacity, but its queue stays far below the 2 s after which callers try again.
+  ['queues', '--only=surge --rate=12'],
+  // A stall makes callers try up to four times. This is the highest rate at which the store can serve all attempts. At 12, the
+  // queue reaches about 2 s, and chance decides whether it drains.
+  ['queues', '--only=stall --rate=7'],
   ['sheds', '--only=stall,surge'],
   ['limits-misses', '--only=cold-cache --rate=50'],
 ] as const)('the API that %s passes with %s', OPTIONS, async ([form, flags]) => {
