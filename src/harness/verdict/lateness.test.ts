@@ -81,3 +81,15 @@ test('generators that were on time add nothing', () => {
   const spoiled = [{ metric: 'response_time', threshold: 'p(99)<100', passed: false, aborted: false }];
   expect(judgeGenerators({ problems: [], spoiled, hasUnsent: true, seeksKnee: true })).toEqual({ lateness: [], invalid: [] });
 });
+
+test.each([
+  [true, 96],
+  [false, 99],
+])('beside a threshold that only lag has broken, another one with passed = %s gives %i', (passed, expected) => {
+  const thresholds = [
+    { metric: 'response_time', threshold: 'p(90)<250', observed: 400, passed: false, undecided: true, aborted: false },
+    { metric: 'counter{name:oversold}', threshold: 'count<1', observed: passed ? 0 : 1, passed, aborted: false },
+  ];
+  const result = { ...countedScenario({ tries: [{ kind: 'iteration', ok: 20, failed: 0 }] }), thresholds };
+  expect(exit({ ...result, reasons: decide(result) }).code).toBe(expected);
+});

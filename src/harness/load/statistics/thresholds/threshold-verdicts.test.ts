@@ -32,6 +32,8 @@ function observed(metric: string, threshold: string, recorder: Recorder, running
 
 interface Given {
   times?: number;
+  /** Default: half of the time. */
+  lagMs?: number;
   load?: string;
   operation?: 'read' | 'write' | 'cas';
   type?: 'ok' | 'fail' | 'info';
@@ -42,12 +44,51 @@ interface Given {
 function add(recorder: Recorder, atMs: number, tookMs: number, given: Given = {}): void {
   const { times = 1, load = 'a', operation: name = 'write', type = 'ok', code = type === 'ok' ? undefined : 'x' } = given;
   const operation: PlannedOperation = { load, kind: 'call', workload: 'registers', operation: name, key: 1, value: 2 };
+  const sentMs = atMs + (given.lagMs ?? tookMs / 2);
   for (let time = 0; time < times; time++) {
     const end = { type, process: 0, operation, scheduledMs: atMs, value: undefined, code };
-    recorder.record({ type: 'invoke', process: 0, atMs: atMs + tookMs / 2, scheduledMs: atMs, operation });
-    recorder.record({ ...end, sentMs: atMs + tookMs / 2, atMs: atMs + tookMs });
+    recorder.record({ type: 'invoke', process: 0, atMs: sentMs, scheduledMs: atMs, operation });
+    recorder.record({ ...end, sentMs, atMs: atMs + tookMs });
   }
 }
+
+describe('a generator that stalls during a fifth of the operations', () => {
+  function recordStall(): Recorder {
+    const recorder = new Recorder(phaseAt);
+    add(recorder, 1_000, 4, { times: 160 });
+    add(recorder, 1_000, 400, { times: 40 });
+    return recorder;
+  }
+
+  test.each([
+    ['p(90)<500', true, undefined],
+    ['p(90)<250', false, true],
+    ['max<250', false, true],
+    ['avg<60', false, true],
+    ['p(90)<150', false, undefined],
+    ['p(90)>500', false, undefined],
+  ])('response_time %s: passed is %s, and undecided is %s', (threshold, passed, undecided) => {
+    const result = observed('response_time', threshold, recordStall());
+    expect([result?.passed, result?.undecided]).toEqual([passed, undecided]);
+  });
+
+  test('is named with the time of the system alone', () => {
+    expect(observed('response_time', 'max<250', recordStall())?.note).toContain('without that lag the time is 200ms');
+  });
+
+  test('does not excuse a system for which arrivals were dropped', () => {
+    const recorder = recordStall();
+    recorder.dropped('a', 1_500);
+    const result = observed('response_time', 'p(90)<250', recorder);
+    expect([result?.passed, result?.undecided]).toEqual([false, undefined]);
+  });
+
+  test('aborts the run only for a limit that the system has missed', () => {
+    const limits = ['max<250', 'max<150'].map((threshold) => ({ threshold, abortOnFail: true }));
+    const live = new LiveThresholds(parsed({ response_time: limits }), recordStall());
+    expect(live.crossed(2_000, DURATIONS)).toMatchObject([{ threshold: 'max<150' }]);
+  });
+});
 
 describe('thresholds', () => {
   const recorder = new Recorder(phaseAt);
@@ -182,12 +223,12 @@ describe('thresholds', () => {
   test('a percentile is the sample of the nearest rank, and is marked if few samples lie above it', () => {
     const few = new Recorder(phaseAt);
     add(few, 1_000, 2, { times: 299 });
-    add(few, 1_000, 300);
+    add(few, 1_000, 300, { lagMs: 0 });
     const result = { metric: 'response_time', observed: 2, passed: true, aborted: false };
     expect(observed('response_time', 'p(99)<250', few)).toEqual({ ...result, threshold: 'p(99)<250', fewSamples: 300 });
     expect(observed('response_time', 'p(95)==2', few)).toEqual({ ...result, threshold: 'p(95)==2' });
     expect(observed('response_time', 'p(100)<250', few)).toMatchObject({ observed: 300, passed: false });
-    add(few, 1_000, 300, { times: 3 });
+    add(few, 1_000, 300, { times: 3, lagMs: 0 });
     const failed = observed('response_time', 'p(99)<250', few);
     expect(failed).toMatchObject({ observed: 300, passed: false, fewSamples: 303 });
     expect(failed).not.toHaveProperty('undecided');

@@ -1,5 +1,6 @@
 // Judges measurements by the thresholds of a scenario and of its k6 script, at the end and during the run.
 
+import { formatDuration } from '../../../../runtime/duration.ts';
 import type { ThresholdResult } from '../../../result/schema.ts';
 import type { ScriptThreshold } from '../../../k6/valid-script.ts';
 import { type FaultMetric, isFaultMetric, type Threshold, type ThresholdTags } from '../../../scenario/thresholds.ts';
@@ -248,6 +249,22 @@ function observeTimes(
   return withNote(withUntimed(bounded, untimedOperations(measurements, tags)), isOnlyInWarmup ? ONLY_IN_WARMUP : undefined);
 }
 
+/**
+ * A response time includes the generator's schedule lag. A few stalls can make it miss a limit without making the generator count
+ * as late. So the threshold is undecided if the same operations meet it from the moment at which they were sent.
+ */
+function observeResponseTime(threshold: Threshold, evidence: Evidence): Observation | undefined {
+  const { expression } = threshold;
+  const withLag = observeTimes('response_time', threshold, evidence);
+  if (judge(withLag, expression) !== false) return withLag;
+  const { observed: serviceMs, bound } = observeTimes('service_time', threshold, evidence) ?? {};
+  if (serviceMs === undefined || bound === 'at least' || !holds(serviceMs, expression)) return withLag;
+  return withNote(
+    { ...withLag, undecided: true },
+    `the load generator started operations late, and without that lag the time is ${formatDuration(serviceMs)}. Stop other work on its machine, or lower the rate`,
+  );
+}
+
 function observeRate(threshold: Threshold, { measurements, runningTime, view }: Evidence): Observation | undefined {
   const { tags } = threshold.selector;
   const isOnlyInWarmup = leavesOutWarmup(threshold) && lengthOf({ ...stretchOf(tags), afterWarmup: true }, runningTime) === 0;
@@ -269,6 +286,7 @@ function figureOf(threshold: Threshold, evidence: Evidence): Observation | numbe
     );
   switch (selector.name) {
     case 'response_time':
+      return observeResponseTime(threshold, evidence);
     case 'request_time':
     case 'service_time':
     case 'first_byte':

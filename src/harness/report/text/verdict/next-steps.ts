@@ -38,9 +38,9 @@ function stepsAfter(run: Run): NextStep[] {
     ({ verdicts, status }) => status === 'complete' && (verdicts.fast === 'unknown' || verdicts.correct === 'unknown'),
   );
   if (undecided !== undefined) {
-    // A longer run helps only with undecided checks and thresholds on response times.
+    // A longer run helps only with undecided checks and with thresholds on times that have no value.
     const needsTime = undecided.thresholds.every(
-      (each) => each.undecided !== true || /_time$|^first_byte$/.test(metricNameOf(each.metric)),
+      (each) => each.undecided !== true || (each.observed === undefined && /_time$|^first_byte$/.test(metricNameOf(each.metric))),
     );
     again(undecided, needsTime ? 'with a longer duration, for more evidence' : 'after following the notes under the thresholds');
   }
