@@ -13,7 +13,13 @@ import { writeSetup } from './seed-data.ts';
 import { describeComposeFile, DRIVERS, planServices, PYTHON } from './services.ts';
 import { SCENARIO_FILE, writeScenario } from './write-scenario.ts';
 
-const SHARED_FILES = ['project/system.js', 'project/databases.js', 'project/drivers.js', '../model/traffic.ts'];
+const SHARED_FILES = [
+  'project/system.js',
+  'project/record.js',
+  'project/databases.js',
+  'project/drivers.js',
+  '../model/traffic.ts',
+];
 const NODE_FILES = ['project/service.js', '../model/interpreter.ts'];
 const PYTHON_FILES = ['project/service.py', 'project/interpreter.py', 'project/drivers.py'];
 const GIT = ['git', '-c', 'user.name=Generator', '-c', 'user.email=generator@example.com', '-c', 'commit.gpgsign=false'];

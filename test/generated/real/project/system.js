@@ -1,9 +1,10 @@
 // Describes the services of system.json. If RECORDS names a folder, each system leaves a `SystemRecord` there before it stops.
 
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compose, processes } from '@windtunnel/harness/scenario';
-import { DATABASES, describeRedis, readServerFile } from './databases.js';
+import { DATABASES, describeRedis } from './databases.js';
 import { connect } from './drivers.js';
 
 const plan = JSON.parse(readFileSync(new URL('system.json', import.meta.url), 'utf8'));
@@ -12,20 +13,14 @@ const readyWithin = '3m';
 /** The filling of each running database, by its address. The run may poll `ready` again before that has ended. */
 const fillings = new Map();
 
-async function withDatabase({ endpoint }, use) {
-  const { send, close } = await connect(plan.drivers, plan.database, endpoint);
+async function ready(member) {
+  const { send, close } = await connect(plan.drivers, plan.database, member.endpoint);
   try {
-    await use(send);
+    if (!fillings.has(member.endpoint)) fillings.set(member.endpoint, fill(member, send));
+    await fillings.get(member.endpoint);
   } finally {
     await close();
   }
-}
-
-function ready(member) {
-  return withDatabase(member, (send) => {
-    if (!fillings.has(member.endpoint)) fillings.set(member.endpoint, fill(member, send));
-    return fillings.get(member.endpoint);
-  });
 }
 
 async function fill(member, send) {
@@ -35,25 +30,14 @@ async function fill(member, send) {
   // The file stays empty if the record cannot be made.
   const file = join(process.env.RECORDS, `${Date.now()}-${member.endpoint}.json`);
   writeFileSync(file, '');
-  member.onStop(() => withDatabase(member, async (send) => writeFileSync(file, JSON.stringify(await readRecord(member, send)))));
+  // This blocks, because the run would wait only 5 s for a promise. A busy machine needs longer.
+  const args = [join(import.meta.dirname, 'record.js'), member.endpoint, findEvents(member)];
+  member.onStop(() => writeFileSync(file, execFileSync(process.execPath, args, { maxBuffer: Infinity, timeout: 120_000 })));
 }
 
-async function readRecord(member, send) {
-  const readEvents = async () => {
-    const text = plan.isComposed ? await readServerFile(send, '/events/all') : readFileSync(findEvents(member), 'utf8');
-    return text.split('\n').slice(0, -1);
-  };
-  const before = await readEvents();
-  const { writtenTables } = JSON.parse(before.find((line) => line.startsWith('{"event":"started"')));
-  const stored = {};
-  for (const [key, table] of Object.entries(writtenTables)) stored[key] = await database.readIds(send, table);
-  const log = await database.readLog(send);
-  return { eventsBefore: before.length, stored, log, events: (await readEvents()).map((line) => JSON.parse(line)) };
-}
-
-/** All services of a system append to one file beside their data folders. */
+/** All services of a system append to one file, in a volume or beside their data folders. */
 function findEvents({ data }) {
-  return join(data, '..', 'events.jsonl');
+  return plan.isComposed ? '/events/all' : join(data, '..', 'events.jsonl');
 }
 
 function describeProcess({ role, listens, needs, callees }) {
