@@ -3,6 +3,8 @@ import { ManagerTimeoutError } from './pool-errors.ts';
 import type { Supply, Waiter } from './waiting-line.ts';
 
 export interface JobOutcome<R> {
+  /** The call's signal is aborted, by its deadline or because the pool closes. */
+  readonly abandoned?: () => void;
   /** The deadline passed, and the job is abandoned. Called once at most, before the others. */
   overdue(error: ManagerTimeoutError): void;
   /** The call settled. If the job is `abandoned`, nobody waits for the result. */
@@ -16,6 +18,7 @@ export class Job<T> implements Supply<T> {
   readonly startedAtMs: number;
   #abandoned = false;
   #cancelTimer: Cancel = () => {};
+  #onAbandoned: (() => void) | undefined;
   readonly #controller = new AbortController();
 
   constructor(clock: Clock) {
@@ -33,6 +36,7 @@ export class Job<T> implements Supply<T> {
     call: (signal: AbortSignal) => Promise<R>,
     outcome: JobOutcome<R>,
   ): void {
+    this.#onAbandoned = outcome.abandoned;
     if (timeoutMs !== Number.POSITIVE_INFINITY) {
       this.#cancelTimer = clock.schedule(timeoutMs, () => {
         const error = new ManagerTimeoutError(`${what} took longer than ${timeoutMs} ms`);
@@ -48,6 +52,7 @@ export class Job<T> implements Supply<T> {
     if (this.#abandoned) return;
     this.#abandoned = true;
     this.#cancelTimer();
+    this.#onAbandoned?.();
     this.#controller.abort(reason);
   }
 

@@ -2,7 +2,7 @@
 export interface Manager<T> {
   /**
    * Makes a resource. Should reject soon after `signal` is aborted. Until the call settles it
-   * occupies a slot in the pool, because the resource may exist.
+   * occupies a slot in the pool, because the resource may exist, but at most for `destroyTimeoutMs` after the abort.
    */
   create(signal: AbortSignal): Promise<T>;
   /**
@@ -10,6 +10,6 @@ export interface Manager<T> {
    * Synchronous checks keep `acquire` fast.
    */
   recycle(resource: T): Promise<void> | void;
-  /** Frees a resource. Called once for each that `create` made. Errors are only counted. */
+  /** Frees a resource. Called once for each that `create` made. Errors are only counted, as is exceeding `destroyTimeoutMs`. */
   destroy(resource: T): Promise<void> | void;
 }

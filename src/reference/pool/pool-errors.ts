@@ -27,7 +27,7 @@ export class PoolCreateError extends Error {
   readonly maybeApplied = false;
 }
 
-/** `create` or `recycle` took too long. The `cause` of a PoolCreateError, or an event's error. */
+/** `create`, `recycle` or `destroy` took too long. The `cause` of a PoolCreateError, or an event's error. */
 export class ManagerTimeoutError extends Error {
   override readonly name = 'ManagerTimeoutError';
   readonly code = 'POOL_MANAGER_TIMEOUT';

@@ -25,6 +25,11 @@ export interface PoolOptions {
   readonly createTimeoutMs?: number;
   /** Time limit of one `recycle`, after which the resource is destroyed. Default 5,000. */
   readonly recycleTimeoutMs?: number;
+  /**
+   * Time limit of one `destroy`, and of a `create` after its signal was aborted. The pool then frees the slot, although the
+   * resource may still exist. With Infinity, `max` holds strictly, and such a call keeps its slot. Default 10,000.
+   */
+  readonly destroyTimeoutMs?: number;
   /** Resources that were used more recently than this are lent without `recycle`. Default 0. */
   readonly recycleAfterIdleMs?: number;
   /**
@@ -65,6 +70,7 @@ export function checkPoolOptions(options: PoolOptions): CheckedPoolOptions {
     maxLifetimeMs: checkDurationMs('maxLifetimeMs', options.maxLifetimeMs ?? Number.POSITIVE_INFINITY),
     createTimeoutMs: checkDurationMs('createTimeoutMs', options.createTimeoutMs ?? 10_000),
     recycleTimeoutMs: checkDurationMs('recycleTimeoutMs', options.recycleTimeoutMs ?? 5_000),
+    destroyTimeoutMs: checkDurationMs('destroyTimeoutMs', options.destroyTimeoutMs ?? 10_000),
     recycleAfterIdleMs: checkDurationMs('recycleAfterIdleMs', options.recycleAfterIdleMs ?? 0),
     order: options.order ?? 'lifo',
     warmRetryBaseMs: checkDurationMs('warmRetryBaseMs', options.warmRetryBaseMs ?? 100),

@@ -24,7 +24,8 @@ export interface AcquireOptions {
 
 /**
  * Lends each resource to one caller at a time. Invariants:
- * 1. There are never more than `max` resources, including those being made or destroyed.
+ * 1. There are never more than `max` resources, including those being made or destroyed. A call that the pool has
+ *    given up after `destroyTimeoutMs` no longer counts.
  * 2. Callers get resources in the order in which they began to wait.
  * 3. Every resource that `create` made is destroyed once, at the latest by `close`.
  * @example
@@ -125,8 +126,7 @@ export class Pool<T> {
       const finish = () => {
         cancelTimer();
         this.#closers.delete(finish);
-        const { leased, creating, destroying } = this.#stock.levels;
-        resolve({ leased, creating, destroying });
+        resolve(this.#stock.outstanding);
       };
       const empty = this.#stock.size === 0;
       const cancelTimer = this.#after(empty ? Number.POSITIVE_INFINITY : timeoutMs, finish);
@@ -215,8 +215,12 @@ export class Pool<T> {
   }
 
   #describe(): string {
-    const { size, leased, idle } = this.#stock.levels;
+    const { size, leased, idle, creating, recycling, destroying } = this.#stock.levels;
+    const busy = Object.entries({ created: creating, checked: recycling, destroyed: destroying })
+      .filter(([, count]) => count > 0)
+      .map(([verb, count]) => `${count} being ${verb}, `)
+      .join('');
     const { name, max } = this.#options;
-    return `${name} (${size} of ${max} resources, ${leased} leased, ${idle} idle, ${this.#line.size} waiting)`;
+    return `${name} (${size} of ${max} resources, ${leased} leased, ${idle} idle, ${busy}${this.#line.size} waiting)`;
   }
 }

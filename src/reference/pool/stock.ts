@@ -3,8 +3,9 @@ import { IdleShelf } from './idle-shelf.ts';
 import { Job } from './job.ts';
 import type { Entry, LeaseToken } from './lease.ts';
 import type { Manager } from './manager.ts';
+import { ManagerTimeoutError } from './pool-errors.ts';
 import type { CheckedPoolOptions } from './pool-options.ts';
-import type { DestroyReason, Ledger } from './pool-statistics.ts';
+import type { CloseReport, DestroyReason, Ledger } from './pool-statistics.ts';
 import type { Waiter, WaitingLine } from './waiting-line.ts';
 
 export interface Demand<T> {
@@ -29,6 +30,8 @@ export class Stock<T> {
   readonly #leaks: FinalizationRegistry<Entry<T>>;
   #leased = 0;
   #destroying = 0;
+  /** Calls that have lost their slots, and have still not settled. */
+  readonly #givenUp = { creating: 0, destroying: 0 };
   #supplying = false;
   /** Whether the manager's checks are asynchronous, as seen from the first one. */
   #recycleIsAsync = false;
@@ -64,6 +67,11 @@ export class Stock<T> {
       creating: this.#creates.size,
       destroying: this.#destroying,
     };
+  }
+
+  get outstanding(): CloseReport {
+    const { creating, destroying } = this.#givenUp;
+    return { leased: this.#leased, creating: this.#creates.size + creating, destroying: this.#destroying + destroying };
   }
 
   /** Whether one more waiter would get a resource without waiting for a release. */
@@ -153,11 +161,22 @@ export class Stock<T> {
     const job = new Job<T>(clock);
     this.#creates.add(job);
     this.#demand.line.announce(job);
+    let settled: (() => boolean) | undefined;
     job.start(clock, 'create', createTimeoutMs, (signal) => this.#manager.create(signal), {
-      // The slot stays taken until the call settles, because the resource may exist.
+      // The slot stays taken for a while, because the resource may exist.
+      abandoned: () => {
+        settled = this.#giveUpLater('creating', () => {
+          this.#creates.delete(job);
+          this.#freed();
+        });
+      },
       overdue: (error) => this.#createFailed(job, error),
-      succeeded: (value) => this.#created(job, value),
+      succeeded: (value) => {
+        settled?.();
+        this.#created(job, value);
+      },
       failed: (error) => {
+        settled?.();
         this.#creates.delete(job);
         if (!job.abandoned) this.#createFailed(job, error);
         this.#freed();
@@ -261,9 +280,37 @@ export class Stock<T> {
     } catch (error) {
       failed(error);
     }
-    if (destroying === undefined) freed();
+    if (destroying === undefined) return freed();
+    const settled = this.#giveUpLater('destroying', () => {
+      failed(new ManagerTimeoutError(`destroy took longer than ${this.#options.destroyTimeoutMs} ms`));
+      freed();
+    });
     // A function in JavaScript may return any value, as `(client) => client.isOpen && client.destroy()` does.
-    else void Promise.resolve(destroying).catch(failed).then(freed);
+    void Promise.allSettled([destroying]).then(([outcome]) => {
+      if (!settled()) return;
+      if (outcome.status === 'rejected') failed(outcome.reason);
+      freed();
+    });
+  }
+
+  /**
+   * Keeps a call that never settles from holding its slot for ever.
+   * @returns a function to call when the call settles. It returns whether the call still has its slot
+   */
+  #giveUpLater(call: 'creating' | 'destroying', freeSlot: () => void): () => boolean {
+    const { clock, destroyTimeoutMs } = this.#options;
+    if (destroyTimeoutMs === Number.POSITIVE_INFINITY) return () => true;
+    let hasSlot = true;
+    const cancel = clock.scheduleBackground(destroyTimeoutMs, () => {
+      hasSlot = false;
+      this.#givenUp[call]++;
+      freeSlot();
+    });
+    return () => {
+      cancel();
+      if (!hasSlot) this.#givenUp[call]--;
+      return hasSlot;
+    };
   }
 
   #freed(): void {
