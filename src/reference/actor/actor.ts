@@ -96,7 +96,7 @@ export interface ActorRef<M> extends Recipient<M> {
   /**
    * Stops the actor after its current message, then its children, and resolves when all have
    * stopped. Never rejects. New messages are dead letters. A second call without `drain` ends a
-   * drain early.
+   * drain early. See `stopTimeoutMs` of the supervision for a handler or hook that never ends.
    */
   readonly stop: (options?: StopOptions) => Promise<void>;
   readonly statistics: () => ActorStatistics;

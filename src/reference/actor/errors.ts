@@ -88,3 +88,17 @@ export class SystemShutDownError extends ActorError {
     super(actorId, `actor system '${systemName}' is shutting down and spawns no more actors`);
   }
 }
+
+/** The error of a 'failed' event: a stop or restart no longer waits for a handler or hook, which may still be running. */
+export class StopTimeoutError extends ActorError {
+  override readonly name = 'StopTimeoutError';
+  readonly code = 'stop-timeout';
+  readonly mayHaveHappened = true;
+
+  constructor(actorId: string, callback: string, timeoutMs: number) {
+    super(
+      actorId,
+      `actor '${actorId}': ${callback}() did not end within ${timeoutMs} ms of its stop. Make it end, or raise supervision.stopTimeoutMs`,
+    );
+  }
+}

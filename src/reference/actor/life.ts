@@ -2,6 +2,7 @@ import { known } from '../../runtime/assert.ts';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import type { ActorContext, ActorFactory, ActorState, ActorStatistics } from './actor.ts';
 import type { Dispatcher, Runnable } from './dispatcher.ts';
+import { StopTimeoutError } from './errors.ts';
 import type { Events } from './events.ts';
 import { Family, type Kin, type StopMode } from './family.ts';
 import type { Inbox } from './inbox.ts';
@@ -30,6 +31,8 @@ export interface LifeOptions<M> {
  * 1. While an asynchronous handler or hook is unsettled, no other code of the actor runs.
  * 2. Every instance that the factory returned gets `stopped` once, as its last call.
  * 3. Before an instance is replaced or the actor has stopped, its children have stopped.
+ *
+ * An instance that exceeds `stopTimeoutMs` is given up. From then on, 1 and 2 hold for that instance alone.
  */
 export class Life<M> implements Runnable, Kin {
   readonly id: string;
@@ -54,6 +57,9 @@ export class Life<M> implements Runnable, Kin {
   #cancelBackoff: Cancel | undefined;
   /** The child whose failure was escalated further. It resumes when this actor does. */
   #escalatedFor: Kin | undefined;
+  #cancelGivingUp: Cancel | undefined;
+  /** The instance whose handler or start hook was still running when the actor stopped without it. */
+  #givenUp: Instance<M> | undefined;
   #whenStopped: PromiseWithResolvers<void> | undefined;
   #onSettled: (() => void) | undefined;
   #onRejected: ((error: unknown) => void) | undefined;
@@ -195,16 +201,46 @@ export class Life<M> implements Runnable, Kin {
     this.#state = 'busy';
     this.#busyWith = phase;
     this.#onSettled ??= () => {
-      this.#state = 'ready';
+      if (!this.#endWait()) return;
       this.#instance?.release();
       this.#wake();
     };
     this.#onRejected ??= (error) => {
-      this.#state = 'ready';
+      if (!this.#endWait()) return;
       this.#fail(this.#busyWith, error);
       this.#wake();
     };
     void Promise.resolve(work).then(this.#onSettled, this.#onRejected);
+    if (this.#closing === 'now') this.#giveUpLater();
+  }
+
+  /** Returns false if the actor has stopped without waiting. */
+  #endWait(): boolean {
+    if (this.#givenUp !== undefined) {
+      void this.#runStopHook(this.#givenUp);
+      return false;
+    }
+    this.#cancelGivingUp?.();
+    this.#state = 'ready';
+    return true;
+  }
+
+  /** Keeps a promise that never settles from holding the actor's id, and its parent's restart, for ever. */
+  #giveUpLater(): void {
+    this.#cancelGivingUp ??= this.#afterStopTimeout(this.#busyWith, (error) => {
+      this.#fail(this.#busyWith, error);
+      this.#givenUp = this.#instance;
+      this.#instance = undefined;
+      this.#finish();
+    });
+  }
+
+  #afterStopTimeout(phase: FailurePhase, onTimeout: (error: StopTimeoutError) => void): Cancel | undefined {
+    const { stopTimeoutMs } = this.#supervisor;
+    if (stopTimeoutMs === Infinity) return undefined;
+    return this.#host.clock.scheduleBackground(stopTimeoutMs, () =>
+      onTimeout(new StopTimeoutError(this.id, phase, stopTimeoutMs)),
+    );
   }
 
   #wake(): void {
@@ -236,7 +272,7 @@ export class Life<M> implements Runnable, Kin {
 
   // --- Failure
 
-  /** Requires the state 'ready'. */
+  /** Requires the state 'ready', unless the actor stops now. */
   #fail(phase: FailurePhase, error: unknown): void {
     this.#instance?.fail(this.id, error);
     const failure: Failure = { error, originId: this.id, phase };
@@ -349,7 +385,9 @@ export class Life<M> implements Runnable, Kin {
   #close(mode: StopMode): void {
     if (this.#closing !== 'now') this.#closing = mode;
     this.#inbox.close();
-    if (this.#closing === 'now') this.#inbox.discard();
+    if (this.#closing !== 'now') return;
+    this.#inbox.discard();
+    if (this.#state === 'busy') this.#giveUpLater();
   }
 
   #finish(): void {
@@ -362,12 +400,24 @@ export class Life<M> implements Runnable, Kin {
   /** Stops the children, then the instance. Never rejects. */
   async #retire(mode: StopMode): Promise<void> {
     if (this.#family.size > 0) await this.#family.stop(mode);
+    await this.#runStopHook(this.#instance);
+    this.#instance = undefined;
+  }
+
+  /** Never rejects. */
+  async #runStopHook(instance: Instance<M> | undefined): Promise<void> {
+    let cancelTimer: Cancel | undefined;
     try {
-      await this.#instance?.stopped();
+      const work = instance?.stopped();
+      if (work === undefined) return;
+      await new Promise((resolve, reject) => {
+        cancelTimer = this.#afterStopTimeout('stopped', reject);
+        work.then(resolve, reject);
+      });
     } catch (error) {
       this.#report({ error, originId: this.id, phase: 'stopped' }, 'ignored');
     }
-    this.#instance = undefined;
+    cancelTimer?.();
   }
 
   #end(): void {

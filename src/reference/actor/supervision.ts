@@ -32,6 +32,11 @@ export interface SupervisionOptions {
   readonly windowMs?: number;
   /** What to do when `maxRestarts` is exceeded. Default `stop`. */
   readonly onLimit?: 'stop' | 'escalate';
+  /**
+   * How long a stop or restart waits for the hook `stopped`, and a stop without `drain` for a running handler or start hook. It
+   * then reports a StopTimeoutError as an event, and goes on. From 0 to 2^31 - 1, or Infinity. Default 30,000.
+   */
+  readonly stopTimeoutMs?: number;
 }
 
 export type Supervision = Required<SupervisionOptions>;
@@ -43,13 +48,14 @@ const DEFAULTS: Supervision = {
   maxRestarts: 10,
   windowMs: 60_000,
   onLimit: 'stop',
+  stopTimeoutMs: 30_000,
 };
 const DIRECTIVES: readonly unknown[] = ['resume', 'restart', 'stop', 'escalate'];
 
 /** Fills in `defaults`. Throws RangeError for values that are out of range. */
 export function resolveSupervision(options: SupervisionOptions = {}, defaults: Supervision = DEFAULTS): Supervision {
   const supervision = { ...defaults, ...options };
-  const { onFailure, backoffBaseMs, backoffCapMs, maxRestarts, windowMs, onLimit } = supervision;
+  const { onFailure, backoffBaseMs, backoffCapMs, maxRestarts, windowMs, onLimit, stopTimeoutMs } = supervision;
   const demand = (valid: boolean, rule: string, value: unknown) => {
     if (!valid) throw new RangeError(`supervision.${rule}, not ${String(value)}`);
   };
@@ -68,6 +74,11 @@ export function resolveSupervision(options: SupervisionOptions = {}, defaults: S
   demand(Number.isSafeInteger(maxRestarts) && maxRestarts >= 0, 'maxRestarts must be an integer >= 0', maxRestarts);
   demand(finite(windowMs, Number.MIN_VALUE), 'windowMs must be > 0', windowMs);
   demand(onLimit === 'stop' || onLimit === 'escalate', "onLimit must be 'stop' or 'escalate'", onLimit);
+  demand(
+    stopTimeoutMs === Infinity || (finite(stopTimeoutMs, 0) && stopTimeoutMs <= LONGEST_TIMER_MS),
+    `stopTimeoutMs must be from 0 to ${LONGEST_TIMER_MS}, or Infinity`,
+    stopTimeoutMs,
+  );
   return supervision;
 }
 
@@ -88,6 +99,10 @@ export class Supervisor {
 
   constructor(supervision: Supervision) {
     this.#supervision = supervision;
+  }
+
+  get stopTimeoutMs(): number {
+    return this.#supervision.stopTimeoutMs;
   }
 
   /** Decides about one failure. Each decision to restart counts towards the limit. */

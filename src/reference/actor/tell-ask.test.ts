@@ -335,7 +335,8 @@ describe('ask', () => {
     const waiting = ask(ref, 'double');
     void ref.stop();
     await expect(waiting).rejects.toThrow(ActorStoppedError);
-    expect(clock.pendingTimers).toBe(1);
+    // The first ask's deadline and the stop's time limit remain.
+    expect(clock.pendingTimers).toBe(2);
   });
 
   test.each(['reject', 'drop-newest'] as const)('to a full mailbox (%s): MailboxFullError', async (whenFull) => {
