@@ -22,6 +22,7 @@ import { NodeMetrics } from './node-metrics.ts';
 import type { NodeEvent } from '../rpc/node-event.ts';
 import { MAX_REQUESTS, NodeService } from './node-service.ts';
 import { PeerLink } from './peer-link.ts';
+import { deliverTo, sendThrough } from './peer-wiring.ts';
 import { ProgressWatch } from './progress-watch.ts';
 import { RaftTracing } from './raft-tracing.ts';
 import { DamagedStoreError, Replica, type Said } from './replica.ts';
@@ -195,13 +196,7 @@ function connectReplica(shared: Shared, data: NodeData): Replica {
     ...shared,
     ...data,
     peers: [...peers.keys()],
-    links: {
-      send: (to, messages) => links.get(to)?.send(messages),
-      requestSpans: (to, requests) => links.get(to)?.requestSpans(requests),
-      introduce: (to, introduction) => links.get(to)?.introduce(introduction),
-      sendDigest: (to, digested) => links.get(to)?.sendDigest(digested),
-      sendSnapshot: (to, message) => links.get(to)?.sendSnapshot(message),
-    },
+    links: sendThrough(links),
     endpointOf: (node) => addresses.of(node),
     meter: shared.metrics,
     onFatal(cause) {
@@ -253,11 +248,7 @@ async function listen(shared: Shared, replica: Replica, service: NodeService) {
       nodeId: id,
       peers: [...shared.peers.keys()],
       secret,
-      receive: (messages) => replica.receive(messages),
-      requestSpans: tracing && ((requests) => tracing.requested(requests)),
-      introduce: (from, introduction) => replica.hear(from, introduction),
-      compare: (from, digested) => replica.compare(from, digested),
-      transfer: (from, message) => replica.transfer(from, message),
+      ...deliverTo(replica, tracing),
     },
     takeSpans: shared.takeSpans,
     tls,

@@ -18,7 +18,7 @@ import {
 } from '../rpc/peer-wire.ts';
 import { provePeer } from '../rpc/peer-proof.ts';
 import { type SnapshotMessage, writeSnapshotMessage } from '../rpc/snapshot-wire.ts';
-import { connectChannel } from '../rpc/session.ts';
+import { type ConnectChannel, connectChannel } from '../rpc/session.ts';
 
 const FIRST_BACKOFF_MS = 20;
 const LONGEST_BACKOFF_MS = 500;
@@ -42,6 +42,7 @@ export interface PeerLinkOptions {
   readonly secret: string | undefined;
   readonly tls: ClientAccess['tls'];
   readonly clock: Clock;
+  readonly connect?: ConnectChannel;
   /** Receives the reason why the link is down, or undefined when it is up. */
   readonly onChange?: (problem: string | undefined) => void;
 }
@@ -134,9 +135,9 @@ export class PeerLink {
   }
 
   async #connect(): Promise<void> {
-    const { endpoint, clock, clusterId, from, to, secret, tls } = this.#options;
+    const { endpoint, clock, clusterId, from, to, secret, tls, connect = connectChannel } = this.#options;
     try {
-      const client = await connectChannel(endpoint, { tls, clock, timeoutMs: CONNECT_TIMEOUT_MS, signal: this.#closing.signal });
+      const client = await connect(endpoint, { tls, clock, timeoutMs: CONNECT_TIMEOUT_MS, signal: this.#closing.signal });
       if (this.#closing.signal.aborted) {
         client.close();
         return;

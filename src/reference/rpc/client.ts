@@ -21,6 +21,7 @@ import { ClientMetrics, type ClientMetricsOptions } from './client-metrics.ts';
 import type { WireQueryRequest } from './contract.ts';
 import { Endpoint } from './endpoint.ts';
 import { definite, type ErrorCode, RpcError, toRpcError } from './errors.ts';
+import { type ClientTransport, TRANSPORT } from './client-transport.ts';
 import { WriteSessions, type WriteTicket } from './write-sessions.ts';
 import { type QueryAnswer, writeQuery } from './wire.ts';
 
@@ -141,12 +142,15 @@ class SessionClient implements ConnectedClient {
   readonly #closing = new AbortController();
   /** Combined signals, keyed by the caller's signal, which often serves many calls. */
   readonly #signals = new WeakMap<AbortSignal, AbortSignal>();
-  readonly #writes = new WriteSessions();
+  readonly #transport: ClientTransport | undefined;
+  readonly #writes: WriteSessions;
   readonly #metrics: ClientMetrics | undefined;
   #leader: string | undefined;
   #turn = 0;
 
-  constructor(options: ClientOptions) {
+  constructor(options: ClientOptions & { readonly [TRANSPORT]?: ClientTransport }) {
+    this.#transport = options[TRANSPORT];
+    this.#writes = new WriteSessions(this.#transport?.newClientId);
     this.#original = options;
     this.#access = { tls: options.tls, token: options.token };
     this.#options = {
@@ -303,6 +307,7 @@ class SessionClient implements ConnectedClient {
       sessions: sessionsPerEndpoint,
       connectTimeoutMs,
       meter,
+      connect: this.#transport?.connect,
     });
     this.#endpoints.set(address, endpoint);
     return endpoint;

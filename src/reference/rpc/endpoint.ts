@@ -12,7 +12,7 @@ import type { AttemptTrace } from './call-trace.ts';
 import type { EndpointMeter } from './client-metrics.ts';
 import type { WireQueryRequest } from './contract.ts';
 import { RpcError } from './errors.ts';
-import { openSession, type Session } from './session.ts';
+import { type ConnectChannel, openSession, type Session } from './session.ts';
 import type { QueryAnswer } from './wire.ts';
 
 /** The longest election timeout. For this long, followers may still believe in a dead leader. */
@@ -25,6 +25,7 @@ export interface EndpointOptions {
   readonly connectTimeoutMs: number;
   readonly access?: ClientAccess | undefined;
   readonly meter?: EndpointMeter | undefined;
+  readonly connect?: ConnectChannel | undefined;
 }
 
 export class Endpoint {
@@ -35,7 +36,7 @@ export class Endpoint {
   readonly #unwatch: (() => void) | undefined;
   #lastFaultMs = Number.NEGATIVE_INFINITY;
 
-  constructor(address: string, { clock, sessions, connectTimeoutMs, access, meter }: EndpointOptions) {
+  constructor(address: string, { clock, sessions, connectTimeoutMs, access, meter, connect }: EndpointOptions) {
     this.address = address;
     this.#clock = clock;
     this.breaker = new CircuitBreaker({
@@ -48,7 +49,7 @@ export class Endpoint {
     });
     this.pool = new Pool<Session>(
       {
-        create: (signal) => openSession(address, { ...access, clock, timeoutMs: connectTimeoutMs, signal }),
+        create: (signal) => openSession(address, { ...access, clock, timeoutMs: connectTimeoutMs, signal }, connect),
         recycle: (session) => {
           if (!session.alive) throw new RpcError('connect-failed', `the session to ${address} has ended`);
         },

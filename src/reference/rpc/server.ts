@@ -280,7 +280,7 @@ async function sendSpans(
   call.end();
 }
 
-function receiveFromPeer(call: ServerDuplexStream<PeerFrame, PeerFrame>, peer: PeerBackend): void {
+export function receiveFromPeer(call: ServerDuplexStream<PeerFrame, PeerFrame>, peer: PeerBackend): void {
   const refuse = (message: string) => {
     call.emit('error', Object.assign(new Error(message), { code: status.PERMISSION_DENIED, details: message }));
   };

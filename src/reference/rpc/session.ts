@@ -186,6 +186,9 @@ function frames<T extends { readonly request: WireQueryRequest }>(requests: read
   return divided;
 }
 
+/** The simulation replaces `connectChannel`, so that everything above the socket runs as it is. */
+export type ConnectChannel = typeof connectChannel;
+
 /**
  * Connects to `endpoint` ('host:port') and opens a session.
  * @param timeoutMs time for connecting, > 0
@@ -194,8 +197,9 @@ function frames<T extends { readonly request: WireQueryRequest }>(requests: read
 export async function openSession(
   endpoint: string,
   options: ClientAccess & { clock: Clock; timeoutMs: number; signal?: AbortSignal },
+  connect: ConnectChannel = connectChannel,
 ): Promise<Session> {
-  const client = await connectChannel(endpoint, options);
+  const client = await connect(endpoint, options);
   return new Session(endpoint, client, options.clock, metadataOf(options));
 }
 
