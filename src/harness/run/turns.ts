@@ -14,6 +14,7 @@ import { factsOf } from '../systems/registry.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
 import { createRunCalls, createSurvey, meterServices } from './observers/links/create-survey.ts';
+import type { ObserverSettings } from './observers/observer.ts';
 import { RunMembers } from './observers/run-members.ts';
 import { startGenerators, startSystem } from './steps/launch.ts';
 import type { RunScenarioOptions } from './run-options.ts';
@@ -79,7 +80,8 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
   const { members: planned } = factsOf(scenario.system);
   const serviceOf = (member: string): string => planned.find(({ id }) => id === member)?.service || member;
   const startCpuMeter = meterServices(launched, serviceOf, stopped.signal);
-  const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched);
+  const settings: ObserverSettings = options.traces ? { generatorTracing: { ...options.traces, sentContext: 'as sampled' } } : {};
+  const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched, [], settings);
   starting.defer(() => generators.terminate());
   starting.defer(async () => {
     const { problem } = await generators.hooks.tearDown();

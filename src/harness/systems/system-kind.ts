@@ -184,9 +184,14 @@ export interface SystemAddresses {
   readonly movedPorts?: Readonly<Record<string, string>>;
   /** Where reads of the store go: to the leader, or to every member in turn. Default 'any'. */
   readonly reads?: 'leader' | 'any';
+  /** The reference client that the load uses. Default: that of this package. */
+  readonly clientModules?: ClientModules | undefined;
   /** Files with the CA certificate (PEM) and the token that clients of the store need. Default: none. */
   readonly access?: { readonly ca?: string | undefined; readonly tokenFile?: string | undefined };
 }
+
+/** Paths of another commit's reference client, trace context and metrics. */
+export type ClientModules = Readonly<Record<'client' | 'context' | 'metrics', string>>;
 
 export interface Launched {
   readonly system: RunningSystem;

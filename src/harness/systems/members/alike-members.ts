@@ -45,7 +45,7 @@ export function launchedWithLinks({ nodes, links }: AlikeMembers, { seed }: Laun
   };
 }
 
-export function launchedAlike(system: RunningSystem, more: Pick<SystemAddresses, 'reads'> = {}): Launched {
+export function launchedAlike(system: RunningSystem, more: Pick<SystemAddresses, 'reads' | 'clientModules'> = {}): Launched {
   const { members } = system;
   return {
     system,

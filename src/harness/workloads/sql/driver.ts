@@ -3,13 +3,14 @@
 
 import { known } from '../../../runtime/assert.ts';
 import { readAccess } from '../../../reference/rpc/access-files.ts';
-import { createClient, type ExecuteOptions, type QueryAnswer } from '../../../reference/rpc/client.ts';
+import { type ClientOptions, createClient, type ExecuteOptions, type QueryAnswer } from '../../../reference/rpc/client.ts';
 import { RpcError } from '../../../reference/rpc/errors.ts';
 import type { Call } from '../action.ts';
 import { call, findOperation } from '../checked/call.ts';
 import type { CheckedParts } from '../checked/client-operation.ts';
 import type { SqlDatabase } from '../checked/databases.ts';
 import type { Closable, Invoke, SharedContext } from '../driver.ts';
+import { connectClientOfCommit, type SqlClient } from './client-of-commit.ts';
 import type { SqlAction } from './sql.ts';
 
 export interface SqlStore extends SqlDatabase, Closable {
@@ -29,7 +30,16 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
   const { endpoints, names, namespace, reads = 'any', timeoutMs, clock, random, tracer, metrics: registry } = context;
   const access = await readAccess(context.access ?? {});
   const metrics = registry && { registry, nameOf: (endpoint: string) => names[endpoints.indexOf(endpoint)] ?? endpoint };
-  const client = await createClient({ ...access, endpoints, reads, timeoutMs, clock, random, tracer, metrics }).connect();
+  const { client, RpcError: ClientError } = await connectClient(context, {
+    ...access,
+    endpoints,
+    reads,
+    timeoutMs,
+    clock,
+    random,
+    tracer,
+    metrics,
+  });
   const table = (name: string) => `${name}${namespace}`;
   const done = new Set<string>();
   const database = (options: ExecuteOptions): SqlDatabase => ({
@@ -49,7 +59,7 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
         await client.execute(sql, params, { signal, timeoutMs: limitMs });
         return { outcome: 'ok' };
       } catch (error) {
-        if (!(error instanceof RpcError)) throw error;
+        if (!(error instanceof ClientError)) throw error;
         // Keep the message, because the code alone says too little about a user's statement: the code 'constraint' does not say
         // which constraint.
         return { ...toAnswer(error, isRead), message: error.message };
@@ -65,7 +75,7 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
         try {
           return await call(operations, last.client, operation, String);
         } catch (error) {
-          if (!(error instanceof RpcError)) throw error;
+          if (!(error instanceof ClientError)) throw error;
           return toAnswer(error, findOperation(operations, operation).isRead === true);
         }
       };
@@ -74,6 +84,11 @@ export async function connectSql(context: SharedContext): Promise<SqlStore> {
       await client.disconnect('the scenario is over');
     },
   };
+}
+
+async function connectClient({ clientModules }: SharedContext, options: ClientOptions): Promise<SqlClient> {
+  if (clientModules !== undefined) return connectClientOfCommit(clientModules, options);
+  return { client: await createClient(options).connect(), RpcError };
 }
 
 const firstResult = ({ results }: QueryAnswer) => results[0] ?? { rows: [], rowsAffected: 0 };

@@ -102,6 +102,16 @@ test('response times are those of the baseline of open loads that succeeded', as
   for (const pair of [p50, p99]) expect([pair?.base.toFixed(0), pair?.head.toFixed(0)]).toEqual(['10', '20']);
 });
 
+test('both sides of the reference cluster are traced as in a run', async () => {
+  const traces: unknown[] = [];
+  const experiment = experimentOf(scenarioOf({ paced: open }), (_, options) => {
+    traces.push(options.traces);
+    return resultOf('paced', 10);
+  });
+  await experiment.play('first', surroundings());
+  expect(traces).toMatchObject([{ sample: 0 }, { sample: 0 }]);
+});
+
 test('where all load is a closed loop its throughput is compared, without the warm-up and what failed', async () => {
   const experiment = experimentOf(scenarioOf({ closed }), () => resultOf('closed', 5));
   expect(experiment.metrics).toMatchObject([{ id: 'example throughput', measure: 'time', unit: 'per second', better: 'higher' }]);
@@ -218,7 +228,7 @@ test('a cluster that cannot be started is out, and after Ctrl-C nothing is', asy
   await expect(experiment.play('first', surroundings(controller.signal))).rejects.toThrow('Ctrl-C');
 });
 
-test('only a slower scenario gets a round with traces, which says what grew', async () => {
+test('only a slower scenario gets a further round with traces, which says what grew', async () => {
   const traced: string[] = [];
   const experiment = experimentOf(scenarioOf({ paced: open }), (side, { traces }) => {
     if (traces !== undefined) traced.push(side);
@@ -244,6 +254,8 @@ test('only a slower scenario gets a round with traces, which says what grew', as
       onStep() {},
     });
   await experiment.play('first', surroundings());
+  // The reference cluster's own rounds are traced too.
+  expect(traced.splice(0)).toHaveLength(2);
   await explained('same');
   expect(traced).toEqual([]);
   const [slower] = await explained('slower');

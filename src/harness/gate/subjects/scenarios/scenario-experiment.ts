@@ -13,7 +13,6 @@
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import { resourceFrom } from '../../../../telemetry/resource.ts';
 import { cleanUp, createCleanup } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import { routeKey } from '../../../observe/calls/call.ts';
@@ -51,7 +50,7 @@ import { checkSide } from './round-verdict.ts';
 import { compareRouteCpu, type ProfiledRoute, recordRouteCpu } from './route-cpu.ts';
 import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
-import { SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
+import { makeDefaultTraces, SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
 import { playTogether, warmUp } from './joint-turns.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
@@ -399,7 +398,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async growth(surroundings: Surroundings): Promise<Growth[]> {
     // Turns have shown whether the service sends spans. Without any, the round would only repeat that it got slower.
     if (this.#restartedBecause === undefined && !this.#metrics.measures.includes('calls')) return [];
-    const traces = { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
+    const traces = makeDefaultTraces();
     const base = await this.#launcher.runWhole('base', this.#explained, surroundings, { traces });
     surroundings.signal.throwIfAborted();
     const head = await this.#launcher.runWhole('head', this.#explained, surroundings, { traces });

@@ -23,14 +23,14 @@ export interface SideOptions extends RunScenarioOptions {
 export async function runWhereNeeded(scenario: ValidScenario, options: SideOptions): Promise<ScenarioResult> {
   const needs = namespaceNeeds(scenario);
   if (needs.every(isInside)) return runScenario(scenario, options);
-  const { folder, seed, signal, systemFolder, systemFile, traces, profiles } = options;
+  const { folder, seed, signal, systemFolder, systemFile, traces, profiles, program } = options;
   const { loads, warmupMs, totalDurationMs, generators } = scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
   const source = sourcePath('harness/gate/subjects/scenarios/scenario-program.ts');
   const order: SideOrder = {
     changed: { loads, warmupMs, totalDurationMs, generators },
     systemFile: systemFile ?? module,
-    options: { folder, seed, systemFolder, traces, profiles },
+    options: { folder, seed, systemFolder, traces, profiles, program },
   };
   // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.
   const command = inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]);

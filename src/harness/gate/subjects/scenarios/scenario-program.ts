@@ -15,7 +15,7 @@ export interface SideOrder {
   /** The options that the gate's flags may have changed. The rest is loaded again, because functions cannot be sent. */
   readonly changed: Pick<ValidScenario, 'loads' | 'warmupMs' | 'totalDurationMs' | 'generators'>;
   readonly systemFile: string;
-  readonly options: Pick<RunScenarioOptions, 'folder' | 'seed' | 'systemFolder' | 'traces' | 'profiles'>;
+  readonly options: Pick<RunScenarioOptions, 'folder' | 'seed' | 'systemFolder' | 'traces' | 'profiles' | 'program'>;
 }
 
 await serveOrder(async ({ changed, systemFile, options }: SideOrder, signal): Promise<ScenarioResult> => {

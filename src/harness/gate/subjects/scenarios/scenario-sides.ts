@@ -20,7 +20,7 @@ export interface ScenarioSide {
   readonly systemFile?: string | undefined;
   /** Folder against which the system's relative paths are resolved. */
   readonly systemFolder?: string | undefined;
-  /** Path of the bin/windtunnel.js that starts the nodes of the reference cluster. */
+  /** Path of the bin/windtunnel.js that starts the nodes of the reference cluster. The load uses the client beside it. */
   readonly program?: string | undefined;
 }
 

@@ -3,10 +3,12 @@
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
+import { resourceFrom } from '../../../../telemetry/resource.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
 import { type Death, findDeaths } from '../../../faults/members/member-failures.ts';
 import type { DataGrowth } from '../../../result/parts/data-growth.ts';
 import { type ExplainedGrowth, explainGrowth, type GrowthOptions, measureGrowth } from '../../../run/growth-pass.ts';
+import type { TraceOptions } from '../../../run/run-options.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import type { SystemEvent } from '../../../systems/running-system.ts';
@@ -26,6 +28,11 @@ export interface SideLauncherOptions {
   readonly onStep?: (step: string) => void;
   readonly run?: typeof runWhereNeeded;
   readonly start?: typeof startSide;
+}
+
+/** Returns the tracing of a run without flags: every request is recorded, and none is exported. */
+export function makeDefaultTraces(): TraceOptions {
+  return { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
 }
 
 export class SideLauncher {
@@ -125,6 +132,8 @@ export class SideLauncher {
       onNote: this.#options.onNote,
       onProgress: () => {},
       ...where,
+      // The reference cluster traces only the requests that bring a trace.
+      ...(where.program !== undefined && { traces: makeDefaultTraces() }),
       ...(side === 'head' && headEnvironment && { environment: headEnvironment }),
     };
   }

@@ -12,6 +12,7 @@ import {
 } from '../../system-kind.ts';
 import { nodeEnvironment } from '../../members/tracing-environment.ts';
 import { alikeMembers, launchedAlike, launchedWithLinks, offersOfAlike, LINKED } from '../../members/alike-members.ts';
+import { findClientModules } from './client-modules.ts';
 
 export interface ReferenceOptions {
   /** Number of nodes, 1 to 9. Default 3. */
@@ -155,7 +156,7 @@ export const referenceKind: SystemKind<ValidReference> = {
   },
   async launch(system, context) {
     const cluster = await launch(system, context);
-    return launchedAlike(cluster, { reads: system.reads });
+    return launchedAlike(cluster, { reads: system.reads, clientModules: findClientModules(context) });
   },
 };
 
