@@ -36,6 +36,7 @@ export async function countMicrobenchmarks(
       const { id } = result;
       const found = both.find((each) => each.id === id);
       if (found === undefined) return { ...result, notCounted: NOT_SYNCHRONOUS };
+      if (found.isCountOnly) return result;
       onStep(`counting the instructions of ${id}`);
       const benchmark = { project, file: found.files.head, name: found.names?.head ?? id.slice(id.indexOf('/') + 1) };
       const instructions: number[] = [];

@@ -6,6 +6,11 @@ export interface Counts {
   readonly operations: number;
   /** Totals by name, such as 'messages', 'bytes' or 'fsyncs'. Each is a whole number. */
   readonly counted: Readonly<Record<string, number>>;
+  /**
+   * The share by which a count may change and still be the same, by name: 0.1 for 10 %. For counts that a harmless change moves,
+   * such as those of a seeded simulation. Default: 0 for each.
+   */
+  readonly tolerances?: Readonly<Record<string, number>> | undefined;
 }
 
 interface Named {
@@ -13,7 +18,7 @@ interface Named {
   readonly name: string;
   /**
    * Performs a fixed number of operations, untimed, and returns what they cost. It must start anew
-   * on each call and be deterministic: `windtunnel compare` treats any increase as a regression.
+   * on each call and be deterministic: `windtunnel compare` treats any increase beyond its tolerance as a regression.
    */
   readonly count?: () => Counts | Promise<Counts>;
 }
@@ -42,7 +47,12 @@ export interface ProcessBenchmark extends Named {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-export type Benchmark = OperationBenchmark | ProcessBenchmark;
+/** Is counted and never timed, such as a simulation in virtual time. */
+export interface CountBenchmark extends Required<Named> {
+  readonly kind: 'count';
+}
+
+export type Benchmark = OperationBenchmark | ProcessBenchmark | CountBenchmark;
 
 export interface PreparedSuite {
   readonly benchmarks: readonly Benchmark[];

@@ -4,7 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import { timesAnEmptyCall } from './batch.ts';
-import type { Counts } from './benchmark.ts';
+import type { CountBenchmark, Counts } from './benchmark.ts';
+import { checkCounts } from './check-counts.ts';
 import type { ReadyBenchmark } from './ready-benchmark.ts';
 
 /** A call that is faster than this cannot have done any work. */
@@ -39,11 +40,13 @@ export function doubtOf(benchmark: ReadyBenchmark, median: number, clock: Clock)
   return `a call takes ${times.toFixed(2)} times as long as an empty function: the compiler may have optimised it away, so return its result`;
 }
 
-/** Runs a benchmark's `count` twice and throws if the results differ, because counts are compared exactly. */
-export async function countTwice({ count }: Pick<ReadyBenchmark, 'count'>): Promise<Counts | undefined> {
+/** Runs a benchmark's `count` twice, and throws if the results differ or are invalid. */
+export async function countTwice({ kind, count }: CountBenchmark | ReadyBenchmark): Promise<Counts | undefined> {
+  if (kind === 'count' && typeof count !== 'function')
+    throw new TypeError("a benchmark of the kind 'count' needs a function count() that returns { operations, counted }");
   if (count === undefined) return undefined;
   const [first, second] = [await count(), await count()];
-  if (isDeepStrictEqual(first, second)) return first;
+  if (isDeepStrictEqual(first, second)) return checkCounts(first);
   throw new Error(
     `the benchmark's count() must be deterministic, but returned ${JSON.stringify(first)} and then ${JSON.stringify(second)}. Make it independent of time, randomness and earlier calls`,
   );

@@ -53,7 +53,11 @@ export async function runFile(
   const prepared = await suite.prepare();
   try {
     for (const benchmark of prepared.benchmarks)
-      await offers.visit({ path: [benchmark.name], start: async () => ({ benchmark, stop: async () => {} }) });
+      await offers.visit({
+        path: [benchmark.name],
+        counts: benchmark.kind === 'count' ? 'only' : benchmark.count && 'too',
+        start: async () => ({ benchmark, stop: async () => {} }),
+      });
   } finally {
     await prepared.close?.();
   }
@@ -146,8 +150,9 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
   );
   if (suite !== undefined) {
     const { name: current, formerName: former = current } = suite;
-    const benchmarks = found.map(({ path: [name = ''] }) => ({
+    const benchmarks = found.map(({ path: [name = ''], counts }) => ({
       name,
+      counts,
       key: name,
       formerId: makeIds(`${current}/${name}`, `${former}/${name}`).formerId,
     }));

@@ -19,6 +19,9 @@ const WARM_UP_SHARE = 0.25;
 /** Minimum number of samples for a 95 % interval of the median. */
 const MIN_SAMPLES = 6;
 
+/** Counting does a fixed amount of work, however busy the machine is, so it gets this multiple of the time limit. */
+const COUNT_TIME_FACTOR = 6;
+
 /** V8 counts allocations in buffers of this size. */
 const ALLOCATION_STEP_BYTES = 256 * 1_024;
 
@@ -35,7 +38,8 @@ export interface MeasureOptions {
 
 /** Measures a benchmark. A failure gives a result with status 'failed'. Resolves with undefined if the signal is aborted. */
 export async function measure(id: string, benchmark: Benchmark, options: MeasureOptions): Promise<Microbenchmark | undefined> {
-  const { clock, signal, timeLimitMs } = options;
+  const { clock, signal } = options;
+  const timeLimitMs = options.timeLimitMs * (benchmark.kind === 'count' ? COUNT_TIME_FACTOR : 1);
   // This controller also stops tinybench's loop, which would otherwise go on beside the next benchmark.
   const stop = new AbortController();
   const onAbort = () => stop.abort(signal.reason);
@@ -49,6 +53,10 @@ export async function measure(id: string, benchmark: Benchmark, options: Measure
   );
   try {
     if (signal.aborted) return undefined;
+    if (benchmark.kind === 'count') {
+      const counts = await abortable(countTwice(benchmark), stop.signal);
+      return { id, status: 'ok', samples: 0, operationsPerSample: 0, counts };
+    }
     return await abortable(measureUntil(id, benchmark, options, stop.signal), stop.signal);
   } catch (error) {
     return signal.aborted ? undefined : failed(id, error);

@@ -38,6 +38,8 @@ export interface ListedBenchmark {
   readonly key: string;
   /** Number of benchmarks with this title, if there are several. They differ only by their order. */
   readonly twins?: number;
+  /** Present if the benchmark has counts: 'only' if it cannot be timed. */
+  readonly counts?: 'only' | 'too' | undefined;
   /** The benchmark's whole id in version 0.1, if it differs from the current one. */
   readonly formerId?: string | undefined;
 }

@@ -29,6 +29,7 @@ const OUTPUT_TAIL_LENGTH = 2_000;
  */
 export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyBenchmark> {
   const { count } = benchmark;
+  if (benchmark.kind === 'count') throw new TypeError("a benchmark of the kind 'count' has no operation to time");
   if (benchmark.kind === 'process') {
     const operation = () => runCommand(benchmark);
     await refuseRunner(benchmark);

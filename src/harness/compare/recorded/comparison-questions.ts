@@ -157,10 +157,13 @@ export function askAboutBenchmark({ name, base, head }: Paired<Microbenchmark>, 
   });
 }
 
-function answerCount(asked: PlannedQuestion, { benchmark, count, base, head, verdict, reason }: CountComparison): Question {
+function answerCount(
+  asked: PlannedQuestion,
+  { benchmark, count, base, head, verdict, reason, tolerance }: CountComparison,
+): Question {
   if (verdict === 'undecided')
     return { ...asked, answer: 'not answered', reason: `${asked.name}: ${reason}`, remedy: RECORD_AGAIN };
   if (verdict !== 'more') return { ...asked, answer: 'held' };
-  const rise = `${benchmark}: ${perOperation(base)} ${count} per operation became ${perOperation(head)}`;
+  const rise = `${benchmark}: ${perOperation(base, tolerance)} ${count} per operation became ${perOperation(head, tolerance)}`;
   return { ...asked, answer: 'failed', exitCode: EXIT.regression, summary: 'regression', reason: rise };
 }

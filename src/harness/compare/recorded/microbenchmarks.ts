@@ -1,5 +1,6 @@
 import { medianOf as medianOfAll } from '../../../runtime/median.ts';
 import type { Allocation, CountComparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
+import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
 import type { Environment, Microbenchmark } from '../../result/schema.ts';
 import { countingFingerprintOf } from './environments.ts';
 import { judgeInstructions } from '../figures/instructions.ts';
@@ -10,6 +11,7 @@ type Pair = readonly [base: Microbenchmark, head: Microbenchmark];
 type Counted = Pick<Microbenchmark, 'id' | 'counts'>;
 
 export function compareMicrobenchmark([base, head]: Pair): Measurement[] {
+  if (isCountOnly(base) || isCountOnly(head)) return [];
   const common = { kind: 'microbenchmark', name: base.id, unit: 'ns', better: 'lower' } as const;
   const median = { ...common, metric: 'median', ...sides(medianOf(base), medianOf(head)) };
   const failure = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD');
@@ -64,7 +66,7 @@ function failureOf({ status, error = 'no reason given' }: Microbenchmark, side: 
   return status === 'ok' ? undefined : `${status === 'failed' ? 'failed' : 'no work'} in ${side}: ${error}`;
 }
 
-/** Compares counts exactly, because they do not depend on the machine. */
+/** Compares counts without statistics. The tolerances are those of BASE, so that a change cannot loosen its own limits. */
 export function compareCounts([base, head]: readonly [Counted, Counted]): CountComparison[] {
   const [before, after] = [base.counts, head.counts];
   if (before === undefined || after === undefined) return [];
@@ -72,17 +74,26 @@ export function compareCounts([base, head]: readonly [Counted, Counted]): CountC
     const now = after.counted[count];
     if (now === undefined) return [];
     // Cross-multiply instead of dividing, so that nothing is rounded.
-    const excess = now * before.operations - counted * after.operations;
+    const ofBase = counted * after.operations;
+    const ofHead = now * before.operations;
+    const tolerance = before.tolerances?.[count] ?? 0;
     return [
       {
         benchmark: base.id,
         count,
         base: { counted, operations: before.operations },
         head: { counted: now, operations: after.operations },
-        verdict: excess > 0 ? ('more' as const) : excess < 0 ? ('fewer' as const) : ('same' as const),
+        verdict: judgeCount(ofBase, ofHead, tolerance),
+        ...(tolerance > 0 && { tolerance }),
       },
     ];
   });
+}
+
+function judgeCount(base: number, head: number, tolerance: number): CountComparison['verdict'] {
+  if (head > base * (1 + tolerance)) return 'more';
+  if (base > head * (1 + tolerance)) return 'fewer';
+  return 'same';
 }
 
 /** Compares instruction counts. They are comparable only with the same Node version and architecture. */

@@ -22,14 +22,14 @@ export function findRegressions(
 
 /** @param change an index into the changes of the series */
 export function judgeStep(trend: Trend, change: number): 'worse' | 'better' | 'small' {
-  const { quantity, better, unit } = trend;
+  const { quantity, better, unit, tolerance = 0 } = trend;
   if (quantity !== undefined) {
     const [before, after] = levelsAround(trend, change);
     return isMuchMore(quantity, before, after) ? 'worse' : isMuchMore(quantity, after, before) ? 'better' : 'small';
   }
   const ratio = trend.changes?.[change]?.ratio ?? 1;
   const worsening = better === 'lower' ? ratio : 1 / ratio;
-  const limit = unit === 'per operation' ? 1 : MIN_WORSENING;
+  const limit = unit === 'per operation' ? 1 + tolerance : MIN_WORSENING;
   return worsening > limit ? 'worse' : worsening < 1 / limit ? 'better' : 'small';
 }
 

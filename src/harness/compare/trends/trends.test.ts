@@ -4,6 +4,7 @@ import type { Gate } from '../../result/documents/gate.ts';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { trendsSchema } from '../../result/documents/trends.ts';
 import { emptyRun, recorded, sample } from '../testing/recordings.ts';
+import { findRegressions } from './regressions.ts';
 import { trendsOf } from './trends.ts';
 
 /** A result for each day, with the benchmark's true median of that day. */
@@ -34,6 +35,19 @@ describe('a series', () => {
     expect(series?.band?.low).toBeLessThan(700);
     expect(series?.band?.high).toBeGreaterThan(700);
     expect(series?.band?.high).toBeLessThan(800);
+  });
+
+  test.each([
+    [109, 0],
+    [111, 1],
+  ])('of a count that steps from 100 to %i has %i regressions at a tolerance of a tenth', (after, expected) => {
+    const runs = days(step, (run, day) => {
+      const counts = { operations: 1, counted: { frames: day < 12 ? 100 : after }, tolerances: { frames: 0.1 } };
+      run.microbenchmarks = [{ id: 'a/b', status: 'ok', samples: 0, operationsPerSample: 0, counts }];
+    });
+    const { series } = trendsSchema.parse(trendsOf(runs, { refused: [] }));
+    expect(series.map(({ metric }) => metric)).toEqual(['a/b frames']);
+    expect(findRegressions(series, () => true)).toHaveLength(expected);
   });
 
   test('is corrected by the yardstick: what a slow machine explains is no change', () => {

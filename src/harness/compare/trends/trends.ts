@@ -32,7 +32,7 @@ import type { MeasuredResult } from './trend-gaps.ts';
 import { findLevels, type GrowingTrend } from './trend-levels.ts';
 import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
 
-interface TrendReading extends Pick<Trend, 'label' | 'quantity'> {
+interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance'> {
   readonly metric: string;
   /** The label without the request's path, by which --metric also finds the series. */
   readonly formerLabel?: string;
@@ -109,6 +109,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
         variants.set(name, variant);
         series.set(key, { ...what, machine, variant, ...(branch !== undefined && { branch }), points: [], counts: [] });
       }
+      if (what.tolerance !== undefined) Object.assign(series.get(key) ?? {}, { tolerance: what.tolerance });
       const machineChanges = describeMachineChanges(latestFacts.get(key) ?? facts, facts);
       latestFacts.set(key, facts);
       series.get(key)?.points.push({ ...nameOf(run), value, ...(machineChanges.length > 0 && { machineChanges }) });
@@ -216,7 +217,13 @@ function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
         : [{ metric: `${id} heap`, unit: 'bytes', ...lower, value: heapBytesPerOperation } as const]),
       ...Object.entries(counts?.counted ?? {}).map(
         ([name, counted]) =>
-          ({ metric: `${id} ${name}`, unit: 'per operation', ...lower, value: counted / (counts?.operations ?? 1) }) as const,
+          ({
+            metric: `${id} ${name}`,
+            unit: 'per operation',
+            ...lower,
+            value: counted / (counts?.operations ?? 1),
+            ...(counts?.tolerances && { tolerance: counts.tolerances[name] }),
+          }) as const,
       ),
     ],
   );

@@ -95,7 +95,13 @@ export const countComparison = z.strictObject({
   head: countedWork,
   verdict: z
     .enum(['more', 'fewer', 'same', 'undecided'])
-    .describe('For each operation, exactly. Instructions are the same within 0.5 %, and only they can be undecided'),
+    .describe('For each operation, within the tolerance. Instructions are the same within 0.5 %, and only they can be undecided'),
+  tolerance: z
+    .number()
+    .positive()
+    .optional()
+    .describe("The share by which BASE's benchmark lets it change. Absent if it is exact"),
+  accepted: z.string().optional().describe("The reason in a gate's accepted.json that allows the rise"),
   reason: z.string().optional().describe('Why it is undecided'),
 });
 export type CountComparison = z.infer<typeof countComparison>;
@@ -162,7 +168,7 @@ export const comparisonSchema = z.strictObject({
 });
 export type Comparison = z.infer<typeof comparisonSchema>;
 
-/** Formats a count per operation, with enough digits to show the smallest difference. */
-export function perOperation({ counted, operations }: CountComparison['base']): string {
-  return String(Number((counted / operations).toPrecision(9)));
+/** Formats a count per operation, with enough digits to show the smallest difference that matters. */
+export function perOperation({ counted, operations }: CountComparison['base'], tolerance = 0): string {
+  return String(Number((counted / operations).toPrecision(tolerance < 0.01 ? 9 : 4)));
 }

@@ -211,7 +211,8 @@ export const gateSchema = z.strictObject({
     .optional()
     .describe('How each scenario was measured; absent without any, and in older results'),
   subjects: z.array(subject),
-  counts: z.array(countComparison).describe('Deterministic, compared exactly'),
+  counts: z.array(countComparison).describe('Deterministic, compared exactly or within their tolerance'),
+  untimed: z.array(z.string()).optional().describe('Benchmarks that were not timed because of --timed'),
   added: z.array(z.string()).describe('In HEAD only'),
   removed: z.array(z.string()).describe('In BASE only'),
   broken: z.array(brokenSuite).describe('Files of benchmarks that cannot be loaded or prepared'),

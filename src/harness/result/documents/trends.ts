@@ -47,6 +47,7 @@ const series = z.strictObject({
     .string()
     .optional()
     .describe('Absent for the main branch. A branch without a recorded name is called after its latest measured commit'),
+  tolerance: z.number().min(0).optional().describe("The share by which a benchmark's count may change and still be the same"),
   exact: z
     .literal(true)
     .optional()

@@ -32,7 +32,9 @@ export const microbenchmark = z.strictObject({
         .describe('95 % interval of the median, from order statistics, no distribution assumed'),
     })
     .optional()
-    .describe('Every number is nanoseconds per operation, over samples that are each a batch. Absent when it failed.'),
+    .describe(
+      'Every number is nanoseconds per operation, over samples that are each a batch. Absent when it failed, or is only counted.',
+    ),
   samples: count,
   operationsPerSample: count,
   operationsPerSecond: z.number().min(0).optional().describe('1 / median'),
@@ -41,7 +43,14 @@ export const microbenchmark = z.strictObject({
     .optional()
     .describe('Bytes allocated on the JavaScript heap per operation, collected or not. Absent when not measurable.'),
   counts: z
-    .strictObject({ operations: z.int().min(1), counted: z.record(z.string(), count) })
+    .strictObject({
+      operations: z.int().min(1),
+      counted: z.record(z.string(), count),
+      tolerances: z
+        .record(z.string(), z.number().min(0))
+        .optional()
+        .describe('The share by which a count may change and still be the same'),
+    })
     .optional()
     .describe(
       'Counts for this number of operations, such as { messages: 4 }: the same on every machine and in every run of the same code. Absent when the benchmark counts nothing.',
@@ -56,3 +65,8 @@ export const microbenchmark = z.strictObject({
   thread: threadUse.optional().describe('Absent where the operating system keeps no account of it'),
 });
 export type Microbenchmark = z.infer<typeof microbenchmark>;
+
+/** Whether this is the result of a benchmark of the kind 'count', which has no time. */
+export function isCountOnly({ status, nanoseconds, counts }: Microbenchmark): boolean {
+  return status === 'ok' && nanoseconds === undefined && counts !== undefined;
+}
