@@ -3,6 +3,8 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { plainTable, type Row } from './blocks/block.ts';
 import { dirname } from 'node:path';
+import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
+import { formatBenchmarkCounts } from './figures/benchmark-counts.ts';
 import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './figures/headline.ts';
 import { terminalLines } from './layout/terminal-renderer.ts';
@@ -41,7 +43,12 @@ export function renderSummary(original: Run, options: SummaryOptions): string {
   return joinSections([
     heading(run, style, width),
     ...run.scenarios.map((scenario) => scenarioSections(scenario, style, width, dirname(plainDeep(options.path)))),
-    microbenchmarks(run.microbenchmarks, style, width),
+    microbenchmarks(
+      run.microbenchmarks.filter((each) => !isCountOnly(each)),
+      style,
+      width,
+    ),
+    countedBenchmarks(run.microbenchmarks.filter(isCountOnly), style, width),
     observerSection(run.observerCost, style, width),
     verdicts(run, style, width),
     ending(run, plainDeep({ ...options, next: options.next ?? nextSteps(run) }), style, width),
@@ -128,6 +135,14 @@ export function countedText({ instructions }: Microbenchmark): string {
 /** Returns the wider half of the median's 95 % interval, as a share of the median. */
 export function spreadOf({ median, interval95: [low, high] }: NonNullable<Microbenchmark['nanoseconds']>): number {
   return Math.max(high - median, median - low) / median;
+}
+
+function countedBenchmarks(all: readonly Microbenchmark[], style: Style, width: number): string[] {
+  if (all.length === 0) return [];
+  return [
+    rule('counts per operation', style, width),
+    ...all.flatMap((each) => [`  ${style.strong(fit(each.id, width - 2))}`, ...hang('    ', formatBenchmarkCounts(each), width)]),
+  ];
 }
 
 function verdicts({ scenarios }: Run, style: Style, width: number): string[] {

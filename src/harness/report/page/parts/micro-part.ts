@@ -2,6 +2,8 @@
 
 import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../../../../runtime/numbers.ts';
 import { countedText, spreadOf } from '../../text/summary.ts';
+import { formatBenchmarkCounts } from '../../text/figures/benchmark-counts.ts';
+import { isCountOnly } from '../../../result/parts/microbenchmarks.ts';
 import type { Microbenchmark, Run } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns, type Row } from '../html/tables.ts';
@@ -34,6 +36,8 @@ ${dataTable(
 
 function row(benchmark: Microbenchmark, isCounted: boolean): Row {
   const { id, status, error, nanoseconds: ns, samples, operationsPerSecond = 0, heapBytesPerOperation } = benchmark;
+  if (isCountOnly(benchmark))
+    return { cells: [id, 'counted'], below: markup`<p class="note">Per operation: ${formatBenchmarkCounts(benchmark)}</p>` };
   if (status === 'idle') return { cells: [id, 'no work'], below: markup`<p class="reason">${error ?? ''}</p>` };
   if (status === 'failed' || ns === undefined)
     return {

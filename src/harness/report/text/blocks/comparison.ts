@@ -59,7 +59,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
     ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
-    { ...countsTable(comparison.counts, all), caption: 'these counts do not vary between runs, so any increase is a regression' },
+    { ...countsTable(comparison.counts, all), caption: 'these counts do not vary between runs, so an increase is a regression' },
     ...allocations(comparison.allocations),
     GAP,
     namesOnlyIn('BASE', comparison.onlyInBase, all),

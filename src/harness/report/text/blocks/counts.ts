@@ -1,6 +1,8 @@
-// The table of deterministic counts, which comparisons and gates share.
+// The tables of deterministic counts, for runs, comparisons and gates.
 
 import { type CountComparison, perOperation } from '../../../result/documents/comparison.ts';
+import type { Microbenchmark } from '../../../result/schema.ts';
+import { formatBenchmarkCounts } from '../figures/benchmark-counts.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
 import { quote } from './phrase.ts';
 
@@ -19,10 +21,26 @@ export function countsTable(counts: readonly CountComparison[], all: boolean): T
     title: 'counts per operation',
     keepsNames: true,
     columns: [textColumn(), numberColumn('BASE'), numberColumn('HEAD'), textColumn()],
-    rows: (all ? counts : changed).map(({ benchmark, count, base, head, verdict, reason }) => ({
-      cells: [quote(`${benchmark} ${count}`), perOperation(base), perOperation(head), { text: verdict, ...MARKS[verdict] }],
-      note: { name: benchmark, text: reason },
+    rows: (all ? counts : changed).map(({ benchmark, count, base, head, verdict, reason, tolerance, accepted }) => ({
+      cells: [
+        quote(`${benchmark} ${count}`),
+        perOperation(base, tolerance),
+        perOperation(head, tolerance),
+        accepted === undefined ? { text: verdict, ...MARKS[verdict] } : 'accepted',
+      ],
+      note: { name: benchmark, text: accepted ?? reason },
       foldedUnder: verdict === 'same' ? `Counts that are the same (${counts.length - changed.length})` : undefined,
     })),
+  };
+}
+
+/** Lists a run's benchmarks of the kind 'count'. The screen has no room for them. */
+export function countedBenchmarksTable(all: readonly Microbenchmark[]): Table {
+  const foldedUnder = `Counted benchmarks: ${all.length}`;
+  return {
+    kind: 'table',
+    only: 'markdown',
+    columns: [textColumn('benchmark'), textColumn('per operation')],
+    rows: all.map((each) => ({ cells: [quote(each.id), quote(formatBenchmarkCounts(each))], foldedUnder })),
   };
 }

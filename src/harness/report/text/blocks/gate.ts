@@ -124,7 +124,7 @@ function unreadFiles({ unread = [] }: Gate): Paragraph[] {
 
 /** Returns the notes below the rows. A paragraph may be empty. */
 export function gateRemarks(gate: Gate): Paragraph[] {
-  const { subjects, unused, counting, lapsed = [], skipped = [], scenarios = [], added, removed, broken } = gate;
+  const { unused, counting, lapsed = [], skipped = [], scenarios = [], added, removed, broken } = gate;
   const remark = (label: string, text: Phrase): Paragraph => paragraph(text, { label, tone: 'doubtful' });
   const timed = counting?.timed ?? [];
   const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
@@ -134,7 +134,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     paragraph(packagesPhrase(gate), { label: 'packages' }),
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
     ...unused.map(({ benchmark, commit }) =>
-      remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) ${whyUnused(benchmark, subjects)}`),
+      remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) ${whyUnused(benchmark, gate)}`),
     ),
     ...(timed.length === 0 ? [] : [paragraph(whyTimed, { indent: 0, tone: 'doubtful' })]),
     ...lapsed.map(({ benchmark, commit }) =>
@@ -274,7 +274,10 @@ function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
 }
 
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */
-function whyUnused(listed: string, subjects: readonly GateSubject[]): string {
+function whyUnused(listed: string, { subjects, counts }: Gate): string {
+  const compared = counts.find(({ benchmark, count }) => `${benchmark} ${count}` === listed);
+  if (compared !== undefined)
+    return compared.verdict === 'more' ? 'rose by more than its entry allows' : 'did not rise: it can be removed';
   const id = subjects.find((each) => [each.id, idWithPath(each)].flatMap(spellingsOf).includes(listed))?.id ?? listed;
   // A mean or a memory metric is listed only if it seems to have changed. Otherwise its benchmark's verdict stands for it.
   const { verdict } = subjects.find((each) => each.id === id) ?? subjects.find((each) => id.startsWith(`${each.id} `)) ?? {};
@@ -294,9 +297,12 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
   const isAdviceFolded = subjects.length > 0 && changes.every(({ direction, isFolded }) => direction !== 'open' || isFolded);
   return [
     drawing((style, width) => [fixedLines([rule('verdict', style, width)])]),
-    paragraph(subjects.length === 0 && scenarios === undefined ? 'nothing was measured' : series(gateCounts(gate)), {
-      only: 'terminal',
-    }),
+    paragraph(
+      subjects.length + counts.length === 0 && scenarios === undefined ? 'nothing was measured' : series(gateCounts(gate)),
+      {
+        only: 'terminal',
+      },
+    ),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal' }),
     paragraph(quote(injectionText(gate) ?? ''), { place: 'top', tone: 'doubtful' }),
     paragraph(methodText(gate), { place: 'footer', tone: 'faint' }),

@@ -3,6 +3,7 @@
 import { dirname } from 'node:path';
 import { formatCount, formatNanoseconds, formatRate, plural } from '../../../../runtime/numbers.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
+import { isCountOnly } from '../../../result/parts/microbenchmarks.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../../../result/schema.ts';
 import { fixedLines, RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { commandLine } from '../verdict/next-steps.ts';
@@ -12,6 +13,7 @@ import { commitText } from '../summary.ts';
 import { plainDeep, type Style } from '../layout/text.ts';
 import { afterBench, benchLegend } from './bench.ts';
 import { type Block, drawing, GAP, type List, numberColumn, OPTIONAL_GAP, paragraph, textColumn } from './block.ts';
+import { countedBenchmarksTable } from './counts.ts';
 import { phrase, quote } from './phrase.ts';
 import { scenarioBlocks } from './scenario.ts';
 import { coverageBlocks } from './coverage.ts';
@@ -37,7 +39,8 @@ export function runBlocks(original: Run, files?: RunFiles): Block[] {
   const { path = '', page } = plainDeep(files) ?? {};
   const isBench = run.command[0] === 'bench';
   return [
-    ...microbenchmarks(run.microbenchmarks),
+    ...microbenchmarks(run.microbenchmarks.filter((each) => !isCountOnly(each))),
+    countedBenchmarksTable(run.microbenchmarks.filter(isCountOnly)),
     ...(isBench ? [drawing((style, width) => [benchLegend(run, style, width)])] : []),
     ...run.scenarios.flatMap((scenario) => [GAP, ...scenarioBlocks(scenario, dirname(path))]),
     GAP,

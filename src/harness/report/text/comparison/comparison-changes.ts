@@ -104,17 +104,20 @@ function describeRequestCount(
 }
 
 /** Describes a deterministic count of a benchmark. */
-export function describeCount({ benchmark, count, base, head, verdict, reason }: CountComparison): Change {
-  const show = (work: CountComparison['base']) => ({ value: work.counted / work.operations, text: perOperation(work) });
+export function describeCount({ benchmark, count, base, head, verdict, reason, tolerance, accepted }: CountComparison): Change {
+  const show = (work: CountComparison['base']) => ({
+    value: work.counted / work.operations,
+    text: perOperation(work, tolerance),
+  });
   return {
     name: benchmark,
     figure: count,
     base: show(base),
     head: show(head),
     ratio: base.counted === 0 ? undefined : show(head).value / show(base).value,
-    direction: DIRECTIONS[verdict],
-    word: verdict,
-    note: reason,
+    direction: accepted === undefined ? DIRECTIONS[verdict] : 'accepted',
+    word: accepted === undefined ? verdict : 'accepted',
+    note: accepted ?? reason,
     isFolded: verdict === 'same',
   };
 }

@@ -129,7 +129,8 @@ export function findMargin(subjects: readonly GateSubject[]): number {
 
 /** Returns the headline of a gate that passes. */
 export function passedText(gate: Omit<Gate, 'exit'>): string {
-  const except = gate.subjects.some(({ verdict }) => verdict === 'accepted') ? ', except for accepted changes' : '';
+  const hasAccepted = gate.subjects.some(({ verdict }) => verdict === 'accepted') || gate.counts.some(({ accepted }) => accepted);
+  const except = hasAccepted ? ', except for accepted changes' : '';
   if (
     gate.scenarios?.some(({ countsOnly }) => countsOnly) === true &&
     gate.subjects.every(({ counted, withData }) => counted ?? withData)
@@ -137,11 +138,13 @@ export function passedText(gate: Omit<Gate, 'exit'>): string {
     const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
     return `the counts of ${plural(routes, 'route')} are within their limits${except}; times were not compared`;
   }
+  const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
+  if (gate.counts.length > 0 && gate.subjects.every(({ unaffected }) => unaffected)) return `no count rose${except}${lost}`;
   if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
   if (gate.subjects.length === 0) return `nothing to compare: ${plural(gate.added.length, 'benchmark')} only in HEAD`;
-  const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
-  if (gate.subjects.every(({ unaffected }) => unaffected)) return `no benchmark is affected${lost}`;
-  const hasGaps = gate.questions?.some(({ answer }) => answer === 'not answered') === true;
+  if (gate.subjects.every(({ unaffected }) => unaffected))
+    return `no ${gate.untimed ? 'timed ' : ''}benchmark is affected${lost}`;
+  const hasGaps = gate.untimed !== undefined || gate.questions?.some(({ answer }) => answer === 'not answered') === true;
   const margin = Math.max(gate.minChange ?? 0, findMargin(gate.subjects));
   const bound = margin > 0 ? ` by more than ${formatPercent(margin)}` : '';
   return `nothing ${hasGaps ? 'that was judged ' : ''}got slower${bound}${except}${lost}`;
@@ -166,7 +169,12 @@ const MINUTE_SECONDS = 60;
 export function adviceText(gate: Gate): string | undefined {
   const { subjects, added, exit, command, budgetSeconds } = gate;
   const hasCommand = command.some((arg) => arg.startsWith('--command'));
-  if (subjects.length === 0 && gate.scenarios === undefined && !hasCommand && (added.length > 0 || exit.code === 96))
+  if (
+    subjects.length + gate.counts.length === 0 &&
+    gate.scenarios === undefined &&
+    !hasCommand &&
+    (added.length > 0 || exit.code === 96)
+  )
     return "--suites head measures HEAD's benchmarks on the code of BASE.";
   // Count a command's time once, because all its figures come from the same rounds.
   const keyOf = (each: GateSubject) => (each.kind === 'command' ? each.seconds : experimentOf(each));

@@ -91,11 +91,18 @@ export function worseText(subject: GateSubject): string {
 }
 
 function answerCounts({ counts }: MeasuredGate, summary: string): Question[] {
-  return counts.map(({ benchmark, count, base, head, verdict }) => {
+  return counts.map(({ benchmark, count, base, head, verdict, tolerance, accepted }) => {
     const asked = { topic: COUNT_TOPIC, name: `${benchmark} ${count}` };
     if (verdict !== 'more') return { ...asked, answer: 'held' };
-    const reason = `${benchmark}: ${perOperation(base)} ${count} per operation became ${perOperation(head)}`;
-    return { ...asked, answer: 'failed', exitCode: EXIT.regression, summary, reason };
+    const reason = `${benchmark}: ${perOperation(base, tolerance)} ${count} per operation became ${perOperation(head, tolerance)}`;
+    return {
+      ...asked,
+      answer: 'failed',
+      exitCode: EXIT.regression,
+      summary,
+      reason,
+      ...(accepted !== undefined && { accepted }),
+    };
   });
 }
 
@@ -128,7 +135,7 @@ function answerBrokenFiles({ broken, subjects }: MeasuredGate): Question[] {
 function askForAnyBenchmark(gate: MeasuredGate, isUnpaired = false): Question[] {
   const { status, subjects, added, broken, shard, scenarios } = gate;
   const asked = { topic: 'suite', name: 'benchmarks' };
-  if (status === 'interrupted' || subjects.length > 0) return [];
+  if (status === 'interrupted' || subjects.length + gate.counts.length > 0) return [];
   if (added.length + broken.length === 0 && (shard ?? scenarios) === undefined)
     return [{ ...asked, ...ERROR, reason: 'HEAD has no benchmark any more' }];
   if (isUnpaired && !broken.some(({ side, unchanged }) => side === 'head' || unchanged)) {
@@ -140,11 +147,12 @@ function askForAnyBenchmark(gate: MeasuredGate, isUnpaired = false): Question[] 
     : [{ ...asked, answer: 'outside the scope', reason: 'other shards have them' }];
 }
 
-function listOutsideScope({ added, removed, skipped = [] }: MeasuredGate): Question[] {
+function listOutsideScope({ added, removed, skipped = [], untimed = [] }: MeasuredGate): Question[] {
   const answer = 'outside the scope';
   return [
     ...added.map((name): Question => ({ topic: 'benchmark', name, answer, reason: 'only HEAD has it' })),
     ...removed.map((name): Question => ({ topic: 'benchmark', name, answer, reason: 'only BASE has it' })),
+    ...untimed.map((name): Question => ({ topic: 'benchmark', name, answer, reason: 'not timed because of --timed' })),
     ...skipped.map(({ file, reason }): Question => ({ topic: 'file', name: file, answer, reason })),
   ];
 }
