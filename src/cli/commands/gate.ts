@@ -156,6 +156,7 @@ Examples:
         base,
         head: text(invocation, 'head'),
         filter: text(invocation, 'filter'),
+        timed: readTimed(invocation),
         patterns,
         prepare: text(invocation, 'prepare'),
         scenarios,
@@ -221,8 +222,13 @@ function subjectsOf(invocation: GateInvocation, inputs: Inputs) {
   // A system as the argument is all that is measured, unless a flag asks for benchmarks.
   const isAlone =
     (invocation.positionals.length > 0 || flag(invocation, 'counts-only')) &&
-    firstGiven(invocation, ['benchmarks', 'filter', 'inject', 'instructions', 'all']) === undefined;
+    firstGiven(invocation, ['benchmarks', 'filter', 'timed', 'inject', 'instructions', 'all']) === undefined;
   return { patterns: isOff || isAlone ? [] : patterns, commands };
+}
+
+function readTimed(invocation: GateInvocation): string[] | undefined {
+  const ids = list(invocation, 'timed').flatMap((each) => each.split(','));
+  return ids.length === 0 ? undefined : ids.map((id) => id.trim());
 }
 
 /** @throws UsageError or ScenarioError */

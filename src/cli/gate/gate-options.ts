@@ -26,6 +26,12 @@ export const GATE_OPTIONS = {
     defaultText: 'the working tree, uncommitted changes included',
   },
   filter: { placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
+  timed: {
+    placeholder: 'NAMES',
+    description: "time only these benchmarks, and only if no count rose; all counts are compared: 'orders/total,cart/*'",
+    multiple: true,
+    defaultText: 'all',
+  },
   all: { description: 'also measure the benchmarks that use no changed file, and so are not affected' },
   benchmarks: {
     ...BENCHMARKS_OPTION,

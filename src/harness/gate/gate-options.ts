@@ -25,6 +25,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly restart?: boolean | undefined;
   /** Whether scenarios end after their pass of single requests. */
   readonly countsOnly?: boolean | undefined;
+  /** Ids or globs of the benchmarks to time, unless a count has risen. Default: all, whatever their counts. */
+  readonly timed?: readonly string[] | undefined;
   /** Present if scenarios are also compared with more data. */
   readonly growth?: GrowthOptions | undefined;
   /** For a generated load: returns its scenario without some requests, or undefined if it cannot do without them. */

@@ -109,7 +109,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
     broken: listings.flatMap(({ broken = [] }) => broken),
     ...(skipped.length > 0 && { skipped }),
     ...(lapsed.length > 0 && { lapsed }),
-    unused: findUnused(acceptances, measured.subjects, groups, options),
+    unused: findUnused(acceptances, measured, groups, options),
   };
   const isUnpaired = listings.some(({ isInBase }) => isInBase) && !listings.some(({ hasPairs }) => hasPairs);
   const answers = groups.flatMap((group) => group.answers?.() ?? []);
@@ -165,14 +165,17 @@ async function measure(
 /** A shard reports only the entries that name one of its own metrics, because another shard may use the others. */
 function findUnused(
   acceptances: readonly Acceptance[],
-  subjects: readonly GateSubject[],
+  { subjects, counts }: Pick<Gate, 'subjects' | 'counts'>,
   groups: readonly SubjectGroup[],
   { shard }: GateOptions,
 ): Acceptance[] {
   const used = new Set(subjects.map(({ acceptance }) => acceptance));
+  const usedByCounts = new Set(counts.filter(({ accepted }) => accepted).map(({ benchmark, count }) => `${benchmark} ${count}`));
   const metrics = groups.flatMap(({ experiments }) => experiments).flatMap((experiment) => experiment.metrics);
   const ids = new Set([...metrics, ...subjects].map(({ id }) => id));
-  return acceptances.filter((each) => !used.has(each) && (shard === undefined || ids.has(each.benchmark)));
+  return acceptances.filter(
+    (each) => !used.has(each) && !usedByCounts.has(each.benchmark) && (shard === undefined || ids.has(each.benchmark)),
+  );
 }
 
 function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] {

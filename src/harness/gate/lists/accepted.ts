@@ -2,6 +2,7 @@
 // HEAD contains that commit and BASE does not. The file also lists the questions that may stay unanswered, in any gate.
 
 import { z } from 'zod';
+import type { CountComparison } from '../../result/documents/comparison.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { MIN_CHANGE } from '../../compare/rounds/gate-rule.ts';
@@ -100,6 +101,17 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
         [id, idWithPath(subject)].flatMap(spellingsOf).includes(benchmark) && slowdown <= slowdownOf(ratio, better) + margin,
     ) ?? acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
+}
+
+/** Marks the rise of a benchmark's count as accepted, if an entry such as 'raft/append bytes' allows it. A total of 0 counts as 1. */
+export function acceptCount(compared: CountComparison, acceptances: readonly Acceptance[]): CountComparison {
+  const { benchmark, count, base, head, verdict } = compared;
+  if (verdict !== 'more') return compared;
+  const measured = (head.counted * base.operations) / (Math.max(1, base.counted) * head.operations);
+  const entry = acceptances.find(
+    (each) => each.benchmark === `${benchmark} ${count}` && Math.log(measured / each.ratio) <= MIN_CHANGE,
+  );
+  return entry === undefined ? compared : { ...compared, accepted: entry.reason };
 }
 
 /**

@@ -66,5 +66,5 @@ export interface SubjectGroup {
   /** Returns the answers that belong to no subject. */
   answers?(): readonly Question[];
   /** Returns this kind's own fields of gate.json. @param timed the experiments of all kinds that had rounds */
-  describe?(timed: readonly Experiment[]): Partial<Pick<Gate, 'counting' | 'counts' | 'scenarios' | 'unread'>>;
+  describe?(timed: readonly Experiment[]): Partial<Pick<Gate, 'counting' | 'counts' | 'scenarios' | 'unread' | 'untimed'>>;
 }

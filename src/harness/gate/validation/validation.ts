@@ -141,7 +141,8 @@ async function recordGate(
   const injected = new Map<string, Injection | undefined>();
   const rounds = { first: new Map<string, PairedSamples[]>(), rerun: new Map<string, PairedSamples[]>() };
   const list = await listBenchmarks(projects, { filter }, { clock, signal, random: random.fork('list'), core: undefined });
-  const experiments = list.both.map((benchmark) => {
+  const timeable = list.both.filter(({ isCountOnly }) => !isCountOnly);
+  const experiments = timeable.map((benchmark) => {
     const { id } = benchmark;
     const injection = condition.injection !== undefined && chosen.chance(0.5) ? condition.injection : undefined;
     injected.set(id, injection);

@@ -4,8 +4,6 @@
 import { assert } from '../../../../runtime/assert.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import type { CountedBenchmark } from '../../../benchmarks/micro/instructions/protocol.ts';
-import type { CountComparison } from '../../../result/documents/comparison.ts';
-import { compareCounts } from '../../../compare/recorded/microbenchmarks.ts';
 import { type CommonBenchmark, type PreparedBenchmark, prepareBenchmark } from './benchmarks.ts';
 import type { Experiment, Metric, Pair, RoundKind, Surroundings } from '../../../compare/rounds/experiment.ts';
 import { type PairedRound, type PairedSamples, playPairedRound, type Projects, type Side } from './paired-round.ts';
@@ -109,17 +107,6 @@ export class BenchmarkExperiment implements Experiment {
   /** See `PreparedBenchmark`. 0 before the first round. */
   get importShare(): number {
     return this.#prepared?.importShare ?? 0;
-  }
-
-  /** The benchmark's deterministic counts on both sides. Empty if it has none, or before the first round. */
-  get counts(): CountComparison[] {
-    const { base, head } = this.#prepared?.counts ?? {};
-    if (base === undefined || head === undefined) return [];
-    const mutable = ({ operations, counted }: typeof base) => ({ operations, counted: { ...counted } });
-    return compareCounts([
-      { id: this.id, counts: mutable(base) },
-      { id: this.id, counts: mutable(head) },
-    ]);
   }
 
   /**

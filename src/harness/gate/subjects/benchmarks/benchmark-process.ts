@@ -79,7 +79,7 @@ export class BenchmarkProcess {
   ): Promise<Extract<BenchmarkReply, { is: T }>> {
     const { signal, side } = this.#options;
     signal.throwIfAborted();
-    const answer = await this.#exchange(command, ANSWER_LIMIT_MS * (command.do === 'exercise' ? command.names.length : 1));
+    const answer = await this.#exchange(command, ANSWER_LIMIT_MS * ('names' in command ? command.names.length : 1));
     if (expected.includes(answer.is as T)) return answer as Extract<BenchmarkReply, { is: T }>;
     throw new BenchmarkProcessError(
       answer.is === 'failed' ? `in ${side}: ${answer.error}` : `the process of ${side} replied '${answer.is}' to '${command.do}'`,

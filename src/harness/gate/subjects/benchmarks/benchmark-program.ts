@@ -13,10 +13,10 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../../runtime/random.ts';
 import { batchOf, calibrate, emptySink, MAX_CALLS, primeLoops } from '../../../benchmarks/micro/batch.ts';
 import { countTwice, doubtOf, failed } from '../../../benchmarks/micro/doubts.ts';
-import { listFile, loadBenchmark, type LoadedBenchmark } from '../../../benchmarks/micro/load.ts';
+import { listFile, loadBenchmark, type LoadedBenchmark, runFile } from '../../../benchmarks/micro/load.ts';
 import { OwnTime } from '../../../benchmarks/micro/own-time.ts';
-import type { ReadyBenchmark } from '../../../benchmarks/micro/ready-benchmark.ts';
-import type { BenchmarkReply, BenchmarkCommand, Injected, Sample } from './benchmark-protocol.ts';
+import { getReady, type ReadyBenchmark } from '../../../benchmarks/micro/ready-benchmark.ts';
+import type { BenchmarkReply, BenchmarkCommand, CountOutcome, Injected, Sample } from './benchmark-protocol.ts';
 import { watchHelperThreads } from './helper-threads.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
@@ -193,6 +193,21 @@ async function timeImports(calls: number): Promise<number> {
   return (await overhead.timeImports(batchOf(each, calls), ownTime)) / (calls * each.operationsPerCall);
 }
 
+async function countFile(file: string, names: readonly string[]): Promise<BenchmarkReply> {
+  const outcomes: Record<string, CountOutcome> = {};
+  await runFile({ project: folder, file, forbidden: checkout }, async (key, offer) => {
+    if (!names.includes(key)) return;
+    const { benchmark, stop } = await offer.start();
+    try {
+      outcomes[key] = { counts: await countTwice(benchmark.kind === 'count' ? benchmark : await getReady(benchmark)) };
+    } catch (error) {
+      outcomes[key] = { error: describeFailure(error) };
+    }
+    await stop();
+  });
+  return { is: 'counted', outcomes };
+}
+
 function theBenchmark(): ReadyBenchmark {
   assert(loaded !== undefined, 'it was prepared');
   return loaded.benchmark;
@@ -222,10 +237,8 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
       const doubt = doubtOf(theBenchmark(), nanoseconds, clock);
       return { is: 'checked-work', nanoseconds, isAsync: theBenchmark().kind === 'async', ...(doubt !== undefined && { doubt }) };
     }
-    case 'count': {
-      const counts = await countTwice(theBenchmark());
-      return { is: 'counted', ...(counts !== undefined && { counts }) };
-    }
+    case 'count':
+      return countFile(command.file, command.names);
     case 'time-imports':
       return { is: 'timed-imports', nanoseconds: await timeImports(command.calls) };
     case 'calibrate-injection': {

@@ -19,7 +19,8 @@ export type BenchmarkCommand =
   | { readonly do: 'warm'; readonly calls: number; readonly memoryAfter?: number; readonly injected?: Injected }
   /** Checks whether the benchmark does anything at all. */
   | { readonly do: 'check-work'; readonly calls: number }
-  | { readonly do: 'count' }
+  /** Reads the counts of these benchmarks of the file. */
+  | { readonly do: 'count'; readonly file: string; readonly names: readonly string[] }
   /** Finds the time that vitest's wrappers around imports add to an operation. Nothing may be timed afterwards. */
   | { readonly do: 'time-imports'; readonly calls: number }
   /** Finds how much artificial work takes as long as one batch of calls, to size an injected slowdown. */
@@ -30,6 +31,12 @@ export type BenchmarkCommand =
   | { readonly do: 'measure-allocation'; readonly calls: number }
   | { readonly do: 'profile'; readonly calls: number }
   | { readonly do: 'close' };
+
+/** Empty if the benchmark counts nothing. */
+export interface CountOutcome {
+  readonly counts?: Counts | undefined;
+  readonly error?: string;
+}
 
 export interface Injected {
   readonly injection: Injection;
@@ -47,7 +54,7 @@ export type BenchmarkReply =
   /** `doubt` says why the benchmark seems to do no work. */
   | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly isAsync: boolean; readonly doubt?: string }
   | { readonly is: 'timed-imports'; readonly nanoseconds: number }
-  | { readonly is: 'counted'; readonly counts?: Counts }
+  | { readonly is: 'counted'; readonly outcomes: Readonly<Record<string, CountOutcome>> }
   /** `units` of artificial work take as long as one batch of calls. */
   | { readonly is: 'calibrated-injection'; readonly units: number }
   | { readonly is: 'sampled'; readonly sample: Sample }

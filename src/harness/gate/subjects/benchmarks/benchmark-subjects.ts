@@ -2,18 +2,22 @@
 
 import { formatPercent } from '../../../../runtime/numbers.ts';
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
-import type { GateSubject } from '../../../result/documents/gate.ts';
+import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { acceptCount } from '../../lists/accepted.ts';
 import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
+import { ignoreSmallChanges } from '../../lists/min-change.ts';
 import { leastChangeFor } from '../../lists/thresholds.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { isInShard } from '../../shard.ts';
 import { findUnaffected } from '../../trees/affected.ts';
 import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
+import { compareBenchmarkCounts } from './benchmark-counts.ts';
 import { BenchmarkExperiment } from './benchmark-experiment.ts';
 import { type BenchmarkList, listBenchmarks } from './benchmarks.ts';
 import { countSubjects } from './counted-subjects.ts';
 import { shareHeadSuites } from './head-suites.ts';
 import { type BenchmarkPair, SIDES } from './paired-round.ts';
+import { checkTimed, isTimedBy } from './timed-selection.ts';
 
 /**
  * Assumed time of one round of a benchmark, for the default budget. The measured mean was 830 ms on two cores, but some suites
@@ -28,6 +32,7 @@ export async function listBenchmarkSubjects(context: GateContext, given: GateLis
   if (context.shareSuites) await shareHeadSuites(projects, context.patterns);
   context.onStep('listing the benchmarks of both commits');
   const list = await listBenchmarks(projects, context, { clock, signal, random: random.fork('list'), core: undefined });
+  if (context.timed !== undefined) checkTimed(context.timed, list);
   const lists = withListedIds(given, list.both, (note) => context.onNote?.(note));
   const isOurs = (id: string) => isInShard(id, shard);
   const ours = list.both.filter(({ id }) => isOurs(id));
@@ -48,34 +53,55 @@ export async function listBenchmarkSubjects(context: GateContext, given: GateLis
 async function prepareBenchmarks(
   pairs: BenchmarkList['both'],
   projects: BenchmarkPair['projects'],
-  { thresholds }: GateLists,
+  { thresholds, acceptances }: GateLists,
   context: GateContext,
 ): Promise<SubjectGroup> {
   const { injection, valgrind } = context;
+  const counted = await compareBenchmarkCounts(
+    pairs.filter(({ hasCounts }) => hasCounts),
+    projects,
+    context,
+  );
+  const counts = counted.counts.map((each) => acceptCount(each, acceptances));
+  const timeable = pairs.filter(({ id, isCountOnly }) => !isCountOnly && !counted.failures.some((each) => each.id === id));
+  // --timed asks for a quick answer, and no time can undo the rise of a count.
+  const isDecided = context.timed !== undefined && hasRisen(counts, context.minChange);
+  const chosen = isDecided ? [] : timeable.filter((each) => isTimedBy(context.timed, each));
+  const untimed = timeable.filter((each) => !chosen.includes(each)).map(({ id }) => id);
   const unread: string[] = [];
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
-  const unaffected = measuresAll(context) ? [] : await findUnaffected(pairs, { ...context, onUnread });
+  const unaffected = measuresAll(context) ? [] : await findUnaffected(chosen, { ...context, onUnread });
   context.cleanup.use(serveVitest());
-  const experiments = pairs
+  const experiments = chosen
     .filter((each) => !unaffected.includes(each))
     .map((each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
   return {
     experiments,
-    unaffected: unaffected.map(unaffectedSubject),
+    unaffected: unaffected.map(({ id }) => subjectWithoutRounds(id, UNAFFECTED)),
     cost: { roundMs: experiments.length * ROUND_MS },
-    count: async (budgetMs) => (valgrind === undefined ? [] : countSubjects(experiments, { ...context, budgetMs })),
+    count: async (budgetMs) => [
+      ...counted.failures.map(({ id, reason }) => subjectWithoutRounds(id, { verdict: 'failed', reason })),
+      ...(valgrind === undefined ? [] : await countSubjects(experiments, { ...context, budgetMs })),
+    ],
     annotate(subject) {
       const formerId = pairs.find(({ id }) => id === subject.id)?.formerId;
       const importShare = experiments.find(({ id }) => id === subject.id)?.importShare ?? 0;
       return { ...doubtIfDiluted(subject, importShare), ...(formerId !== undefined && { formerId }) };
     },
     explain: async (subjects) => (context.profile ? profileSlower(subjects, experiments, context) : subjects),
+    answers: () => counted.gaps,
     describe: (timed) => ({
       ...(valgrind !== undefined && { counting: { valgrind, timed: timed.map(({ id }) => id) } }),
-      counts: experiments.flatMap(({ counts }) => counts),
-      ...(unread.length > 0 && timed.length === 0 && { unread }),
+      counts: counts.filter(({ benchmark, verdict }) => verdict !== 'same' || !unaffected.some(({ id }) => id === benchmark)),
+      ...(untimed.length > 0 && { untimed }),
+      ...(unread.length > 0 && timed.length === 0 && unaffected.length === pairs.length && { unread }),
     }),
   };
+}
+
+function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolean {
+  const judged = ignoreSmallChanges({ subjects: [], counts }, minChange).counts;
+  return judged.some(({ verdict, accepted }) => verdict === 'more' && accepted === undefined);
 }
 
 /** A gate of a commit against itself, or with an injected slowdown, is a test of the gate. Such a gate must measure. */
@@ -85,7 +111,9 @@ function measuresAll({ trees: { base, head }, ...options }: GateContext): boolea
 }
 
 /** The verdict is 'same', so that programs that read the verdicts of earlier versions need not know another one. */
-function unaffectedSubject({ id }: { readonly id: string }): GateSubject {
+const UNAFFECTED = { verdict: 'same', unaffected: true } as const;
+
+function subjectWithoutRounds(id: string, outcome: Pick<GateSubject, 'verdict' | 'reason' | 'unaffected'>): GateSubject {
   const first = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
   return {
     kind: 'microbenchmark',
@@ -93,8 +121,7 @@ function unaffectedSubject({ id }: { readonly id: string }): GateSubject {
     measure: 'time',
     unit: 'ns',
     better: 'lower',
-    verdict: 'same',
-    unaffected: true,
+    ...outcome,
     first,
     seconds: 0,
   };

@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
-import type { Counts } from '../../../benchmarks/micro/benchmark.ts';
 import { benchmarkFiles, type Skipped } from '../../../benchmarks/micro/discover.ts';
 import { isExcludedBy, matchesFilter } from '../../../benchmarks/micro/filter.ts';
 import type { BrokenSuite } from '../../../result/documents/gate.ts';
@@ -24,6 +23,10 @@ export interface CommonBenchmark extends GatedIds {
   readonly names?: Readonly<Record<Side, string>>;
   /** Whether the benchmark's file differs between BASE and HEAD, so that the two may measure different operations. */
   readonly edited: boolean;
+  /** Whether either side has counts. */
+  readonly hasCounts?: true;
+  /** Whether either side has nothing to time. */
+  readonly isCountOnly?: true;
 }
 
 export interface BenchmarkList {
@@ -86,6 +89,8 @@ export async function listBenchmarks(
         files: { base: before.file, head: after.file },
         names: { base: before.key, head: after.key },
         edited,
+        ...((before.counts ?? after.counts) && { hasCounts: true }),
+        ...([before.counts, after.counts].includes('only') && { isCountOnly: true }),
       });
   }
   // If one commit cannot load a file, the benchmarks that the other commit has in that file are not reported as added or removed.
@@ -185,7 +190,6 @@ function problemOf({ message }: BenchmarkProcessError, file: string, project: st
 
 export interface PreparedBenchmark {
   readonly pair: BenchmarkPair;
-  readonly counts: Readonly<Record<Side, Counts | undefined>>;
   /** Whether the benchmark returns promises in BASE or in HEAD. */
   readonly isAsync: boolean;
   /** Estimated share of BASE's time that goes to vitest's wrappers around imports, from 0 to 1. */
@@ -203,7 +207,7 @@ const MUCH_LONGER = 50;
 const ALIKE = 1.5;
 
 /**
- * Prepares a benchmark in BASE and HEAD: finds the calls per sample, reads its exact counts, and calibrates the slowdown that is
+ * Prepares a benchmark in BASE and HEAD: finds the calls per sample, and calibrates the slowdown that is
  * injected into HEAD, if any.
  * @throws IdleError when neither side does any work; BenchmarkProcessError when a side cannot be measured, or when only HEAD does no work,
  *   which must not count as an improvement
@@ -231,11 +235,10 @@ export async function prepareBenchmark(
   };
   const finish = async (side: Side, process: BenchmarkProcess, { calls, sampleMs }: Size) => {
     const work = await process.ask({ do: 'check-work', calls }, 'checked-work');
-    const { counts } = await process.ask({ do: 'count' }, 'counted');
     const measured: BenchmarkSide = { file: files[side], name: names?.[side], calls, sampleMs };
-    if (side === 'base' || injection === undefined) return { work, counts, side: measured };
+    if (side === 'base' || injection === undefined) return { work, side: measured };
     const { units } = await process.ask({ do: 'calibrate-injection', calls, injection }, 'calibrated-injection');
-    return { work, counts, side: { ...measured, injected: { injection, units } } };
+    return { work, side: { ...measured, injected: { injection, units } } };
   };
   // The sides prepare in parallel if each has a core. If both fail, BASE's error is thrown.
   const [first, second] = await both(begin('base', core), () => begin('head', spareCore ?? core), spareCore !== undefined);
@@ -249,7 +252,6 @@ export async function prepareBenchmark(
   const imports = await first.process.ask({ do: 'time-imports', calls: base.side.calls }, 'timed-imports');
   return {
     pair: { projects, name, base: base.side, head: head.side },
-    counts: { base: base.counts, head: head.counts },
     isAsync: base.work.isAsync || head.work.isAsync,
     importShare: Math.min(1, imports.nanoseconds / base.work.nanoseconds),
   };

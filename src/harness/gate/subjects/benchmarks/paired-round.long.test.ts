@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { compareBenchmarkCounts } from './benchmark-counts.ts';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { medianOf } from '../../../../runtime/median.ts';
@@ -34,11 +35,11 @@ test('a round of a benchmark that does three times the work says so, whatever el
   base.write({ steps: 200, messages: 40 });
   head.write({ steps: 600, messages: 50 });
   const projects = { base: base.folder, head: head.folder };
-  const { pair, counts } = await prepareBenchmark(benchmark('loop'), projects, undefined, surroundings());
-  expect(counts).toEqual({
-    base: { operations: 10, counted: { messages: 40 } },
-    head: { operations: 10, counted: { messages: 50 } },
-  });
+  const { pair } = await prepareBenchmark(benchmark('loop'), projects, undefined, surroundings());
+  const { counts } = await compareBenchmarkCounts([benchmark('loop')], projects, { ...surroundings(), onStep: () => {} });
+  expect(counts).toMatchObject([
+    { count: 'messages', base: { operations: 10, counted: 40 }, head: { operations: 10, counted: 50 } },
+  ]);
   expect(pair.head.calls).toBeGreaterThan(10);
   const rounds: number[] = [];
   for (let round = 0; round < 3; round++) {
