@@ -2,6 +2,7 @@
 
 import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { type ActorRef, ActorSystem, type ReplyTo } from '../src/reference/actor/system.ts';
+import { ACTOR_COUNTS } from './counts/actor.ts';
 
 const MESSAGES = 1_000;
 /** `done` is called when the actor has seen the last message of a call. */
@@ -64,6 +65,7 @@ function prepare(): PreparedSuite {
           return ref.stop().then(() => ref.id);
         },
       },
+      ...ACTOR_COUNTS,
     ],
     close: async () => {
       await system.shutdown({ timeoutMs: 1_000 });

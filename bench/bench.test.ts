@@ -3,6 +3,7 @@
 import { globSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { checkCounts } from '../src/harness/benchmarks/micro/check-counts.ts';
 import { discoverSuites } from '../src/harness/benchmarks/micro/discover.ts';
 import { getReady } from '../src/harness/benchmarks/micro/ready-benchmark.ts';
 import { runSuites } from '../src/harness/benchmarks/micro/runner.ts';
@@ -37,7 +38,29 @@ test('a suite is named after a folder of src, of src/reference, of src/harness o
   expect(suites.map(({ name }) => name).filter((name) => !folders.includes(name))).toEqual([]);
 });
 
-describe.each(suites)('$name', (suite) => {
+test.each(suites)('every count of $name is valid, and counts something', { timeout: 120_000 }, async (suite) => {
+  const prepared = await suite.prepare();
+  try {
+    expect(prepared.benchmarks.length).toBeGreaterThan(0);
+    // Once is enough here, because `npm run bench` checks that they repeat.
+    for (const benchmark of prepared.benchmarks.filter((each) => each.kind === 'count'))
+      expect(Math.max(...Object.values(checkCounts(await benchmark.count()).counted)), benchmark.name).toBeGreaterThan(0);
+  } finally {
+    await prepared.close?.();
+  }
+});
+
+const timedSuites = suites
+  .filter(({ name }) => name !== 'simulate')
+  .map((suite) => ({
+    ...suite,
+    async prepare() {
+      const prepared = await suite.prepare();
+      return { ...prepared, benchmarks: prepared.benchmarks.filter(({ kind }) => kind !== 'count') };
+    },
+  }));
+
+describe.each(timedSuites)('$name', (suite) => {
   test('every benchmark runs, and can be run again in the same process', async () => {
     for (let round = 0; round < 2; round++) {
       const results = await runSuites([suite], { timeBudgetMs: 4, clock: new SteppingClock() });

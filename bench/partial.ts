@@ -3,6 +3,7 @@
 import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { fanOut } from '../src/reference/partial/fan-out.ts';
 import { quorumOf } from '../src/reference/partial/partial-result.ts';
+import { PARTIAL_COUNTS } from './counts/partial.ts';
 
 function prepare(): PreparedSuite {
   const three = ['n1', 'n2', 'n3'];
@@ -33,6 +34,7 @@ function prepare(): PreparedSuite {
         kind: 'async',
         operation: () => fanOut(five, call, { quorum: quorumOf(5), timeoutMs: 5_000, returnEarly: true }),
       },
+      ...PARTIAL_COUNTS,
     ],
   };
 }

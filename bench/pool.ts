@@ -5,6 +5,7 @@ import type { Benchmark, PreparedSuite, Suite } from '../src/harness/benchmarks/
 import { Pool } from '../src/reference/pool/pool.ts';
 import { tcpManager } from '../src/reference/pool/tcp-manager.ts';
 import { listen } from '../src/runtime/listen.ts';
+import { POOL_COUNTS } from './counts/pool.ts';
 
 const WAITERS = 64;
 
@@ -57,6 +58,7 @@ async function prepare(): Promise<PreparedSuite> {
           return localPort;
         },
       },
+      ...POOL_COUNTS,
     ],
     async close() {
       for (const pool of [fast, checked, single, sockets]) await pool.close();

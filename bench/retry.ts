@@ -6,6 +6,7 @@ import { nextDelayMs } from '../src/reference/retry/backoff.ts';
 import { RetryBudget } from '../src/reference/retry/retry-budget.ts';
 import { RetryPolicy } from '../src/reference/retry/retry-policy.ts';
 import type { Attempt } from '../src/reference/retry/retry-policy.ts';
+import { RETRY_COUNTS } from './counts/retry.ts';
 
 const BACKOFF = { baseMs: 10, capMs: 1_000, jitter: 'decorrelated' } as const;
 
@@ -58,6 +59,7 @@ function prepare(): PreparedSuite {
           return budget.tryWithdraw();
         },
       },
+      ...RETRY_COUNTS,
     ],
   };
 }

@@ -10,7 +10,8 @@ import { openMembershipRecord, type RecordFiles } from '../reference/node/member
 import { NodeAddresses } from '../reference/node/addresses.ts';
 import { NodeService } from '../reference/node/node-service.ts';
 import { ProgressWatch } from '../reference/node/progress-watch.ts';
-import { type PeerLinks, Replica, type Said } from '../reference/node/replica.ts';
+import type { RaftTracing } from '../reference/node/raft-tracing.ts';
+import { type PeerLinks, Replica, type ReplicaOptions, type Said } from '../reference/node/replica.ts';
 import type { SnapshotFiles } from '../reference/node/snapshot-files.ts';
 import { SimulatedLogFolder } from './simulated-log-folder.ts';
 import { Pool } from '../reference/pool/pool.ts';
@@ -32,6 +33,17 @@ export interface Members {
   readonly learners: readonly NodeId[];
 }
 
+/** Settings that are left out have the defaults of a real node. */
+export type MachineWeather = Pick<Weather, 'drift' | 'syncMs' | 'applyMs' | 'segmentBytes' | 'maxSessions'> &
+  Pick<ReplicaOptions, 'snapshotChunkBytes' | 'mostLogBytes' | 'settings'>;
+
+/** Connects a starting process to its peers and clients. */
+export type MachineWiring = (clock: Clock) => {
+  readonly links: PeerLinks;
+  readonly tracing?: RaftTracing | undefined;
+  readonly listen?: (replica: Replica, service: NodeService) => void;
+};
+
 export interface MachineOptions {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
@@ -39,9 +51,9 @@ export interface MachineOptions {
   readonly founders: readonly NodeId[];
   readonly clock: Clock;
   readonly random: Random;
-  readonly network: SimulatedNetwork;
-  readonly weather: Weather;
-  readonly watch: Watch;
+  readonly network: SimulatedNetwork | MachineWiring;
+  readonly weather: MachineWeather;
+  readonly watch?: Watch;
   readonly rehearsals: Rehearsals;
   readonly peer: (id: NodeId) => SimulatedMachine;
   readonly say: (id: NodeId, event: Said) => void;
@@ -60,7 +72,6 @@ interface Process {
 const NO_METERS = {
   onProposals: () => {},
   onAppended: () => {},
-  onApplied: () => {},
   onRaftEvent: () => {},
   onReplicaDiffers: () => {},
   onSnapshot: () => {},
@@ -86,6 +97,8 @@ export class SimulatedMachine {
    * The disk is stalled until this time: no sync ends before it. In milliseconds of the simulation's clock, not the machine's.
    */
   stalledUntilMs = 0;
+  /** Totals of all processes of this machine. */
+  readonly work = { syncs: 0, transactions: 0 };
   /** Faults that wait for the node's next moment of this kind. Each is called once. */
   readonly ambushes = new Map<Moment, () => void>();
   readonly #options: MachineOptions;
@@ -174,7 +187,7 @@ export class SimulatedMachine {
     this.#records = new Map();
     this.#image = undefined;
     this.#lacksDatabase = false;
-    this.#options.watch.lostDisk(this.id);
+    this.#options.watch?.lostDisk(this.id);
   }
 
   /** Changes the database from outside. The process must have ended. */
@@ -239,7 +252,7 @@ export class SimulatedMachine {
   }
 
   async #boot(process: Process, random: Random): Promise<void> {
-    const { id, peers, founders, weather, watch, rehearsals, say } = this.#options;
+    const { id, peers, founders, weather, watch, rehearsals, say, network } = this.#options;
     const { clock } = process;
     const log = await openLogIn(this.#onSlowDisk(this.#log, clock), {
       segmentBytes: weather.segmentBytes,
@@ -258,39 +271,40 @@ export class SimulatedMachine {
     });
     process.database = database;
     const recordFiles = this.#recordFiles(clock);
+    const { links, tracing, listen } = typeof network === 'function' ? network(clock) : { links: this.#links(network) };
     const replica = new Replica({
+      ...weather,
       id,
       peers: peers.filter((peer) => peer !== id),
       log,
       store: database,
       snapshots: this.#snapshotFiles(database, clock),
-      snapshotChunkBytes: weather.snapshotChunkBytes,
-      mostLogBytes: weather.mostLogBytes,
       record: await openMembershipRecord(recordFiles, log.hardState.term > 0),
       recordFiles,
-      links: this.#links(),
+      links,
+      tracing,
       endpointOf: (node) => node,
       clock,
       random,
-      meter: NO_METERS,
+      meter: { ...NO_METERS, onApplied: () => this.work.transactions++ },
       say: (event) => {
         if (event.event === 'snapshot-installed') this.#lacksDatabase = false;
         say(id, event);
       },
       onFatal: (error) => this.#onFatal(process, error),
       mostWaiting: 10_000,
-      settings: weather.settings,
       messagesPerTurn: Number.MAX_SAFE_INTEGER,
-      newCore: watch.newCore,
+      ...(watch && { newCore: watch.newCore }),
     });
     process.replica = replica;
     // Replaying the log may be enough to restore the lost database, without a snapshot.
     if (!replica.host.status.lacksState) this.#lacksDatabase = false;
-    process.service = this.#makeService(replica, database, clock, random);
+    process.service = this.#makeService(replica, database, clock, random, tracing);
+    listen?.(replica, process.service);
     replica.start();
   }
 
-  #makeService(replica: Replica, database: SimulatedDatabase, clock: Clock, random: Random): NodeService {
+  #makeService(replica: Replica, database: SimulatedDatabase, clock: Clock, random: Random, tracing?: RaftTracing): NodeService {
     const { id, peers } = this.#options;
     return new NodeService({
       id,
@@ -303,6 +317,7 @@ export class SimulatedMachine {
       readers: new Pool(database.readers, { min: 1, max: 2, clock, random }),
       store: database,
       metrics: NO_METRICS,
+      tracing,
       defect: () => undefined,
       progress: new ProgressWatch(),
       awaitsSnapshot: () => replica.awaitsSnapshot,
@@ -320,8 +335,8 @@ export class SimulatedMachine {
     };
   }
 
-  #links(): PeerLinks {
-    const { id, network, peer, random } = this.#options;
+  #links(network: SimulatedNetwork): PeerLinks {
+    const { id, peer, random } = this.#options;
     const carry = (to: NodeId, arrive: (replica: Replica) => void) => {
       network.carry(id, to, true, () => peer(to).#receive(arrive));
       this.#ambush('message');
@@ -415,6 +430,7 @@ export class SimulatedMachine {
 
   #syncTime(clock: Clock): Promise<void> {
     const { clock: trueClock, random } = this.#options;
+    this.work.syncs++;
     const stalledMs = Math.max(0, this.stalledUntilMs - trueClock.now());
     return sleep(clock, stalledMs + random.exponential(this.syncMs));
   }
