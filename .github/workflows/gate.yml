@@ -13,18 +13,11 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # Benchmarks and clusters side by side, on a machine each: one after the other would take hours.
+  # Compares all counts, those of the simulated cluster too. Counts cannot see CPU time, so the hot path of each building block
+  # is also timed, if the change affects it. nightly.yml times all benchmarks and real clusters.
   gate:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - part: benchmarks
-            what: ''
-          - part: clusters
-            what: --benchmarks off --scenarios steady,leader-crash,closed-loop --budget 60m
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
         with:
@@ -34,6 +27,13 @@ jobs:
         with:
           node-version: 20
       - uses: ./.github/actions/gate
+        env:
+          # Every round starts fresh processes, which would strip the same types again.
+          NODE_COMPILE_CACHE: ${{ runner.temp }}/compile-cache
         with:
-          name: ${{ matrix.part }}
-          arguments: ${{ matrix.what }}
+          arguments: >-
+            --budget 3m
+            --timed reference/traced-write,reference/traced-read,rpc/client-64-concurrent
+            --timed raft/propose-to-applied,node/log-append-fsync-64,store/apply-16,store/point-read
+            --timed actor/tell,actor/ask,pool/with,breaker/execute-closed,partial/complete-three
+            --timed retry/first-attempt-succeeds-deadline-signal,telemetry/extract-headers

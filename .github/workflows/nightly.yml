@@ -59,6 +59,39 @@ jobs:
           path: results/*/run.json
           retention-days: 90
 
+  # Times the last day's commits: every affected benchmark, and real clusters. Each part has a machine, or they would take hours.
+  gate:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - part: benchmarks
+            what: ''
+          - part: clusters
+            what: --benchmarks off --scenarios steady,leader-crash,closed-loop --budget 60m
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - name: the commit of the night before
+        id: base
+        # A scheduled run may start late, so the days overlap.
+        run: |
+          commit=$(git rev-list --first-parent --max-count=1 --before='26 hours ago' HEAD)
+          echo "commit=${commit:-HEAD^1}" >> "$GITHUB_OUTPUT"
+      - if: steps.base.outputs.commit != github.sha
+        uses: ./.github/actions/gate
+        with:
+          base: ${{ steps.base.outputs.commit }}
+          name: ${{ matrix.part }}
+          arguments: ${{ matrix.what }}
+
   search:
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -74,6 +107,8 @@ jobs:
           npm run --silent windtunnel -- simulate --from new --seeds 5000
       - name: the simulation finds every known defect without being told a seed
         run: npm run --silent windtunnel -- simulate --mutant all --seeds 1000
+      - name: other seeds keep the counts of the benchmarks within their tolerances
+        run: node_modules/.bin/node bench/counts/spread.ts
       - name: replicas agree on commands that nobody tried before
         run: STORE_SEEDS=1000 npm run --silent unit -- src/reference/store/determinism.test.ts
 

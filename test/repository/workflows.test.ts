@@ -99,12 +99,15 @@ describe.each(workflows)('$name', ({ name, workflow }) => {
 });
 
 test('the gate has the history that it needs, and arguments that exist', () => {
-  const { gate: job } = named('gate').jobs;
-  expect(job?.steps.find(({ uses }) => uses?.startsWith('actions/checkout'))?.with).toMatchObject({ 'fetch-depth': 0 });
+  const { gate: quick } = named('gate').jobs;
+  const { gate: job } = named('nightly').jobs;
+  for (const each of [quick, job])
+    expect(each?.steps.find(({ uses }) => uses?.startsWith('actions/checkout'))?.with).toMatchObject({ 'fetch-depth': 0 });
   const parts = job?.strategy?.matrix.include ?? [];
   expect(parts.map(({ part }) => part)).toEqual(['benchmarks', 'clusters']);
   const ofRecipe = String(named('benchmarks').jobs['measure']?.steps.at(-1)?.with?.['arguments']);
-  for (const words of [ofRecipe, ...parts.map(({ what }) => what)])
+  const ofPullRequest = String(quick?.steps.at(-1)?.with?.['arguments']);
+  for (const words of [ofRecipe, ofPullRequest, ...parts.map(({ what }) => what)])
     expect(() => parseInvocation(gate, words.split(' '))).not.toThrow();
 });
 
