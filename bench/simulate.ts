@@ -7,6 +7,7 @@ import type { Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import {
   catchUp,
   deadFollower,
+  distantNodes,
   failover,
   handOver,
   healPartition,
@@ -36,6 +37,10 @@ const UNDER_LOAD = [
   countedBenchmark({ name: 'write', seeds: 2, judged: WRITES }, sendBursts('write', 60, 1)),
   countedBenchmark({ name: 'write-bursts', seeds: 2, judged: BATCHED_WRITES }, sendBursts('write', 10, 32)),
   countedBenchmark({ name: 'write-stream', seeds: 2, judged: BATCHED_WRITES }, sendStream('write')),
+  countedBenchmark(
+    { name: 'write-distant-nodes', seeds: 2, judged: { 'virtual ms': 0.05, 'peer bytes': 0.1, elections: 0 } },
+    distantNodes,
+  ),
   countedBenchmark({ name: 'read', seeds: 2, judged: READS }, sendBursts('read', 30, 1)),
   countedBenchmark(
     { name: 'read-bursts-any-node', seeds: 2, judged: { ...READS, 'client frames': 0.3 } },

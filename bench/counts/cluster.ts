@@ -65,6 +65,12 @@ export function sendStream(kind: 'read' | 'write'): Trial {
   }));
 }
 
+/** Round trips between the nodes outweigh the disks and their chance, and many appends are in flight. */
+export const distantNodes = onCluster(100, {}, async (cluster) => {
+  cluster.network.peerDelayMs = 20;
+  return { 'virtual ms': await runArrivals(cluster.clock, { operations: 100, gapMs: 2 }, () => cluster.write()) };
+});
+
 /** Half reads and half writes, all with a trace. One trace in five is sampled. */
 export const tracedMix = onCluster(100, { reads: 'any', isTraced: true }, async (cluster) => {
   const { clock, tracedWork } = cluster;

@@ -39,6 +39,8 @@ export class StreamNetwork {
   readonly clientTraffic: StreamTraffic = { frames: 0, bytes: 0 };
   /** Attempts to connect, including those that failed. */
   connects = 0;
+  /** Further delay of frames between two nodes. */
+  peerDelayMs = 0;
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #listeners = new Map<string, StreamListener>();
@@ -120,7 +122,9 @@ export class StreamNetwork {
 
   #carry(from: StreamEnd, to: StreamEnd, bytes: number, arrive: () => void): void {
     const nowMs = this.#clock.now();
-    const earliestMs = nowMs + this.#heldMs(from.host, to.host) + DELAY_MS + JITTER_MS * this.#random.float();
+    const isBetweenPeers = this.#listeners.has(from.host) && this.#listeners.has(to.host);
+    const delayMs = DELAY_MS + (isBetweenPeers ? this.peerDelayMs : 0);
+    const earliestMs = nowMs + this.#heldMs(from.host, to.host) + delayMs + JITTER_MS * this.#random.float();
     // The extra byte keeps an empty frame behind the one before it, despite rounding.
     to.lastArrivalMs = Math.max(earliestMs, to.lastArrivalMs) + (bytes + 1) / BYTES_PER_MS;
     this.#clock.schedule(to.lastArrivalMs - nowMs, () => {
