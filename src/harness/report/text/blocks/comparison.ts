@@ -48,6 +48,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
   const comparison = plainDeep(original);
   const changes = comparisonChanges(comparison);
   const counts = comparison.counts.map(describeCount);
+  const beyond = comparison.counts.some(({ tolerance }) => tolerance) ? ' beyond their tolerance' : '';
   const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
   const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
   const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
@@ -59,7 +60,10 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
     ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
-    { ...countsTable(comparison.counts, all), caption: 'these counts do not vary between runs, so an increase is a regression' },
+    {
+      ...countsTable(comparison.counts, all),
+      caption: `these counts do not vary between runs, so any increase${beyond} is a regression`,
+    },
     ...allocations(comparison.allocations),
     GAP,
     namesOnlyIn('BASE', comparison.onlyInBase, all),
