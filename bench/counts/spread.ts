@@ -17,7 +17,7 @@ async function printSpread(id: string, benchmark: SeededBenchmark): Promise<void
   for (let set = 0; set < Number(sets); set++) all.push(await benchmark.count(1 + 100 * set));
   const { tolerances = {} } = known(all[0], 'SETS must be a number of at least 1');
   const { user, system } = process.cpuUsage(before);
-  console.log(`${id} (${Math.round((user + system) / 1_000 / all.length)} ms of CPU time)`);
+  process.stdout.write(`${id} (${Math.round((user + system) / 1_000 / all.length)} ms of CPU time)\n`);
   for (const [name, tolerance] of Object.entries(tolerances)) {
     const values = all.map(({ counted, operations }) => known(counted[name], 'every set has the count') / operations);
     const low = Math.min(...values);
@@ -25,7 +25,7 @@ async function printSpread(id: string, benchmark: SeededBenchmark): Promise<void
     const spread = high === low ? 0 : high / low - 1;
     if (spread > tolerance) process.exitCode = 1;
     const verdict = `${spread > tolerance ? 'BEYOND' : 'within'} ${tolerance}`;
-    console.log(`  ${name}: ${low.toFixed(2)} to ${high.toFixed(2)}, ${spread.toFixed(2)} ${verdict}`);
+    process.stdout.write(`  ${name}: ${low.toFixed(2)} to ${high.toFixed(2)}, ${spread.toFixed(2)} ${verdict}\n`);
   }
 }
 
