@@ -8,7 +8,8 @@ import { dataGrowth } from './parts/data-growth.ts';
 import { diagnosis } from './parts/findings.ts';
 import { instrument } from './parts/instrument.ts';
 import { checkResult, checkedOperations, thresholdResult } from './parts/judgements.ts';
-import { saturation, steadiness, warmUp } from './parts/load-course.ts';
+import { nodeFigures } from './parts/node-figures.ts';
+import { machineFit, saturation, steadiness, warmUp } from './parts/load-course.ts';
 import { environment, yardstick } from './parts/machine.ts';
 import { memberFields, memberMetric } from './parts/members.ts';
 import { microbenchmark } from './parts/microbenchmarks.ts';
@@ -89,6 +90,8 @@ const scenarioResult = z.strictObject({
     .array(steadiness)
     .optional()
     .describe('Steadiness of each load that was meant to be constant, where the baseline was long enough to tell'),
+  machineFit: machineFit.optional().describe('The size of the load that `bench` chose. Absent for other commands'),
+  nodeFigures: nodeFigures.optional(),
   warmUp: warmUp.optional().describe('Absent without a warm-up, and where its length was fixed'),
   totals: z.strictObject({
     scheduled: count,

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { questions } from '../parts/questions.ts';
 import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { growth } from './growth.ts';
+import { nodeFigure } from '../parts/node-figures.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const COMPARISON_VERSION = 2;
@@ -86,6 +87,15 @@ const requestComparison = z.strictObject({
 });
 export type RequestComparison = z.infer<typeof requestComparison>;
 
+const clusterComparison = nodeFigure.omit({ value: true }).extend({
+  scenario: z.string(),
+  base: z.number().min(0),
+  head: z.number().min(0),
+  verdict: z.enum(['worse', 'better', 'no clear change']),
+  doubt: z.string().optional().describe('Why the machine may have caused the change'),
+});
+export type ClusterComparison = z.infer<typeof clusterComparison>;
+
 const countedWork = z.strictObject({ counted: z.int().min(0), operations: z.int().min(1) });
 
 export const countComparison = z.strictObject({
@@ -138,6 +148,7 @@ export const comparisonSchema = z.strictObject({
     .describe('Scenarios whose verdict changed, or is violated in both. Gated: one that is violated in HEAD'),
   measurements: z.array(measurement).describe('Reported, never gated'),
   requests: z.array(requestComparison).optional().describe('Failures, response bytes and calls of each request. Not gated'),
+  cluster: z.array(clusterComparison).optional().describe("The nodes' own figures, and the times of elections. Not gated"),
   uncounted: z.array(z.string()).optional().describe('Scenarios whose calls changed, but were not counted for every request'),
   growth: z.array(growth).optional().describe('Where the time of slower scenarios went. Absent if none is, or without traces'),
   moreFailures: z

@@ -1,4 +1,4 @@
-// Schemas for a load's warm-up, steadiness and knee in run.json.
+// Schemas for a load's size, warm-up, steadiness and knee in run.json.
 
 import { z } from 'zod';
 import { count, ms, percentile } from '../fields.ts';
@@ -14,6 +14,18 @@ export const warmUp = z.strictObject({
   failed: count.optional().describe('Operations of that warm-up that failed'),
 });
 export type WarmUp = z.infer<typeof warmUp>;
+
+export const machineFit = z.strictObject({
+  size: z.enum(['full', 'reduced', 'minimal']),
+  rateShare: z.number().positive().max(1).describe("Share of the scenario's own rates"),
+  freeCores: z
+    .number()
+    .min(0)
+    .optional()
+    .describe('Cores that two threads got just before the scenario. Absent with --load-size'),
+});
+export type MachineFit = z.infer<typeof machineFit>;
+export type LoadSize = MachineFit['size'];
 
 export const steadiness = z.strictObject({
   load: z.string(),

@@ -125,6 +125,10 @@ export const memberProfile = z.strictObject({
     .array(ownFunction)
     .optional()
     .describe('The hottest functions if each sample counts for the innermost function of the application'),
+  parts: z
+    .array(z.strictObject({ name: z.string(), share }))
+    .optional()
+    .describe('The libraries and folders of the application with the most time in their own code, largest first'),
   functions: z.array(profiledFunction),
   stacks: z
     .array(z.tuple([z.int().min(-1), count, z.number().min(0)]))

@@ -29,10 +29,20 @@ export const microbenchmark = z.strictObject({
       mad: z.number().min(0).describe('Median absolute deviation'),
       interval95: z
         .tuple([z.number().min(0), z.number().min(0)])
-        .describe('95 % interval of the median, from order statistics, no distribution assumed'),
+        .describe(
+          "The spread: the range that covers the 95 % interval of each repeat's median. Older versions made only one repeat",
+        ),
     })
     .optional()
     .describe('Every number is nanoseconds per operation, over samples that are each a batch. Absent when it failed.'),
+  repeatMedians: z
+    .array(z.number().min(0))
+    .optional()
+    .describe('Nanoseconds per operation in each repeat that the figures rest on. Each repeat has its own process'),
+  unsettled: z
+    .enum(['warming up', 'wide spread', 'measured once'])
+    .optional()
+    .describe('Why another run may give a very different time. Absent if the time has settled, and in results of older versions'),
   samples: count,
   operationsPerSample: count,
   operationsPerSecond: z.number().min(0).optional().describe('1 / median'),
