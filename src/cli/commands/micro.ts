@@ -9,7 +9,12 @@ import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../opt
 const TIME = '1s';
 
 const OPTIONS = {
-  time: { short: 't', placeholder: 'D', description: 'how long each benchmark is measured', defaultText: TIME },
+  time: {
+    short: 't',
+    placeholder: 'D',
+    description: 'how long each benchmark is measured; from 150ms on, it is warmed up first, and three repeats share the time',
+    defaultText: TIME,
+  },
   benchmarks: BENCHMARKS_OPTION,
   instructions: { description: 'also count the instructions of synchronous benchmarks with valgrind, for compare and history' },
   ...OUTPUT_OPTIONS,

@@ -141,26 +141,18 @@ export async function whereBenchmarksAre(
 }
 
 export interface DiscoveredSuites {
-  readonly suites: readonly NamedSuite[];
+  readonly suites: readonly (NamedSuite & { readonly file: string })[];
   readonly errors: readonly SuiteError[];
-  /** Files that export no suite. Each needs a process of its own. */
-  readonly others: readonly string[];
-  readonly skipped: readonly Skipped[];
 }
 
 /** Loads the suites into this process. See `suiteFiles` for the arguments. */
 export async function discoverSuites(project: string, patterns?: readonly string[]): Promise<DiscoveredSuites> {
   const suites = new Map<string, { suite: NamedSuite; path: string }>();
   const errors: SuiteError[] = [];
-  const others: string[] = [];
-  const { files, skipped } = await benchmarkFiles(project, patterns);
-  for (const path of files) {
+  for (const path of await suiteFiles(project, patterns)) {
     try {
       const suite = kindOf(join(project, path)).is === 'suite' ? await loadSuite(project, path) : undefined;
-      if (suite === undefined) {
-        others.push(path);
-        continue;
-      }
+      if (suite === undefined) continue;
       const other = suites.get(suite.name);
       if (other !== undefined)
         throw new SuiteError(path, `calls its suite '${suite.name}', as ${other.path} does: rename one of the two suites`);
@@ -170,6 +162,8 @@ export async function discoverSuites(project: string, patterns?: readonly string
       errors.push(error);
     }
   }
-  const sorted = [...suites.values()].map(({ suite }) => suite).sort((a, b) => (a.name < b.name ? -1 : 1));
-  return { suites: sorted, errors, others, skipped };
+  const sorted = [...suites.values()]
+    .map(({ suite, path }) => ({ ...suite, file: path }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  return { suites: sorted, errors };
 }

@@ -1,4 +1,4 @@
-// Child process that lists or measures one file written for another runner. Each such file needs its own process.
+// Child process that finds a project's suites, or lists or measures one file. No file is slowed by the code of another one.
 //
 // Started in the project's folder with an IPC channel. Handles one `FileJob`, and then exits.
 
@@ -8,21 +8,44 @@ import type { ListedBenchmark } from './names.ts';
 import { type BenchmarkFile, listFile, type Listing, runFile } from './load.ts';
 import { failed } from './doubts.ts';
 import { OwnTime } from './own-time.ts';
-import { runSuites } from './runner.ts';
+import { type MicroOptions, type MicroProgress, runSuites } from './runner.ts';
 import { MachineSpeed } from './yardstick.ts';
+import { known } from '../../../runtime/assert.ts';
+import type { Benchmark } from './benchmark.ts';
+import { watchCompilerTime } from './compiler-time.ts';
+import type { Skipped } from './discover.ts';
+import type { SuiteNames } from './filter.ts';
+import { loadSuite } from './suite-file.ts';
+import { BenchmarkWarmer } from './warm-up.ts';
 
-export type FileJob = BenchmarkFile &
-  (
-    | { readonly do: 'list'; readonly filter: string }
-    | {
-        readonly do: 'measure';
-        readonly suite: string;
-        readonly benchmarks: readonly ListedBenchmark[];
-        readonly timeBudgetMs: number;
-      }
-  );
+/** One repeat of the benchmarks of a file. */
+export interface RepeatPlan {
+  readonly timeBudgetMs: number;
+  readonly timeLimitMs: number;
+  /** Whether each benchmark first runs until it is warm. */
+  readonly warmsUp: boolean;
+  /** Ids of the benchmarks to time again, without counting them. Undefined in the first repeat. */
+  readonly again: readonly string[] | undefined;
+}
+
+type SuiteJob = BenchmarkFile & RepeatPlan & { readonly do: 'measure-suite'; readonly filter: string };
+
+export type FileJob =
+  | { readonly do: 'discover'; readonly project: string; readonly patterns: readonly string[] | undefined }
+  | (BenchmarkFile & { readonly do: 'list'; readonly filter: string })
+  | (BenchmarkFile &
+      RepeatPlan & { readonly do: 'measure'; readonly suite: string; readonly benchmarks: readonly ListedBenchmark[] })
+  | SuiteJob;
+
+export interface FoundSuites {
+  readonly suites: readonly (SuiteNames & { readonly file: string })[];
+  readonly broken: readonly Skipped[];
+}
 
 export type FileNews =
+  | { readonly is: 'discovered'; readonly found: FoundSuites }
+  | { readonly is: 'progress'; readonly progress: MicroProgress }
+  | { readonly is: 'measured-suite'; readonly results: Microbenchmark[] }
   | { readonly is: 'listed'; readonly listing: Listing }
   | { readonly is: 'begun'; readonly id: string }
   | { readonly is: 'measured'; readonly result: Microbenchmark }
@@ -35,10 +58,22 @@ const exit = process.exit.bind(process);
 const tell = (news: FileNews) => new Promise((resolve) => send?.(news, resolve));
 
 async function carryOut(job: FileJob): Promise<unknown> {
+  if (job.do === 'discover') return tell({ is: 'discovered', found: await findSuites(job.project, job.patterns) });
   if (job.do === 'list') return tell({ is: 'listed', listing: await listFile(job, job.filter) });
   using ownTime = new OwnTime(systemClock);
   using machine = new MachineSpeed(ownTime.now);
-  const options = { timeBudgetMs: job.timeBudgetMs, now: ownTime.now, speedNow: () => machine.now(), watchThread: ownTime.watch };
+  const { timeBudgetMs, timeLimitMs } = job;
+  const clocks = { clock: systemClock, now: ownTime.now, compilerMs: watchCompilerTime() };
+  const warmer = job.warmsUp ? new BenchmarkWarmer(timeBudgetMs, clocks) : undefined;
+  const options = {
+    timeBudgetMs,
+    timeLimitMs,
+    warmer,
+    now: ownTime.now,
+    speedNow: () => machine.now(),
+    watchThread: ownTime.watch,
+  };
+  if (job.do === 'measure-suite') return await tell({ is: 'measured-suite', results: await measureSuite(job, options) });
   return await runFile(job, async (key, offer) => {
     const { name, formerId } = job.benchmarks.find((each) => each.key === key) ?? {};
     if (name === undefined) return;
@@ -53,6 +88,32 @@ async function carryOut(job: FileJob): Promise<unknown> {
     if (result !== undefined)
       await tell({ is: 'measured', result: { ...result, id, ...(formerId !== undefined && { formerId }) } });
   });
+}
+
+async function findSuites(project: string, patterns: readonly string[] | undefined): Promise<FoundSuites> {
+  const { discoverSuites } = await import('./discover.ts');
+  const { suites, errors } = await discoverSuites(project, patterns);
+  return { suites, broken: errors.map(({ file, message }) => ({ file, reason: message })) };
+}
+
+async function measureSuite({ project, file, filter, again }: SuiteJob, options: MicroOptions): Promise<Microbenchmark[]> {
+  // After Ctrl-C, the suite must still stop what it has started.
+  const stop = new AbortController();
+  process.once('SIGTERM', () => stop.abort());
+  const suite = known(await loadSuite(project, file), `${file} exported a suite when it was first loaded`);
+  const prepare = async () => {
+    const prepared = await suite.prepare();
+    if (again === undefined) return prepared;
+    const timed = prepared.benchmarks.filter(({ name }) => again.includes(`${suite.name}/${name}`));
+    return { benchmarks: timed.map(withoutCount), close: () => prepared.close?.() };
+  };
+  const onProgress = (progress: MicroProgress): void => void tell({ is: 'progress', progress });
+  return runSuites([{ ...suite, prepare }], { ...options, filter, onProgress, signal: stop.signal });
+}
+
+/** Inherits from the benchmark, because a copy would lose the methods of a class. */
+function withoutCount(benchmark: Benchmark): Benchmark {
+  return Object.create(benchmark, { count: { value: undefined } }) as Benchmark;
 }
 
 process.once('message', (job: FileJob) => {

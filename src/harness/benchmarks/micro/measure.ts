@@ -12,6 +12,7 @@ import type { Benchmark } from './benchmark.ts';
 import { countTwice, doubtOf, failed } from './doubts.ts';
 import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
 import { summarise } from './statistics.ts';
+import type { BenchmarkWarmer } from './warm-up.ts';
 
 /** Share of the time budget for the warm-up, in which V8 compiles the code and the batch size is found. */
 const WARM_UP_SHARE = 0.25;
@@ -30,6 +31,8 @@ export interface MeasureOptions {
   readonly clock: Clock;
   /** Clock for samples, in milliseconds. Default: `clock`. */
   readonly now?: (() => number) | undefined;
+  /** Default: the only warm-up is a quarter of the time budget. */
+  readonly warmer?: BenchmarkWarmer | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -63,10 +66,11 @@ export async function measure(id: string, benchmark: Benchmark, options: Measure
 async function measureUntil(
   id: string,
   declared: Benchmark,
-  { timeBudgetMs, clock, now = () => clock.now() }: MeasureOptions,
+  { timeBudgetMs, clock, now = () => clock.now(), warmer }: MeasureOptions,
   signal: AbortSignal,
 ): Promise<Microbenchmark> {
   const benchmark = await getReady(declared);
+  const isWarm = await warmer?.warmUp(benchmark, signal);
   const calls = await calibrate(benchmark, clock, timeBudgetMs * WARM_UP_SHARE, signal);
   const { samplesMs, allocatedBytes } = await sample(benchmark, calls, timeBudgetMs * (1 - WARM_UP_SHARE), now, signal);
   const operationsPerSample = calls * benchmark.operationsPerCall;
@@ -81,6 +85,7 @@ async function measureUntil(
     id,
     status: 'ok',
     nanoseconds,
+    ...(isWarm === false && { unsettled: 'warming up' }),
     samples: samplesMs.length,
     operationsPerSample,
     operationsPerSecond: 1e9 / nanoseconds.median,

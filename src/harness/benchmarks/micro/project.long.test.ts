@@ -120,3 +120,24 @@ test('a broken file fails only if the filter may mean it', async () => {
   expect(await statuses('good/')).toEqual(['good/parse ok', 'bench/parser.js skipped', 'bench/other.js skipped']);
   expect(await statuses('parse')).toEqual(['good/parse ok', 'bench/parser.js failed', 'bench/other.js skipped']);
 });
+
+test('suites take turns for three repeats in fresh processes, and are counted only in the first', async () => {
+  const suite = (name: string) => `${LOG}
+    export default { prepare: () => (log('${name}'), { benchmarks: [{
+      name: 'work', operation: () => JSON.parse('[1, 2, 3, {}]'), count: () => (log('count'), { operations: 1, counted: { calls: 1 } }),
+    }] }) };`;
+  using project = new Project({ 'bench/a.js': suite('a'), 'bench/b.js': suite('b') });
+  const measured = { status: 'ok', counts: { counted: { calls: 1 } }, repeatMedians: expect.any(Array) };
+  expect(await project.measure('', 150)).toMatchObject([measured, measured]);
+  expect(project.read('log')).toBe('a count b count a b a b ');
+});
+
+test('a suite that ends its process fails alone', async () => {
+  const suite = (body: string) =>
+    `export default { prepare: () => ({ benchmarks: [{ name: 'work', operation: () => ${body} }] }) };`;
+  using project = new Project({ 'bench/a.js': suite('process.exit(0)'), 'bench/b.js': suite('[]') });
+  expect(outcomesOf(await project.measure())).toEqual([
+    expect.stringContaining('failed: bench/a.js ended its process'),
+    'b/work: ok',
+  ]);
+});

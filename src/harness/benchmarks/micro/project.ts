@@ -1,27 +1,52 @@
-// Measures all benchmarks of a project: suites in this process, and every other benchmark file in a child process of its own.
+// Measures all benchmarks of a project. Each repeat of each file has a child process of its own.
 
-import { type Cancel, systemClock } from '../../../runtime/clock.ts';
+import { join } from 'node:path';
+import { type Cancel, LONGEST_TIMER_MS, systemClock } from '../../../runtime/clock.ts';
 import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
-import { discoverSuites, type Skipped } from './discover.ts';
-import type { FileJob, FileNews } from './file-program.ts';
+import { benchmarkFiles, type Skipped } from './discover.ts';
+import type { FileJob, FileNews, FoundSuites, RepeatPlan } from './file-program.ts';
 import { type Listing, NODE_FLAGS } from './load.ts';
 import { failed } from './doubts.ts';
 import { canContain, isExcludedBy, matchesFilter } from './filter.ts';
-import { type MicroOptions, runSuites } from './runner.ts';
+import { kindOf } from './file-kind.ts';
+import { countRepeats, joinRepeats } from './repeats.ts';
+import { chooseTimeLimitMs, type MicroProgress } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
+import { onAbort } from '../../../runtime/abort.ts';
 
 const PROGRAM = sourcePath('harness/benchmarks/micro/file-program.ts');
 
 /** A benchmark file's process times out if it sends no message for this long, plus the time for measuring one benchmark. */
 const SILENCE_MS = 60_000;
 
-export interface ProjectOptions extends MicroOptions {
+/** Time for a suite to close after an interrupt. */
+const CLOSE_MS = 5_000;
+
+export interface ProjectProgress extends MicroProgress {
+  /** Index of the repeat, from 0. `result` covers all repeats so far. */
+  readonly repeatIndex: number;
+  readonly repeatCount: number;
+}
+
+export interface ProjectOptions {
+  /** Time for each benchmark, which its repeats share. */
   readonly timeBudgetMs: number;
   readonly filter?: string;
   readonly patterns: readonly string[] | undefined;
+  readonly onProgress?: (progress: ProjectProgress) => void;
   readonly signal: AbortSignal;
+}
+
+interface Repeat {
+  readonly plan: RepeatPlan;
+  readonly onProgress: (progress: MicroProgress) => void;
+}
+
+interface SuiteStep {
+  readonly name: string;
+  run(repeat: Repeat): Promise<Microbenchmark[]>;
 }
 
 export interface MeasuredProject {
@@ -34,13 +59,18 @@ export interface MeasuredProject {
 export async function measureProject(project: string, options: ProjectOptions): Promise<MeasuredProject> {
   await using cleanup = new AsyncDisposableStack();
   cleanup.use(serveVitest());
-  const { filter = '', signal } = options;
-  const found = await discoverSuites(project, options.patterns);
-  const broken = found.errors.map(({ file, message }): Skipped => ({ file, reason: message }));
-  const skipped = [...found.skipped];
+  const { filter = '' } = options;
+  const all = await benchmarkFiles(project, options.patterns);
+  const found = await findSuites(project, all.files, options);
+  const broken = [...found.broken];
+  const skipped = [...all.skipped];
   const passedOver: string[] = [];
-  const steps = found.suites.map((suite) => ({ name: suite.name, run: (own: ProjectOptions) => runSuites([suite], own) }));
-  for (const file of found.others) {
+  const steps = found.suites.map((suite): SuiteStep => ({
+    name: suite.name,
+    run: async (repeat) => (canContain(suite, filter) ? measureSuite(project, suite.file, options, repeat) : []),
+  }));
+  const loaded = new Set([...found.suites, ...found.broken].map(({ file }) => file));
+  for (const file of all.files.filter((each) => !loaded.has(each))) {
     let listing = undefined as Listing | undefined;
     const error = await runJob({ do: 'list', project, file, filter }, options, (news) => {
       if (news.is === 'listed') listing = news.listing;
@@ -56,15 +86,10 @@ export async function measureProject(project: string, options: ProjectOptions): 
         file,
         reason: `${file} calls its suite '${listed.suite}', as another file does: rename one of the two suites`,
       });
-    else steps.push({ name: listed.suite, run: (own) => measureFile(project, file, listed, own) });
+    else steps.push({ name: listed.suite, run: (repeat) => measureFile(project, file, listed, options, repeat) });
   }
-  const results: Microbenchmark[] = [];
   steps.sort((a, b) => (a.name < b.name ? -1 : 1));
-  for (const [suiteIndex, { run }] of steps.entries()) {
-    const onProgress: MicroOptions['onProgress'] = (step) =>
-      options.onProgress?.({ ...step, suiteIndex, suiteCount: steps.length });
-    if (!signal.aborted) results.push(...(await run({ ...options, onProgress })));
-  }
+  const results = await repeatSuites(steps, options);
   const hasMatch = results.length > 0;
   for (const { file, reason } of broken)
     if (hasMatch && isExcludedBy(filter, file))
@@ -73,20 +98,80 @@ export async function measureProject(project: string, options: ProjectOptions): 
   return { results, skipped, suites: [...steps.map(({ name }) => name), ...passedOver] };
 }
 
-async function measureFile(project: string, file: string, listing: Listing, options: ProjectOptions): Promise<Microbenchmark[]> {
+/** Loads the suites in a child process, because a file may hold a port or a lock from the moment that it is loaded. */
+async function findSuites(project: string, files: readonly string[], options: ProjectOptions): Promise<FoundSuites> {
+  let found: FoundSuites = { suites: [], broken: [] };
+  if (!files.some((file) => kindOf(join(project, file)).is === 'suite')) return found;
+  // If a file ends this process, each file is listed on its own, which names the broken one.
+  await runJob({ do: 'discover', project, patterns: options.patterns }, options, (news) => {
+    if (news.is === 'discovered') found = news.found;
+  });
+  return found;
+}
+
+/** Goes through all suites for each repeat, so that the repeats of a benchmark meet the machine at different times. */
+async function repeatSuites(steps: readonly SuiteStep[], options: ProjectOptions): Promise<Microbenchmark[]> {
+  const repeatCount = countRepeats(options.timeBudgetMs);
+  const common = {
+    timeBudgetMs: options.timeBudgetMs / repeatCount,
+    timeLimitMs: chooseTimeLimitMs(options.timeBudgetMs),
+    warmsUp: repeatCount > 1,
+  };
+  const suites = steps.map((step) => ({ step, repeats: [] as Microbenchmark[] }));
+  const joinAll = (repeats: readonly Microbenchmark[]) => [...Map.groupBy(repeats, ({ id }) => id).values()].map(joinRepeats);
+  for (let repeatIndex = 0; repeatIndex < repeatCount; repeatIndex++)
+    for (const [suiteIndex, { step, repeats }] of suites.entries()) {
+      const again = repeatIndex === 0 ? undefined : joinAll(repeats).flatMap(({ id, nanoseconds }) => (nanoseconds ? id : []));
+      if (options.signal.aborted || again?.length === 0) continue;
+      const onProgress = ({ result: own, ...place }: MicroProgress): void => {
+        const result = own && joinRepeats([...repeats.filter(({ id }) => id === own.id), own]);
+        options.onProgress?.({
+          ...place,
+          suiteIndex,
+          suiteCount: steps.length,
+          repeatIndex,
+          repeatCount,
+          ...(result && { result }),
+        });
+      };
+      repeats.push(...(await step.run({ plan: { ...common, again }, onProgress })));
+    }
+  return suites.flatMap(({ repeats }) => joinAll(repeats));
+}
+
+async function measureSuite(project: string, file: string, options: ProjectOptions, repeat: Repeat): Promise<Microbenchmark[]> {
+  const { filter = '' } = options;
+  let results: Microbenchmark[] = [];
+  const error = await runJob({ do: 'measure-suite', project, file, filter, ...repeat.plan }, options, (news) => {
+    if (news.is === 'measured-suite') results = news.results;
+    if (news.is !== 'progress') return;
+    if (news.progress.result !== undefined) results.push(news.progress.result);
+    repeat.onProgress(news.progress);
+  });
+  return error === undefined ? results : [...results, failed(file, error)];
+}
+
+async function measureFile(
+  project: string,
+  file: string,
+  listing: Listing,
+  options: ProjectOptions,
+  { plan, onProgress }: Repeat,
+): Promise<Microbenchmark[]> {
   const { suite } = listing;
-  const { filter = '', timeBudgetMs, onProgress } = options;
-  const benchmarks = listing.benchmarks.filter(({ name, formerId }) =>
-    matchesFilter({ id: `${suite}/${name}`, formerId }, filter),
+  const { filter = '' } = options;
+  const benchmarks = listing.benchmarks.filter(
+    ({ name, formerId }) =>
+      plan.again?.includes(`${suite}/${name}`) ?? matchesFilter({ id: `${suite}/${name}`, formerId }, filter),
   );
   if (benchmarks.length === 0) return [];
   const results: Microbenchmark[] = [];
-  const error = await runJob({ do: 'measure', project, file, suite, benchmarks, timeBudgetMs }, options, (news) => {
+  const error = await runJob({ do: 'measure', project, file, suite, benchmarks, ...plan }, options, (news) => {
     const place = { suiteIndex: 0, suiteCount: 1, benchmarkIndex: results.length, benchmarkCount: benchmarks.length };
-    if (news.is === 'begun') onProgress?.({ ...place, id: news.id });
+    if (news.is === 'begun') onProgress({ ...place, id: news.id });
     if (news.is !== 'measured') return;
     results.push(news.result);
-    onProgress?.({ ...place, id: news.result.id, result: news.result });
+    onProgress({ ...place, id: news.result.id, result: news.result });
   });
   if (options.signal.aborted) return results;
   const missing = benchmarks.map(({ name }) => `${suite}/${name}`).filter((id) => !results.some((result) => result.id === id));
@@ -110,20 +195,25 @@ async function runJob(
   onNews: (news: FileNews) => void,
 ): Promise<string | undefined> {
   if (signal.aborted) return undefined;
+  const isSuite = job.do === 'measure-suite';
+  const subject = job.do === 'discover' ? 'a file that exports a suite' : job.file;
   const program = startProgram([process.execPath, ...NODE_FLAGS, PROGRAM], {
     cwd: job.project,
-    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    stdio: ['ignore', isSuite ? 'inherit' : 'ignore', 'pipe', 'ipc'],
     detached: true,
     signal,
-    killSignal: 'SIGKILL',
+    killSignal: isSuite ? 'SIGTERM' : 'SIGKILL',
   });
   const { child } = program;
-  const limitMs = SILENCE_MS + 20 * timeBudgetMs;
+  if (isSuite) child.stderr?.pipe(process.stderr, { end: false });
+  const unlisten = onAbort(signal, () => systemClock.scheduleBackground(CLOSE_MS, () => child.kill('SIGKILL')));
+  // A suite may take any time to prepare.
+  const limitMs = isSuite ? LONGEST_TIMER_MS : SILENCE_MS + 20 * timeBudgetMs;
   let outcome = undefined as { readonly error?: string } | undefined;
   const startTimer = (): Cancel =>
     systemClock.schedule(limitMs, () => {
       outcome ??= {
-        error: `${job.file} made no progress within ${limitMs} ms. Look in it for an endless loop, or a promise that never settles`,
+        error: `${subject} made no progress within ${limitMs} ms. Look in it for an endless loop, or a promise that never settles`,
       };
       child.kill('SIGKILL');
     });
@@ -137,6 +227,7 @@ async function runJob(
   child.send(job, () => {});
   const end = await program.ended;
   cancelTimer();
+  unlisten();
   if (outcome !== undefined || signal.aborted) return outcome?.error;
-  return `${job.file} ended its process (${describeEnd(end)}) ${program.stderrTail()}`.trim();
+  return `${subject} ended its process (${describeEnd(end)}) ${program.stderrTail()}`.trim();
 }

@@ -13,6 +13,7 @@ import { type BenchmarkIds, makeIds } from './former-ids.ts';
 import { measure } from './measure.ts';
 import { slugOf } from './names.ts';
 import type { NamedSuite } from './suite-file.ts';
+import type { BenchmarkWarmer } from './warm-up.ts';
 
 export interface MicroProgress {
   /** 'suite/name' of the benchmark that begins (without `result`) or has ended. */
@@ -40,6 +41,7 @@ export interface MicroOptions {
   readonly speedNow?: () => Speed;
   /** Returns a function that reports how this thread spent its time since the call. */
   readonly watchThread?: () => () => ThreadUse | undefined;
+  readonly warmer?: BenchmarkWarmer | undefined;
   readonly onProgress?: (progress: MicroProgress) => void;
   /** Ends the run. Finished benchmarks are returned. */
   readonly signal?: AbortSignal;
@@ -53,25 +55,26 @@ export interface MicroOptions {
 export async function runSuites(suites: readonly NamedSuite[], options: MicroOptions = {}): Promise<Microbenchmark[]> {
   const { timeBudgetMs = 500, clock = systemClock, signal = new AbortController().signal } = options;
   if (!(timeBudgetMs > 0 && timeBudgetMs < Infinity)) throw new RangeError(`timeBudgetMs must be > 0, not ${timeBudgetMs}`);
-  const { timeLimitMs = Math.max(10_000, 20 * timeBudgetMs) } = options;
+  const { timeLimitMs = chooseTimeLimitMs(timeBudgetMs), now, warmer } = options;
   primeLoops();
   const results: Microbenchmark[] = [];
   for (const [suiteIndex, suite] of suites.entries()) {
     if (signal.aborted) break;
     await withPrepared(suite, results, async (prepared) => {
       const benchmarks = selected(suite, prepared, options.filter, results);
+      let after: Speed | undefined;
       for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
         const ids = idsOf(suite, benchmark);
         const { id } = ids;
         const place = { id, suiteIndex, suiteCount: suites.length, benchmarkIndex, benchmarkCount: benchmarks.length };
         options.onProgress?.(place);
         await turnEventLoop();
-        const before = options.speedNow?.();
+        const before = after ?? options.speedNow?.();
         const threadUse = options.watchThread?.();
-        const measured = await measure(id, benchmark, { timeBudgetMs, timeLimitMs, clock, now: options.now, signal });
+        const measured = await measure(id, benchmark, { timeBudgetMs, timeLimitMs, clock, now, warmer, signal });
         if (measured === undefined) return;
         const thread = threadUse?.();
-        const after = options.speedNow?.();
+        after = options.speedNow?.();
         const result = {
           ...measured,
           ...ids,
@@ -84,6 +87,10 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
     });
   }
   return results;
+}
+
+export function chooseTimeLimitMs(timeBudgetMs: number): number {
+  return Math.max(10_000, 20 * timeBudgetMs);
 }
 
 /**

@@ -95,6 +95,11 @@ export class MachineSpeed {
     return speed;
   }
 
+  /** Adds a speed that another process has measured to the summary. */
+  add(speed: Speed): void {
+    this.#seen.push(speed);
+  }
+
   #measure(): Speed {
     const systemCall = () => {
       for (let call = 0; call < SYSTEM_CALLS; call++) sink.value = fstatSync(this.#file ?? process.stderr.fd);

@@ -14,7 +14,7 @@ import { renderForTerminal } from './layout/terminal-renderer.ts';
 const MAX_LINES: ReadonlyMap<string | undefined, number> = new Map([
   ['http', 21],
   ['grpc', 21],
-  ['bench', 21],
+  ['bench', 25],
 ]);
 const DEFAULT_MAX_LINES = 40;
 /** Further lines for the table and the findings of --grow. */

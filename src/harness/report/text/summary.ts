@@ -7,15 +7,7 @@ import type { Microbenchmark, Run } from '../../result/schema.ts';
 import { headlineTable } from './figures/headline.ts';
 import { terminalLines } from './layout/terminal-renderer.ts';
 import { type NextStep, nextSteps } from './verdict/next-steps.ts';
-import {
-  formatBytes,
-  formatCount,
-  formatNanoseconds,
-  formatRate,
-  formatShare,
-  plural,
-  instructionsText,
-} from '../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatRate, formatShare, plural, instructionsText } from '../../../runtime/numbers.ts';
 import { observerSection } from './causes/observer-section.ts';
 import { outcomeOf } from './verdict/outcome.ts';
 import { reasonsOf } from './verdict/reasons.ts';
@@ -24,6 +16,7 @@ import { hang, joinSections, layoutOf, plainDeep, rule, type Style, table, type 
 import { fit } from '../../../runtime/plain-text.ts';
 import { verdictLines } from './verdict/verdict-lines.ts';
 import { describeCoverage } from '../../verdict/questions.ts';
+import { explainSpread, explainUnsettled, formatMedian } from './figures/benchmark-spread.ts';
 
 export interface SummaryOptions extends TextOptions {
   /** Path of the result, as shown to the user. */
@@ -93,7 +86,7 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
       ];
     return [
       `  ${id}`,
-      { text: formatNanoseconds(nanoseconds.median), tone: 'strong' },
+      { text: formatMedian(each), tone: 'strong' },
       formatShare(spreadOf(nanoseconds)),
       formatRate(operationsPerSecond),
       formatCount(samples),
@@ -110,7 +103,8 @@ function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: nu
     ...terminalLines([plainTable('', heads, rows)], style, width),
     ...uncounted,
     ...failures.flatMap(({ id, error }) => hang('    ', `${id}: ${error ?? 'no reason given'}`, width).map(style.bad)),
-    `  ${style.faint('± is the 95% interval of the median')}`,
+    `  ${style.faint(explainSpread(all))}`,
+    ...explainUnsettled(all).flatMap((text) => hang('  ', text, width).map(style.doubtful)),
     ...(all.some(({ status }) => status === 'idle')
       ? hang(
           '  ',

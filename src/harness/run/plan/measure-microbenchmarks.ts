@@ -3,7 +3,6 @@
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { whereBenchmarksAre } from '../../benchmarks/micro/discover.ts';
 import { measureProject } from '../../benchmarks/micro/project.ts';
-import type { MicroOptions } from '../../benchmarks/micro/runner.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import type { LiveUi } from '../display/live-ui.ts';
 import type { ProgressDisplay } from '../display/display.ts';
@@ -20,7 +19,6 @@ export async function measureMicrobenchmarks(
   micro: MicroPlan,
   /** Whether the run measures only microbenchmarks. */
   isAlone: boolean,
-  instruments: Pick<MicroOptions, 'now' | 'speedNow' | 'watchThread'>,
   { progress, ui, onResult }: MicroListeners,
   signal: AbortSignal,
 ): Promise<Microbenchmark[]> {
@@ -29,14 +27,14 @@ export async function measureMicrobenchmarks(
     timeBudgetMs: micro.timeBudgetMs,
     ...(micro.filter !== undefined && { filter: micro.filter }),
     signal,
-    ...instruments,
-    onProgress: ({ id, suiteIndex, suiteCount, benchmarkIndex, benchmarkCount, result }) => {
+    onProgress: ({ id, suiteIndex, suiteCount, benchmarkIndex, benchmarkCount, repeatIndex, repeatCount, result }) => {
       if (result !== undefined) {
         onResult(result);
         return;
       }
-      const step = `microbenchmark ${id} (suite ${suiteIndex + 1} of ${suiteCount}, ${benchmarkIndex + 1} of ${benchmarkCount})`;
-      progress.step(step, (suiteIndex + benchmarkIndex / benchmarkCount) / suiteCount);
+      const repeat = repeatCount > 1 ? `repeat ${repeatIndex + 1} of ${repeatCount}, ` : '';
+      const step = `microbenchmark ${id} (${repeat}suite ${suiteIndex + 1} of ${suiteCount}, ${benchmarkIndex + 1} of ${benchmarkCount})`;
+      progress.step(step, (repeatIndex + (suiteIndex + benchmarkIndex / benchmarkCount) / suiteCount) / repeatCount);
       ui?.microbenchmark(step);
     },
   });

@@ -34,8 +34,8 @@ export class Project implements Disposable {
   }
 
   /** Files that were not run come last. */
-  async measure(filter = ''): Promise<Outcome[]> {
-    const options = { timeBudgetMs: 10, patterns: undefined, filter, signal: new AbortController().signal };
+  async measure(filter = '', timeBudgetMs = 10): Promise<Outcome[]> {
+    const options = { timeBudgetMs, patterns: undefined, filter, signal: new AbortController().signal };
     const { results, skipped } = await measureProject(this.folder, options);
     return [...results, ...skipped.map(({ file, reason }) => ({ id: file, status: 'skipped', error: reason }))];
   }

@@ -5,6 +5,7 @@ import { countedText, spreadOf } from '../../text/summary.ts';
 import type { Microbenchmark, Run } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns, type Row } from '../html/tables.ts';
+import { explainSpread, explainUnsettled, formatMedian } from '../../text/figures/benchmark-spread.ts';
 
 type Nanoseconds = NonNullable<Microbenchmark['nanoseconds']>;
 
@@ -29,7 +30,7 @@ ${dataTable(
   columns,
   all.map((each) => row(each, isCounted)),
 )}
-<p class="note">A sample is the mean of a batch of operations. ± is the 95 % interval of the median, from order statistics. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p></section>`;
+<p class="note">A sample is the mean of a batch of operations. ${[explainSpread(all), ...explainUnsettled(all)].join('. ')}. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p></section>`;
 }
 
 function row(benchmark: Microbenchmark, isCounted: boolean): Row {
@@ -44,7 +45,7 @@ function row(benchmark: Microbenchmark, isCounted: boolean): Row {
   return {
     cells: [
       id,
-      markup`<strong>${formatNanoseconds(ns.median)}</strong>`,
+      markup`<strong>${formatMedian(benchmark)}</strong>`,
       formatShare(spreadOf(ns)),
       drawing(id, ns),
       formatNanoseconds(ns.min),

@@ -1,7 +1,7 @@
 // The blocks of a run's short report, which the screen and Markdown show.
 
 import { dirname } from 'node:path';
-import { formatCount, formatNanoseconds, formatRate, plural } from '../../../../runtime/numbers.ts';
+import { formatCount, formatRate, plural } from '../../../../runtime/numbers.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 import type { Microbenchmark, Run, ScenarioResult } from '../../../result/schema.ts';
 import { fixedLines, RANK, type ScreenPart } from '../layout/fit-screen.ts';
@@ -15,6 +15,7 @@ import { type Block, drawing, GAP, type List, numberColumn, OPTIONAL_GAP, paragr
 import { phrase, quote } from './phrase.ts';
 import { scenarioBlocks } from './scenario.ts';
 import { coverageBlocks } from './coverage.ts';
+import { formatMedian, formatSpread } from '../figures/benchmark-spread.ts';
 
 /** The files of a run, as shown to the user. */
 export interface RunFiles {
@@ -25,7 +26,7 @@ export interface RunFiles {
 }
 
 const MAX_REASON_LINES = 4;
-const MAX_KEPT_ROWS = 6;
+const MAX_KEPT_ROWS = 16;
 const MAX_MARKDOWN_BENCHMARKS = 500;
 
 /**
@@ -51,11 +52,12 @@ export function runBlocks(original: Run, files?: RunFiles): Block[] {
 /** Lists the microbenchmarks. The screen shows one from each suite, and Markdown has all of them in a folded table. */
 function microbenchmarks(all: readonly Microbenchmark[]): Block[] {
   if (all.length === 0) return [];
-  const rows = all.map(({ id, status, nanoseconds, operationsPerSecond = 0 }) => ({
+  const times = all.map((each) => (each.repeatMedians ? `${formatMedian(each)} (${describeSpread(each)})` : formatMedian(each)));
+  const rows = all.map(({ id, status, nanoseconds, operationsPerSecond = 0 }, at) => ({
     cells:
       nanoseconds === undefined
         ? [quote(id), status === 'idle' ? 'no work' : 'failed', '']
-        : [quote(id), formatNanoseconds(nanoseconds.median), formatRate(operationsPerSecond)],
+        : [quote(id), times[at] ?? '', formatRate(operationsPerSecond)],
     foldedUnder: `Microbenchmarks: ${formatCount(all.length)}`,
   }));
   const columns = [textColumn('benchmark'), numberColumn('median'), numberColumn('ops/s')];
@@ -65,29 +67,30 @@ function microbenchmarks(all: readonly Microbenchmark[]): Block[] {
   ];
 }
 
+function describeSpread(benchmark: Microbenchmark): string {
+  return `${formatSpread(benchmark)}${benchmark.unsettled ? `; did not settle: ${benchmark.unsettled}` : ''}`;
+}
+
 /** Suites begin with a benchmark of such a name to show the cost without the code under test. */
 const BASELINE = /\/(bare-|promise-all-)|-direct$/;
 
-/** Lists one measured benchmark of each suite, in two columns if they fit. The reasons for the exit code name the failed ones. */
+/** Lists one measured benchmark of each suite. The reasons for the exit code name the failed ones. */
 function firstOfEachSuite(all: readonly Microbenchmark[], style: Style, width: number): ScreenPart[] {
-  const measured = all.flatMap(({ id, nanoseconds }) =>
-    nanoseconds === undefined ? [] : [{ id, time: formatNanoseconds(nanoseconds.median) }],
-  );
+  const measured = all.filter(({ nanoseconds }) => nanoseconds !== undefined);
   const shown = [...Map.groupBy(measured, ({ id }) => id.split('/')[0]).values()].flatMap(
     (suite) => suite.find(({ id }) => !BASELINE.test(id)) ?? suite.slice(0, 1),
   );
-  const [idWidth, timeWidth] = [
-    Math.max(0, ...shown.map(({ id }) => id.length)),
-    Math.max(0, ...shown.map(({ time }) => time.length)),
-  ];
-  const cells = shown.map(({ id, time }) => `    ${id.padEnd(idWidth)}  ${time.padStart(timeWidth)}`);
-  const rows = 2 * (cells[0]?.length ?? 0) <= width ? Math.ceil(cells.length / 2) : cells.length;
-  const words = `${formatCount(shown.length)} of ${formatCount(measured.length)}, one from each suite: median time of one operation`;
+  const idWidth = Math.max(0, ...shown.map(({ id }) => id.length));
+  const timeWidth = Math.max(0, ...shown.map((each) => formatMedian(each).length));
+  const rows = shown.map(
+    (each) => `    ${each.id.padEnd(idWidth)}  ${formatMedian(each).padStart(timeWidth)}  ${describeSpread(each)}`,
+  );
+  const words = `${formatCount(shown.length)} of ${formatCount(measured.length)}, one from each suite: median and spread`;
   return [
     fixedLines(['', `  ${style.strong('microbenchmarks')}  ${style.faint(words)}`]),
     {
       rank: RANK.figure,
-      items: cells.slice(0, rows).map((cell, at) => [fit(cell + (cells[at + rows] ?? ''), width)]),
+      items: rows.map((row) => [fit(row, width)]),
       keep: MAX_KEPT_ROWS,
       more: () => style.faint('    and more on the page'),
     },
