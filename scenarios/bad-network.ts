@@ -10,7 +10,7 @@ export default defineScenario({
   system: reference({ nodes: 3 }),
   operationTimeout: '5s',
   warmup: '1s',
-  // `npm run bench` must end within two minutes.
+  // `npm run bench` has 150 seconds for everything.
   warmupLimit: '5s',
   recovery: '2s',
   loads: {

@@ -11,6 +11,8 @@ export default defineScenario({
   name: 'leader-crash',
   description: 'The leader is killed under load and restarted: how long writes stop, and whether anything acknowledged is lost.',
   system: reference({ nodes: 3 }),
+  // The nodes connect directly, unless a network fault is added.
+  readCalls: false,
   operationTimeout: '5s',
   warmup: '2s',
   recovery: '3s',

@@ -8,6 +8,8 @@ export default defineScenario({
   description:
     'A constant arrival rate of reads, writes and compare-and-sets, no faults: what an operation costs when nothing goes wrong.',
   system: reference({ nodes: 3 }),
+  // The nodes connect directly, unless a network fault is added.
+  readCalls: false,
   warmup: '2s',
   loads: {
     registers: {

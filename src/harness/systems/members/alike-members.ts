@@ -36,10 +36,10 @@ export function offersOfAlike({ links }: AlikeMembers): Offers {
   };
 }
 
-export function launchedWithLinks({ nodes, links }: AlikeMembers, { seed }: LaunchContext) {
+export function launchedWithLinks({ nodes, links }: AlikeMembers, { seed, omitsLinks }: LaunchContext) {
   return {
     nodes,
-    links: links ? { seed } : undefined,
+    links: links && omitsLinks !== true ? { seed } : undefined,
     // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
     random: new Random(freshSeed()),
   };
