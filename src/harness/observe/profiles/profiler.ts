@@ -15,6 +15,7 @@ import type { MemberRecording } from './member-agents.ts';
 import { listOwnFunctions } from './own-functions.ts';
 import { describeMissing, type SystemProfiler } from './system-profiler.ts';
 import type { Taken } from './taken.ts';
+import { listProfileParts } from './profile-parts.ts';
 
 export interface ProfilerOptions {
   /** The profiling agents of the system, which must be sampling already. */
@@ -80,7 +81,7 @@ export class Profiler {
       if (tree.isEmpty) return [];
       const paths = files.map((file) => relative(resultFolder, file));
       const figures = { durationMs: Math.round(durationMs), ...tree.summary(), ownFunctions: listOwnFunctions(samples) };
-      return [{ member, service: serviceOf(member), runtime, files: paths, ...figures }];
+      return [{ member, service: serviceOf(member), runtime, files: paths, ...figures, parts: listProfileParts(samples) }];
     });
   }
 

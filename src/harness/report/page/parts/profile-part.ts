@@ -10,6 +10,7 @@ import type { FlameData } from '../client/chart-data.ts';
 import type { FileLink } from '../html/file-link.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
+import { describeParts } from '../../text/causes/flat-profile.ts';
 
 const MAX_FUNCTIONS = 10;
 const MAX_FILES = 6;
@@ -21,7 +22,7 @@ export function profilePart(result: ScenarioResult, link: FileLink, number: numb
 }
 
 function oneProfile(
-  { member, hottest, ownFunctions = [], functions, stacks, busyMs, durationMs, files }: MemberProfile,
+  { member, hottest, ownFunctions = [], parts, functions, stacks, busyMs, durationMs, files }: MemberProfile,
   link: FileLink,
   id: string,
 ): Markup {
@@ -37,7 +38,7 @@ function oneProfile(
   const legend = 'callers are on top, wider bars took more time, and library code is grey; click to zoom';
   const links = files.slice(0, MAX_FILES).map((file) => [' ', link(file)]);
   return markup`<section class="part" id="${id}"><h3>Profile of ${member} <span class="note">busy for ${formatDuration(busyMs)} in ${formatDuration(durationMs)}</span></h3>
-${ownFunctionTable(member, ownFunctions)}${dataTable(`Hottest functions of ${member}`, columns, rows)}
+${parts && markup`<p>By library and folder: ${describeParts(parts)}</p>`}${ownFunctionTable(member, ownFunctions)}${dataTable(`Hottest functions of ${member}`, columns, rows)}
 ${flameFigure('Flame graph', legend, { name: member, busyMs, functions, stacks })}
 ${files.length > 0 && markup`<p class="note">Whole:${links}${files.length > MAX_FILES && ` and ${files.length - MAX_FILES} more`}</p>`}</section>`;
 }

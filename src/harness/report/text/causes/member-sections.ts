@@ -11,6 +11,7 @@ import { hang, type Style } from '../layout/text.ts';
 import { fit } from '../../../../runtime/plain-text.ts';
 import { listHottest, placeOf } from '../../../result/code-places.ts';
 import { listProfiles, type OwnFunction } from '../../../result/parts/members.ts';
+import { describeFlatProfile } from './flat-profile.ts';
 
 const MAX_FUNCTIONS = 3;
 const MAX_PATTERNS = 5;
@@ -60,6 +61,7 @@ export function hottestLines(result: ScenarioResult, style: Style, width: number
           );
         }),
     ),
+    ...profiles.flatMap((profile) => describeFlatProfile(profile).slice(0, 1)).flatMap((text) => hang('    ', text, width)),
   ];
 }
 
@@ -72,19 +74,15 @@ export function memberScreenParts(
 ): ScreenPart[] {
   const hottest = listProfiles(result)
     .toSorted((a, b) => b.busyMs - a.busyMs)
-    .map((profile) => ({ member: profile.member, first: listHottest(profile)[0] }))
-    .flatMap(({ member, first }) =>
-      first === undefined
-        ? []
-        : [
-            [
-              fit(
-                `    · ${member} is hottest in ${first.name}, ${formatShare(first.share)}  ${describePlace(first)}`.trimEnd(),
-                width,
-              ),
-            ],
-          ],
-    );
+    .map((profile) => {
+      const flat = describeFlatProfile(profile, result.memberResources);
+      if (flat.length > 0) return flat.flatMap((text, at) => hang(at === 0 ? '    · ' : '      ', text, width));
+      const [first] = listHottest(profile);
+      if (first === undefined) return [];
+      const text = `${profile.member} is hottest in ${first.name}, ${formatShare(first.share)}  ${describePlace(first)}`;
+      return [fit(`    · ${text}`.trimEnd(), width)];
+    })
+    .filter((lines) => lines.length > 0);
   const telling = logPatterns.filter(
     ({ around, level }) => around !== undefined && (level === 'error' || around.kind !== 'fault'),
   );
