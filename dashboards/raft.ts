@@ -63,6 +63,12 @@ export const raft = board({
           queries: [{ expr: rate('distributed_raft_proposals_total', NODES, ['result']), legend: '{{result}}' }],
         }),
         graph({
+          title: 'Messages by kind',
+          description: 'Raft messages between the nodes. An append has entries. A heartbeat has none, and also confirms reads.',
+          unit: 'ops',
+          queries: [{ expr: rate('distributed_raft_messages_total', NODES, ['kind']), legend: '{{kind}}' }],
+        }),
+        graph({
           title: 'In flight',
           description: 'Proposals of the leader that are not applied yet. They grow when disk or network cannot keep up.',
           unit: 'short',

@@ -74,6 +74,12 @@ export const NODE_METRICS = {
     help: 'Proposals, by what became of them (refused: definitely not applied; lost: maybe applied).',
     labels: { result: oneOf('applied', 'refused', 'lost') },
   },
+  distributed_raft_messages_total: {
+    type: 'counter',
+    unit: 'count',
+    help: 'Raft messages sent to peers (append: with entries; heartbeat: without, also to confirm a read).',
+    labels: { kind: oneOf('append', 'heartbeat', 'other') },
+  },
   distributed_raft_in_flight_proposals: {
     type: 'gauge',
     unit: 'count',

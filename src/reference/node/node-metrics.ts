@@ -8,7 +8,7 @@ import type { TraceCounts } from '../../telemetry/tracing.ts';
 import type { ActorEvent, ActorRef } from '../actor/system.ts';
 import { PoolMeter } from '../pool/pool-metrics.ts';
 import type { Pool } from '../pool/pool.ts';
-import type { RaftEvent } from '../raft/protocol.ts';
+import type { Message, RaftEvent } from '../raft/protocol.ts';
 import type { Reader } from '../store/reader.ts';
 import { ERRORS } from '../rpc/errors.ts';
 import type { RaftHost } from './raft-host.ts';
@@ -87,6 +87,10 @@ export class NodeMetrics {
     this.registry.inc('distributed_raft_proposals_total', { result }, count);
   };
 
+  readonly onSent = (messages: readonly Message[]): void => {
+    for (const message of messages) this.registry.inc('distributed_raft_messages_total', { kind: classifyMessage(message) });
+  };
+
   readonly onAppended = (entries: number, seconds: number): void => {
     this.registry.observe('distributed_raft_append_seconds', {}, seconds);
     if (entries > 0) this.registry.observe('distributed_raft_append_batch_entries', {}, entries);
@@ -116,4 +120,9 @@ export class NodeMetrics {
   close(): void {
     for (const stop of this.#stops.splice(0)) stop();
   }
+}
+
+function classifyMessage(message: Message): 'append' | 'heartbeat' | 'other' {
+  if (message.type !== 'append-request') return 'other';
+  return message.entries.length > 0 ? 'append' : 'heartbeat';
 }

@@ -101,6 +101,7 @@ export type RoleEvent = Extract<RaftEvent, { type: 'role' }>;
 
 export interface HostMeter {
   readonly onProposals: (result: 'applied' | 'refused' | 'lost', count: number) => void;
+  readonly onSent?: (messages: readonly Message[]) => void;
   readonly onAppended: (entries: number, seconds: number) => void;
   readonly onApplied: (entries: number, seconds: number) => void;
 }
@@ -381,6 +382,7 @@ export class RaftHost {
     for (const [to, messages] of this.#outbox) {
       tracing?.sending(to, messages);
       this.#ports.send(to, messages);
+      this.#ports.meter.onSent?.(messages);
     }
     // Replace the map instead of calling `clear`. After `clear`, the map's old table would keep the messages alive; see InFlight.
     if (this.#outbox.size > 0) this.#outbox = new Map();

@@ -40,6 +40,7 @@ import {
 } from './microbenchmarks.ts';
 import { compareScenario, moreFailuresOf } from './scenarios.ts';
 import { acceptSkipped, type ComparisonScope } from './scope.ts';
+import { compareClusterFigures } from './cluster-figures.ts';
 
 export function describeNoise(factor: number): string {
   return `Slower times do not fail this command. These runs were recorded separately, so differences below a factor of ${factor} may be noise.`;
@@ -140,12 +141,14 @@ function compareFigures(
   const growth = alike.flatMap(([one, other]) => growthOf(one, other, MIN_GROWTH));
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
   const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
+  const cluster = scenarios.both.flatMap(([one, other]) => compareClusterFigures(one, other));
   const newFindings = alike.flatMap(newFindingsOf);
   return {
     ...(drift !== undefined && { drift }),
     correctness,
     measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],
     ...(compared.length > 0 && { requests: compared.flatMap(({ requests }) => requests) }),
+    ...(cluster.length > 0 && { cluster }),
     ...(uncounted.length > 0 && { uncounted }),
     ...(growth.length > 0 && { growth }),
     ...(moreFailures.length > 0 && { moreFailures }),

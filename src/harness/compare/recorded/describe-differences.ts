@@ -31,6 +31,9 @@ export function describeDifferences(base: ScenarioResult, head: ScenarioResult):
     const side = isSurvey(base) ? 'BASE' : 'HEAD';
     return `${side} has only a survey, without the timed pass. To compare times, run ${side} again with --passes both`;
   }
+  const [before, after] = [base, head].map(({ machineFit }) => machineFit?.size);
+  if (before !== undefined && after !== undefined && before !== after)
+    return `other rates: the load was ${before} in BASE and ${after} in HEAD. Run bench with the same --load-size for both`;
   // The total duration follows from the other settings.
   const differences = all.filter(({ path }) => all.length === 1 || path[0] !== 'totalDurationMs');
   const loadCount = Object.keys(base.configuration['loads'] ?? {}).length;

@@ -10,6 +10,7 @@ import { type MemberSeries, readSeries, type Series } from './member-series.ts';
 import { type MetricsEndpoint, NODE_JOB } from './run-metrics.ts';
 import { RUNTIME_SERIES } from './runtime-figures.ts';
 import { parseLabels } from './sample-line.ts';
+import { NODE_FIGURE_SERIES } from './node-figures.ts';
 
 export type { MemberSeries };
 
@@ -45,7 +46,8 @@ export async function readMemberSeries(
   const candidates = new Map<string, number>();
   return readSeries(path, targets, startedWallMs, ({ job, member }, name) => {
     if (named.has(name) || RUNTIME_SERIES.has(name)) return true;
-    if (job === NODE_JOB || NOT_FIGURES.test(name)) return false;
+    if (job === NODE_JOB) return NODE_FIGURE_SERIES.has(name);
+    if (NOT_FIGURES.test(name)) return false;
     const kind = `${job} ${member} ${name.endsWith('_bucket')}`;
     candidates.set(kind, (candidates.get(kind) ?? 0) + 1);
     return (candidates.get(kind) ?? 0) <= MAX_CANDIDATES;

@@ -50,6 +50,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
   const counts = comparison.counts.map(describeCount);
   const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
   const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
+  const ofCluster = changes.filter(({ clusterUnit, isFolded }) => clusterUnit !== undefined && (all || !isFolded));
   const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
   return [
     GAP,
@@ -57,6 +58,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     GAP,
     ...summary(comparison, largest, ofRequests),
     { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
+    { ...changesTable("the cluster's own figures", ofCluster, ''), only: 'terminal' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
     ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
     { ...countsTable(comparison.counts, all), caption: 'these counts do not vary between runs, so any increase is a regression' },

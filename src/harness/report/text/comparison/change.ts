@@ -24,6 +24,8 @@ export interface Change {
   /** The figure, such as 'p50' or 'queries'. Empty for the time of a benchmark. */
   readonly figure: string;
   readonly quantity?: ShownQuantity | undefined;
+  /** Present for a figure that a cluster reports about itself. It explains the response times, so it comes before them. */
+  readonly clusterUnit?: 'count' | 'ms';
   /** Whether the row sums up other rows, which say more exactly what changed. */
   readonly isTotal?: boolean;
   readonly base: ShownValue;
@@ -89,8 +91,9 @@ export function sizeText({ quantity, base, ratio }: Change): string {
 
 /** Sorts the worst first. Rows without a change keep their order. */
 export function byImportance<Each extends Change>(changes: readonly Each[]): Each[] {
-  const order = [...Object.keys(QUANTITY_WORDS), undefined];
-  const rankOf = ({ quantity, isTotal }: Change): number => 2 * order.indexOf(quantity) + Number(isTotal === true);
+  const order = [...Object.keys(QUANTITY_WORDS), 'count', 'ms', undefined];
+  const rankOf = ({ quantity, clusterUnit, isTotal }: Change): number =>
+    2 * order.indexOf(quantity ?? clusterUnit) + Number(isTotal === true);
   const sizeOf = ({ quantity, base, head, direction, ratio = head.value || 1 }: Change): number =>
     direction === 'open' ? ratio : Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
   // A route that computes also slows down the routes that wait behind it, at times by a larger factor.

@@ -2,6 +2,7 @@
 
 import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import {
+  type ClusterComparison,
   type Comparison,
   type CountComparison,
   type Measurement,
@@ -12,6 +13,7 @@ import { unitOfQuantity } from '../../../result/documents/trends.ts';
 import { byImportance, type Change, findLargest, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
 import { looksDifferent, looksMuchSlower, quantityText, ratioIntervalText, showRowLabel } from './comparison-format.ts';
 import { trendValueText } from './trend-format.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
 
 const DIRECTIONS = {
   slower: 'worse',
@@ -29,7 +31,7 @@ const TOTAL = /^(all( [A-Z]+)?$|requests$|iterations|load |step )/;
 
 /** Returns the counts and the times of requests and benchmarks. A request has its scenario's name only if there are several. */
 export function comparisonChanges(comparison: Comparison, among: readonly Comparison[] = [comparison]): Change[] {
-  const { measurements, requests = [] } = comparison;
+  const { measurements, requests = [], cluster = [] } = comparison;
   const names = among.flatMap((each) => [
     ...each.measurements.map(({ name }) => name),
     ...(each.requests ?? []).map(({ scenario }) => scenario),
@@ -45,6 +47,7 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
       at;
   return [
     ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.label ?? each.row))),
+    ...cluster.map(describeClusterFigure),
     ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),
   ];
 }
@@ -56,6 +59,22 @@ export function findLeadingChange<Each extends Change>(changes: readonly Each[],
     findLargest([...changes, ...counts]) ??
     byImportance(changes).find(({ isFolded, word }) => !isFolded && word === 'inconclusive')
   );
+}
+
+function describeClusterFigure({ scenario, name, unit, base, head, verdict, doubt }: ClusterComparison): Change {
+  const show = (value: number) => ({ value, text: unit === 'ms' ? formatDuration(value) : value.toFixed(2) });
+  return {
+    name: scenario,
+    figure: name,
+    clusterUnit: unit,
+    base: show(base),
+    head: show(head),
+    ratio: base === 0 ? undefined : head / base,
+    direction: verdict === 'no clear change' ? 'none' : verdict,
+    word: verdict,
+    note: doubt,
+    isFolded: verdict === 'no clear change',
+  };
 }
 
 function describeTime(measurement: Measurement, name: string): Change {
