@@ -29,9 +29,9 @@ import {
 } from '../options/measure-options.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 
-/** The preset 'quick' takes under two minutes on two cores. 'full' is long enough for a stable p99.9. */
+/** The preset 'quick' may take 150 seconds on two cores. 'full' is long enough for a stable p99.9. */
 const PRESETS = {
-  quick: { timeBudgetMs: 100, durationMs: undefined },
+  quick: { timeBudgetMs: 150, durationMs: undefined },
   full: { timeBudgetMs: 2_000, durationMs: 60_000 },
 } as const;
 
@@ -44,8 +44,13 @@ const OPTIONS = {
   preset: {
     aliases: ['profile'],
     placeholder: 'NAME',
-    description: 'quick (under two minutes) or full (several minutes)',
+    description: 'quick (two to three minutes) or full (several minutes)',
     defaultText: 'quick',
+  },
+  'load-size': {
+    placeholder: 'SIZE',
+    description: "the scenarios' load: full, reduced (40 % of the rates), minimal (10 %), or auto, which fits the free cores",
+    defaultText: 'auto',
   },
   ...SYSTEM_OPTIONS,
   benchmarks: BENCHMARKS_OPTION,
@@ -67,10 +72,10 @@ type BenchInvocation = Invocation<typeof OPTIONS>;
 
 export const bench: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  everyday: ['preset', 'target', 'benchmarks', 'seed', 'verbose', 'results', 'ui'],
+  everyday: ['preset', 'load-size', 'target', 'benchmarks', 'seed', 'verbose', 'results', 'ui'],
   notes: `To run only your microbenchmarks, use windtunnel micro. To load your own application, use windtunnel run.
 
-The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, which by default is Windtunnel's own replicated store. bad-network is left out if that system does not support network faults. The microbenchmarks run in this process. Ctrl-C keeps what has been measured.`,
+The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, which by default is Windtunnel's own replicated store. bad-network is left out if that system does not support network faults. Each microbenchmark is warmed up and measured in three processes. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(
@@ -88,6 +93,7 @@ The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the sys
     const scenarios = await loadScenarios(names, packageFolder('scenarios'));
     return carryOut(invocation, {
       profile: preset,
+      loadSize: choice(invocation, 'load-size', ['auto', 'full', 'reduced', 'minimal'], 'auto'),
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios: scenarios.map((scenario) => withOverrides(scenario, overrides)),
       micro: { timeBudgetMs, patterns: patternsOf(invocation) },
@@ -108,6 +114,7 @@ async function carryOut(invocation: BenchInvocation, plan: CommandPlan): Promise
 function observerPlan(invocation: BenchInvocation, observerRounds: number): CommandPlan {
   const stray = firstGiven(invocation, [
     'preset',
+    'load-size',
     'benchmarks',
     'generators',
     'traces',

@@ -81,6 +81,8 @@ export interface RunScenarioOptions {
   readonly memberTracing?: LaunchContext['tracing'];
   /** Whether the caller reads the links' counters, so that `readCalls: false` must not remove them. Default false. */
   readonly keepsLinks?: boolean;
+  /** Whether a threshold that held stands although a generator was late. Only for upper limits on response times. */
+  readonly keepsHeldThresholds?: boolean;
   /** If given, the routes are surveyed before the load, and this function gets the record as soon as it is known. */
   readonly onSurvey?: ((survey: SurveyResult) => void) | undefined;
   /** Called after the survey. If it returns a scenario, fresh generators run the loads of that one on the same system. */

@@ -59,6 +59,7 @@ import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInp
 import { asRequests } from '../load/statistics/figures/flow-figures.ts';
 import { observeDrainTime } from '../observe/ledger/ledger-findings.ts';
 import type { ThresholdExpression } from '../options/threshold-expression.ts';
+import { computeNodeFigures } from '../observe/metrics/node-figures.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {
@@ -97,7 +98,10 @@ export interface Measured {
   /** A further such reason for each fault without a proof. */
   readonly unproven: readonly string[];
   /** How the generators were late. Whether that makes the run invalid depends on the thresholds. */
-  readonly lateness?: Pick<LatenessInput, 'problems' | 'hasUnsent'> & { readonly wasDelayed?: boolean };
+  readonly lateness?: Pick<LatenessInput, 'problems' | 'hasUnsent'> & {
+    readonly wasDelayed?: boolean;
+    readonly keepsHeld?: boolean;
+  };
 }
 
 export interface ResultParts extends Measured {
@@ -124,12 +128,13 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
   const metrics = memberMetrics(parts.memberSeries ?? [], scenario.thresholds);
+  const nodeFigures = computeNodeFigures(parts.memberSeries ?? [], Math.min(...parts.faults.map(({ startMs }) => startMs)));
   const counted = countedOf(scenario, parts, phases);
   const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
-  const { problems = [], hasUnsent = false, wasDelayed = false } = parts.lateness ?? {};
+  const { problems = [], hasUnsent = false, wasDelayed = false, keepsHeld = false } = parts.lateness ?? {};
   const [errors, configuration] = [recorder.errors(), configurationOf(scenario)];
-  const spoiled = findSpoiled({ thresholds, errors, configuration, instrument: parts.instrument });
+  const spoiled = findSpoiled({ thresholds, errors, configuration, instrument: parts.instrument }, keepsHeld);
   const late =
     scenario.script?.onlyThresholds === true
       ? judgeGeneratorsOfScript(problems, wasDelayed ? spoiled : [])
@@ -168,6 +173,7 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
+    ...(nodeFigures.length > 0 && { nodeFigures }),
     roles: parts.watch.roles(parts.startedWallMs),
     errors,
     errorsByPhase: recorder.errorsByPhase(),

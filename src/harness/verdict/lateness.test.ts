@@ -81,3 +81,11 @@ test('generators that were on time add nothing', () => {
   const spoiled = [{ metric: 'response_time', threshold: 'p(99)<100', passed: false, aborted: false }];
   expect(judgeGenerators({ problems: [], spoiled, hasUnsent: true, seeksKnee: true })).toEqual({ lateness: [], invalid: [] });
 });
+
+test('in bench, a late generator spoils only the limits that were missed', () => {
+  const scenario = late([
+    ['response_time', 'p(50)<250', true],
+    ['response_time', 'p(99)<1000', false],
+  ]);
+  expect(findSpoiled(scenario, true)).toMatchObject([{ threshold: 'p(99)<1000' }]);
+});

@@ -20,12 +20,14 @@ const FAILURES: ReadonlySet<string> = new Set(['operations_failed', 'requests_fa
 
 type JudgedThresholds = Pick<ScenarioResult, 'thresholds' | 'errors' | 'instrument' | 'configuration'>;
 
-/** Returns the thresholds that may have been decided by the generators, if those were late. */
-export function findSpoiled(result: JudgedThresholds): ThresholdResult[] {
+/**
+ * Returns the thresholds that may have been decided by the generators, if those were late.
+ * @param keepsHeld leaves out those that held. Response times count from the schedule, so lateness only makes them longer
+ */
+export function findSpoiled(result: JudgedThresholds, keepsHeld = false): ThresholdResult[] {
   const areOurs = mayHaveCausedTimeouts(result);
-  return result.thresholds.filter(
-    (each) => dependsOnTiming(each) || (areOurs && !each.passed && FAILURES.has(metricNameOf(each.metric))),
-  );
+  const open = result.thresholds.filter(({ passed }) => !(keepsHeld && passed));
+  return open.filter((each) => dependsOnTiming(each) || (areOurs && !each.passed && FAILURES.has(metricNameOf(each.metric))));
 }
 
 /** Whether all failures are timeouts, and a generator stalled for so long that operations timed out before they were sent. */

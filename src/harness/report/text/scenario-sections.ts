@@ -39,6 +39,7 @@ import { growthTable, warnOfEmptyLists } from './causes/data-growth.ts';
 import { labelLoad } from './load-labels.ts';
 import { countInstances } from './causes/member-format.ts';
 import { describeOutsideServers } from './causes/outside-servers.ts';
+import { describeConditions } from './figures/run-conditions.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -120,6 +121,7 @@ function alarms(scenario: ScenarioResult, style: Style, width: number): string[]
     lines.push(`  ${style.alarm(' REDIRECTED ')} ${style.doubtful('requests did not end where they were sent:')}`);
     for (const sentence of redirected) lines.push(...hang('    - ', sentence, width));
   }
+  for (const sentence of describeConditions(scenario)) lines.push(...hang('  ! ', sentence, width).map(style.doubtful));
   const unsteady = unsteadyLoads(scenario);
   if (unsteady.length > 0) {
     lines.push(

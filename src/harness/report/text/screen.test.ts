@@ -112,7 +112,7 @@ describe('the screen', () => {
     const run = await readRun(resolve(import.meta.dirname, '../../../../results/baseline'));
     const screen = screenOf(run, width);
     const legendLines = width === 72 ? 15 : 8;
-    const maxLines = 42 + legendLines;
+    const maxLines = 25 * run.scenarios.length + legendLines;
     expect(linesOf(screen).length).toBeLessThanOrEqual(maxLines);
     expect(screen).toMatch(
       /microbenchmarks[^]*steady[^]*✓ correct[^]*leader-crash[^]*during[^]*✓ correct[^]*new\s+leader[^]*✓ passed/,
@@ -136,6 +136,13 @@ describe('the screen', () => {
     const screen = screenOf({ ...sampleRun(), command: ['bench'], microbenchmarks: [] });
     expect(screen).toMatch(/microbenchmarks +none ran[^]*not on your application[^]*compare-and-sets/);
     expect(screen).not.toContain('gate --base');
+  });
+
+  test('of bench shows spreads, unsettled times and the size of the load, even if it is full', () => {
+    const run = { ...sampleRun(), command: ['bench'] };
+    for (const each of run.microbenchmarks) each.unsettled = 'warming up';
+    for (const each of run.scenarios) Object.assign(each, TROUBLE, { machineFit: { size: 'minimal', rateShare: 0.1 } });
+    expect(screenOf(run)).toMatch(/~\S+s  \S+s to \S+s; did not settle: warming up[^]*--load-size minimal/);
   });
 
   test('of bench leads to the command that runs only the microbenchmarks', () => {

@@ -22,12 +22,13 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
     record.microbenchmarks = await measureMicrobenchmarks(
       plan.micro,
       plan.scenarios.length === 0,
-      { now: ownTime.now, speedNow: () => machine.now(), watchThread: ownTime.watch },
       {
         progress,
         ui,
         onResult: (result) => {
-          record.microbenchmarks = [...record.microbenchmarks, result];
+          if (result.speed !== undefined) machine.add(result.speed);
+          const byId = new Map([...record.microbenchmarks, result].map((each) => [each.id, each]));
+          record.microbenchmarks = [...byId.values()];
           record.saveIfDue();
         },
       },
@@ -60,7 +61,7 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
   });
   for (const scenario of plan.scenarios) {
     if (signal.aborted) break;
-    const measured = await measureScenario(scenario, { ...plan, agents }, record, surroundings);
+    const measured = await measureFitted(scenario, { ...plan, agents }, record, surroundings);
     const notes = [...(plan.notes ?? []), ...(measured.notes ?? [])];
     const result = { ...measured, ...(notes.length > 0 && { notes }) };
     record.scenarios.push(result);
@@ -70,6 +71,16 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
     await surroundings.tools.scenarioEnded(result);
   }
 }
+
+/** Gives the scenario the plan's size of load, if the plan has one. */
+const measureFitted: typeof measureScenario = async (scenario, plan, record, surroundings) => {
+  if (plan.loadSize === undefined) return measureScenario(scenario, plan, record, surroundings);
+  const { chooseFit, resizeScenario } = await import('./fit-machine.ts');
+  const machineFit = await chooseFit(plan.loadSize, record.yardstick);
+  const fitted = resizeScenario(scenario, machineFit.size);
+  const scenarios = plan.scenarios.map((each) => (each === scenario ? fitted : each));
+  return { ...(await measureScenario(fitted, { ...plan, scenarios }, record, surroundings)), machineFit };
+};
 
 /** Measures the machine's speed once, and keeps none of the memory for that during the load. */
 async function measureYardstick(): Promise<Yardstick | undefined> {

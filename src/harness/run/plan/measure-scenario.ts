@@ -57,6 +57,7 @@ export async function measureScenario(
       agents: plan.agents,
       startedSystem: plan.startedSystem,
       fit: plan.fit,
+      keepsHeldThresholds: plan.loadSize !== undefined,
       growth: plan.growth,
       onResize: (fitted, note) => {
         shown = fitted;

@@ -9,6 +9,7 @@ import type { HandedSystem } from '../started-system.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Report } from '../display/make-report.ts';
 import type { GrowthOptions } from '../growth-pass.ts';
+import type { LoadSize } from '../../result/parts/load-course.ts';
 
 /** The run passes this to each part of a plan that its caller provides. */
 export interface PartContext {
@@ -31,6 +32,8 @@ export interface Plan {
   readonly startedSystem?: HandedSystem | undefined;
   /** Chooses the size of the only scenario's timed pass. If absent, the scenario keeps its own. */
   readonly fit?: LoadFit | undefined;
+  /** Size of the standard scenarios of `bench`. 'auto' fits each to the machine. If absent, scenarios run as they are. */
+  readonly loadSize?: LoadSize | 'auto';
   /** Gets the results of the scenarios, after the summary is printed. */
   readonly onResults?: (results: readonly ScenarioResult[]) => void;
   /** Microbenchmark options. If absent, no microbenchmarks run. */

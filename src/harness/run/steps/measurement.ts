@@ -358,6 +358,7 @@ class Measurement {
       instrument,
       lateness: {
         problems: [...late, ...limited, ...droppedLate],
+        keepsHeld: this.#options.keepsHeldThresholds === true,
         wasDelayed: late.length + limited.length > 0,
         // Checkers judge the operations that were sent, however many those are.
         hasUnsent: droppedLate.length > 0 && !Object.values(scenario.loads).every(({ workload }) => isChecked(workload)),

@@ -53,6 +53,7 @@ import { ledgerPart } from '../calls/ledger-part.ts';
 import { growthPart } from '../calls/growth-part.ts';
 import { warnOfEmptyLists } from '../../text/causes/data-growth.ts';
 import { describeOutsideServers } from '../../text/causes/outside-servers.ts';
+import { describeConditions } from '../../text/figures/run-conditions.ts';
 
 /** Further warnings are folded, so that the table of routes stays near the top. */
 const MAX_WARNINGS = 3;
@@ -160,7 +161,7 @@ function storyPart(scenario: ScenarioResult): Part {
 function alarms(scenario: ScenarioResult): Part {
   const { status, statusReason, invalid } = scenario;
   const notes = [...describeOutsideServers(scenario), ...warnOfEmptyLists(scenario), ...(scenario.notes ?? [])];
-  const warnings = describeWarnings(scenario).map(
+  const warnings = [...describeConditions(scenario), ...describeWarnings(scenario)].map(
     (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>warning</strong> ${withNames(sentence)}</p></div>`,
   );
   const unsteady = unsteadyLoads(scenario);

@@ -51,6 +51,7 @@ import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 import { labelLoad } from '../load-labels.ts';
 import { countInstances } from '../causes/member-format.ts';
 import { describeOutsideServers } from '../causes/outside-servers.ts';
+import { describeConditions } from '../figures/run-conditions.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -80,6 +81,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     OPTIONAL_GAP,
     ...figures(scenario),
     ...(scenario.dataGrowth === undefined ? [] : [GAP, growthTable(scenario.dataGrowth)]),
+    { ...sentences('!', describeConditions(scenario), { rank: RANK.verdict, keep: 3 }), tone: 'doubtful' },
     { ...sentences('!', describeLinkCost(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     OPTIONAL_GAP,
     ...thresholds(scenario),
@@ -120,13 +122,22 @@ function sentences(marker: Marker, texts: readonly string[], shortening: Shorten
 }
 
 /** Returns the duration, seed, members and traffic, the most important first. */
-function scenarioFacts({ durationMs, seed, nodes, network = [], simulatedDisks, configuration }: ScenarioResult): string[] {
+function scenarioFacts({
+  durationMs,
+  seed,
+  nodes,
+  network = [],
+  simulatedDisks,
+  configuration,
+  machineFit,
+}: ScenarioResult): string[] {
   const pass = PASS_WORDS.get(configuration['passes']);
   const connections = sum(network, (each) => each.connections);
   const bytesReceived = sum(network, (each) => each.bytesReceived);
   return [
     formatDuration(durationMs),
     ...(pass === undefined ? [] : [pass]),
+    ...(machineFit === undefined ? [] : [`${machineFit.size} load`]),
     `seed ${seed}`,
     ...(nodes.length === 0 ? [] : [countInstances(nodes)]),
     ...(simulatedDisks === undefined ? [] : ['simulated disks']),
