@@ -21,7 +21,8 @@ Usage: npm run bench:peers -- [generators] [stores] [options]
                      on the PATH; on a Node server, and on nginx and grpc-go when nginx and Go are installed.
                      With GNU time, also the CPU time and memory of a run with one request.
                      With nginx, also a bare loop, and the cost of each part that a flow adds to it
-  stores             the reference cluster, and etcd when it is on the PATH; three nodes each
+  stores             the reference cluster, and etcd when it is on the PATH; three nodes each. Only writes, only
+                     reads, and a mix of both from 16 clients and at 250 a second
   (default: both, one after the other)
 
 Options:

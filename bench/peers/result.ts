@@ -45,7 +45,7 @@ const contest = z.strictObject({
     .enum(['closed', 'open', 'once', 'parts'])
     .describe("'once' is a whole process that sends one request, and 'parts' builds a flow up from a bare loop"),
   operation: z
-    .enum(['write', 'read'])
+    .enum(['write', 'read', 'mixed'])
     .optional()
     .describe('What clients of a store did; absent when load generators were compared'),
   n: z.int().min(1).describe('Connections or clients of a closed loop; requests per second of an open one'),
@@ -157,7 +157,8 @@ function generatorLines(each: Contest): string[] {
 }
 
 /** Names a contest of stores. */
-export function titleOf({ operation, n, valueBytes, nodes }: Contest): string {
+export function titleOf({ loop, operation, n, valueBytes, nodes }: Contest): string {
+  if (operation === 'mixed') return `mixed, ${loop === 'open' ? `${n} a second` : `${n} clients`}`;
   const counted = (count: number | undefined, what: string) =>
     count === undefined ? [] : [`${count} ${what}${count === 1 ? '' : 's'}`];
   return [`${operation}s`, ...counted(n, 'client'), ...counted(valueBytes, 'byte'), ...counted(nodes, 'node')].join(', ');
@@ -171,7 +172,7 @@ export function medianIn(of: Contest | undefined, name: string, figure: (one: Me
 
 /** A heading, and a row for each number of clients with which etcd was measured. */
 export function besideEtcd(contests: readonly Contest[]): string[][] {
-  const shared = contests.filter(({ peers }) => peers.some(({ peer }) => peer === 'etcd'));
+  const shared = contests.filter(({ operation, peers }) => operation !== 'mixed' && peers.some(({ peer }) => peer === 'etcd'));
   const cells = (operation: string, n: number) => {
     const found = shared.find((each) => each.operation === operation && each.n === n);
     const both = (figure: 'perSecond' | 'p50Ms') =>

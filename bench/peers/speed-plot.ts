@@ -24,7 +24,7 @@ interface Column {
 }
 
 export function speedPlot({ contests }: PeersResult): string {
-  const stores = contests.filter(({ operation }) => operation !== undefined);
+  const stores = contests.filter(({ operation }) => operation === 'read' || operation === 'write');
   const clients = stores.find(({ valueBytes }) => valueBytes !== undefined)?.n;
   const columns: readonly Column[] = [
     { title: 'clients', xOf: ({ n, valueBytes, nodes }) => ((valueBytes ?? nodes) === undefined ? n : undefined) },

@@ -1,5 +1,5 @@
 // Compares the reference cluster with etcd: three nodes each, on loopback, without links, under the
-// same closed loops. Both run all the time and take turns. An idle one costs next to nothing, and a
+// same loads, traced as in a run. Both run all the time and take turns. An idle one costs next to nothing, and a
 // new one would be measured while it compiles. The reference cluster is also measured with larger
 // values and with other numbers of nodes.
 
@@ -21,11 +21,19 @@ import { Random } from '../../src/runtime/random.ts';
 import { makeTemporaryFolder } from '../../src/runtime/temporary-folder.ts';
 import { mainThreadTimeOf, processorTimeOf } from './processor-time.ts';
 import { addRound, type Contest, type Measurement, titleOf } from './result.ts';
+import { OperationIds } from '../../src/harness/load/users/operation-ids.ts';
+import { cryptoIds } from '../../src/telemetry/trace-ids.ts';
+import { Tracing } from '../../src/telemetry/tracing.ts';
 
 const NODES = 3;
 const KEYS = 100;
 /** Clients while the size of the values or of the cluster varies. */
 const GROWTH_CLIENTS = 64;
+/** The rate of the scenario `steady`, at which few operations share a message, and the users of `closed-loop`. */
+const MIXED_LOADS = [
+  { loop: 'closed', n: 16 },
+  { loop: 'open', n: 250 },
+] as const;
 /** Lead-in before each measurement, to open connections and to let the previous load end. */
 const LEAD_SECONDS = 0.5;
 
@@ -65,6 +73,7 @@ export async function compareStores(options: StoreOptions): Promise<Contest[]> {
     ...options.clients.map((n) => ({ n })),
     ...options.values.map((valueBytes) => ({ n: GROWTH_CLIENTS, valueBytes })),
   ]);
+  contests.push(...MIXED_LOADS.map((load): Contest => ({ ...load, operation: 'mixed', peers: [] })));
   await play(contests, STORES, NODES, options);
   for (const nodes of options.nodes.filter((count) => count !== NODES)) {
     const further = contestsOf([{ n: GROWTH_CLIENTS, nodes }]);
@@ -89,12 +98,11 @@ async function play(contests: readonly Contest[], names: typeof STORES, nodes: n
     for (const name of names) stores.push(await start(name, nodes, join(folder, name)));
     const storesOf = (contest: Contest) => stores.filter(({ name }) => name === 'windtunnel' || contest.valueBytes === undefined);
     // Each load warms up, because a compiler discards its work when it meets a new kind of load.
-    for (const contest of contests)
-      for (const store of storesOf(contest)) await measure(store, workloadOf(contest), contest.n, warmUpSeconds);
+    for (const contest of contests) for (const store of storesOf(contest)) await measure(store, contest, warmUpSeconds);
     for (let round = 1; round <= rounds; round++) {
       for (const contest of contests) {
         for (const store of storesOf(contest)) {
-          const measured = await measure(store, workloadOf(contest), contest.n, seconds);
+          const measured = await measure(store, contest, seconds);
           addRound(contest, store.name, measured);
           process.stderr.write(
             `round ${round} of ${rounds}  ${titleOf(contest)}  ${store.name}: ${Math.round(measured.perSecond)}/s\n`,
@@ -111,6 +119,7 @@ async function play(contests: readonly Contest[], names: typeof STORES, nodes: n
 
 /** Reads find their values, because the writes of the same size come first. */
 function workloadOf({ operation = 'write', valueBytes }: Contest): object {
+  if (operation === 'mixed') return { kind: 'registers', keys: KEYS };
   if (valueBytes === undefined) return { kind: 'registers', keys: KEYS, mix: { [operation]: 1 } };
   const table = `values_${valueBytes}`;
   const key = { integer: [1, KEYS] };
@@ -151,33 +160,36 @@ async function start(name: Store['name'], nodes: number, folder: string): Promis
     random: new Random(1),
   };
   const others = childrenOf(process.pid);
-  const cluster = await (name === 'etcd' ? launchEtcd({ ...options, binary: 'etcd' }) : launchProcesses(options));
+  const cluster = await (name === 'etcd'
+    ? launchEtcd({ ...options, binary: 'etcd' })
+    : launchProcesses({ ...options, tracing: { destination: undefined } }));
   const processes = childrenOf(process.pid).filter((pid) => !others.includes(pid));
   await cluster.roles.waitForLeader(30_000);
   const own = { nodes, links: false };
   return { name, system: name === 'etcd' ? etcd(own) : reference(own), cluster, processes };
 }
 
-async function measure(
-  { name, system, cluster, processes }: Store,
-  workload: object,
-  n: number,
-  seconds: number,
-): Promise<Measurement> {
+async function measure({ name, system, cluster, processes }: Store, contest: Contest, seconds: number): Promise<Measurement> {
+  const { loop, n } = contest;
+  const pace =
+    loop === 'open'
+      ? { executor: 'constant-arrival-rate', rate: n, preAllocatedVUs: 50, maxVUs: 10 * n }
+      : { executor: 'constant-vus', vus: n };
   const duration = `${LEAD_SECONDS + seconds}s`;
   const scenario = validateScenario(
     {
       name,
-      description: 'As many operations as so many clients can make.',
+      description: 'One turn of a store.',
       system,
       warmup: 0,
-      loads: { registers: { executor: 'constant-vus', vus: n, duration, gracefulStop: '5s', workload } },
+      loads: { registers: { ...pace, duration, gracefulStop: '5s', workload: workloadOf(contest) } },
     },
     'bench:peers',
   );
   const endpoints = cluster.members.map(({ endpoint }) => endpoint);
   const random = new Random(1);
-  const target = await connectDrivers({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random });
+  const tracer = name === 'etcd' ? undefined : (await Tracing.start({ resource: {} })).tracer;
+  const target = await connectDrivers({ endpoints, httpEndpoints: [], scenario, clock: systemClock, random, tracer });
   const times = new LatencyHistogram();
   const failures = new Map<string, number>();
   const lead = sleep(systemClock, LEAD_SECONDS * 1_000).then(() => watchCores(processes));
@@ -186,6 +198,7 @@ async function measure(
       scenario,
       random,
       invoke: target.invoke,
+      ids: tracer && new OperationIds(cryptoIds.traceId(), 0),
       recorder: {
         record(event) {
           if (event.type === 'invoke' || event.atMs < LEAD_SECONDS * 1_000) return;
