@@ -18,6 +18,7 @@ export type WarmUp = z.infer<typeof warmUp>;
 export const machineFit = z.strictObject({
   size: z.enum(['full', 'reduced', 'minimal']),
   rateShare: z.number().positive().max(1).describe("Share of the scenario's own rates"),
+  limitFactor: z.number().min(1).describe('Multiplier of the timeout and of the limits on response times'),
   freeCores: z
     .number()
     .min(0)

@@ -12,7 +12,7 @@ test('slow cores count for less, unless the user has chosen a size', async () =>
   const fit = await chooseFit('auto', slow);
   expect(fit.size).toBe('minimal');
   expect(fit.freeCores).toBeGreaterThan(0);
-  expect(await chooseFit('full', slow)).toEqual({ size: 'full', rateShare: 1 });
+  expect(await chooseFit('full', slow)).toEqual({ size: 'full', rateShare: 1, limitFactor: 1 });
 });
 
 test('a smaller size has lower rates, no closed loop and more time for a restart, but is judged alike', async () => {
@@ -25,4 +25,11 @@ test('a smaller size has lower rates, no closed loop and more time for a restart
     thresholds: scenario.thresholds,
     faults: scenario.faults,
   });
+});
+
+test('the minimal size allows longer responses, but no more failures or losses', async () => {
+  const [scenario] = await loadScenarios(['steady'], packageFolder('scenarios'));
+  const { thresholds } = resizeScenario(scenario, 'minimal');
+  expect(thresholds.map(({ threshold }) => threshold)).toEqual(['count==0', 'rate<0.001', 'count==0', 'p(50)<750', 'p(99)<3000']);
+  expect(thresholds.map(({ expression }) => expression.limit)).toEqual([0, 0.001, 0, 750, 3_000]);
 });

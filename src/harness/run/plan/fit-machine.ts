@@ -8,12 +8,16 @@ import type { ValidLoad, ValidScenario } from '../../scenario/valid-scenario.ts'
 import { withOverrides } from '../../scenario/validate.ts';
 import { executorOf } from '../../workloads/executors/registry.ts';
 import { measureFreeCores } from './free-cores.ts';
+import type { Threshold } from '../../scenario/thresholds.ts';
 
-/** `extraMs` lengthens a scenario with a crash, because a node needs that much longer to restart on such a machine. */
+/**
+ * `extraMs` lengthens a scenario with a crash, because a node needs that much longer to restart on such a machine. `limitFactor`
+ * multiplies the timeout and the limits on response times, because without a free core every message waits for one.
+ */
 const SIZES = {
-  full: { minCores: 1.6, rateShare: 1, extraMs: 0 },
-  reduced: { minCores: 0.9, rateShare: 0.4, extraMs: 6_000 },
-  minimal: { minCores: 0, rateShare: 0.1, extraMs: 20_000 },
+  full: { minCores: 1.6, rateShare: 1, extraMs: 0, limitFactor: 1 },
+  reduced: { minCores: 0.9, rateShare: 0.4, extraMs: 6_000, limitFactor: 1 },
+  minimal: { minCores: 0, rateShare: 0.1, extraMs: 20_000, limitFactor: 3 },
 } as const;
 
 /** A core that needs longer for the yardstick's arithmetic counts as a part of a core. A Xeon at 2 GHz needs about half of this. */
@@ -29,17 +33,21 @@ export function chooseSize(freeCores: number): LoadSize {
 
 /** Measures the machine if the size is 'auto'. */
 export async function chooseFit(wanted: LoadSize | 'auto', speed: Speed | undefined): Promise<MachineFit> {
-  if (wanted !== 'auto') return { size: wanted, rateShare: SIZES[wanted].rateShare };
+  const describe = (size: LoadSize): MachineFit => ({
+    size,
+    rateShare: SIZES[size].rateShare,
+    limitFactor: SIZES[size].limitFactor,
+  });
+  if (wanted !== 'auto') return describe(wanted);
   const worth = speed === undefined ? 1 : Math.min(1, SLOW_CORE_NS / speed.arithmetic);
   const freeCores = worth * (await measureFreeCores());
-  const size = chooseSize(freeCores);
-  return { size, rateShare: SIZES[size].rateShare, freeCores };
+  return { ...describe(chooseSize(freeCores)), freeCores };
 }
 
-/** Returns the scenario at another size. Its faults, thresholds and checks stay the same. */
+/** Returns the scenario at another size. Its faults, its checks and its limits on failures stay the same. */
 export function resizeScenario(scenario: ValidScenario, size: LoadSize): ValidScenario {
   if (size === 'full') return scenario;
-  const { rateShare, extraMs } = SIZES[size];
+  const { rateShare, extraMs, limitFactor } = SIZES[size];
   const hasRestart = scenario.faults.some(({ kind }) => kind === 'crash');
   const resize = (name: string, load: ValidLoad): ValidLoad =>
     resizeLoad(name, load, {
@@ -47,5 +55,13 @@ export function resizeScenario(scenario: ValidScenario, size: LoadSize): ValidSc
       durationMs: load.durationMs + (hasRestart ? extraMs : 0),
     });
   const loads = Object.fromEntries(Object.entries(scenario.loads).map(([name, load]) => [name, resize(name, load)]));
-  return withOverrides({ ...scenario, loads }, {});
+  const thresholds = scenario.thresholds.map((each) =>
+    each.selector.name === 'response_time' ? widen(each, limitFactor) : each,
+  );
+  return withOverrides({ ...scenario, loads, thresholds }, { timeoutMs: limitFactor * scenario.operationTimeoutMs });
+}
+
+function widen(given: Threshold, factor: number): Threshold {
+  const limit = factor * given.expression.limit;
+  return { ...given, threshold: given.threshold.replace(/[\d.]+$/, String(limit)), expression: { ...given.expression, limit } };
 }

@@ -19,9 +19,10 @@ export function describeConditions(scenario: ScenarioResult): string[] {
 
 function describeFit({ machineFit }: ScenarioResult): string | undefined {
   if (machineFit === undefined || machineFit.size === 'full') return undefined;
-  const { size, rateShare, freeCores } = machineFit;
+  const { size, rateShare, limitFactor, freeCores } = machineFit;
+  const limits = limitFactor > 1 ? `, with ${limitFactor} times the limits on response times` : '';
   const why = freeCores === undefined ? '' : `, because only ${freeCores.toFixed(1)} cores were free`;
-  return `ran at ${formatPercent(rateShare)} of the usual rates (--load-size ${size})${why}`;
+  return `ran at ${formatPercent(rateShare)} of the usual rates${limits} (--load-size ${size})${why}`;
 }
 
 /** Names the changes of the leader outside every fault and its recovery. */
