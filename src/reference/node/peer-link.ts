@@ -1,7 +1,7 @@
 // The stream to one peer, reopened with backoff as long as the node runs. Frames that cannot be sent now are dropped, because
 // Raft retransmits and a queue would only deliver stale messages.
 
-import { type Client, type ClientDuplexStream, Metadata } from '@grpc/grpc-js';
+import { Metadata } from '@grpc/grpc-js';
 import type { Cancel, Clock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import type { Message, NodeId } from '../raft/protocol.ts';
@@ -18,7 +18,7 @@ import {
 } from '../rpc/peer-wire.ts';
 import { provePeer } from '../rpc/peer-proof.ts';
 import { type SnapshotMessage, writeSnapshotMessage } from '../rpc/snapshot-wire.ts';
-import { type ConnectChannel, connectChannel } from '../rpc/session.ts';
+import { connectPeer, type PeerChannel, type PeerStream } from '../rpc/peer-channel.ts';
 
 const FIRST_BACKOFF_MS = 20;
 const LONGEST_BACKOFF_MS = 500;
@@ -42,15 +42,15 @@ export interface PeerLinkOptions {
   readonly secret: string | undefined;
   readonly tls: ClientAccess['tls'];
   readonly clock: Clock;
-  readonly connect?: ConnectChannel;
+  readonly connect?: typeof connectPeer;
   /** Receives the reason why the link is down, or undefined when it is up. */
   readonly onChange?: (problem: string | undefined) => void;
 }
 
 export class PeerLink {
   readonly #options: PeerLinkOptions;
-  #client: Client | undefined;
-  #stream: ClientDuplexStream<PeerFrame, PeerFrame> | undefined;
+  #client: PeerChannel | undefined;
+  #stream: PeerStream | undefined;
   /** Data queued on the current connection. Frames of earlier connections are lost, and do not count. */
   #unsent = { frames: 0, bytes: 0 };
   #backoffMs = FIRST_BACKOFF_MS;
@@ -135,7 +135,7 @@ export class PeerLink {
   }
 
   async #connect(): Promise<void> {
-    const { endpoint, clock, clusterId, from, to, secret, tls, connect = connectChannel } = this.#options;
+    const { endpoint, clock, clusterId, from, to, secret, tls, connect = connectPeer } = this.#options;
     try {
       const client = await connect(endpoint, { tls, clock, timeoutMs: CONNECT_TIMEOUT_MS, signal: this.#closing.signal });
       if (this.#closing.signal.aborted) {
@@ -149,7 +149,6 @@ export class PeerLink {
       if (secret !== undefined) metadata.set(HEADERS.proof, provePeer(secret, { clusterId, from, to }));
       const { path, requestSerialize, responseDeserialize } = peerService.Exchange;
       const stream = client.makeBidiStreamRequest(path, requestSerialize, responseDeserialize, metadata);
-      stream.on('data', () => {});
       stream.on('error', (error: Error) => this.#lost(stream, error.message));
       stream.on('end', () => this.#lost(stream, 'the peer ended the stream'));
       this.#stream = stream;
@@ -162,7 +161,7 @@ export class PeerLink {
     }
   }
 
-  #lost(stream: ClientDuplexStream<PeerFrame, PeerFrame>, problem: string): void {
+  #lost(stream: PeerStream, problem: string): void {
     if (this.#stream !== stream) return;
     this.#drop();
     this.#retry(problem);

@@ -50,6 +50,7 @@ import { addReflection } from './reflection.ts';
 import { serveOperators } from './operator-server.ts';
 import { serveSession } from './session-server.ts';
 import { readQuery, writeAnswer, writeStatus } from './wire.ts';
+import { readPeerFrames } from './peer-reader.ts';
 
 export interface PeerBackend {
   readonly clusterId: string;
@@ -161,6 +162,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   server.addService(peerService, {
     Exchange: (call: ServerDuplexStream<PeerFrame, PeerFrame>) => {
       if (meter) countWhileOpen(call, 'peer', meter);
+      readPeerFrames(call, LARGEST_MESSAGE_BYTES);
       receiveFromPeer(call, peer);
     },
   });

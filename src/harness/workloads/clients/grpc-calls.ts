@@ -7,7 +7,7 @@ import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
 import { callGrpc } from '../grpc/call.ts';
 import type { GrpcChannel } from '../grpc/channel.ts';
-import { FrameError, frameOf } from '../grpc/frames.ts';
+import { FrameError, frameOf } from '../../../runtime/http2/grpc-frames.ts';
 import { grpc } from '../grpc/grpc.ts';
 import { encodeRequest, findMethod } from '../grpc/method.ts';
 import { decodeMessage } from '../grpc/protobuf-decode.ts';

@@ -8,7 +8,7 @@ import type { BusyLoop } from '../../../telemetry/busy-loop.ts';
 import type { Exchange, RequestLine } from '../operation.ts';
 import type { GrpcChannel, Waiting } from './channel.ts';
 import type { GrpcConnection } from './connection.ts';
-import { FrameError, FrameReader } from './frames.ts';
+import { FrameError, FrameReader } from '../../../runtime/http2/grpc-frames.ts';
 import type { HeaderField } from '../../../runtime/http2/header-table.ts';
 import { HTTP2_ERROR } from '../../../runtime/http2/numbers.ts';
 import type { Http2Stream, StreamListener } from './http2/stream.ts';

@@ -18,7 +18,7 @@ import type { GrpcWorkload } from './inputs.ts';
 import type { ValidGrpc } from './options.ts';
 import { callGrpc } from './call.ts';
 import type { GrpcChannel } from './channel.ts';
-import { frameOf } from './frames.ts';
+import { frameOf } from '../../../runtime/http2/grpc-frames.ts';
 import { Replies } from './replies.ts';
 import { encodeMetadata, type RequestHeaders } from './request-headers.ts';
 import { createGrpcTransport, type DescribedServices, type GrpcTransport } from './transport.ts';

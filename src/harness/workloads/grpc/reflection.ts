@@ -13,7 +13,7 @@ import { readProto } from './protobuf-files.ts';
 import type { Method, Services } from './protobuf-schema.ts';
 import { callGrpc } from './call.ts';
 import type { GrpcChannel } from './channel.ts';
-import { frameOf } from './frames.ts';
+import { frameOf } from '../../../runtime/http2/grpc-frames.ts';
 import { GRPC_STATUS, GRPC_STATUSES } from './status-names.ts';
 
 /** The error for a server that does not describe its services. */

@@ -5,7 +5,7 @@ import { TRUNCATED_STREAM } from '../clients/stream-times.ts';
 import { DEFAULT_MAX_ANSWER_BYTES } from '../http/answer-limits.ts';
 import type { Answer } from '../operation.ts';
 import type { GrpcResult } from './call.ts';
-import { FrameError } from './frames.ts';
+import { FrameError } from '../../../runtime/http2/grpc-frames.ts';
 import { checkMessage, decodeMessage } from './protobuf-decode.ts';
 import type { Method } from './protobuf-schema.ts';
 import { GRPC_STATUS, GRPC_STATUSES } from './status-names.ts';

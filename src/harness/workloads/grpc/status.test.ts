@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import type { Answer } from '../operation.ts';
-import { frameOf } from './frames.ts';
+import { frameOf } from '../../../runtime/http2/grpc-frames.ts';
 import { EMPTY_REPLY, type End, ENDINGS, listenWith, onlyHeaders, withTrailers } from './testing/endings.ts';
 import { grpcCaller } from './testing/server.ts';
 

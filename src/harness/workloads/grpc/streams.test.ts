@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import type { GrpcWorkload } from './inputs.ts';
-import { frameOf } from './frames.ts';
+import { frameOf } from '../../../runtime/http2/grpc-frames.ts';
 import { type GrpcCaller, grpcCaller, listenGrpc, reply, type RunningGrpcServer } from './testing/server.ts';
 
 const PROTO = join(import.meta.dirname, 'testing/calls.proto');

@@ -5,7 +5,7 @@ import { usable } from '../../../workloads/clients/grpc-calls.ts';
 import { RequestTrace } from '../../../workloads/clients/request-trace.ts';
 import { callGrpc, type GrpcCallOptions } from '../../../workloads/grpc/call.ts';
 import type { GrpcChannel } from '../../../workloads/grpc/channel.ts';
-import { frameOf } from '../../../workloads/grpc/frames.ts';
+import { frameOf } from '../../../../runtime/http2/grpc-frames.ts';
 import { grpc } from '../../../workloads/grpc/grpc.ts';
 import { encodeRequest } from '../../../workloads/grpc/method.ts';
 import { decodeMessage } from '../../../workloads/grpc/protobuf-decode.ts';

@@ -3,7 +3,7 @@
 import { constants, createServer, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import type { status as grpcStatus } from '@grpc/grpc-js';
-import { frameOf } from '../frames.ts';
+import { frameOf } from '../../../../runtime/http2/grpc-frames.ts';
 import { listenGrpc, type RunningGrpcServer } from './server.ts';
 
 /** @param socket that of the stream's connection */

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import type { Answer } from '../../operation.ts';
 import type { GrpcWorkload } from '../inputs.ts';
 import { driverOf } from '../../testing/driver-of.ts';
-import { frameOf } from '../frames.ts';
+import { frameOf } from '../../../../runtime/http2/grpc-frames.ts';
 
 export interface RunningGrpcServer {
   readonly address: string;
