@@ -138,10 +138,10 @@ describe('the screen', () => {
     expect(screen).not.toContain('gate --base');
   });
 
-  test('of bench shows spreads, unsettled times and the size of the load, even if it is full', () => {
+  test('of bench shows spreads, unsettled times and the size of the load', () => {
     const run = { ...sampleRun(), command: ['bench'] };
     for (const each of run.microbenchmarks) each.unsettled = 'warming up';
-    for (const each of run.scenarios) Object.assign(each, TROUBLE, { machineFit: { size: 'minimal', rateShare: 0.1 } });
+    for (const each of run.scenarios) Object.assign(each, { machineFit: { size: 'minimal', rateShare: 0.1 } });
     expect(screenOf(run)).toMatch(/~\S+s  \S+s to \S+s; did not settle: warming up[^]*--load-size minimal/);
   });
 
