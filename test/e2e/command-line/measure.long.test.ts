@@ -137,3 +137,16 @@ test('a cluster that cannot start is a failed scenario that says why', async () 
   expect(written.scenarios[0]).toMatchObject({ status: 'failed' });
   expect(written.scenarios[0]?.statusReason).toContain('no-such-canary');
 }, 120_000);
+
+test(
+  'bench passes at its smallest size, with links only where faults need them',
+  { tags: 'nightly', timeout: 600_000 },
+  async () => {
+    const results = join(folder.path, 'results');
+    const bench = folder.start(['bench', '--load-size', 'minimal', '--results', results], { cwd: folder.path });
+    expect(await bench.ended).toMatchObject({ code: 0 });
+    const { scenarios } = await folder.resultOf(results);
+    expect(scenarios).toMatchObject([false, false, true].map((used) => ({ machineFit: { size: 'minimal' }, linkUse: { used } })));
+    expect(scenarios[0]?.nodeFigures?.filter(({ value }) => value > 0)).toHaveLength(11);
+  },
+);

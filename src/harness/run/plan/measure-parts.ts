@@ -78,8 +78,8 @@ const measureFitted: typeof measureScenario = async (scenario, plan, record, sur
   const { chooseFit, resizeScenario } = await import('./fit-machine.ts');
   const machineFit = await chooseFit(plan.loadSize, record.yardstick);
   const fitted = resizeScenario(scenario, machineFit.size);
-  const scenarios = plan.scenarios.map((each) => (each === scenario ? fitted : each));
-  return { ...(await measureScenario(fitted, { ...plan, scenarios }, record, surroundings)), machineFit };
+  record.planned = record.planned.map((each) => (each === scenario ? fitted : each));
+  return { ...(await measureScenario(fitted, { ...plan, scenarios: record.planned }, record, surroundings)), machineFit };
 };
 
 /** Measures the machine's speed once, and keeps none of the memory for that during the load. */

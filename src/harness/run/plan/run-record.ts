@@ -18,7 +18,6 @@ import { runWithoutSecrets } from '../../result/storage/secrets.ts';
 import { decide } from '../../verdict/decide.ts';
 import { attemptWrite } from '../display/attempt-write.ts';
 import { makeReport } from '../display/make-report.ts';
-import type { PlannedQuestion } from '../../result/parts/questions.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { planQuestions } from '../../verdict/planned-questions.ts';
 import { RESULT_FOLDER_VARIABLE } from '../run-file.ts';
@@ -50,8 +49,9 @@ interface RecordOptions {
 export class RunRecord {
   readonly folder: string;
   readonly #known: Known;
-  readonly #planned: readonly PlannedQuestion[];
   readonly #clock: Clock;
+  /** The scenarios whose questions the run must answer. */
+  planned: readonly ValidScenario[];
   yardstick: Run['yardstick'];
   microbenchmarks: readonly Microbenchmark[] = [];
   readonly scenarios: ScenarioResult[] = [];
@@ -60,10 +60,10 @@ export class RunRecord {
   underWay: (() => ScenarioResult) | undefined;
   #dueMs = -Infinity;
 
-  private constructor(folder: string, known: Known, planned: readonly PlannedQuestion[], clock: Clock) {
+  private constructor(folder: string, known: Known, planned: readonly ValidScenario[], clock: Clock) {
     this.folder = folder;
     this.#known = known;
-    this.#planned = planned;
+    this.planned = planned;
     this.#clock = clock;
   }
 
@@ -82,7 +82,7 @@ export class RunRecord {
       ...(profile !== undefined && { profile }),
       environment,
     };
-    return new RunRecord(folder, known, scenarios.flatMap(planQuestions), clock);
+    return new RunRecord(folder, known, scenarios, clock);
   }
 
   get id(): string {
@@ -113,6 +113,7 @@ export class RunRecord {
     const scenarios = this.scenarios.map((scenario) => ({ ...scenario, reasons: decide(scenario) }));
     const microbenchmarks = [...this.microbenchmarks];
     const judged = { status, microbenchmarks, scenarios, observerCost };
+    const planned = this.planned.flatMap(planQuestions);
     return runWithoutSecrets({
       schema: 'windtunnel-run',
       schemaVersion: SCHEMA_VERSION,
@@ -123,8 +124,8 @@ export class RunRecord {
       microbenchmarks,
       scenarios: [...scenarios, ...underWay],
       ...(observerCost && { observerCost }),
-      questions: answerRun(judged, this.#planned),
-      exit: exitOf(judged, this.#planned),
+      questions: answerRun(judged, planned),
+      exit: exitOf(judged, planned),
     });
   }
 

@@ -54,6 +54,8 @@ export interface NodeHome {
   deleteData(): Promise<void>;
 }
 
+/** A node needs about a second of CPU time to start, and a busy machine may give it a thirtieth of a core. */
+const START_TIMEOUT_MS = 60_000;
 const INJECT_TIMEOUT_MS = 5_000;
 
 export class NodeProcess extends ServerProcess {
@@ -67,6 +69,7 @@ export class NodeProcess extends ServerProcess {
 
   constructor(options: NodeProcessOptions) {
     super({
+      startTimeoutMs: START_TIMEOUT_MS,
       ...options,
       onEvent(event) {
         options.reports.add(event);
