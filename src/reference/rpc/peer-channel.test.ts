@@ -13,7 +13,7 @@ import { startFakeNode } from './testing/fake-node.ts';
 const { path, requestSerialize, responseDeserialize } = peerService.Exchange;
 const { signal } = new AbortController();
 
-async function open({ server = {}, tls = undefined, serialize = requestSerialize } = {}) {
+async function open({ server = {}, tls, serialize = requestSerialize } = {}) {
   const node = await startFakeNode(async () => ({}), server);
   onTestFinished(() => node.close());
   const clock = new VirtualClock();
