@@ -93,3 +93,11 @@ test.each([
   const result = { ...countedScenario({ tries: [{ kind: 'iteration', ok: 20, failed: 0 }] }), thresholds };
   expect(exit({ ...result, reasons: decide(result) }).code).toBe(expected);
 });
+
+test('in bench, a late generator spoils only the limits that were missed', () => {
+  const scenario = late([
+    ['response_time', 'p(50)<250', true],
+    ['response_time', 'p(99)<1000', false],
+  ]);
+  expect(findSpoiled(scenario, true)).toMatchObject([{ threshold: 'p(99)<1000' }]);
+});
