@@ -23,6 +23,8 @@ export interface Measurements {
   droppedByPhase(): readonly Dropped[];
   failures(): readonly Failure[];
   stepFailures?(): readonly Failure[];
+  /** The generators' schedule lag, in microseconds. */
+  readonly lag?: { readonly max: number };
   readonly samples?: Pick<SampleRecorder, 'cells'>;
   readonly tagged?: { readonly seen: SeenTags; select(all: Measurements, filter: TagFilter): Measurements } | undefined;
   /** All measurements, if these are only the part that tags of the user's select. */

@@ -90,6 +90,16 @@ describe('a generator that stalls during a fifth of the operations', () => {
   });
 });
 
+test('a wait for a connection is not taken for the lag of the generator', () => {
+  const recorder = new Recorder(phaseAt);
+  const operation = { load: 'a', kind: 'call', workload: 'registers', operation: 'write', key: 1, value: 2 } as const;
+  const common = { process: 0, operation, scheduledMs: 1_000 };
+  recorder.record({ ...common, type: 'invoke', atMs: 1_001 });
+  recorder.record({ ...common, type: 'ok', sentMs: 1_390, atMs: 1_400 });
+  const result = observed('response_time', 'max<250', recorder);
+  expect([result?.passed, result?.undecided]).toEqual([false, undefined]);
+});
+
 describe('thresholds', () => {
   const recorder = new Recorder(phaseAt);
   add(recorder, 0, 900, { times: 1_000 });

@@ -87,6 +87,7 @@ interface Evidence {
   readonly measurements: Measurements;
   readonly runningTime: RunningTime;
   readonly findings: Findings;
+  readonly maxLagMs?: number;
   /**
    * `final` gives the result. `whole` includes the warm-up, to tell whether the result depends on leaving it out. `live` decides
    * whether to end the run, so it never rests on the warm-up's times or on a few slow operations.
@@ -223,7 +224,8 @@ function observe(threshold: AnyThreshold, evidence: Evidence): Observation | und
   // Do not report the operation as missing if it has stream samples. An endless stream has events, but its request never ends.
   const missing =
     samplesFor(measurements, () => OF_STREAMS.has(name), tags).length > 0 ? undefined : missingOperation(seen, tags);
-  const figure = missing ?? figureOf(threshold, { ...evidence, measurements: seen });
+  const maxLagMs = (evidence.measurements.lag?.max ?? 0) / 1_000;
+  const figure = missing ?? figureOf(threshold, { ...evidence, measurements: seen, maxLagMs });
   const observation = typeof figure === 'number' ? { observed: figure } : figure;
   const isOfRequests = OF_REQUESTS.has(name) && observation?.observed !== undefined;
   return withNote(observation, isOfRequests ? uncountedRequests(measurements, seen, tags) : undefined);
@@ -257,6 +259,8 @@ function observeResponseTime(threshold: Threshold, evidence: Evidence): Observat
   const { expression } = threshold;
   const withLag = observeTimes('response_time', threshold, evidence);
   if (judge(withLag, expression) !== false) return withLag;
+  // The service time also leaves out the wait for a connection, which a slow system causes.
+  if (!holds((withLag?.observed ?? Infinity) - (evidence.maxLagMs ?? 0), expression)) return withLag;
   const { observed: serviceMs, bound } = observeTimes('service_time', threshold, evidence) ?? {};
   if (serviceMs === undefined || bound === 'at least' || !holds(serviceMs, expression)) return withLag;
   return withNote(
