@@ -124,6 +124,21 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: (mistake, trial) =>
       mistake.check.startsWith('no finding') && listRoutes(mistake, trial).some(({ every }) => every !== undefined),
   },
+  {
+    name: 'a route that only some iterations send gets too few requests to be judged',
+    seed: 4958,
+    explains: (mistake, trial) =>
+      (mistake.category === 'false pass' || mistake.check === 'drain of nothing harmful') &&
+      listRoutes(mistake, trial).some(({ every }) => every !== undefined),
+  },
+  {
+    name: "an API that the load overloads is blamed on the worker's stop",
+    seed: 6200,
+    explains: ({ detail }, { command, application }) =>
+      command === 'worker-stop' &&
+      /recover|dropped/.test(detail) &&
+      application.routes.some(({ work }) => work.some(({ kind }) => kind === 'compute')),
+  },
 ];
 
 /** Returns the trial's change of this kind, if the mistake is that the command did not fail for it. */
