@@ -41,7 +41,7 @@ const files = ['src', 'test', 'bench', 'scenarios', 'dashboards'].flatMap((folde
   globSync('**/*.ts', { cwd: join(ROOT, folder), exclude: ['**/node_modules'] }).map((file) => `${folder}/${file}`),
 );
 const sources = new Map(files.map((file) => [file, readFileSync(join(ROOT, file), 'utf8')]));
-const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\/|^test\/(apps|engine|outages)\//.test(file);
+const isTest = (file: string) => /\.test(-d)?\.ts$|(^|\/)testing\/|^test\/(apps|engine|generated|outages)\//.test(file);
 
 const importsOf = (file: string) => findImports(file, sources.get(file) as string);
 const namedFilesOf = (file: string) => findPackageFiles(sources.get(file) as string);
