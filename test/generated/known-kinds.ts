@@ -139,6 +139,14 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       /recover|dropped/.test(detail) &&
       application.routes.some(({ work }) => work.some(({ kind }) => kind === 'compute')),
   },
+  {
+    name: "a timer's queries are added to the exact count of a route whose own count varies",
+    seed: 8595,
+    explains: (mistake, trial) =>
+      mistake.check === 'count' &&
+      trial.application.timers.length > 0 &&
+      listRoutes(mistake, trial).some(({ work }) => work.some(({ when }) => when !== undefined)),
+  },
 ];
 
 /** Returns the trial's change of this kind, if the mistake is that the command did not fail for it. */

@@ -1,6 +1,7 @@
 // Compares a run's findings with the time that the journal shows for each table and each call.
 
 import type { ScenarioResult } from '../../../src/harness/result/schema.ts';
+import { quantileOf } from '../../../src/runtime/intervals.ts';
 import { sum } from '../../../src/runtime/sum.ts';
 import type { Journal } from '../model/outcome.ts';
 import { type Application, flattenSteps, listSteps, resolveName, type Step } from '../model/trial.ts';
@@ -30,7 +31,14 @@ function checkLoop(application: Application, { headline = '', sentence }: Findin
   );
   if (Math.max(...repeats) < 2) return [{ category: 'wrong figure', check: 'a loop that no request has', detail: headline }];
   const claimed = Number(/([\d.]+)%/.exec(headline)?.[1] ?? 0) / 100;
-  const saved = Math.max(...requests.map(({ spentMs, ms }) => sum([...new Set(tables)], (table) => spentMs[table] ?? 0) / ms));
+  const shares = application.routes.map(({ key, work }) => {
+    const ofRequests = requests
+      .filter(({ route }) => route === key)
+      .map(({ spentMs, ms }) => sum([...new Set(tables)], (table) => spentMs[table] ?? 0) / ms);
+    // A finding may be about any kind of request that the route has. Among alike ones, a single stall must not count.
+    return quantileOf(ofRequests, flattenSteps(work).some(({ when }) => when !== undefined) ? 1 : 0.75);
+  });
+  const saved = Math.max(...shares);
   const detail = `${headline}, but its queries take at most ${Math.round(100 * saved)}%`;
   return claimed <= saved + SHARE_TOLERANCE ? [] : [{ category: 'wrong figure', check: 'the share of a loop', detail }];
 }

@@ -126,6 +126,7 @@ async function nodeThatServes(stack: AsyncDisposableStack): Promise<RunningNode>
   // Only several nodes cause these events. src/reference/node tests that they do.
   metrics.onReplicaDiffers();
   metrics.onStoreRebuilt();
+  metrics.onSent([{ type: 'append-request', entries: [] }]);
   metrics.onSnapshot({ type: 'broken', peer: 'n2', problem: 'the connection ended' });
   const actors = new ActorSystem({ onEvent: metrics.onActorEvent, onMailboxWait: metrics.onMailboxWait });
   stack.defer(async () => void (await actors.shutdown({ timeoutMs: 1_000 })));

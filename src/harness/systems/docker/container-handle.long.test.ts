@@ -8,6 +8,7 @@ import { ContainerHandle } from './container-handle.ts';
 import { dockerEngine, labelsOf } from './docker-engine.ts';
 
 const image = await baseImage();
+if (image.problem !== undefined) process.stderr.write(`\n!!! SKIPPED: a container's handle was NOT tested: ${image.problem}\n\n`);
 
 async function createContainer() {
   const engine = await dockerEngine();

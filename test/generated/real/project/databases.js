@@ -27,7 +27,7 @@ export const DATABASES = {
 
   mysql: {
     describe: () => ({
-      prepare: ({ data }) => void mkdirSync(`${data}/shop`),
+      prepare: ({ data }) => mkdirSync(`${data}/shop`),
       command: ({ data, port }) => [
         'mariadbd',
         '--no-defaults',

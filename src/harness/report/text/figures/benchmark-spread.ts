@@ -27,5 +27,5 @@ export function explainUnsettled(all: readonly Microbenchmark[]): string[] {
     reason === undefined ? [] : `${reason}: ${own.length}`,
   );
   if (reasons.length === 0) return [];
-  return [`${UNSETTLED_MARK} did not settle (${reasons.join(', ')}); try micro with a longer --time on an idle machine`];
+  return [`${UNSETTLED_MARK} did not settle (${reasons.join(', ')}); try \`micro --time 2s\` on an idle machine`];
 }
