@@ -144,7 +144,7 @@ test('what only one side has is listed apart', async () => {
   head.write({ steps: 1, messages: 1, more: { fresh: 'return 1' } });
   const projects = { base: base.folder, head: head.folder };
   expect(await listBenchmarks(projects, {}, surroundings())).toEqual({
-    both: [{ ...benchmark('loop'), names: { base: 'loop', head: 'loop' }, edited: true }],
+    both: [{ ...benchmark('loop'), names: { base: 'loop', head: 'loop' }, edited: true, hasCounts: true }],
     inBase: 2,
     unselected: [],
     skipped: [],
