@@ -8,6 +8,7 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: ['tools/test-setup.ts'],
     isolate: false,
+    tags: [{ name: 'nightly', skip: true }],
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },
