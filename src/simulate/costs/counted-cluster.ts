@@ -31,7 +31,7 @@ export class CountedCluster {
   readonly clock: Clock;
   readonly network: StreamNetwork;
   readonly machines: readonly SimulatedMachine[];
-  /** What the tracers of the nodes and of the client have recorded. */
+  /** The tracers of the nodes and of the client record this. */
   readonly tracedWork: TracedWork[] = [];
   readonly #options: CountedClusterOptions;
   readonly #random: Random;
