@@ -14,6 +14,7 @@ import { isSecretName, SECRET_FLAG } from '../runtime/secret-names.ts';
 import { HIDDEN, hideSecrets, rememberSecrets } from '../runtime/secrets.ts';
 import { findTokens } from '../runtime/tokens.ts';
 import type { CommandLine, OptionSpec } from './command.ts';
+import { mayNameOperation } from '../harness/result/routes/find-operation.ts';
 
 /** Returns a value without its secrets, and reports those that other texts may repeat. */
 type HidingRule = (value: string, onSecret: OnSecret) => string;
@@ -105,11 +106,14 @@ export function findHidingRule(name: string, { placeholder = '' }: OptionSpec): 
 export function recordCommand({ line }: { readonly line?: CommandLine }): string[] {
   if (line === undefined) return [];
   const found = secretsOfEnvironment(process.env);
+  const collect: OnSecret = (secret, name) => {
+    if (!mayNameOperation(name, secret)) found.push(secret);
+  };
   const args = [...line.args];
   for (const { at, value, option } of line.values) {
     const ruleOfArguments = line.command === 'http' ? shownUrl : hideInUrls;
     const rule = option === undefined ? ruleOfArguments : (findHidingRule(option.name, option.spec) ?? hidePassword);
-    if (value !== '') args[at] = (args[at] ?? '').slice(0, -value.length) + rule(value, (secret) => void found.push(secret));
+    if (value !== '') args[at] = (args[at] ?? '').slice(0, -value.length) + rule(value, collect);
     // The parser has added '=' to a flag whose value was left out.
     else if (option?.spec.valueIfMatches !== undefined) args[at] = `--${option.name}`;
   }

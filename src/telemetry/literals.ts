@@ -1,8 +1,8 @@
 // Removes the values from statements, paths and names, so that calls of one kind share a name. Spans and links both use it.
 
-import { looksRandom } from './random-text.ts';
 import { maskSqlValues, UUID } from './sql-values.ts';
 import { DIGEST_LENGTH, MAX_STATEMENT_CHARACTERS, shortenStatement } from './statement-names.ts';
+import { type Certainty, maskPathValues } from './path-values.ts';
 
 /** Longest name of a part that is no statement, without its service. */
 const MAX_CHARACTERS = 160;
@@ -79,18 +79,9 @@ export function nameCommand(args: readonly string[]): string {
   return `${command} ${prefix ?? ''}?`;
 }
 
-/** Matches path segments that are values: numbers, ids, addresses, and encoded or hidden text, but not 'v2' or 'oauth2'. */
-const VALUE_SEGMENT = /^\d|^.{41}|\d\d|[-_:.]\d|[@%=]|\*{3}|\d.*[a-z].*\d/i;
-
 /** Replaces the values in a path, as in '/orders/{id}/items'. Leaves out the query. */
-export function pathWithoutLiterals(path: string): string {
-  return pathWithoutIds(path).replaceAll(/[^/]+/g, (segment) => (looksRandom(segment) ? '{id}' : segment));
-}
-
-/** Like `pathWithoutLiterals`, but keeps tokens of letters, for a caller that finds them by comparing paths. */
-export function pathWithoutIds(path: string): string {
-  const segments = path.replace(/[?#].*/s, '').split('/');
-  return shortened(segments.map((segment) => (VALUE_SEGMENT.test(segment) ? '{id}' : segment)).join('/'));
+export function pathWithoutLiterals(path: string, certainty: Certainty = 'possible'): string {
+  return shortened(maskPathValues(path.replace(/[?#].*/s, ''), certainty));
 }
 
 const VALUE_WORD = new RegExp(String.raw`${UUID}|\b(?=[a-f]*\d)[\da-f]{8,}\b|(?<![a-z\d])\d+(?:\.\d+)*(?![a-z\d])`, 'gi');

@@ -22,6 +22,7 @@ import { chain, type Pending, settle, waitFor } from './rewriting/waiting.ts';
 import type { Tags } from './series.ts';
 import type { SharedState } from './shared-state.ts';
 import { SAMPLE_PREFIX, toTexts } from './valid-script.ts';
+import type { Route } from '../result/parts/routes.ts';
 
 /** What a user runs in: an iteration of a flow, or `setup`, `teardown` or `handleSummary`. */
 export interface UserHost extends ClientParts {
@@ -287,7 +288,7 @@ export class ScriptUser {
    * Counts a request in the tables of the run. Every protocol calls this, and each redirect is a request of its own.
    * @returns whether the script gets the response, and its metrics a sample. As in k6, an unfinished request has none
    */
-  countRequest(host: UserHost, name: string, startMs: number, endMs: number, answer: Answer): boolean {
+  countRequest(host: UserHost, name: string, startMs: number, endMs: number, answer: Answer, route?: Route): boolean {
     const { load, measures, use } = host;
     use.hasRetryableRequest ||= isRetryable(answer);
     if (load !== undefined) {
@@ -297,6 +298,7 @@ export class ScriptUser {
         startMs,
         endMs,
         use.isCancelled && answer.outcome !== 'ok' ? { ...answer, ...UNFINISHED } : answer,
+ undefined, route,
       );
       // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
       if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);

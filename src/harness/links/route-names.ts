@@ -2,6 +2,7 @@
 // calls show that its place in the path varies. So names stay in memory as they were seen, and are replaced before they are stored.
 
 import { looksRandom, looksUnusual } from '../../telemetry/random-text.ts';
+import { isSlug, mayPrecedeSlugs } from '../../telemetry/path-values.ts';
 
 const VALUE = '{id}';
 const PARAMETER = /\{[^/]*\}/;
@@ -15,9 +16,6 @@ const ANY_LENGTH = { lengths: 4, minLength: 6 };
 const MAX_WORDS = 64;
 /** This many slugs in one place, such as 'how-to-train-your-dragon', are values, provided that they outnumber the other words. */
 const MIN_SLUGS = 16;
-const SLUG = /^[a-z\d]+(?:[-_][a-z\d]+)+$/i;
-/** An API names its operations like slugs at these places, as in /api/create-order. */
-const OPERATIONS_PLACE = /(?:^|\/(?:api|rpc|internal|admin|actions|v\d\w*))$/i;
 /** `limit` leaves this many routes as they are, which is enough to tell that a place varies. */
 const MAX_UNCHANGED_ROUTES = 70;
 /** Limit for the segments in memory. Further ones count as values. */
@@ -135,12 +133,23 @@ export class RouteNames {
   }
 }
 
+type CalledRoutes = readonly (readonly [to: string, route: string])[];
+
+/** Like `settle`, for a token that a system draws once, as for its session. Such a token varies only between two systems. */
+export function settleBetweenSystems(one: CalledRoutes, other: CalledRoutes): (to: string, route: string) => string {
+  const mask = (route: string): string => route.replaceAll(/(?<=\/)[^/]+/g, (segment) => (looksUnusual(segment) ? VALUE : segment));
+  const toKeys = (routes: CalledRoutes): Set<string> => new Set(routes.map((each) => each.join(' ')));
+  const maskOwn = (own: CalledRoutes, rest: CalledRoutes) => new Set([...toKeys(own).difference(toKeys(rest))].map(mask));
+  const varying = maskOwn(one, other).intersection(maskOwn(other, one));
+  return (to, route) => (varying.has(`${to} ${mask(route)}`) ? mask(route) : route);
+}
+
 export function isRoute(name: string): boolean {
   return /^[A-Z-]+ \//.test(name);
 }
 
 function createPlace(prefix: string): PathPlace {
-  const slugs = OPERATIONS_PLACE.test(prefix) ? undefined : 0;
+  const slugs = mayPrecedeSlugs(prefix) ? 0 : undefined;
   return { words: new Set(), unusual: new Set(), unusualByLength: new Map(), hasValue: false, hasTokens: false, slugs };
 }
 
@@ -148,7 +157,7 @@ function addSegment(place: PathPlace, segment: string): void {
   const { words, unusual, unusualByLength } = place;
   place.hasValue ||= segment === VALUE || looksRandom(segment);
   if (segment === VALUE) return;
-  if (place.slugs !== undefined && SLUG.test(segment)) place.slugs++;
+  if (place.slugs !== undefined && isSlug(segment)) place.slugs++;
   if (!looksUnusual(segment)) return void words.add(segment);
   unusual.add(segment);
   unusualByLength.set(segment.length, (unusualByLength.get(segment.length) ?? 0) + 1);
@@ -158,7 +167,7 @@ function addSegment(place: PathPlace, segment: string): void {
 /** Whether segments like this one vary in the place. A word of another length than the tokens, as in /sessions/count, does not. */
 function varies({ words, unusual, unusualByLength, hasValue, hasTokens, slugs = 0 }: PathPlace, segment: string): boolean {
   const { length } = segment;
-  if (slugs >= Math.max(MIN_SLUGS, words.size + unusual.size - slugs) && SLUG.test(segment)) return true;
+  if (slugs >= Math.max(MIN_SLUGS, words.size + unusual.size - slugs) && isSlug(segment)) return true;
   if (hasTokens && unusualByLength.size >= ANY_LENGTH.lengths && length >= ANY_LENGTH.minLength) return true;
   return words.size + Number(hasValue) > MAX_WORDS || (unusualByLength.get(length) ?? 0) >= (hasTokens ? 1 : MIN_TOKENS);
 }

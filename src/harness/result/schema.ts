@@ -53,6 +53,7 @@ import { ledgerResult } from './parts/ledger.ts';
 import { surveyResult } from './parts/survey.ts';
 import { plannedQuestion, questions } from './parts/questions.ts';
 import { outsideUse } from './parts/outside.ts';
+import { loadRoute } from './parts/routes.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
 export const SCHEMA_VERSION = 1;
@@ -83,6 +84,7 @@ const scenarioResult = z.strictObject({
     .record(z.string(), z.unknown())
     .refine(isPlainJson, 'must be plain JSON: finite numbers, text, booleans, null, lists and objects of them')
     .describe('The scenario as it ran, defaults filled in'),
+  routes: z.array(loadRoute).optional().describe('The HTTP routes of the loads, without requests that the user has named. Absent in older results'),
   startedAt: timestamp,
   durationMs: ms,
   phases: z.array(z.strictObject({ phase, startMs: ms, endMs: ms })),

@@ -4,6 +4,7 @@ import type { GateSubject } from './documents/gate.ts';
 import { nameQuestion } from './parts/questions.ts';
 import type { ScenarioResult } from './schema.ts';
 import { withoutSecrets } from './storage/secrets.ts';
+import { listFixedRoutes } from './routes/identify-route.ts';
 
 /** The name of the only load of a k6 script without `scenarios`. */
 const UNNAMED_LOAD = 'default';
@@ -18,13 +19,17 @@ const GENERATED_LOADS = new Set(['users', 'visitors', 'url1']);
 export function theLoad(load: string, scenario?: { readonly loads?: object | undefined }): string {
   const isOnlyLoad = Object.keys(scenario?.loads ?? {}).length === 1;
   if (load === UNNAMED_LOAD || (isOnlyLoad && GENERATED_LOADS.has(load))) return 'the load';
-  const [, urlNumber] = /^url(\d+)$/.exec(load) ?? [];
-  return urlNumber === undefined ? `the load ${load}` : `the load on URL ${urlNumber}`;
+  return isUrlLoad(load) ? `the load on ${showUrlNumber(load)}` : `the load ${load}`;
 }
 
 /** Whether --url has named this load. */
 export function isUrlLoad(load: string): boolean {
-  return /^url\d+$/.test(load);
+  return showUrlNumber(load) !== load;
+}
+
+/** Turns 'url2' into 'URL 2'. A label in a stored comparison may begin with its load, as in 'url2: GET /orders'. */
+export function showUrlNumber(load: string): string {
+  return load.replace(/^url(\d+)(?=$|: )/, 'URL $1');
 }
 
 export function isGeneratedLoad(load: string): boolean {
@@ -57,32 +62,26 @@ export function showRow(
   return subjects.some((each) => each.kind === 'iteration' && each.name === name) ? `iterations of ${name}` : `operation ${name}`;
 }
 
-type StoredLoads = Readonly<Record<string, { readonly workload?: Readonly<Record<string, unknown>> } | null>>;
+export type RouteContext = Partial<Pick<ScenarioResult, 'configuration' | 'routes'>>;
 
 /**
  * Returns a name such as 'GET /orders' for each load that always sends one HTTP request. Results store such a request under its
- * method alone. The query is left out, so the load is added where two have the same path.
+ * method alone. The load is added where two have the same route.
  */
-export function showFixedRequests({ configuration }: Pick<ScenarioResult, 'configuration'>): Map<string, string> {
-  const names = Object.entries((configuration['loads'] ?? {}) as StoredLoads).flatMap(([load, options]) => {
-    const { method, url, isMade } = options?.workload ?? {};
-    if (isMade === true || typeof method !== 'string' || typeof url !== 'string') return [];
-    const path = withoutSecrets({ url })
-      .url.replace(/^\w+:\/\/[^/?#]*/, '')
-      .replace(/[?#].*/s, '');
-    return { load, name: `${method} ${path || '/'}` };
-  });
-  const isShared = (name: string): boolean => names.filter((each) => each.name === name).length > 1;
-  return new Map(names.map(({ load, name }) => [load, isShared(name) ? `${load}: ${name}` : name]));
+export function showFixedRequests({ configuration = {}, routes }: RouteContext): Map<string, string> {
+  // An older result has no records, and may have secrets.
+  const fixed = routes?.filter(({ isFixed }) => isFixed) ?? listFixedRoutes(withoutSecrets({ loads: configuration['loads'] }).loads);
+  const byName = Map.groupBy(fixed, ({ name }) => name);
+  return new Map(fixed.map(({ load, name }) => [load, byName.get(name)?.length === 1 ? name : `${showUrlNumber(load)}: ${name}`]));
 }
 
 /** Returns the route of a load that --url made. Those loads are only numbered, so their routes name them better. */
-export function findUrlRoute(load: string, scenario: Pick<ScenarioResult, 'configuration'>): string | undefined {
+export function findUrlRoute(load: string, scenario: RouteContext): string | undefined {
   return isUrlLoad(load) ? showFixedRequests(scenario).get(load) : undefined;
 }
 
 /** Names the row of a load. */
-export function showLoadRow(load: string, scenario: Pick<ScenarioResult, 'configuration'>): string {
+export function showLoadRow(load: string, scenario: RouteContext): string {
   return findUrlRoute(load, scenario) ?? `load ${load}`;
 }
 

@@ -15,7 +15,7 @@ import { describeSurveyPass, SURVEY_FOLDER } from './observers/survey-pass.ts';
 import { runWithOwnSettings } from './profilers/keep-settings.ts';
 import { HiddenSettingError } from './profilers/profiler-guard.ts';
 import { surveyWithRetry } from './profilers/retry-survey.ts';
-import type { RunScenarioOptions } from './run-options.ts';
+import { type RunScenarioOptions, withRouteTable } from './run-options.ts';
 import { runScenario } from './run.ts';
 import { failedResult } from './scenario-result.ts';
 import type { GrowthOptions } from './growth-pass.ts';
@@ -43,7 +43,8 @@ export interface PassOptions extends RunScenarioOptions {
 }
 
 /** Runs the passes that the scenario's option `passes` names, and the growth experiment. Rejects like `runScenario`. */
-export async function runPasses(scenario: ValidScenario, { growth, ...options }: PassOptions): Promise<ScenarioResult> {
+export async function runPasses(scenario: ValidScenario, { growth, ...given }: PassOptions): Promise<ScenarioResult> {
+  const options = withRouteTable(scenario, given);
   const run = (): Promise<ScenarioResult> => runWithOwnSettings(scenario, options, (guarded) => runOwnPasses(scenario, guarded));
   if (growth === undefined) return run();
   await using cleanup = createCleanup();
@@ -175,6 +176,7 @@ function toSurveyOptions(options: RunScenarioOptions): RunScenarioOptions {
     signal,
     folder: join(folder, SURVEY_FOLDER),
     ...(environment && { environment }),
+    routeTable: options.routeTable,
     profilerGuard: options.profilerGuard,
     onNote,
     onProgress: () => {},

@@ -19,6 +19,7 @@ import type { ResourceAttributes } from '../../telemetry/readable-span.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
+import { RouteTable } from '../result/routes/route-table.ts';
 
 export interface ScenarioProgress {
   readonly elapsedMs: number;
@@ -57,6 +58,8 @@ export interface VirtualMachine {
 }
 
 export interface RunScenarioOptions {
+  /** Runs that share a table give their routes the same names. Default: a new one. */
+  readonly routeTable?: RouteTable | undefined;
   readonly virtualMachine?: VirtualMachine | undefined;
   readonly seed: number;
   readonly clock: Clock;
@@ -125,4 +128,11 @@ export interface RunScenarioOptions {
 export interface SurveyPass {
   readonly result: ScenarioResult;
   readonly calls: CallAnalysis | undefined;
+}
+
+/** Returns options with a table of routes that knows which routes the scenario's thresholds name. */
+export function withRouteTable<Options extends RunScenarioOptions>({ thresholds }: ValidScenario, options: Options): Options {
+  const { routeTable = new RouteTable() } = options;
+  routeTable.keepMentioned(thresholds.flatMap(({ selector }) => selector.tags.operation ?? []));
+  return { ...options, routeTable };
 }

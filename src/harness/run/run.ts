@@ -6,7 +6,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
 import type { ObservedEvidence } from './observers/observer.ts';
 import { startObservers } from './observers/registry.ts';
-import type { RunScenarioOptions } from './run-options.ts';
+import { type RunScenarioOptions, withRouteTable } from './run-options.ts';
 import { readBackAndStop } from './steps/read-back.ts';
 import { computeFigures } from './steps/compute.ts';
 import { decideRun } from './steps/decide.ts';
@@ -25,8 +25,9 @@ export async function runScenario(scenario: ValidScenario, options: RunScenarioO
 /** Like `runScenario`, but also resolves with the observers' evidence, which the result does not hold. */
 export async function observeScenario(
   scenario: ValidScenario,
-  options: RunScenarioOptions,
+  given: RunScenarioOptions,
 ): Promise<{ readonly result: ScenarioResult; readonly evidence: ObservedEvidence }> {
+  const options = withRouteTable(scenario, given);
   rememberScenarioSecrets(scenario);
   await using cleanup = createCleanup();
   const observers = await startObservers(scenario, options, cleanup);

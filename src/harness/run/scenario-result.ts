@@ -60,6 +60,8 @@ import { asRequests } from '../load/statistics/figures/flow-figures.ts';
 import { observeDrainTime } from '../observe/ledger/ledger-findings.ts';
 import type { ThresholdExpression } from '../options/threshold-expression.ts';
 import { computeNodeFigures } from '../observe/metrics/node-figures.ts';
+import { listFixedRoutes } from '../result/routes/identify-route.ts';
+import { routeKey } from '../observe/calls/call.ts';
 
 /** Everything measured while the load ran. */
 export interface Measured {
@@ -227,6 +229,7 @@ function countedOf(
   | 'operationTimelines'
   | 'statistics'
   | 'steps'
+  | 'routes'
   | 'stepFailures'
   | 'ownMetrics'
   | 'streams'
@@ -244,6 +247,7 @@ function countedOf(
     loads: loadResults(scenario, recorder, times, phases),
     ...(network.length > 0 && { network }),
     ...requestFiguresOf(recorder, Object.keys(scenario.loads), runningTime, scenario.script?.columns),
+    ...recordRoutes(scenario, recorder),
     statistics: recorder.statistics(),
     ...recorder.operations.result(),
     ...(recorder.steps().length > 0 && { steps: recorder.stepStatistics() }),
@@ -385,6 +389,13 @@ function windowOf(record: FaultRecord, { figures: all, recorder }: ResultParts):
   };
 }
 
+function recordRoutes({ loads }: ValidScenario, recorder?: ResultParts['recorder']): Pick<ScenarioResult, 'routes'> {
+  const timed = new Set(recorder?.steps().map(({ load, operation }) => routeKey({ load, name: operation })));
+  const ofFlows = recorder?.routes.list().filter((route) => timed.has(routeKey(route))) ?? [];
+  const fixed = listFixedRoutes(loads).map(({ load, ...route }) => ({ load, ...withoutSecrets(route) }));
+  return fixed.length + ofFlows.length === 0 ? {} : { routes: [...fixed, ...ofFlows] };
+}
+
 /** Returns the scenario for run.json, without secrets and without file paths, which mean nothing on another machine. */
 function configurationOf({
   module: _module,
@@ -449,6 +460,7 @@ export function failedResult(scenario: ValidScenario, seed: number, startedWallM
     seed,
     nodes: [],
     configuration: configurationOf(scenario),
+    ...recordRoutes(scenario),
     startedAt: new Date(startedWallMs).toISOString(),
     durationMs: 0,
     phases: [],

@@ -17,7 +17,7 @@ import { createRunCalls, createSurvey, meterServices } from './observers/links/c
 import type { ObserverSettings } from './observers/observer.ts';
 import { RunMembers } from './observers/run-members.ts';
 import { startGenerators, startSystem } from './steps/launch.ts';
-import type { RunScenarioOptions } from './run-options.ts';
+import { type RunScenarioOptions, withRouteTable } from './run-options.ts';
 import { resultOf } from './scenario-result.ts';
 import { loadAndBreak } from './steps/measurement.ts';
 import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
@@ -69,7 +69,8 @@ export interface Turns extends AsyncDisposable {
  * @param scenario has the length of one turn. Its faults and checkers are not supported
  * @throws LaunchError, GeneratorError or SetupError; everything is then stopped
  */
-export async function startTurns(scenario: ValidScenario, options: RunScenarioOptions): Promise<Turns> {
+export async function startTurns(scenario: ValidScenario, given: RunScenarioOptions): Promise<Turns> {
+  const options = withRouteTable(scenario, given);
   rememberScenarioSecrets(scenario);
   const folder = join(options.folder, scenario.name);
   await mkdir(folder, { recursive: true });

@@ -5,9 +5,12 @@ import type { RouteNames } from '../links/route-names.ts';
 import type { EndedRequest } from '../load/generators/single-requests.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
 import type { SentRequest } from '../observe/calls/call.ts';
+import type { RouteTable } from '../result/routes/route-table.ts';
 
 export interface SurveyLinks {
   readonly routeNames: RouteNames;
+  /** The routes of the load. Default: nothing is learned about them. */
+  readonly routeTable?: RouteTable | undefined;
   readonly serviceOf: (member: string) => string;
   /** False if no link reads calls. */
   readonly hasLinks: boolean;

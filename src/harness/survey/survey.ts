@@ -19,6 +19,7 @@ import { indexSamples } from './request-profiles.ts';
 import type { SurveyLinks } from './survey-links.ts';
 import { SurveyLog } from './survey-log.ts';
 import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
+import { learnRoutes, renameRequests } from '../observe/calls/request-names.ts';
 
 /** A link reports a limited number of calls at a time, so it is also read during a slow request. */
 const POLL_INTERVAL_MS = 250;
@@ -49,7 +50,7 @@ export interface SurveyOptions {
 }
 
 /** All times are wall times. */
-export interface SurveyReading {
+export interface SurveyReading extends Pick<SurveyLinks, 'routeTable'> {
   readonly rounds: number;
   /** The requests that do not count, because they warm the system up. */
   readonly warmUp: readonly SentRequest[];
@@ -146,13 +147,15 @@ export class Survey {
     const idleMs = this.#hasIdled ? 0 : this.#pacer.planFinalIdleMs();
     this.#hasIdled = true;
     await this.#pause(idleMs).catch(() => {});
-    const { hasLinks, unreadLinks, gaps } = this.#options.links;
+    const { hasLinks, unreadLinks, gaps, routeTable } = this.#options.links;
+    learnRoutes(routeTable, this.#warmUp, () => this.traffic());
     const traffic = this.traffic();
     const { requests, calls, unread = [], complete } = traffic;
     const samplesOf = indexSamples(this.#recordings);
     return {
       rounds: this.#rounds,
-      warmUp: this.#warmUp,
+      routeTable,
+      warmUp: renameRequests(this.#warmUp, routeTable),
       sent: requests,
       single: attributeCalls(traffic, 1)
         .flat()
@@ -167,7 +170,8 @@ export class Survey {
 
   /** Returns the requests and calls after the warm-up, with wall times. */
   traffic(): Traffic {
-    return nameTraffic(this.#log?.traffic() ?? { requests: [], calls: [], complete: [] }, this.routeNames);
+    const traffic = nameTraffic(this.#log?.traffic() ?? { requests: [], calls: [], complete: [] }, this.routeNames);
+    return { ...traffic, requests: renameRequests(traffic.requests, this.#options.links.routeTable) };
   }
 
   async #play(): Promise<RoundSummary> {
@@ -216,6 +220,7 @@ export class Survey {
     const outside = outsideGuard && (await outsideGuard.take());
     const requests = step.requests.map((each): SentRequest => ({
       ...links.describeRequest(each),
+      round: this.#rounds,
       cpuMs,
       idleCores,
       profiles,

@@ -4,6 +4,7 @@
 import { EXIT } from '../../runtime/exit-code.ts';
 import { formatCount, plural } from '../../runtime/numbers.ts';
 import { type PlannedQuestion, type Question, questionKey } from '../result/parts/questions.ts';
+import { isUrlLoad } from '../result/shown-names.ts';
 
 export interface VerdictOptions {
   /** The headline of a pass. Default 'passed'. */
@@ -111,7 +112,7 @@ export function describeCoverage(questions: readonly Question[] = []): string {
 
 /** Each --url becomes a load with a generated name, but the user knows it as a URL. */
 function showTopic({ topic, name }: Question): string {
-  return topic === 'load' && /: url\d+$/.test(name) ? 'URL' : topic;
+  return topic === 'load' && isUrlLoad(name.slice(name.lastIndexOf(' ') + 1)) ? 'URL' : topic;
 }
 
 function classify(ofThing: readonly Question[]): 'judged' | 'open' | 'accepted' | 'outside' {

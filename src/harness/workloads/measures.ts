@@ -3,6 +3,7 @@
 
 import type { Answer } from './operation.ts';
 import type { Tags } from './tags.ts';
+import type { Route } from '../result/parts/routes.ts';
 
 /** Kinds of values that users record. Checks and rates are 1 or 0. */
 export const OWN_KINDS = ['check', 'rate', 'counter', 'trend'] as const;
@@ -24,8 +25,8 @@ export type Point = readonly [metric: string, wallMs: number, value: number, tag
 export interface Measures {
   /** Takes points at any time, also in `setup`. */
   readonly points?: Point[];
-  /** Records one request. Times are readings of the driver's clock. */
-  request(load: string, name: string, startMs: number, endMs: number, answer: Answer, tags?: Tags): void;
+  /** Records one request. Times are readings of the driver's clock. A request that the user has named has no `route`. */
+  request(load: string, name: string, startMs: number, endMs: number, answer: Answer, tags?: Tags, route?: Route): void;
   /**
    * Records one sample.
    * @param value a finite number
@@ -62,7 +63,7 @@ export function withTags(measures: Measures | undefined, tags: Tags | undefined)
   // Copy the tags, because the user's code may change its object while the request is in flight.
   const own = { ...tags };
   return {
-    request: (load, name, startMs, endMs, answer) => measures.request(load, name, startMs, endMs, answer, own),
+    request: (load, name, startMs, endMs, answer, _tags, route) => measures.request(load, name, startMs, endMs, answer, own, route),
     sample: (load, kind, name, value) => measures.sample(load, kind, name, value, own),
   };
 }

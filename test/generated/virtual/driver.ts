@@ -1,7 +1,5 @@
 // Sends the load of an application to virtual services, and reports it as the product's HTTP clients do.
 
-import { nameRequest } from '../../../src/harness/workloads/clients/client-request.ts';
-import { defaultName } from '../../../src/harness/workloads/clients/request-parts.ts';
 import type { Invoke, SharedContext } from '../../../src/harness/workloads/driver.ts';
 import type { Answer } from '../../../src/harness/workloads/operation.ts';
 import { known } from '../../../src/runtime/assert.ts';
@@ -11,6 +9,7 @@ import { THINK_MS } from '../model/settings.ts';
 import { iterate, makeRequest, type Request } from '../model/traffic.ts';
 import type { Application } from '../model/trial.ts';
 import type { VirtualServices } from './services.ts';
+import { RequestRoutes } from '../../../src/harness/workloads/clients/request-routes.ts';
 
 export interface Target {
   readonly load: Application['load'];
@@ -33,16 +32,17 @@ export function createDriver(
   if (kind === 'urls')
     return async ({ load }) => (await send(makeRequest(known(routes[Number(load.slice('url'.length)) - 1], load), 1))).answer;
 
+  const naming = new RequestRoutes();
   let iterations = 0;
   return async ({ load }) => {
     const requests = iterate(routes, iterations++);
     for (let next = requests.next(); next.done !== true;) {
       const { method, url, json } = next.value;
-      const name = nameRequest({ nameOf: defaultName }, { method, url: new URL(url, origin) }, { json });
+      const route = naming.identify(method, new URL(url, origin), kind === 'flow' ? json : json && Buffer.from(JSON.stringify(json)));
       await awaitTurn?.();
       const startMs = clock.now();
       const { body, answer } = await send(next.value);
-      measures?.request(load, name, startMs, clock.now(), answer);
+      measures?.request(load, route.name, startMs, clock.now(), answer, undefined, route);
       // A flow's client throws for a failed request, whereas a k6 script goes on.
       if (answer.outcome !== 'ok' && kind === 'flow') return { outcome: 'fail', code: answer.code };
       try {

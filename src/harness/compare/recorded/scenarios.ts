@@ -12,6 +12,7 @@ import { sides } from './microbenchmarks.ts';
 import { compareRequestCounts, isMuchMore } from '../figures/request-counts.ts';
 import { mergeTimes } from '../figures/request-rows.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
+import { alignRoutes } from './align-routes.ts';
 
 const SUCCESSES = 'successes';
 
@@ -36,7 +37,7 @@ export function compareScenario(
   clearly: number | undefined,
 ): ScenarioComparison {
   const why = obstacleOf(base, head);
-  const [before, after] = [byId(base), byId(head)];
+  const [before, after] = [byId(alignRoutes(base, head)), byId(alignRoutes(head, base))];
   const rows = [...before].flatMap(([id, row]) => {
     const other = after.get(id);
     if (other === undefined) return [];

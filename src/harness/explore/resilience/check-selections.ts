@@ -3,7 +3,7 @@
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { operationNames } from '../../scenario/valid-scenario.ts';
-import type { OperationId } from './operations.ts';
+import { type OperationId, listOperationNames } from './operations.ts';
 import { type Row, rowId } from './rows.ts';
 import { matchesWords, namesOf, isAmong } from './selector.ts';
 import type { ResilienceSession } from './session.ts';
@@ -21,8 +21,7 @@ export function checkSelections(
 ): void {
   const rows = all.filter((row) => whyLeftOut(row) === undefined);
   const names = [
-    ...leftOut.flatMap(({ name, operation, load }) => [name, operation, load]),
-    ...[...survey.operations, ...survey.assertions].flatMap(({ name, operation }) => [name, operation]),
+    ...[...leftOut, ...survey.operations, ...survey.assertions].flatMap(listOperationNames),
     ...Object.entries(target.valid.loads).flatMap(([load, { workload }]) => [load, ...operationNames(workload)]),
   ];
   const columns = [...survey.operations, ...survey.assertions].map(({ name }) => name);

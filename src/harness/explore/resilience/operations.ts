@@ -4,9 +4,10 @@ import { FLOW_NAME } from '../../report/text/figures/figure-row.ts';
 import type { Call, Details } from '../../result/documents/details.ts';
 import type { Tally } from '../../result/parts/subjects.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
-import { requestLine } from '../../scenario/request-line.ts';
 import { isFlow, type ValidScenario } from '../../scenario/valid-scenario.ts';
 import { showOperation } from '../../result/shown-names.ts';
+import { listFixedRoutes } from '../../result/routes/identify-route.ts';
+import type { Route } from '../../result/parts/routes.ts';
 
 export interface OperationId {
   /** The heading of its column, such as 'GET /orders'. */
@@ -14,6 +15,8 @@ export interface OperationId {
   readonly load: string;
   /** Name of the operation in the results of its load, such as 'GET'. */
   readonly operation: string;
+  /** The two names up to version 0.20, if they differ. */
+  readonly former?: Pick<OperationId, 'name' | 'operation'>;
   /** Whether it is a request inside a flow. */
   readonly isStep: boolean;
   /** Set if it is no request, but a check or the iteration of a flow. See `groupAssertions`. */
@@ -35,7 +38,7 @@ export function groupCalls(calls: readonly Call[], loads: Loads): Operation[] {
     const hiddenKind = isFlow(workload) && own.some(({ kind }) => kind === 'step') ? 'operation' : 'step';
     const shown = own.filter(({ kind }) => kind !== hiddenKind);
     return [...Map.groupBy(shown, ({ operation }) => operation)].map(([operation, same]) => ({
-      name: nameOperation(load, operation, loads),
+      ...nameOperation(load, operation, same[0]?.formerName, loads),
       load,
       operation,
       isStep: same.some(({ kind }) => kind === 'step'),
@@ -84,11 +87,24 @@ function prefixOf(load: string, loads: Loads): string {
   return Object.keys(loads).length === 1 ? '' : `${load}: `;
 }
 
-function nameOperation(load: string, operation: string, loads: Loads): string {
-  const request = requestLine(load, loads);
-  const others = Object.keys(loads).filter((other) => other !== load);
-  if (request === undefined) return prefixOf(load, loads) + showOperation(operation);
-  return others.some((other) => requestLine(other, loads) === request) ? `${load}: ${request}` : request;
+function nameOperation(load: string, operation: string, formerName: string | undefined, loads: Loads): Pick<OperationId, 'name' | 'former'> {
+  const fixed = listFixedRoutes(loads);
+  const own = fixed.find((route) => route.load === load);
+  if (own === undefined) {
+    const prefix = prefixOf(load, loads);
+    const name = prefix + showOperation(operation);
+    return formerName === undefined ? { name } : { name, former: { name: prefix + formerName, operation: formerName } };
+  }
+  const toHeading = (nameOf: (route: Route) => string): string =>
+    fixed.some((other) => other !== own && nameOf(other) === nameOf(own)) ? `${load}: ${nameOf(own)}` : nameOf(own);
+  const name = toHeading((route) => route.name);
+  const former = toHeading((route) => route.formerName ?? route.name);
+  return former === name ? { name } : { name, former: { name: former, operation } };
+}
+
+/** Returns the names by which a selector may mean an operation. */
+export function listOperationNames({ name, load, operation, former }: OperationId): string[] {
+  return [name, load, operation, ...(former === undefined ? [] : [former.name, former.operation])];
 }
 
 export function failuresAmong(calls: readonly Call[]): Call[] {

@@ -3,7 +3,7 @@
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { ScenarioError } from '../../options/options.ts';
-import type { OperationId } from './operations.ts';
+import { type OperationId, listOperationNames } from './operations.ts';
 import { type Row, rowWords, stopsOneMember } from './rows.ts';
 import { BASIC_FAILURES } from './failures/registry.ts';
 
@@ -45,7 +45,7 @@ export function matchesWords(selector: RowSelector, words: readonly string[]): b
 
 /** Whether the selector names no operation, or names this operation or its load. */
 export function matchesOperation({ operation: wanted }: RowSelector, id: OperationId | undefined): boolean {
-  return wanted === undefined || (id !== undefined && [id.name, id.load, id.operation].includes(wanted));
+  return wanted === undefined || (id !== undefined && listOperationNames(id).includes(wanted));
 }
 
 export function isAmong(row: Row, selectors: readonly RowSelector[]): boolean {

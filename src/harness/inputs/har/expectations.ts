@@ -1,11 +1,11 @@
 // Generates the options with which a request checks what the recording showed: its status, and where it was redirected.
 
-import { withoutIds } from '../../workloads/clients/request-parts.ts';
 import { quote } from '../source/scenario-source.ts';
 import type { Field } from '../source/literals.ts';
 import { type Entry, isRedirect, type Visit } from './recording.ts';
 import type { Values } from './values.ts';
 import { decoded } from '../../../runtime/hidden-values.ts';
+import { withoutIds } from '../../result/routes/identify-route.ts';
 
 export function expectationsOf({ url, chain }: Visit, values: Values): Field[] {
   const last = chain.at(-1) as Entry;

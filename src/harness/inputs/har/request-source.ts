@@ -1,8 +1,7 @@
 // Generates the source code that repeats one recorded request with the flow's `http` client.
 
 import { parseJsonWithBigInts } from '../../workloads/clients/big-json.ts';
-import { findGraphqlError, findOperationName } from '../../workloads/clients/graphql.ts';
-import { defaultName, withoutIds } from '../../workloads/clients/request-parts.ts';
+import { findGraphqlError } from '../../workloads/clients/graphql.ts';
 import { attempt } from '../../../runtime/attempt.ts';
 import { SECRET_OBJECT } from '../../../runtime/secret-names.ts';
 import { quote } from '../source/scenario-source.ts';
@@ -12,6 +11,8 @@ import { type Field, grouped, listOf, objectOf } from '../source/literals.ts';
 import { type Entry, headerOf, isEventStream, type Visit } from './recording.ts';
 import type { StepNames } from './step-names.ts';
 import { looksRandom, type Values } from './values.ts';
+import { withoutIds, identifyRoute } from '../../result/routes/identify-route.ts';
+import { findOperationName } from '../../result/routes/find-operation.ts';
 
 /** Headers to omit: the HTTP client sets them itself, or they only describe the browser and its cache. */
 const OF_BROWSER =
@@ -32,8 +33,12 @@ export function requestSource(visit: Visit, origin: string, values: Values, name
   const operation = findOperationName(
     attempt((): unknown => JSON.parse(request.postData?.text ?? '')) ?? Object.fromEntries(url.searchParams),
   );
-  const name = (values.step = names.take(visit, path.name, operation, values));
-  const named: Field[] = form === undefined && name === defaultName(request.method, url.pathname) ? [] : [['name', quote(name)]];
+  const { name, formerName } = names.take(visit, path.name, operation, values);
+  values.step = name;
+  const byDefault = identifyRoute(request.method, url, request.postData?.text);
+  const isDefault = form === undefined && name === byDefault.name && formerName === (byDefault.formerName ?? name);
+  const named: Field[] = isDefault ? [] : [['name', quote(name)]];
+  if (!isDefault && formerName !== name) named.push(['formerName', quote(formerName)]);
   if (form !== undefined) {
     const options = [...named, ...headersOption(request, false, values)];
     return submitSource(form, values, options, expectationsOf(visit, values), (field) => partSource(field, values));

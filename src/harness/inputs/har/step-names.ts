@@ -2,33 +2,50 @@
 
 import type { Visit } from './recording.ts';
 import type { Values } from './values.ts';
+import { findOperation } from '../../result/routes/find-operation.ts';
+import { toFormerPath } from '../../result/routes/identify-route.ts';
 
 /** Number of parameter values that a name shows. */
 const MAX_HINTS = 2;
 
+interface StepName {
+  readonly name: string;
+  readonly formerName: string;
+}
+
 export class StepNames {
   readonly #visitsByPath: ReadonlyMap<string, readonly Visit[]>;
   readonly #taken = new Set<string>();
+  readonly #formerlyTaken = new Set<string>();
 
   constructor(visits: readonly Visit[]) {
     this.#visitsByPath = Map.groupBy(visits, ({ url }) => url.pathname);
   }
 
   /**
-   * Returns a name such as 'GET /index.php edit'. Requests that share a path are told apart by their GraphQL operation or the
-   * words in their query, and then by a number.
+   * Returns a name such as 'GET /index.php edit', and the name that version 0.20 gave the request. Requests of one route are told
+   * apart by the words in their query, and then by a number.
    * @param path the path without ids and secrets
+   * @param graphql the GraphQL operation
    */
-  take({ url, request }: Visit, path: string, operation: string | undefined, values: Values): string {
+  take({ url, request }: Visit, path: string, graphql: string | undefined, values: Values): StepName {
     const isShared = (this.#visitsByPath.get(url.pathname)?.length ?? 0) > 1;
     const words = [...url.searchParams].filter(
       ([key, value]) => /^[a-z][a-z_:-]{0,29}$/i.test(value) && !values.isSecret(key, value),
     );
-    const hints = operation ?? (isShared ? words.slice(0, MAX_HINTS).map(([, value]) => value) : []);
-    const stem = [request.method, path, hints].flat().join(' ');
-    let name = stem;
-    for (let number = 2; this.#taken.has(name); number++) name = `${stem} #${number}`;
-    this.#taken.add(name);
-    return name;
+    const hints = graphql ?? (isShared ? words.slice(0, MAX_HINTS).map(([, value]) => value) : []);
+    const query = new URLSearchParams([...url.searchParams].filter(([key, value]) => !values.isSecret(key, value)));
+    const operation = graphql ?? findOperation({ pathname: url.pathname, search: query.toString() }, request.postData?.text);
+    return {
+      name: takeNumbered([request.method, path, operation ?? hints].flat().join(' '), this.#taken),
+      formerName: takeNumbered([request.method, toFormerPath(path), hints].flat().join(' '), this.#formerlyTaken),
+    };
   }
+}
+
+function takeNumbered(stem: string, taken: Set<string>): string {
+  let name = stem;
+  for (let number = 2; taken.has(name); number++) name = `${stem} #${number}`;
+  taken.add(name);
+  return name;
 }

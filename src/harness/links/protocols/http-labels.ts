@@ -1,7 +1,7 @@
 // Names HTTP requests, and judges their responses, for both versions of HTTP.
 
 import type { HeaderField } from '../../../runtime/http2/header-table.ts';
-import { pathWithoutIds } from '../../../telemetry/literals.ts';
+import { pathWithoutLiterals } from '../../../telemetry/literals.ts';
 import { type CallLabel, parseTrace, type PendingCall } from './wire-protocol.ts';
 
 /** Limit for the headers of one message. A link no longer reads a connection that exceeds it. */
@@ -23,7 +23,7 @@ export function headerValue(headers: readonly HeaderField[], wanted: string): st
 /** @param target the path and query, or the whole URL of a request to a proxy */
 export function labelRequest(method: string, target: string, traceparent: string | undefined): CallLabel {
   const path = target.startsWith('/') ? target : target.replace(/^(?:\w+:\/\/)?[^/?]*/, '');
-  const name = `${method} ${pathWithoutIds(path) || '/'}`;
+  const name = `${method} ${pathWithoutLiterals(path, 'likely') || '/'}`;
   return { protocol: 'http', kind: 'call', name, role: undefined, trace: parseTrace(traceparent) };
 }
 

@@ -1,10 +1,9 @@
 // Reads from a request its route, its idempotency key, and whether it writes.
 
 import type { RequestHead } from '../protocols/http-labels.ts';
+import { maskPathValues } from '../../../telemetry/path-values.ts';
 
 const MAX_ROUTE_LENGTH = 200;
-/** A segment that names something, such as 'orders', 'v2' or 'oauth2'. Any other one may be an ID or a secret. */
-const NAME_SEGMENT = /^(?:[a-z_.:-]{0,40}|[A-Za-z_.:-]{0,19}|[a-z]{1,12}\d|v\d\d?(?:\.\d|[a-z]{4,5}\d?)?)$/;
 
 /** Headers that carry an idempotency key, the most telling first. A conditional request is safe to repeat too. */
 const KEY_HEADERS = [/idempoten|dedup/, /client-?token|request-?token/, /^if-(?:none-)?match$/, /request-?id$/];
@@ -25,9 +24,8 @@ export function requestPath({ target }: RequestHead): string {
 
 /** Returns the method and the path, with `{id}` for each segment that may be a value. */
 export function describeRoute(head: RequestHead): string {
-  const segments = requestPath(head).split('/');
-  const named = head.protocol === 'grpc' ? segments : segments.map((each) => (NAME_SEGMENT.test(each) ? each : '{id}'));
-  const route = `${head.method} ${named.join('/')}`;
+  const path = requestPath(head);
+  const route = `${head.method} ${head.protocol === 'grpc' ? path : maskPathValues(path, 'possible')}`;
   return route.length > MAX_ROUTE_LENGTH ? `${route.slice(0, MAX_ROUTE_LENGTH - 1)}*` : route;
 }
 

@@ -22,9 +22,10 @@ import { MAX_MESSAGES } from '../statistics/failures/failure-counts.ts';
 import type { Recorder } from '../statistics/recorder.ts';
 import { SeenTags } from '../statistics/tags/seen-tags.ts';
 import type { TagFilters } from '../statistics/tags/tag-filters.ts';
+import type { Route } from '../../result/parts/routes.ts';
 
 /** The text fields of an ended operation. Operations that ended the same way share one label, which events refer to by index. */
-export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'code' | 'message' | 'stack'>;
+export type Label = Pick<Ended, 'load' | 'operation' | 'isRead' | 'outcome' | 'code' | 'message' | 'stack' | 'route'>;
 
 /** The events since the last batch. Times are milliseconds since the start of the scenario. */
 export interface EventBatch {
@@ -166,7 +167,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#labelCount = 0;
   }
 
-  request(load: string, name: string, startMs: number, endMs: number, answer: Answer, tags?: Tags): void {
+  request(load: string, name: string, startMs: number, endMs: number, answer: Answer, tags?: Tags, route?: Route): void {
     if (this.#clock === undefined) return;
     if (tags !== undefined) this.#recordTags(load, tags);
     const { outcome, exchange = {} } = answer;
@@ -175,7 +176,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     this.#grow();
     const knownLabels = this.#labelCount;
     this.#values[this.#size++] = REQUEST;
-    this.#values[this.#size++] = this.#indexOf(load, cut(name, 'name'), false, outcome, code, message);
+    this.#values[this.#size++] = this.#indexOf(load, cut(name, 'name'), false, outcome, code, message, undefined, route);
     this.#values[this.#size++] = Math.max(0, startMs - this.#originMs);
     this.#values[this.#size++] = Math.max(0, endMs - this.#originMs);
     this.#recordExchange(exchange, false, this.#labelCount > knownLabels);
@@ -300,13 +301,14 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     code?: string,
     message?: string,
     stack?: string,
+    route?: Route,
   ): number {
     // The code of a success is the kind of a sample, or a refusal. It is used as it is, because a new string must be hashed.
     const words = outcome === 'ok' ? (code ?? '') : `${outcome} ${code}`;
     const ending = this.#labels.get(load)?.get(operation)?.[isRead ? 1 : 0]?.get(words);
     const same = message === undefined ? ending?.at : ending?.messages.get(message);
     if (same !== undefined) return same;
-    const label = { load, operation, isRead, outcome, code, message, stack: message && stack };
+    const label = { load, operation, isRead, outcome, code, message, stack: message && stack, ...(route?.name === operation && { route }) };
     const isFull = this.#labelCount >= MAX_LABELS[outcome] || (message !== undefined && ending?.messages.size === MAX_MESSAGES);
     return isFull ? -this.#once.push(label) : this.#remember(label, ending ?? this.#addEnding(label, words));
   }
@@ -331,7 +333,7 @@ export class EventBatchWriter implements LoadRecorder, Measures {
 }
 
 export type BatchReceiver = Pick<Recorder, 'scheduled' | 'dropped' | 'started' | 'ended' | 'stepEnded'> &
-  Partial<Pick<Recorder, 'sampled' | 'tagged'>>;
+  Partial<Pick<Recorder, 'sampled' | 'tagged' | 'routes'>>;
 
 /** Decodes batches in the thread that counts the events. Each generator needs its own reader. */
 export class EventBatchReader {
@@ -346,7 +348,9 @@ export class EventBatchReader {
   }
 
   read(batch: EventBatch): void {
-    const { values, loads, labels, once = [] } = batch;
+    const { values, loads } = batch;
+    const labels = batch.labels.map(this.#resolveRoute);
+    const once = batch.once?.map(this.#resolveRoute) ?? [];
     this.#loads.push(...loads);
     for (const tags of batch.seenTags ?? []) this.#receiver.tagged?.seen.add(tags);
     for (const label of labels) {
@@ -360,6 +364,13 @@ export class EventBatchReader {
       at = next;
     }
   }
+
+  readonly #resolveRoute = (label: Label): Label => {
+    const { routes } = this.#receiver;
+    const { load, operation, code } = label;
+    const route = code === 'uncaught-request' ? routes?.find(load, operation) : label.route && routes?.resolve(load, label.route);
+    return route === undefined ? label : { ...label, operation: route.name, route };
+  };
 
   #readEvent(values: Float64Array, at: number, once: readonly Label[], batch: EventBatch): void {
     const receiver = this.#receiver;
@@ -416,14 +427,14 @@ export class EventBatchReader {
 }
 
 function requestOf(
-  { load, operation, outcome, code, message }: Label,
+  { load, operation, route, outcome, code, message }: Label,
   startMs: number,
   atMs: number,
   exchange: Exchange,
   filters: Ended['filters'],
 ): Ended {
   const sentMs = Math.min(atMs, startMs + (exchange.waitMs ?? 0));
-  return { load, operation, isRead: false, outcome, code, message, scheduledMs: startMs, sentMs, atMs, exchange, filters };
+  return { load, operation, route, isRead: false, outcome, code, message, scheduledMs: startMs, sentMs, atMs, exchange, filters };
 }
 
 /** Interns a string by using it as a property name. V8 keeps one copy of each such string, and compares them by address. */

@@ -389,6 +389,7 @@ class GenerateRun {
         stepEnded: (step) => recorder.stepEnded(step),
         sampled: (sample) => recorder.sampled(sample),
         tagged: recorder.tagged,
+        routes: recorder.routes,
         ended(event) {
           recorder.ended(event);
           const { trace } = event;

@@ -10,6 +10,7 @@ import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import { workloadKind } from '../../workloads/registry.ts';
 import type { Ended } from '../statistics/ended.ts';
 import { planOf } from '../users/plan.ts';
+import type { Measures } from '../../workloads/measures.ts';
 
 /** A flow's request waits this long for the response to the one before it, which may be a long poll that waits for it in turn. */
 const MAX_WAIT_MS = 10_000;
@@ -19,7 +20,7 @@ const MAX_STREAM_WAIT_MS = 2_000;
 /** A request that has ended. Its times are relative to the origin that its sender was given. */
 export type EndedRequest = Pick<
   Ended,
-  'load' | 'operation' | 'outcome' | 'code' | 'message' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'
+  'load' | 'operation' | 'route' | 'outcome' | 'code' | 'message' | 'sentMs' | 'atMs' | 'exchange' | 'pausedMs'
 > & {
   readonly isEmptyList?: boolean;
   /** Present if the request was held back, because it would wait for these blocked servers. */
@@ -77,7 +78,7 @@ export class SingleRequests {
   };
 
   /** Records a request that has ended. The times are readings of the clock. */
-  readonly record = (load: string, name: string, startMs: number, endMs: number, answer: Answer): void => {
+  readonly record: Measures['request'] = (load, name, startMs, endMs, answer, _tags, route) => {
     const originMs = this.#originMs;
     if (originMs === undefined) return;
     const failure = answer.outcome === 'ok' ? undefined : answer;
@@ -85,6 +86,7 @@ export class SingleRequests {
     this.#options.onRequest({
       load,
       operation: cut(name, 'name'),
+      ...(route?.name === cut(name, 'name') && { route }),
       outcome: answer.outcome,
       code: cutIfAny(failure?.code, 'code'),
       message: cutIfAny(failure?.message, 'message'),

@@ -88,8 +88,8 @@ export class SingleRounds {
         get points() {
           return isActive() ? [] : (measures.points ?? []);
         },
-        request: (load, name, startMs, endMs, answer, tags) =>
-          isActive() ? record(load, name, startMs, endMs, answer) : measures.request(load, name, startMs, endMs, answer, tags),
+        request: (load, name, startMs, endMs, answer, tags, route) =>
+          isActive() ? record(load, name, startMs, endMs, answer, tags, route) : measures.request(load, name, startMs, endMs, answer, tags, route),
         sample: (load, kind, name, value, tags) => (isActive() ? undefined : measures.sample(load, kind, name, value, tags)),
       },
     };

@@ -5,6 +5,7 @@ import type { Outcome, Phase } from '../../result/schema.ts';
 import { type EndEvent, type Exchange, isRefusal } from '../../workloads/operation.ts';
 import { isRead } from '../../workloads/registry.ts';
 import type { Tally } from './rates.ts';
+import type { Route } from '../../result/parts/routes.ts';
 
 /** An ended operation, with fields as in EndEvent. */
 export interface Ended {
@@ -12,6 +13,8 @@ export interface Ended {
   readonly operation: string;
   /** The operation's real name, if `operation` is '(other)' because the load has too many different names. */
   readonly ownOperation?: string;
+  /** The route of an HTTP request in a flow or a script, unless the user has named the request. */
+  readonly route?: Route | undefined;
   readonly isRead: boolean;
   readonly outcome: Outcome;
   /** Error code of `fail` and `info`. With `ok`, the condition that did not hold: see isRefusal. */

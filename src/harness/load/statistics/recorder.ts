@@ -25,6 +25,7 @@ import { SuccessTimes } from './faults/success-times.ts';
 import type { TagFilters } from './tags/tag-filters.ts';
 import { TaggedRecorder } from './tags/tagged-recorder.ts';
 import { Timeline } from './timelines/timeline.ts';
+import { RouteTable } from '../../result/routes/route-table.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const satisfies readonly Outcome[];
 
@@ -89,6 +90,7 @@ export class Recorder {
   readonly arrivals = new ArrivalCounts();
   readonly operations = new OperationRecorder();
   readonly recovery: P99Recovery;
+  readonly routes: RouteTable;
   readonly samples: SampleRecorder;
   /** Undefined unless a threshold selects tags of the user's. */
   readonly tagged: TaggedRecorder | undefined;
@@ -115,7 +117,10 @@ export class Recorder {
     judged = NOTHING_JUDGED,
     filters?: TagFilters,
     script?: ValidScript,
+    routes = new RouteTable(),
   ) {
+    this.routes = routes;
+    routes.endLearning();
     this.#script = script;
     this.#scriptLoads = script?.loads ?? [];
     this.#failures = new FailureCounts(judged.code);
@@ -173,7 +178,7 @@ export class Recorder {
   /** Records a step or a request. `step.operation` is its name. */
   stepEnded(step: Ended): void {
     const operation = this.#flow.ended(step);
-    const named = operation === step.operation ? step : { ...step, operation, ownOperation: step.operation };
+    const named = operation === step.operation ? step : { ...step, operation, route: undefined, ownOperation: step.operation };
     this.tagged?.stepEnded(named);
     this.operations.stepEnded(named);
     for (const call of this.#on.stepEnded) call(named);

@@ -2,9 +2,11 @@
 
 import { looksUnusual } from '../../../telemetry/random-text.ts';
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
-import { isRoute, type RouteNames } from '../../links/route-names.ts';
+import { isRoute, type RouteNames, settleBetweenSystems } from '../../links/route-names.ts';
 import type { SingleRequest } from './attribution.ts';
-import type { Call, Traffic } from './call.ts';
+import type { Call, Traffic, SentRequest } from './call.ts';
+import type { RouteTable } from '../../result/routes/route-table.ts';
+import { renameRequests } from './request-names.ts';
 
 /** A route is shown during the load after this many reports without a new route beside it. */
 const STEADY_REPORTS = 2;
@@ -15,6 +17,9 @@ export function nameTraffic(traffic: Traffic, names: RouteNames): Traffic {
 }
 
 interface NamedRequests {
+  readonly routeTable?: RouteTable | undefined;
+  readonly warmUp?: readonly SentRequest[];
+  readonly sent?: readonly SentRequest[];
   readonly single: readonly SingleRequest[];
 }
 
@@ -26,25 +31,25 @@ export function shareRouteNames<Reading extends NamedRequests>(
   head: Reading,
   learned: readonly (RouteNames | undefined)[],
 ): Record<'base' | 'head', Reading> {
-  let sides = { base, head };
+  let sides = { base: renameOwnRequests(base), head: renameOwnRequests(head) };
   const apply = (rename: Rename): void => {
     sides = { base: renameCalls(sides.base, rename), head: renameCalls(sides.head, rename) };
   };
   for (const names of learned) if (names !== undefined) apply(names.settle([sides.base, sides.head].flatMap(listRoutes)));
-  apply(maskOwnTokens(sides.base, sides.head));
+  apply(settleBetweenSystems(listRoutes(sides.base), listRoutes(sides.head)));
   return sides;
 }
 
-/** A token that a system draws once, as for its session, varies only between the two systems. */
-function maskOwnTokens(base: NamedRequests, head: NamedRequests): Rename {
-  const mask = (route: string): string =>
-    route.replaceAll(/(?<=\/)[^/]+/g, (segment) => (looksUnusual(segment) ? '{id}' : segment));
-  const keysOf = (side: NamedRequests): Set<string> => new Set(listRoutes(side).map((each) => each.join(' ')));
-  const [inBase, inHead] = [keysOf(base), keysOf(head)];
-  const maskOwn = (own: Set<string>, other: Set<string>): Set<string> =>
-    new Set([...own].filter((key) => !other.has(key)).map(mask));
-  const ofSides = [maskOwn(inBase, inHead), maskOwn(inHead, inBase)];
-  return (to, route) => (ofSides.every((own) => own.has(`${to} ${mask(route)}`)) ? mask(route) : route);
+/** The system that was read last may have shown slugs in the load's own paths. */
+function renameOwnRequests<Reading extends NamedRequests>(reading: Reading): Reading {
+  const { routeTable, warmUp = [], sent = [], single } = reading;
+  if (routeTable === undefined) return reading;
+  return {
+    ...reading,
+    warmUp: renameRequests(warmUp, routeTable),
+    sent: renameRequests(sent, routeTable),
+    single: renameRequests(single, routeTable),
+  };
 }
 
 function listRoutes({ single }: NamedRequests): [to: string, route: string][] {

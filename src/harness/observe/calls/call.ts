@@ -4,6 +4,7 @@ import type { Interval } from '../../../runtime/intervals.ts';
 import type { ObservedCall, UnreadTraffic } from '../../links/call-report.ts';
 import type { StackSamples } from '../profiles/samples.ts';
 import type { ForwardedCall } from './forwarded-calls.ts';
+import type { Route } from '../../result/parts/routes.ts';
 
 /** A call between two services, which `from` and `to` name. Opening a connection counts as a call of the kind 'connect'. */
 export interface Call extends Interval, ForwardedCall, Omit<ObservedCall, 'startMs' | 'endMs' | 'kind' | 'connection'> {
@@ -23,6 +24,12 @@ export interface SentRequest extends Interval {
   readonly operation: string;
   /** The same, but with the URL where that name is only a method. */
   readonly name: string;
+  /** The name in earlier releases, if it differs. */
+  readonly formerName?: string | undefined;
+  /** The route of an HTTP request in a flow or a script, unless the user has named the request. */
+  readonly route?: Route | undefined;
+  /** The round of the survey that sent it. The warm-up is round 0. */
+  readonly round?: number | undefined;
   /** `abandoned` means that no response came, so the system may have gone on working. */
   readonly outcome: 'ok' | 'failed' | 'abandoned';
   readonly status?: number | undefined;

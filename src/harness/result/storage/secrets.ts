@@ -12,6 +12,7 @@ import { isSecretName, SECRET_OPTION } from '../../../runtime/secret-names.ts';
 import { HIDDEN, hideSecrets, hideTokens, rememberSecrets } from '../../../runtime/secrets.ts';
 import { findTokens } from '../../../runtime/tokens.ts';
 import type { Run } from '../schema.ts';
+import { mayNameOperation } from '../routes/find-operation.ts';
 
 const ignore: OnSecret = () => {};
 
@@ -43,8 +44,11 @@ export function rememberSecretsOf(
   const plain = JSON.parse(JSON.stringify(configuration)) as { readonly description?: string };
   const named = secretsOfEnvironment(process.env);
   const others: string[] = [];
+  const collect: OnSecret = (secret, name) => {
+    if (!mayNameOperation(name, secret)) (isSecretName(name) ? named : others).push(secret);
+  };
   const shown = JSON.stringify(
-    shownConfiguration(plain, (secret, name) => (isSecretName(name) ? named : others).push(secret), sent),
+    shownConfiguration(plain, collect, sent),
   );
   const searched = [...variables, ...given].filter((name) => {
     const value = process.env[name] ?? '';

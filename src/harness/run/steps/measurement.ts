@@ -119,9 +119,10 @@ class Measurement {
         (listener) => listener !== undefined,
       ),
       this.#times,
-      judgedBy(scenario.thresholds),
+      judgedBy(scenario.thresholds, options.routeTable),
       new TagFilters(scenario),
       scenario.script,
+      options.routeTable,
     );
     this.#recorder.sampledInHook(parts.generators.hooks.samples.splice(0), 0);
     this.#live = new LiveThresholds(allThresholds(scenario), this.#recorder);

@@ -13,12 +13,13 @@ import { nameIn } from '../tags.ts';
 import type { ClientUse } from './client-use.ts';
 import { EventStream } from './event-stream.ts';
 import { UNEXPECTED_REDIRECT, findRedirectProblem, isOrdinaryRedirect } from './expected-redirect.ts';
-import { GRAPHQL_ERROR, GRAPHQL_HINT, findGraphqlError, findOperationName, hasUnjudgedErrors } from './graphql.ts';
+import { GRAPHQL_ERROR, GRAPHQL_HINT, findGraphqlError, hasUnjudgedErrors } from './graphql.ts';
 import { Hop, type HopOptions } from './hop.ts';
 import type { RequestOptions, StreamOptions } from './inputs.ts';
 import { UNEXPECTED_MEDIA_TYPE, findMediaTypeProblem } from './media-type.ts';
 import type { SharedHttp } from './shared-http.ts';
 import { StreamTimes } from './stream-times.ts';
+import type { Route } from '../../result/parts/routes.ts';
 
 const STREAM_TIMEOUT_MS = 120_000;
 
@@ -32,6 +33,7 @@ export class ClientRequest implements HopOptions {
   readonly #shared: SharedHttp;
   readonly #use: ClientUse;
   readonly #first: RequestTarget;
+  readonly #route: Route | undefined;
   readonly #measures: Measures | undefined;
   readonly #maxRedirects: number;
   #startMs = Number.NaN;
@@ -45,7 +47,8 @@ export class ClientRequest implements HopOptions {
     this.#first = first;
     this.options = options;
     this.#measures = withTags(measures, options.tags);
-    this.name = nameIn(options) ?? (use.isFlow ? nameRequest(shared, first, options) : undefined);
+    this.#route = use.isFlow ? shared.routes.identifyInFlow(first.method, first.url, options) : undefined;
+    this.name = this.#route?.name ?? nameIn(options);
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES, redirects = use.isFlow ? MAX_REDIRECTS : 0 } = options;
     const timeout = options.timeout ?? (isStream ? STREAM_TIMEOUT_MS : undefined);
     this.timeout = use.chooseTimeout('http', timeout, clients?.http?.timeoutMs);
@@ -99,7 +102,7 @@ export class ClientRequest implements HopOptions {
       this.#chain && use.isFlow ? withRedirects(judged, this.#chain, this.#first, this.options, hop.outgoing) : judged;
     if (name !== undefined) this.#addHints(name, hop);
     use.hasRetryableRequest ||= isRetryable(answer);
-    if (name !== undefined && use.load !== undefined) this.#measures?.request(use.load, name, this.#startMs, hop.endMs, answer);
+    if (name !== undefined && use.load !== undefined) this.#measures?.request(use.load, name, this.#startMs, hop.endMs, answer, undefined, this.#route);
     if (answer.outcome === 'ok' || this.#missingValue === undefined || use.hints !== undefined) return answer;
     return { ...answer, message: `${answer.message ?? answer.code}; ${this.#missingValue}` };
   }
@@ -148,15 +151,6 @@ export class ClientRequest implements HopOptions {
   }
 }
 
-export function nameRequest(
-  shared: Pick<SharedHttp, 'nameOf'>,
-  { method, url }: Pick<RequestTarget, 'method' | 'url'>,
-  { graphql, json }: RequestOptions,
-): string {
-  const name = shared.nameOf(method, url.pathname);
-  const operation = graphql === true ? findOperationName(json ?? Object.fromEntries(url.searchParams)) : undefined;
-  return operation === undefined ? name : `${name} ${operation}`;
-}
 
 /** Adds the redirects to a request's measurements. Their end is named only if it may surprise the user. */
 function withRedirects(

@@ -14,9 +14,9 @@ import type { FlowWebSocket, WebSocketMessage, WebSocketOptions } from '../webso
 import { payloadOf } from '../websocket/options.ts';
 import { adviseOnTimeout, type ClientUse } from './client-use.ts';
 import { refuseUnknown, RequestError, unsendable } from './request-error.ts';
-import { defaultName } from './request-parts.ts';
 import type { SharedHttp } from './shared-http.ts';
 import { UpgradeConnector } from './upgrade-connector.ts';
+import { nameWebSocket } from '../../result/routes/identify-route.ts';
 
 const RECEIVE_OPTIONS: ReadonlySet<string> = new Set(['name', 'timeout']);
 /** Close codes of an orderly end. 1005 stands for a close frame without a code (RFC 6455, section 7.1.5). */
@@ -61,7 +61,7 @@ export class ClientWebSocket implements FlowWebSocket {
     rememberPathTokens(url.pathname);
     this.#headers = headers;
     this.#options = options;
-    this.#name = options.name ?? defaultName('WS', url.pathname);
+    this.#name = options.name ?? nameWebSocket(url);
     this.#connector = new UpgradeConnector(shared, url, headers['host']);
     const { createConnection } = this.#connector;
     try {

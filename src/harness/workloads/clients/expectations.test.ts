@@ -2,8 +2,8 @@ import { text } from 'node:stream/consumers';
 import { afterAll, expect, test } from 'vitest';
 import { flowOf } from '../testing/flow-of.ts';
 import { httpServer } from '../testing/servers.ts';
-import { findOperationName } from './graphql.ts';
 import type { FlowReply, RequestOptions } from './inputs.ts';
+import { findOperationName } from '../../result/routes/find-operation.ts';
 
 /** Redirects to the place in a body 'to=...', or responds with the header `reply`, or else with the request's body. */
 const server = await httpServer((request, response) => {

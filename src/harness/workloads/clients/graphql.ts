@@ -1,29 +1,13 @@
-// Names GraphQL operations, and finds the errors that GraphQL servers report with the status 200.
+// Finds the errors that GraphQL servers report with the status 200.
 
 import { attempt } from '../../../runtime/attempt.ts';
+import { findOperationName } from '../../result/routes/find-operation.ts';
 
 export const GRAPHQL_ERROR = 'GRAPHQL_ERROR';
 
 export const GRAPHQL_HINT =
   'a response had GraphQL errors, and counted as a success. Give the request graphql: true to fail it, or graphql: false to accept it';
 const NOT_JSON = 'the response is not a JSON object';
-
-const OPERATION =
-  /(?:^|\})\s*(?:(?:query|mutation|subscription)\s+(\w+)|(?:query|mutation|subscription)?\s*(?:\([^)]*\))?\s*\{\s*(?:\w+\s*:\s*)?(\w+))/;
-
-/**
- * Returns the name of a request's operation, or else its first field. A batch has all its names. Undefined if the request is not
- * GraphQL.
- * @param request the JSON body, or the parameters of a GET
- */
-export function findOperationName(request: unknown): string | undefined {
-  if (Array.isArray(request)) return request.flatMap((each) => findOperationName(each) ?? []).join('+') || undefined;
-  const { query, operationName, extensions } = (request ?? {}) as Readonly<Record<string, unknown>>;
-  const [, name, field] = (typeof query === 'string' && OPERATION.exec(query.replaceAll(/#.*/g, ''))) || [];
-  // A persisted query has a hash in `extensions`, and no text.
-  if ((name ?? field ?? extensions) === undefined) return undefined;
-  return typeof operationName === 'string' && /^\w+$/.test(operationName) ? operationName : (name ?? field);
-}
 
 /** Whether a request looks like GraphQL, and its response has errors. Most other responses are ruled out without parsing. */
 export function hasUnjudgedErrors(url: URL, json: unknown, body: Buffer): boolean {

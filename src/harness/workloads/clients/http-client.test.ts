@@ -9,7 +9,7 @@ import { clientsOptions } from './options.ts';
 import { httpServer } from '../testing/servers.ts';
 import { UserCookies } from './cookies.ts';
 import type { FlowReply } from './inputs.ts';
-import { defaultName } from './request-parts.ts';
+import { identifyRoute } from '../../result/routes/identify-route.ts';
 
 /** Repeats the request. The query says with which status and headers. */
 async function echo(request: IncomingMessage, response: ServerResponse) {
@@ -222,7 +222,7 @@ test('a request without a name is called after its path, without ids', () => {
     '/oauth2callback',
     '/u/ann%40shop.example',
   ];
-  expect(paths.map((path) => defaultName('GET', path))).toEqual([
+  expect(paths.map((path) => identifyRoute('GET', { pathname: path, search: '' }).name)).toEqual([
     'GET /',
     'GET /v2/items/:id/reviews',
     'GET /u/:id',

@@ -43,6 +43,7 @@ const REQUEST_OPTIONS: ReadonlySet<string> = new Set<keyof RequestOptions>([
   'expectRedirect',
   'expectType',
   'graphql',
+  'formerName',
   'timeout',
   'service',
   'maxAnswerBytes',

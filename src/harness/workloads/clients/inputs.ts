@@ -14,7 +14,7 @@ type Field = string | number | boolean;
 export interface RequestOptions {
   /**
    * Name of the request in statistics, thresholds and traces, such as 'login'. Default in a flow: method and path, with ':id' for
-   * numbers, UUIDs and other ids, such as 'GET /items/:id'.
+   * numbers, UUIDs and other ids, such as 'GET /items/:id', and then any operation, as in 'POST /graphql GetCart'.
    */
   readonly name?: string;
   /** Tags that thresholds can select, such as `{ type: 'api' }`. The tag `name` is another way to give the request's name. */
@@ -44,10 +44,12 @@ export interface RequestOptions {
   /** Media types that a response body may have, such as 'image/*'. Others fail with UNEXPECTED_MEDIA_TYPE. */
   readonly expectType?: string | readonly string[];
   /**
-   * Fails a response that has `errors` with GRAPHQL_ERROR, and adds the operation to the default name, as in 'POST /graphql
-   * GetCart'. Default: such a response succeeds, with a hint. False leaves out the hint.
+   * Fails a response that has `errors` with GRAPHQL_ERROR. Default: such a response succeeds, with a hint.
+   * False leaves out the hint.
    */
   readonly graphql?: boolean;
+  /** An earlier name of the request, by which thresholds and the gate's lists may still select it. */
+  readonly formerName?: string;
   /** Time limit of the request. It restarts with each redirect. Default: that of `clients.http`. */
   readonly timeout?: Duration;
   /** Service that a path is sent to, such as 'api'. Its members take turns. Default: the last service. */

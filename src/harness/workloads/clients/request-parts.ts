@@ -1,25 +1,9 @@
 // Makes the parts of an HTTP request from what a user wrote.
 
-import { findPathTokens } from '../../../telemetry/path-tokens.ts';
 import { type HttpBody, httpBodyOf } from '../http/body.ts';
 import { stringifyJson } from './big-json.ts';
 import type { RequestOptions } from './inputs.ts';
 import { unsendable } from './request-error.ts';
-
-/** Parts of a path that name one object: numbers, UUIDs, hashes, tokens and e-mail addresses. */
-const IDS = /\/(?:\d+|(?=(?:[^/\d]*\d){3})[^/]{8,}|[^/]*(?:@|%40)[^/]*|[^/]{32,})(?=\/|$)/g;
-/** These may be tokens that happen to have too few digits for `IDS`. */
-const LONG_SEGMENTS = /\/[^/]{16,}/g;
-
-/** Returns the default name of a request, such as 'GET /items/:id'. */
-export function defaultName(method: string, path: string): string {
-  return `${method} ${withoutIds(path)}`;
-}
-
-/** Replaces the ids in a path, as in '/items/:id'. */
-export function withoutIds(path: string): string {
-  return path.replace(IDS, '/:id').replace(LONG_SEGMENTS, (segment) => (findPathTokens(segment).length > 0 ? '/:id' : segment));
-}
 
 /** Builds the request body from the options. Call it for each attempt, because a form with files can be read only once. */
 export function bodyOf({ json, form, body }: RequestOptions): HttpBody | undefined {

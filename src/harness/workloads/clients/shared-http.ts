@@ -10,10 +10,10 @@ import { createRedirectScope, type RedirectScope } from '../http/redirect-scope.
 import { HttpTransport } from '../http/transport.ts';
 import type { LoginSession } from './login/session.ts';
 import { unsendable } from './request-error.ts';
-import { defaultName } from './request-parts.ts';
 import { RequestCache } from './request-cache.ts';
+import { RequestRoutes } from './request-routes.ts';
 
-/** Size of each cache of parsed URLs and of names. */
+/** Size of each cache of parsed URLs. */
 const MAX_URLS = 1_000;
 
 /** Pass this factory to `DriverContext.shared`. @throws ScenarioError */
@@ -23,6 +23,7 @@ export class SharedHttp {
   readonly context: SharedContext;
   readonly transport: HttpTransport;
   readonly isInScope: RedirectScope;
+  readonly routes = new RequestRoutes();
   /** The sessions of `logIn`, by load. */
   readonly logins = new Map<string | undefined, LoginSession>();
   readonly #nextBase: (() => string) | undefined;
@@ -32,7 +33,6 @@ export class SharedHttp {
   readonly #urls = new Map<string, URL | null>();
   /** The same URLs by base and path, which saves joining the two for each request. */
   readonly #urlsByBase = new Map<string, Map<string, URL>>();
-  readonly #lastNames = new Map<string, { readonly method: string; readonly name: string }>();
   readonly #requests = new RequestCache();
 
   constructor(context: SharedContext) {
@@ -77,16 +77,6 @@ export class SharedHttp {
     if (urls.size === MAX_URLS) urls.clear();
     this.#urlsByBase.set(base, urls.set(path, url));
     return url;
-  }
-
-  /** Returns the default name of a request, such as 'GET /items/:id'. */
-  nameOf(method: string, path: string): string {
-    const last = this.#lastNames.get(path);
-    if (last?.method === method) return last.name;
-    if (this.#lastNames.size === MAX_URLS) this.#lastNames.clear();
-    const name = defaultName(method, path);
-    this.#lastNames.set(path, { method, name });
-    return name;
   }
 
   /** Returns a request without a body. The user's last request to this URL is reused if it is equal. */

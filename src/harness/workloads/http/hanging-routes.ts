@@ -1,8 +1,8 @@
 // Finds the routes that hang because a server outside the run is blocked, as they do if their client keeps reconnecting. Waiting for
 // such a route in every round would use up the time of the pass, and let the pools of other routes close their idle connections.
 
-import { withoutIds } from '../clients/request-parts.ts';
 import type { WatchedRequest } from '../response-watcher.ts';
+import { withoutIds } from '../../result/routes/identify-route.ts';
 
 type Route = Pick<WatchedRequest, 'method' | 'origin' | 'path'>;
 

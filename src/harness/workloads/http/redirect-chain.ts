@@ -4,12 +4,12 @@
 
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
-import { withoutIds } from '../clients/request-parts.ts';
 import { type Answer, countConnections, countTlsHandshakes, type Exchange, type Redirected } from '../operation.ts';
 import { type JudgedRequest, shownPlace } from './answer.ts';
 import { onlyReads } from './options.ts';
 import { becomesGet, REDIRECT_FAILED, resolveLocation } from './redirect-rules.ts';
 import type { RedirectScope } from './redirect-scope.ts';
+import { withoutIds } from '../../result/routes/identify-route.ts';
 
 /** One request of a chain. */
 export interface RequestTarget {

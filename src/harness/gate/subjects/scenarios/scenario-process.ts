@@ -29,6 +29,7 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   const source = sourcePath('harness/gate/subjects/scenarios/scenario-program.ts');
   const order: SideOrder = {
     changed: { loads, warmupMs, totalDurationMs, generators },
+    learned: options.routeTable?.learned,
     systemFile: systemFile ?? module,
     options: { folder, seed, systemFolder, traces, profiles, program },
   };

@@ -10,17 +10,19 @@ import type { RunScenarioOptions } from '../../../run/run-options.ts';
 import { serveOrder } from '../../../run/serve-order.ts';
 import { loadScenarios, systemIn } from '../../../scenario/discover.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { type LearnedRoutes, RouteTable } from '../../../result/routes/route-table.ts';
 
 export interface SideOrder {
   /** The options that the gate's flags may have changed. The rest is loaded again, because functions cannot be sent. */
   readonly changed: Pick<ValidScenario, 'loads' | 'warmupMs' | 'totalDurationMs' | 'generators'>;
+  readonly learned: LearnedRoutes | undefined;
   readonly systemFile: string;
   readonly options: Pick<RunScenarioOptions, 'folder' | 'seed' | 'systemFolder' | 'traces' | 'profiles' | 'program'>;
 }
 
-await serveOrder(async ({ changed, systemFile, options }: SideOrder, signal): Promise<ScenarioResult> => {
+await serveOrder(async ({ changed, learned, systemFile, options }: SideOrder, signal): Promise<ScenarioResult> => {
   const module = known(process.argv[2], 'a module');
   const [loaded] = await loadScenarios([module], dirname(module));
   const scenario = { ...known(loaded, 'a scenario'), ...changed, system: await systemIn(systemFile) };
-  return runScenario(scenario, { ...options, clock: systemClock, signal, onStep: () => {}, onProgress: () => {} });
+  return runScenario(scenario, { ...options, routeTable: new RouteTable(learned), clock: systemClock, signal, onStep: () => {}, onProgress: () => {} });
 });

@@ -19,6 +19,7 @@ import type { SideRound } from './figures/figure.ts';
 import { type RunningSide, startSide } from './running-side.ts';
 import { runWhereNeeded, type SideOptions } from './scenario-process.ts';
 import type { ScenarioSide } from './scenario-sides.ts';
+import { RouteTable } from '../../../result/routes/route-table.ts';
 
 export interface SideLauncherOptions extends Pick<SideOptions, 'virtualMachine'> {
   readonly sides: Readonly<Record<Side, ScenarioSide>>;
@@ -38,6 +39,7 @@ export function makeDefaultTraces(): TraceOptions {
 export class SideLauncher {
   readonly #name: string;
   readonly #options: SideLauncherOptions;
+  readonly routeTable = new RouteTable();
   #watched: { readonly side: Side; readonly events: readonly SystemEvent[] }[] = [];
 
   constructor(scenarioName: string, options: SideLauncherOptions) {
@@ -130,6 +132,7 @@ export class SideLauncher {
       signal,
       onStep: () => {},
       onNote: this.#options.onNote,
+      routeTable: this.routeTable,
       virtualMachine: this.#options.virtualMachine,
       onProgress: () => {},
       ...where,

@@ -37,7 +37,9 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     if (script.options.rps > 0) await user.pause(script.takeRequestSlot());
     if (user.hasEnded) return user.abandon();
     const url = /^https?:\/\//i.test(request.url) ? shared.parseUrl(request.url) : null;
-    const name = (request.name?.trim() || undefined) ?? shared.nameOf(request.method, url?.pathname ?? '(invalid URL)');
+    const given = request.name?.trim() || undefined;
+    const route = given === undefined && url !== null ? shared.routes.identify(request.method, url, request.body) : undefined;
+    const name = given ?? route?.name ?? `${request.method} (invalid URL)`;
     const startMs = clock.now();
     let hop: Hop | undefined;
     let answer: Answer;
@@ -68,7 +70,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
         answer = { ...answer, message: `${answer.message?.replace(RAISE_THE_LIMIT, '')}${TOO_LARGE_ADVICE}` };
     }
     const endMs = hop?.endMs ?? clock.now();
-    if (!user.countRequest(host, name, startMs, endMs, answer)) return user.abandonIn(host);
+    if (!user.countRequest(host, name, startMs, endMs, answer, route)) return user.abandonIn(host);
     const response = new ScriptResponse(user, request, hop, answer, endMs - startMs);
     if (user.load === undefined) noteSetupFailure(user, request, response.status);
     if (script.series.watchesRequests) recordRequest(user, request, response, hop);

@@ -8,7 +8,6 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { shownUrl } from '../../../../runtime/hidden-values.ts';
 import { rememberPathTokens } from '../../../../telemetry/path-tokens.ts';
 import { CUT_OFF } from '../../../result/parts/subjects.ts';
-import { defaultName } from '../../../workloads/clients/request-parts.ts';
 import { UpgradeConnector } from '../../../workloads/clients/upgrade-connector.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';
 import { withUserAgent } from '../../../workloads/http/user-agent.ts';
@@ -22,6 +21,7 @@ import { STORE } from '../http/cookie-jar.ts';
 import { prepareRequest, type ScriptRequest } from '../http/request.ts';
 import { toScriptHeaders } from '../http/response.ts';
 import { routeRequest } from '../http/send.ts';
+import { nameWebSocket } from '../../../result/routes/identify-route.ts';
 
 const NORMAL_CLOSURE = 1000;
 /** Close codes of an orderly end. 1005 stands for a close frame without a code (RFC 6455, section 7.1.5). */
@@ -179,7 +179,7 @@ export class WebSocketSession {
     const measured = { ...answer, exchange: this.#connector.takeTimes() };
     const [sent, received] = [{ headers: Object.entries(headers) }, { headers: Object.entries(this.response.headers) }];
     this.#host.shared.context.transcript?.({ line: `OPEN ${url}`, sent, status: error || String(status), received, durationMs });
-    if (!this.#user.countRequest(this.#host, name ?? defaultName('WS', this.#url.pathname), this.#startMs, endMs, measured))
+    if (!this.#user.countRequest(this.#host, name ?? nameWebSocket(this.#url), this.#startMs, endMs, measured))
       return;
     this.#record('ws_sessions', 1);
     this.#record('ws_connecting', durationMs);

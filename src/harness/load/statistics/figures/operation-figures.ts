@@ -14,6 +14,7 @@ import { lengthOf, measuredPart, perSecond, rateIn, type Stretch } from '../rate
 import type { SampleRecorder } from '../requests/sample-recorder.ts';
 import type { SeenTags } from '../tags/seen-tags.ts';
 import type { TagFilter } from '../tags/tag-filters.ts';
+import type { RouteTable } from '../../../result/routes/route-table.ts';
 
 /** The recorded data that thresholds are evaluated on. Implemented by Recorder. */
 export interface Measurements {
@@ -25,6 +26,7 @@ export interface Measurements {
   stepFailures?(): readonly Failure[];
   /** The generators' schedule lag, in microseconds. */
   readonly lag?: { readonly max: number };
+  readonly routes?: Pick<RouteTable, 'list'>;
   readonly samples?: Pick<SampleRecorder, 'cells'>;
   readonly tagged?: { readonly seen: SeenTags; select(all: Measurements, filter: TagFilter): Measurements } | undefined;
   /** All measurements, if these are only the part that tags of the user's select. */
@@ -40,10 +42,10 @@ export type MeasuredCells = Pick<Measurements, 'measured' | 'steps'>;
 export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 'undecided' | 'untimed' | 'fewSamples'>;
 
 /** Returns the names and codes that these thresholds count. */
-export function judgedBy(thresholds: readonly Threshold[]): Judged {
+export function judgedBy(thresholds: readonly Threshold[], routes?: RouteTable): Judged {
   const operations = new Set(thresholds.flatMap(({ selector: { tags } }) => [tags.operation, tags.name]));
   const codes = thresholds.flatMap(({ selector: { tags } }) => (tags.code === undefined ? [] : [codesMeantBy(tags.code)]));
-  return { operation: (name) => operations.has(name), code: (code) => codes.some((isMeant) => isMeant(code)) };
+  return { operation: (name) => operations.has(name) || operations.has(routes?.formerNames.get(name) ?? name), code: (code) => codes.some((isMeant) => isMeant(code)) };
 }
 
 /**

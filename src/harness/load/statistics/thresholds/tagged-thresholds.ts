@@ -6,10 +6,13 @@ import type { ThresholdResult } from '../../../result/schema.ts';
 import type { MetricSelector, Threshold } from '../../../scenario/thresholds.ts';
 import { asRequests, samplesFor } from '../figures/flow-figures.ts';
 import { cellsFor, type Measurements, ofAnyPhase } from '../figures/operation-figures.ts';
+import { listRenamedRoutes, withFormerNames } from './former-names.ts';
 
-/** Returns the measurements that have the selector's tags of the user's. */
-export function selectTagged(measurements: Measurements, { tags: { userTags } }: MetricSelector): Measurements {
-  return userTags === undefined ? measurements : (measurements.tagged?.select(measurements, userTags) ?? NOTHING);
+/** Returns the measurements that have the selector's tags of the user's, with routes under the name that it uses. */
+export function selectTagged(measurements: Measurements, { tags }: MetricSelector): Measurements {
+  const { userTags } = tags;
+  const tagged = userTags === undefined ? measurements : (measurements.tagged?.select(measurements, userTags) ?? NOTHING);
+  return withFormerNames(tagged, listRenamedRoutes(measurements, tags));
 }
 
 const NOTHING: Measurements = { measured: () => [], droppedByPhase: () => [], failures: () => [] };
@@ -64,17 +67,20 @@ export function coveredBy(
   thresholds: readonly Threshold[],
   measurements: Measurements,
 ): Pick<ThresholdResult, 'covers'> {
-  if (selector.tags.userTags === undefined || !countsFailures(selector.name)) return {};
+  const renamed = listRenamedRoutes(measurements, selector.tags);
+  if ((selector.tags.userTags === undefined && renamed.length === 0) || !countsFailures(selector.name)) return {};
   const siblings = new Map(
     thresholds
       .filter((each) => each.selector.name === selector.name && each.selector.tags.userTags !== undefined)
       .map((each) => [JSON.stringify(each.selector.tags.userTags), each.selector]),
   );
-  const tagged = [...siblings.values()].flatMap((each) => countedBy(selector, selectTagged(measurements, each)));
-  const all = countedBy(selector, measurements);
+  const tagged = [...siblings.values()].flatMap((each) => countedBy(selector, withFormerNames(selectTagged(measurements, each), renamed)));
+  const all = countedBy(selector, withFormerNames(measurements, renamed));
   const failures = (cells: readonly Counted[], of: Pick<Counted, 'load' | 'name'>): number =>
     sum(cells, ({ load, name, failed }) => (load === of.load && name === of.name ? failed : 0));
   const own = countedBy(selector, selectTagged(measurements, selector));
   const subjects = new Map(own.map(({ load, name }) => [`${load} ${name}`, { load, name }]));
-  return { covers: [...subjects.values()].filter((subject) => failures(tagged, subject) >= failures(all, subject)) };
+  const covered = [...subjects.values()].filter((subject) => selector.tags.userTags === undefined || failures(tagged, subject) >= failures(all, subject));
+  const routes = renamed.filter((route) => covered.some(({ load }) => load === route.load));
+  return { covers: [...covered, ...routes.map(({ load, name }) => ({ load, name }))] };
 }

@@ -10,8 +10,7 @@ import { markup, type Part } from '../html/markup.ts';
 import { onLog } from './scenario-charts.ts';
 import type { ScenarioContext } from '../parts/scenario-context.ts';
 import { seriesStyle } from './shades.ts';
-import { showUrlNumber } from '../../text/load-labels.ts';
-import { findUrlRoute } from '../../../result/shown-names.ts';
+import { findUrlRoute, showUrlNumber } from '../../../result/shown-names.ts';
 
 /**
  * Shows the charts by operation. Absent if the scenario has only one operation. An operation has the same colour in every chart.

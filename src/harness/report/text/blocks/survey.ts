@@ -9,7 +9,7 @@ import { RANK } from '../layout/fit-screen.ts';
 import { namesInShort } from '../verdict/reasons.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
 import { quote } from './phrase.ts';
-import { showUrlNumber } from '../load-labels.ts';
+import { showUrlNumber } from '../../../result/shown-names.ts';
 
 /** A figure of the table. The screen, Markdown and the page share these. */
 export interface SurveyColumn {

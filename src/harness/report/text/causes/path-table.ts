@@ -32,7 +32,7 @@ const MAX_HEAD_WIDTH = 24;
 type Column = Omit<CriticalPath, 'bucket'> & { readonly head: string };
 
 /** Returns the tables of where the time went. Empty if nothing was traced. */
-export function pathTable({ traces, configuration }: ScenarioResult, style: Style, width: number): string[] {
+export function pathTable({ traces, configuration, routes }: ScenarioResult, style: Style, width: number): string[] {
   if (traces === undefined) return [];
   const { criticalPaths, failedPaths = [] } = traces;
   const all = [...criticalPaths, ...failedPaths];
@@ -52,7 +52,7 @@ export function pathTable({ traces, configuration }: ScenarioResult, style: Styl
       head: path.code,
     }));
     return [
-      ...(loads.length > 1 ? [`  ${style.faint(labelLoad(load, { configuration }))}`] : []),
+      ...(loads.length > 1 ? [`  ${style.faint(labelLoad(load, { configuration, routes }))}`] : []),
       ...loadTable(ok, '', style, width),
       ...loadTable(failed, 'failed, ', style, width),
     ];

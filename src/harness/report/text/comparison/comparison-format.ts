@@ -6,12 +6,12 @@ import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../resul
 import { levelsAround } from '../../../compare/trends/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
-import { showUrlNumber } from '../load-labels.ts';
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';
 import { formatShare, plural, instructionsText } from '../../../../runtime/numbers.ts';
 import { trendValueText } from './trend-format.ts';
+import { showUrlNumber } from '../../../result/shown-names.ts';
 
 export function quantityText(
   {

@@ -6,7 +6,6 @@ import { showLoadRow, showRow } from '../../../result/shown-names.ts';
 import { type FigureRow, FLOW_NAME, hasFlows, subjectNoun } from './figure-row.ts';
 import { olderRows } from './older-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
-import { showUrlNumber } from '../load-labels.ts';
 
 /** Returns the total first, and then the iterations, loads, requests and steps. Empty if nothing ended. */
 export function figureRows(scenario: ScenarioResult): FigureRow[] {
@@ -32,7 +31,7 @@ export function figureRows(scenario: ScenarioResult): FigureRow[] {
       toRow(row, 'iteration', showRow('iteration', row.name, scenario), row.name === FLOW_NAME ? droppedOf(row.load, true) : 0),
     ),
     ...(ofLoads.length > 1 ? ofLoads : []).map((row) =>
-      toRow(row, 'load', showUrlNumber(showLoadRow(row.load ?? '', scenario)), droppedOf(row.load, false)),
+      toRow(row, 'load', showLoadRow(row.load ?? '', scenario), droppedOf(row.load, false)),
     ),
     ...(named.length > 1 || hasFlows(scenario) ? shown : []).map((row) =>
       toRow(row, 'request', showRow('request', row.name as string, scenario)),

@@ -8,9 +8,9 @@ import { findUrlRoute, theLoad } from '../../../result/shown-names.ts';
 import { labelLoad, type LoadContext } from '../load-labels.ts';
 
 /** Returns a table with a row for each load. Empty for a single load. */
-export function loadsTable({ loads = [], configuration }: ScenarioResult): Table {
+export function loadsTable({ loads = [], configuration, routes }: ScenarioResult): Table {
   const rows = (loads.length < 2 ? [] : loads).map(({ load, ok, ended, failed, dropped, okPerSecond }): Row['cells'] => [
-    { text: quote(labelLoad(load, { configuration })), tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful' },
+    { text: quote(labelLoad(load, { configuration, routes })), tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful' },
     formatCount(ok),
     formatCount(ended),
     markCount(failed, 'bad'),
@@ -21,7 +21,7 @@ export function loadsTable({ loads = [], configuration }: ScenarioResult): Table
 }
 
 export function noSuccessWords({ load, ended }: Pick<LoadResult, 'load' | 'ended'>, scenario?: LoadContext): string {
-  const isUrl = findUrlRoute(load, { configuration: scenario?.configuration ?? {} }) !== undefined;
+  const isUrl = findUrlRoute(load, scenario ?? {}) !== undefined;
   const [noun, name] = isUrl ? ['request', labelLoad(load, scenario)] : ['operation', theLoad(load, scenario)];
   return ended === 0 ? `no ${noun} of ${name} ever got a response` : `all ${formatCount(ended)} ${noun}s of ${name} failed`;
 }

@@ -5,11 +5,10 @@ import type { RouteCalls } from '../../../result/parts/calls.ts';
 import type { Finding, RouteId } from '../../../result/parts/findings.ts';
 import type { SurveyedRoute } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { showFixedRequests, showRow } from '../../../result/shown-names.ts';
+import { showFixedRequests, showRow, showUrlNumber } from '../../../result/shown-names.ts';
 import type { FigureRow } from './figure-row.ts';
 import { figureRows, toRow } from './figure-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
-import { showUrlNumber } from '../load-labels.ts';
 
 export interface RouteRow extends FigureRow {
   readonly surveyed?: SurveyedRoute | undefined;
@@ -58,8 +57,8 @@ function joinRoutes(scenario: ScenarioResult, fixed: ReadonlyMap<string, string>
   const all = new Map<string, RouteId>([...counted, ...surveyed, ...timed]);
   const byName = Map.groupBy(all.values(), ({ load, name }) => fixed.get(load) ?? name);
   return [...all].map(([key, { load, name }]) => {
-    const prefix = (byName.get(name)?.length ?? 0) > 1 ? `${load}: ` : '';
-    const label = showUrlNumber(fixed.get(load) ?? prefix + showRow('request', name, scenario));
+    const prefix = (byName.get(name)?.length ?? 0) > 1 ? `${showUrlNumber(load)}: ` : '';
+    const label = fixed.get(load) ?? prefix + showRow('request', name, scenario);
     const figures = timed.get(key) ?? { load, name, count: 0, failed: 0, perSecond: 0, okPerSecond: 0, timed: 0, inWarmUp: 0 };
     const dropped = fixed.has(load) ? loads.find((each) => each.load === load)?.dropped : 0;
     return {

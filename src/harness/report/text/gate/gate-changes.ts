@@ -2,12 +2,11 @@
 
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
-import { idWithPath, showFigure } from '../../../result/shown-names.ts';
+import { idWithPath, showFigure, showUrlNumber } from '../../../result/shown-names.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
 import { quantityText } from '../comparison/comparison-format.ts';
-import { showUrlNumber } from '../load-labels.ts';
 import { experimentOf, intervalText, remarkText, shownRounds, shownValues, wordText } from './gate-format.ts';
 import { askAbout, COUNT_TOPIC, gateQuestions } from './gate-questions.ts';
 

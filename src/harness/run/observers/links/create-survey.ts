@@ -12,7 +12,7 @@ import { indexEntryMembers } from './entry-services.ts';
 import { RunCalls } from './run-calls.ts';
 
 interface SurveyedRun extends Pick<LaunchedRun, 'scenario' | 'system' | 'addresses'> {
-  readonly options: Pick<RunScenarioOptions, 'clock' | 'signal' | 'outsideGuard' | 'virtualMachine'>;
+  readonly options: Pick<RunScenarioOptions, 'clock' | 'signal' | 'outsideGuard' | 'virtualMachine' | 'routeTable'>;
   readonly generators: Pick<LaunchedRun['generators'], 'stepSingle' | 'cancelSingle'>;
 }
 
@@ -60,6 +60,7 @@ export function createRunCalls({ scenario, system, addresses, options }: Omit<Su
     options.clock,
     gaps,
     indexEntryMembers(system, addresses),
+    options.routeTable,
   );
 }
 

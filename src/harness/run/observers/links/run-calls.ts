@@ -14,12 +14,15 @@ import { TrafficLog } from '../../../observe/calls/traffic-log.ts';
 import { isRareRoute, LiveRoutes, nameTraffic } from '../../../observe/calls/call-names.ts';
 import { RouteNames } from '../../../links/route-names.ts';
 import type { CallFigures } from '../../../result/parts/calls.ts';
-import { requestLine } from '../../../scenario/request-line.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { CallReport, CallSource, LinkGap } from '../../../links/call-report.ts';
 import type { SurveyLinks } from '../../../survey/survey-links.ts';
 import type { SystemFacts } from '../../../systems/system-kind.ts';
 import type { WorkWatch } from '../../../survey/effects/work-watch.ts';
+import type { Route } from '../../../result/parts/routes.ts';
+import type { RouteTable } from '../../../result/routes/route-table.ts';
+import { listFixedRoutes } from '../../../result/routes/identify-route.ts';
+import { renameRequests } from '../../../observe/calls/request-names.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** Time without requests in which the calls of timers and workers show. */
@@ -31,6 +34,7 @@ const NO_CALLS: CallReport = { totals: [], edges: [], calls: [], connections: []
 
 export class RunCalls implements Listener, SurveyLinks {
   readonly routeNames: RouteNames;
+  readonly routeTable: RouteTable | undefined;
   readonly serviceOf: (member: string) => string;
   /** Gets every report and every request, of the load and of a survey. */
   listener: Pick<WorkWatch, 'addReport' | 'addRequest'> | undefined;
@@ -39,7 +43,7 @@ export class RunCalls implements Listener, SurveyLinks {
   readonly #gaps: readonly LinkGap[];
   readonly #memberAt: (url: string) => string | undefined;
   readonly #clock: Clock;
-  readonly #requestLines: ReadonlyMap<string, string | undefined>;
+  readonly #fixedRoutes: ReadonlyMap<string, Route>;
   readonly #sums: CallSums;
   readonly #filter = new RequestFilter();
   readonly #routes = new Map<string, SentRequest>();
@@ -61,9 +65,11 @@ export class RunCalls implements Listener, SurveyLinks {
     clock: Clock,
     gaps: readonly LinkGap[] = [],
     memberAt: (url: string) => string | undefined = () => undefined,
+    routeTable?: RouteTable,
   ) {
     const services = new Map(members.map(({ id, service }) => [id, service || id]));
-    this.#requestLines = new Map(Object.keys(loads).map((load) => [load, requestLine(load, loads)]));
+    this.#fixedRoutes = new Map(listFixedRoutes(loads).map((route) => [route.load, route]));
+    this.routeTable = routeTable;
     this.#source = source;
     this.#gaps = gaps;
     this.#memberAt = memberAt;
@@ -142,14 +148,18 @@ export class RunCalls implements Listener, SurveyLinks {
 
   /** @param offsetMs is added to the request's times */
   #toRequest(
-    { load, operation, outcome, code, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest,
+    { load, operation, route: seen, outcome, code, sentMs, atMs, exchange, pausedMs = 0 }: EndedRequest,
     offsetMs: number,
   ): SentRequest {
     const isAbandoned = outcome === 'info' && exchange?.status === undefined;
+    const route = seen && (this.routeTable?.resolve(load, seen) ?? seen);
+    const named = this.#fixedRoutes.get(load) ?? route;
     const request: SentRequest = {
       load,
-      operation,
-      name: this.#requestLines.get(load) ?? operation,
+      operation: route?.name ?? operation,
+      name: named?.name ?? operation,
+      formerName: named?.formerName,
+      route,
       // Think time shifts the start of an iteration, whose own clients may have sent requests before it.
       fromMs: offsetMs + sentMs - (exchange === undefined ? pausedMs : 0),
       toMs: offsetMs + atMs,
@@ -158,14 +168,15 @@ export class RunCalls implements Listener, SurveyLinks {
       code,
       responseBytes: exchange?.bytesReceived,
     };
-    this.routeNames.document(request.name);
+    this.routeNames.document(route === undefined ? request.name : `${route.method} ${route.path}`);
     if (outcome === 'ok') this.#routes.set(routeKey(request), request);
     return request;
   }
 
   /** One request of each route that has had a success. */
   get routes(): SentRequest[] {
-    return [...this.#routes.values()];
+    const renamed = renameRequests([...this.#routes.values()], this.routeTable);
+    return [...new Map(renamed.map((request) => [routeKey(request), request])).values()];
   }
 
   get unreadLinks(): UnreadLink[] {

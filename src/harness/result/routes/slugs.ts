@@ -1,0 +1,81 @@
+// Learns which places in a path hold slugs. The form cannot tell /items/red-mug from /account/sign-in. But a flow sends the same
+// pages in every round, whereas a value is another one each time, and the service does the same work for all of them.
+
+import { isSlug, mayPrecedeSlugs } from '../../../telemetry/path-values.ts';
+import { printRoute, type Route } from '../parts/routes.ts';
+
+/** A place holds slugs if this many rounds have each brought a new one. */
+const MIN_ROUNDS = 8;
+/** Fewer rounds suffice if no round has failed to bring a new slug, and the requests made calls that can be compared. */
+const MIN_UNBROKEN_ROUNDS = 4;
+
+export interface RoundRequest {
+  readonly route: Route;
+  readonly round: number;
+  /** The names of its queries and calls. Undefined if they are not known. */
+  readonly calls?: readonly string[] | undefined;
+}
+
+export interface SlugPlace {
+  /** The name of the route, such as 'GET /items/:slug'. */
+  readonly name: string;
+  /** The routes that fit the pattern, but are pages of their own. */
+  readonly except: readonly string[];
+}
+
+/** Returns the routes that this one may be an instance of: with one of its slugs replaced, or with all. */
+export function listSlugPatterns(route: Route): Route[] {
+  if (route.name !== printRoute(route)) return [];
+  const segments = route.path.split('/');
+  const places = [...segments.keys()].filter((at) => isSlug(segments[at] as string) && mayPrecedeSlugs(segments.slice(0, at).join('/')));
+  const choices = [...places.map((at) => [at]), ...(places.length > 1 ? [places] : [])];
+  return choices.map((chosen) => {
+    const path = segments.map((segment, at) => (chosen.includes(at) ? ':slug' : segment)).join('/');
+    const { formerName: _, ...parts } = { ...route, path };
+    return { ...parts, name: printRoute(parts) };
+  });
+}
+
+/** @param requests those of one load, in the order in which they were sent */
+export function findSlugPlaces(requests: readonly RoundRequest[]): SlugPlace[] {
+  const instances = requests.flatMap((request) => listSlugPatterns(request.route).map(({ name }) => ({ ...request, pattern: name })));
+  const varying = [...Map.groupBy(instances, ({ pattern }) => pattern)].flatMap(([name, all]) => {
+    const except = listSteadyRoutes(all);
+    const rest = all.filter(({ route }) => !except.includes(route.name));
+    return keepsChanging(rest) && doSameWork(rest) ? { name, except, rest } : [];
+  });
+  // A pattern with several slugs must not take in other routes, if one slug explains why it varies.
+  const isExplained = (place: (typeof varying)[number]): boolean =>
+    varying.some(
+      (other) =>
+        countSlugs(other.name) < countSlugs(place.name) && place.rest.some(({ route }) => route === other.rest[0]?.route),
+    );
+  return varying.filter((place) => !isExplained(place)).map(({ name, except }) => ({ name, except }));
+}
+
+function countSlugs(name: string): number {
+  return name.split(':slug').length - 1;
+}
+
+/** Returns the routes that have the same position in most rounds. */
+function listSteadyRoutes(requests: readonly RoundRequest[]): string[] {
+  const rounds = [...Map.groupBy(requests, ({ round }) => round).values()];
+  const placed = rounds.flatMap((ofRound) => ofRound.map(({ route: { name } }, at) => ({ name, at })));
+  const steady = [...Map.groupBy(placed, ({ name, at }) => `${at} ${name}`).values()].filter(({ length }) => 2 * length > rounds.length);
+  return [...new Set(steady.flat().map(({ name }) => name))];
+}
+
+function keepsChanging(requests: readonly RoundRequest[]): boolean {
+  const byName = Map.groupBy(requests, ({ route }) => route.name);
+  const withNewSlug = new Set(byName.values().map(([first]) => first?.round)).size;
+  const isUnbroken = withNewSlug === new Set(requests.map(({ round }) => round)).size;
+  const hasCalls = requests.some(({ calls = [] }) => calls.length > 0);
+  return withNewSlug >= (isUnbroken && hasCalls ? MIN_UNBROKEN_ROUNDS : MIN_ROUNDS);
+}
+
+/** One handler may have a few branches, as for a miss of its cache. Different pages have about as many as there are pages. */
+function doSameWork(requests: readonly RoundRequest[]): boolean {
+  const known = requests.filter(({ calls }) => calls !== undefined);
+  const branches = new Set(known.map(({ calls }) => [...new Set(calls)].sort().join('\n')));
+  return 2 * branches.size <= new Set(known.map(({ route }) => route.name)).size;
+}

@@ -1,0 +1,45 @@
+// Gives the requests of one generator their routes, from a cache, because a load sends the same few again and again.
+
+import type { Route } from '../../result/parts/routes.ts';
+import { findOperation, findOperationName, type RequestUrl } from '../../result/routes/find-operation.ts';
+import { makeRoute, withNames } from '../../result/routes/identify-route.ts';
+import { nameIn } from '../tags.ts';
+import type { RequestOptions } from './inputs.ts';
+
+const MAX_CACHED = 1_000;
+
+export class RequestRoutes {
+  readonly #cache = new Map<string, Route>();
+
+  /** Like `identifyRoute`. */
+  identify(method: string, url: RequestUrl, body?: unknown): Route {
+    return this.#make(method, url.pathname, findOperation(url, body));
+  }
+
+  /** Returns the route of a flow's request. Undefined if the user's own name is all that identifies it. */
+  identifyInFlow(method: string, url: URL, options: RequestOptions): Route | undefined {
+    const { json, body, graphql, formerName } = options;
+    const name = nameIn(options);
+    if (name !== undefined && formerName === undefined) return undefined;
+    const route = (graphql === true && this.#identifyDeclared(method, url, json)) || this.identify(method, url, json ?? body);
+    return formerName === undefined ? route : withNames(route, name ?? route.name, formerName);
+  }
+
+  /** With the option `graphql`, any name counts as an operation, and the former name had it too. */
+  #identifyDeclared(method: string, url: URL, json: unknown): Route | undefined {
+    const operation = findOperationName(json ?? Object.fromEntries(url.searchParams));
+    if (operation === undefined) return undefined;
+    const route = this.#make(method, url.pathname, operation);
+    return withNames(route, route.name, `${route.formerName} ${operation}`);
+  }
+
+  #make(method: string, path: string, operation: string | undefined): Route {
+    const key = operation === undefined ? path : `${path} ${operation}`;
+    const cached = this.#cache.get(key);
+    if (cached?.method === method) return cached;
+    if (this.#cache.size === MAX_CACHED) this.#cache.clear();
+    const route = makeRoute(method, path, operation);
+    this.#cache.set(key, route);
+    return route;
+  }
+}
