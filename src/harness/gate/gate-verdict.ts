@@ -16,6 +16,7 @@ import { accept, type AcceptedGap } from './lists/accepted.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
 import { matchesThreshold } from './lists/thresholds.ts';
 import { documentWithoutSecrets } from '../result/storage/secrets.ts';
+import { findUnmatched, type ListsInUse } from './lists/unmatched.ts';
 
 export interface GateRules {
   readonly acceptances?: readonly Acceptance[];
@@ -25,19 +26,12 @@ export interface GateRules {
 }
 
 /** Hides the secrets in a gate's result, and adds the questions and the exit code. */
-export function concludeGate(result: MeasuredGate, plan: GatePlan & Pick<GateRules, 'gaps'> = {}): Gate {
+export function concludeGate(result: MeasuredGate, plan: GatePlan & Omit<ListsInUse, 'gaps'> & Pick<GateRules, 'gaps'> = {}): Gate {
   const { measured, answers } = documentWithoutSecrets({ measured: result, answers: plan.answers ?? [] }, ['command']);
   const questions = acceptGaps(answerGate(measured, { ...plan, answers }), measured.subjects, plan.gaps);
   const gate = withExit({ ...measured, questions });
-  const names = [...questions.flatMap((each) => [each.name, nameQuestion(each)]), ...measured.subjects.map(({ id }) => id)];
-  // Other gates may share the file, so an entry without a match is pointed out only beside an open question.
-  const unmatched = (gate.exit.code === EXIT.invalid ? (plan.gaps ?? []) : [])
-    .filter((gap) => !names.some((name) => matchesThreshold(name, gap)))
-    .map(
-      ({ benchmark }) =>
-        `The accepted gap '${benchmark}' matches nothing in this gate. Correct its name in results/accepted.json, or remove it if no other gate needs it.`,
-    );
-  return unmatched.length === 0 ? gate : { ...gate, warnings: [...(gate.warnings ?? []), ...unmatched] };
+  const unmatched = findUnmatched(gate, plan);
+  return unmatched.length === 0 ? gate : { ...gate, unmatched };
 }
 
 /** Fails a gate that has passed, because one of its files was not written. Any other exit code stays. */
@@ -73,10 +67,10 @@ function findBlocking(judged: readonly GateSubject[], { acceptances = [], gaps, 
 function acceptGaps(questions: readonly Question[], subjects: readonly GateSubject[], gaps: GateRules['gaps'] = []): Question[] {
   const rows = new Map(subjects.map((each) => [questionKey(askAbout(each)), each]));
   return questions.map((question) => {
-    const { name, answer } = question;
+    const { figure: _, answer, ...thing } = question;
     const row = rows.get(questionKey(question));
     if (answer !== 'not answered' || row?.suspected === true) return question;
-    const ids = [name, nameQuestion(question), row?.id ?? name];
+    const ids = [thing, question, ...(row === undefined || row.id === nameQuestion(question) ? [] : [row.id])];
     const gap = gaps.find((entry) => ids.some((id) => matchesThreshold(id, entry)));
     return gap === undefined ? question : { ...question, accepted: gap.reason };
   });

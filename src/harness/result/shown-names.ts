@@ -1,7 +1,5 @@
 // Names loads and operations in sentences, without the internal names that a user never wrote.
 
-import type { GateSubject } from './documents/gate.ts';
-import { nameQuestion } from './parts/questions.ts';
 import type { ScenarioResult } from './schema.ts';
 import { withoutSecrets } from './storage/secrets.ts';
 import { listFixedRoutes } from './routes/identify-route.ts';
@@ -101,16 +99,4 @@ export function showId(id: string): string {
   return id.replace(new RegExp(`^(\\S+) ${UNNAMED_LOAD}: `), '$1 ');
 }
 
-/** Returns the id of a gate's figure with the path of its route. The id of a fixed request's time has only its method. */
-export function idWithPath({ id, question }: Pick<GateSubject, 'id' | 'question'>): string {
-  return question?.topic === 'route' ? nameQuestion(question) : id;
-}
 
-/** Returns the id of a scenario's figure, and the shorter names under which the gate may print it. Its lists accept them all. */
-export function spellingsOf(id: string): string[] {
-  const [, scenario, part, figure] = /^(\S+) ([^:]+): (.+)$/s.exec(id) ?? [];
-  if (figure === undefined) return /^\S+ jobs of /.test(id) ? [id, showFigure(id)] : [id];
-  const shown = showFigure(figure).replace(/^(iteration )?function /, 'iterations ');
-  const names = [figure, shown].flatMap((each) => [`${part}: ${each}`, `${part} ${each}`, each]);
-  return names.flatMap((name) => [`${scenario} ${name}`, name]).filter((name) => name.includes(' '));
-}

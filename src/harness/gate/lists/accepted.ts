@@ -11,9 +11,9 @@ import { readChecked } from '../../result/storage/checked-json.ts';
 import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/documents/gate.ts';
-import { idWithPath, spellingsOf } from '../../result/shown-names.ts';
 import type { Tree } from '../trees/trees.ts';
 import { findRatioToAccept } from '../../report/text/gate/gate-format.ts';
+import { findRouteFigure, isNamedBy } from '../../result/routes/gate-names.ts';
 
 /** The gate cannot determine whether an accepted slowdown applies. */
 class AcceptanceError extends ExpectedError {
@@ -89,7 +89,7 @@ export async function lapsedAcceptances(accepted: readonly Acceptance[], head: T
  * measurements would pass more easily.
  */
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
-  const { verdict, better, id } = subject;
+  const { verdict, better } = subject;
   const measured = findRatioToAccept(subject);
   const hasRisen = verdict === 'slower' || (verdict === 'undecided' && subject.counted !== undefined);
   if (!hasRisen || measured === undefined) return subject;
@@ -98,7 +98,7 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   const acceptance =
     acceptances.find(
       ({ benchmark, ratio }) =>
-        [id, idWithPath(subject)].flatMap(spellingsOf).includes(benchmark) && slowdown <= slowdownOf(ratio, better) + margin,
+        isNamedBy(benchmark, subject) && slowdown <= slowdownOf(ratio, better) + margin,
     ) ?? acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }
@@ -121,7 +121,7 @@ export function acceptCount(compared: CountComparison, acceptances: readonly Acc
 function allowedByScenario({ benchmark, ratio }: Acceptance, { kind, id, measure, question }: GateSubject): number {
   const [, scenario, figure] = /^(\S+) (p\d+|throughput)$/.exec(benchmark) ?? [];
   const isPart =
-    question?.topic === 'threshold' || measure === 'cpu' || measure === 'tail' || (measure === 'time' && /: .* p50$/s.test(id));
+    question?.topic === 'threshold' || measure === 'cpu' || measure === 'tail' || (measure === 'time' && findRouteFigure({ id, question })?.figure === 'p50');
   if (kind !== 'scenario' || scenario === undefined || !id.startsWith(`${scenario} `) || !isPart) return -Infinity;
   return slowdownOf(ratio, figure === 'throughput' ? 'higher' : 'lower');
 }

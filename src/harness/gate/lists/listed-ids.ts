@@ -4,6 +4,9 @@ import { type BenchmarkIds, splitMetricId } from '../../benchmarks/micro/former-
 import type { Acceptance } from '../../result/documents/gate.ts';
 import { matchesThreshold, type Threshold } from './thresholds.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import type { GatedRoute } from '../../result/parts/routes.ts';
+import type { PlannedQuestion } from '../../result/parts/questions.ts';
+import { printRouteId } from '../../result/routes/gate-names.ts';
 
 export interface GatedIds extends BenchmarkIds {
   /** Whether the benchmark's id in version 0.1 could also refer to another benchmark. */
@@ -13,11 +16,19 @@ export interface GatedIds extends BenchmarkIds {
 export interface GateLists {
   readonly acceptances: readonly Acceptance[];
   readonly thresholds: readonly Threshold[];
+  /** The ids of version 0.1 by which a threshold was applied. */
+  readonly translated?: readonly string[];
 }
 
 /** Joins the parts of an id. Secrets are hidden at once, because users list the id that a report has shown them. */
 export function makeId(...parts: readonly string[]): string {
   return hideSecrets(parts.join(' '));
+}
+
+/** Returns the question about a route, with the route's record. */
+export function askRoute(scenario: string, { load, name, formerName }: Omit<GatedRoute, 'scenario'>): PlannedQuestion & { readonly route: GatedRoute } {
+  const route = { scenario: makeId(scenario), load: makeId(load), name: makeId(name), ...(formerName !== undefined && { formerName: makeId(formerName) }) };
+  return { topic: 'route', name: makeId(printRouteId({ scenario, load, name })), route };
 }
 
 /**
@@ -49,5 +60,6 @@ export function withListedIds(lists: GateLists, benchmarks: readonly GatedIds[],
     if (first === undefined || matchesThreshold(id, first)) return [];
     return applies('thresholds.json', first.benchmark, id, isAmbiguous) ? [{ ...first, benchmark: id }] : [];
   });
-  return { acceptances, thresholds: [...added, ...lists.thresholds] };
+  const translated = changed.filter(({ id }) => added.some(({ benchmark }) => benchmark === id)).map(({ formerId }) => formerId);
+  return { acceptances, thresholds: [...added, ...lists.thresholds], ...(translated.length > 0 && { translated }) };
 }

@@ -1,9 +1,8 @@
 // Reads results/thresholds.json, which lists benchmarks that must change by more than the default before the gate reports it.
 
-import { matchesGlob } from 'node:path';
 import { z } from 'zod';
-import { spellingsOf } from '../../result/shown-names.ts';
 import { readReviewed } from './accepted.ts';
+import { type Listed, parsePattern } from './list-pattern.ts';
 
 const thresholdSchema = z.strictObject({
   benchmark: z.string().min(1).describe("The id of a benchmark, or a glob such as 'orders/*'"),
@@ -23,16 +22,20 @@ export function readThresholds(path: string): Promise<Threshold[]> {
   return readReviewed(path, thresholdSchema);
 }
 
-export function matchesThreshold(id: string, { benchmark }: Pick<Threshold, 'benchmark'>): boolean {
-  const names = benchmark.includes(' ') ? spellingsOf(id) : [id];
-  return names.some((name) => benchmark === name || matchesGlob(name, benchmark));
+export function matchesThreshold(listed: Listed, { benchmark }: Pick<Threshold, 'benchmark'>): boolean {
+  return parsePattern(benchmark).mayExcuse(listed);
 }
 
-/**
- * Returns the smallest change that the gate reports for `id`, as ln of a ratio. Undefined if no threshold matches; the first
- * match wins.
- */
-export function leastChangeFor(id: string, thresholds: readonly Threshold[]): number | undefined {
-  const found = thresholds.find((each) => matchesThreshold(id, each));
-  return found && Math.log(1 + Number.parseFloat(found.change) / 100);
+/** Returns the smallest change that the gate reports, as ln of a ratio. Undefined if no threshold matches; the first match wins. */
+export function leastChangeFor(listed: Listed, thresholds: readonly Threshold[]): number | undefined {
+  return readChange(thresholds.find((each) => matchesThreshold(listed, each)));
+}
+
+/** Like `leastChangeFor`, for a figure that got no value there. The result applies only if it is stricter than the usual rule. */
+export function tighteningFor(listed: Listed, thresholds: readonly Threshold[]): number | undefined {
+  return readChange(thresholds.find(({ benchmark }) => parsePattern(benchmark).matches(listed)));
+}
+
+function readChange(threshold: Threshold | undefined): number | undefined {
+  return threshold && Math.log(1 + Number.parseFloat(threshold.change) / 100);
 }

@@ -9,7 +9,6 @@ import type { GateSubject } from '../../../result/documents/gate.ts';
 import { ExperimentError, type Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import type { GateContext } from '../subject-group.ts';
-import { nameRoute } from './counts/count-questions.ts';
 import type { CountedRoute } from './counts/counted-routes.ts';
 import { type PassSurroundings, withProgress } from './counts/play-pass.ts';
 import { findSlowerCalls } from './counts/slower-calls.ts';
@@ -17,8 +16,9 @@ import { createChangeTest } from './changed-code.ts';
 import { type ComparedCpu, compareRouteCpu } from './route-cpu.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { findSlowerFunctions } from './slower-functions.ts';
-import { makeId } from '../../lists/listed-ids.ts';
+import { makeId, askRoute } from '../../lists/listed-ids.ts';
 import { listProfiles } from '../../../result/parts/members.ts';
+import { isSameRoute } from '../../../result/routes/gate-names.ts';
 
 export type ExplainContext = Surroundings & Pick<GateContext, 'onStep' | 'profile' | 'profiles' | 'folder' | 'trees'>;
 
@@ -32,8 +32,8 @@ export async function explainSlower(
   context: ExplainContext,
 ): Promise<GateSubject[]> {
   const { signal, onStep } = context;
-  const isOwn = ({ id, singleRequests }: GateSubject): boolean =>
-    singleRequests === undefined ? scenario.metrics.some((metric) => metric.id === id) : id.startsWith(`${scenario.id} `);
+  const isOwn = ({ id, question, singleRequests }: GateSubject): boolean =>
+    singleRequests === undefined ? scenario.metrics.some((metric) => metric.id === id) : question?.route?.scenario === makeId(scenario.id);
   const slower = subjects.filter((each) => each.verdict === 'slower' && !NOT_TIMES.has(each.measure) && isOwn(each));
   const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
   const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
@@ -48,10 +48,8 @@ export async function explainSlower(
     }
   };
 
-  const isAbout = ({ id, question, singleRequests }: GateSubject, route: CountedRoute): boolean =>
-    singleRequests === undefined
-      ? id.replace(/ p\d+$/, '') === makeId(scenario.id, `${route.load}:`, route.operation)
-      : question?.name === nameRoute(scenario.id, route);
+  const isAbout = ({ question, measure }: GateSubject, route: CountedRoute): boolean =>
+ (measure === 'time' || measure === 'tail' || measure === 'cpu') &&    isSameRoute(question?.route, askRoute(scenario.id, route).route);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
   const routes = await search(`timing the calls of ${scenario.id}`, (each) => scenario.sampleRoutes(explainAll, each));

@@ -35,7 +35,7 @@ test('a rare route that the budget leaves open does not pass, unless the gap is 
     simulateGate({ ...short, ...more, gaps: [{ benchmark, unanswered: true, reason: 'rare' }] });
   expect(screenOf((await withGap('shop web: r0')).gate)).toMatch(/\(exit code 0\)[^]*Accepted without an answer: 1 route/);
   expect((await withGap('shop web: r1')).exit.code).toBe(96);
-  expect((await withGap('shop web: ro')).gate.warnings).toEqual([expect.stringContaining('matches nothing')]);
+  expect((await withGap('shop web: ro')).gate.unmatched).toEqual([{ file: 'accepted.json', benchmark: 'shop web: ro' }]);
   expect((await withGap('shop web: r0', { head: { ...RARE, slowdown: 1.8 }, budgetMs: 80_000 })).exit.code).toBe(96);
 });
 

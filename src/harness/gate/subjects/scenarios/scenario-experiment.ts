@@ -38,7 +38,6 @@ import {
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { blaming } from './both-sides.ts';
 import { costFigures } from './figures/cost-figures.ts';
-import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
@@ -56,7 +55,7 @@ import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { listNames } from '../../../report/text/comparison/change.ts';
 import { makeLabeller } from '../../../report/text/gate/gate-changes.ts';
-import { makeId } from '../../lists/listed-ids.ts';
+import { makeId, askRoute } from '../../lists/listed-ids.ts';
 import type { GrowthOptions } from '../../../run/growth-pass.ts';
 import { areProfilesOff } from '../../../run/steps/with-profiler.ts';
 import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
@@ -128,6 +127,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.#scenario = scenario;
     this.#options = options;
     this.#launcher = new SideLauncher(this.id, options);
+    const entries = [options.thresholds, options.acceptances, options.gaps].flatMap((list = []) => list.map(({ benchmark }) => benchmark));
+    this.#launcher.routeTable.keepMentioned(entries);
     this.#constant = withConstantLoads(scenario).scenario;
     this.#turnMs = turnMs ?? turnLengthMs(this.#constant);
     this.#restartedBecause = restart === true ? '--restart was given' : findRestartReason(scenario, [sides.base, sides.head]);
@@ -419,7 +420,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   /** The routes that fail in both commits, and that the team has accepted as gaps. */
   get #acceptedFailures(): CountedRoute[] {
     const failing = this.#counts?.routes.filter(({ base, head }) => alwaysFails(base) && alwaysFails(head)) ?? [];
-    return failing.filter((route) => this.#options.gaps?.some((gap) => matchesThreshold(nameRoute(this.id, route), gap)));
+    return failing.filter((route) => this.#options.gaps?.some((gap) => matchesThreshold(askRoute(this.id, route), gap)));
   }
 
   get #hasTurns(): boolean {

@@ -3,16 +3,16 @@
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import { HUGE, type Leap } from '../../../compare/rounds/gate-rule.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
-import type { PlannedQuestion } from '../../../result/parts/questions.ts';
-import { idWithPath } from '../../../result/shown-names.ts';
-import { leastChangeFor, type Threshold } from '../../lists/thresholds.ts';
+import { type PlannedQuestion, nameQuestion } from '../../../result/parts/questions.ts';
+import { leastChangeFor, type Threshold, tighteningFor } from '../../lists/thresholds.ts';
 import { isClearSlowdown, type Metric, type Pair } from '../../../compare/rounds/experiment.ts';
 import { FIRST_LOOK } from '../../../compare/rounds/play-rounds.ts';
 import type { LateRoute } from './counts/late-routes.ts';
 import type { Figure } from './figures/figure.ts';
 import { expectedMedian } from './figures/request-figures.ts';
 import { SamplePool } from './figures/sample-pool.ts';
-import { makeId } from '../../lists/listed-ids.ts';
+import { makeId, askRoute } from '../../lists/listed-ids.ts';
+import { parsePattern } from '../../lists/list-pattern.ts';
 
 /** Maximum number of metrics of a scenario. A request has up to five. */
 export const MAX_METRICS = 1_000;
@@ -46,8 +46,6 @@ export class ScenarioMetrics {
   readonly #entries = new Map<string, Entry>();
   readonly #omitted = new Set<string>();
   readonly #suspected = new Set<string>();
-  /** The names of routes, by their load and operation. */
-  readonly #routeNames = new Map<string, string>();
   /** The number of users of each route that only a user's first iteration sends. */
   readonly #openings = new Map<string, number>();
   /** A rerun may have new users. */
@@ -94,11 +92,8 @@ export class ScenarioMetrics {
   }
 
   /** Asks for the time of routes that the load is known to send, so that the gate waits for rare ones. */
-  expect(routes: readonly Pick<SentRequest, 'load' | 'name' | 'operation'>[]): void {
-    for (const { load, name, operation } of routes) {
-      this.#routeNames.set(`${load}: ${operation}`, `${load}: ${name}`);
-      this.#register(expectedMedian(`${load}: ${operation}`));
-    }
+  expect(routes: readonly Pick<SentRequest, 'load' | 'name' | 'formerName' | 'operation'>[]): void {
+    for (const route of routes) this.#register(expectedMedian(`${route.load}: ${route.operation}`, route));
     this.#update();
   }
 
@@ -116,9 +111,9 @@ export class ScenarioMetrics {
     return routes.flatMap((entry) => {
       const { metric, figure, samples, worsenings } = entry;
       const label = figure.about?.name ?? '';
-      const isOfLoads = loads.some((load) => label.startsWith(`${load}: `));
+      const isOfLoads = loads.some((load) => load === figure.about?.route?.load);
       const isTimed = worsenings.length > 0 && this.#describeSamples(entry).notRequired === undefined;
-      return isOfLoads && isTimed ? { name: metric.question?.name ?? label, share: samples.head / most } : [];
+      return isOfLoads && isTimed ? { name: metric.question?.name ?? label, route: metric.question?.route, share: samples.head / most } : [];
     });
   }
 
@@ -165,8 +160,12 @@ export class ScenarioMetrics {
     const ofScenario = rule.measure === 'failures' ? undefined : leastChangeFor(this.#scenario, this.#thresholds);
     const inherited = rule.measure === 'time' || (ofScenario ?? 0) > (rule.leastChange ?? 0) ? ofScenario : undefined;
     const [question, entries] = [this.#ask(figure), this.#thresholds.filter(isForFigures)];
-    const listed = leastChangeFor(id, entries) ?? leastChangeFor(idWithPath({ id, question }), entries);
-    const leastChange = listed ?? inherited ?? rule.leastChange;
+    // The id of a fixed request's time has only its method, so its route is a second name.
+    const names = question.route === undefined ? [id] : id === nameQuestion(question) ? [question] : [id, question];
+    const [listed] = names.flatMap((each) => leastChangeFor(each, entries) ?? []);
+    const usual = inherited ?? rule.leastChange;
+    const tightening = question.route && tighteningFor(question, entries);
+    const leastChange = listed ?? (usual && Math.min(usual, tightening ?? usual));
     const isStricter = rule.minChangeBytes !== undefined && listed !== undefined && listed < (rule.leastChange ?? 0);
     const metric = {
       id,
@@ -182,8 +181,8 @@ export class ScenarioMetrics {
   #ask({ name, about }: Figure): PlannedQuestion {
     if (about === undefined) return { topic: 'scenario', name: this.#scenario, figure: makeId(name) };
     const figure = name.slice(about.name.length + 1);
-    const thing = this.#routeNames.get(about.name) ?? about.name;
-    return { topic: about.topic, name: makeId(this.#scenario, thing), ...(figure !== '' && { figure }) };
+    const asked = about.route ? askRoute(this.#scenario, about.route) : { topic: about.topic, name: makeId(this.#scenario, about.name) };
+    return { ...asked, ...(figure !== '' && { figure }) };
   }
 
   #update(): void {
@@ -229,5 +228,5 @@ function countSamples(figure: Figure | undefined): number {
 
 /** Whether an entry of thresholds.json names figures of a scenario. A glob such as '*' names whole scenarios instead. */
 function isForFigures({ benchmark }: Threshold): boolean {
-  return benchmark.includes(' ');
+  return parsePattern(benchmark).isForFigures;
 }

@@ -5,7 +5,6 @@ import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/nu
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
-import { idWithPath, spellingsOf } from '../../../result/shown-names.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import {
   byImportance,
@@ -49,6 +48,8 @@ import {
 } from './block.ts';
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
+import { isNamedBy } from '../../../result/routes/gate-names.ts';
+import { namesInShort } from '../verdict/reasons.ts';
 
 /** Returns the report of a gate. `path` is the path of gate.json, as the terminal shows it. */
 export function gateBlocks(original: Gate, path?: string): Block[] {
@@ -135,6 +136,12 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
     ...unused.map(({ benchmark, commit }) =>
       remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) ${whyUnused(benchmark, gate)}`),
+    ),
+    ...[...Map.groupBy(gate.unmatched ?? [], ({ file }) => file)].map(([file, entries]) =>
+      remark(
+        `unused in ${file}`,
+        phrase`nothing in this gate matches ${quote(namesInShort(entries.map(({ benchmark }) => `'${benchmark}'`)))}. Correct the name, or remove the entry if no other gate needs it.`,
+      ),
     ),
     ...(timed.length === 0 ? [] : [paragraph(whyTimed, { indent: 0, tone: 'doubtful' })]),
     ...lapsed.map(({ benchmark, commit }) =>
@@ -278,14 +285,14 @@ function whyUnused(listed: string, { subjects, counts }: Gate): string {
   const compared = counts.find(({ benchmark, count }) => `${benchmark} ${count}` === listed);
   if (compared !== undefined)
     return compared.verdict === 'more' ? 'rose by more than its entry allows' : 'did not rise: it can be removed';
-  const id = subjects.find((each) => [each.id, idWithPath(each)].flatMap(spellingsOf).includes(listed))?.id ?? listed;
+  const id = subjects.find((each) => isNamedBy(listed, each))?.id ?? listed;
   // A mean or a memory metric is listed only if it seems to have changed. Otherwise its benchmark's verdict stands for it.
   const { verdict } = subjects.find((each) => each.id === id) ?? subjects.find((each) => id.startsWith(`${each.id} `)) ?? {};
   if (verdict === 'same' || verdict === 'faster') return 'is not slower: it can be removed';
   if (verdict === 'slower' && subjects.some((each) => each.id === id)) return 'is slower than its entry allows';
   if (verdict === 'accepted' && subjects.some((each) => each.id === id)) return 'is accepted by another entry';
   const rest = listed.slice(listed.indexOf(' ') + 1);
-  const alike = subjects.find((each) => each.kind === 'scenario' && spellingsOf(idWithPath(each)).includes(rest));
+  const alike = subjects.find((each) => each.kind === 'scenario' && isNamedBy(rest, each));
   if (verdict === undefined && alike !== undefined)
     return 'was not measured under that name. If it is meant for this gate, remove its first word, which names another scenario';
   return `${verdict === undefined ? 'was not measured' : 'has no verdict'}, so its entry may still be needed`;

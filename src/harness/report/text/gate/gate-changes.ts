@@ -2,13 +2,14 @@
 
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
-import { idWithPath, showFigure, showUrlNumber } from '../../../result/shown-names.ts';
+import { showFigure, showUrlNumber } from '../../../result/shown-names.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
 import { quantityText } from '../comparison/comparison-format.ts';
 import { experimentOf, intervalText, remarkText, shownRounds, shownValues, wordText } from './gate-format.ts';
 import { askAbout, COUNT_TOPIC, gateQuestions } from './gate-questions.ts';
+import { idWithPath, findRouteFigure, splitId } from '../../../result/routes/gate-names.ts';
 
 export interface GateChange extends Change {
   readonly subject: GateSubject;
@@ -86,9 +87,6 @@ export function reasonsBeyondRows(gate: Gate): string[] {
   });
 }
 
-const OF_REQUEST =
-  /^(?<load>[^\s:]+): (?<row>.+?) (?<figure>p\d+|growth of .+|CPU time of \S+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
-
 /** The name of the rows that sum up the only scenario, whose own name would look like that of a service. */
 export const WHOLE_LOAD = 'whole load';
 
@@ -106,14 +104,14 @@ export function makeLabeller(subjects: readonly NamedSubject[], scenarios?: read
 /** Names rows as the page of a run does. The scenario and the load are added only where they tell rows apart. */
 function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { readonly name: string }[] = []) {
   const metricOf = (subject: NamedSubject): string => idWithPath(subject).slice(experimentOf(subject).length).trim();
-  const parse = (subject: NamedSubject) => {
+  const findRoute = (subject: NamedSubject) => {
     // Calls that spans have counted begin with the name of a service, and not of a load.
     const isOfLoad =
       subject.kind === 'scenario' && ((subject.counted ?? subject.withData) !== undefined || subject.measure !== 'calls');
-    return isOfLoad ? OF_REQUEST.exec(metricOf(subject))?.groups : undefined;
+    return isOfLoad ? findRouteFigure(subject) : undefined;
   };
   const isAlone = new Set([...subjects.map(experimentOf), ...scenarios.map(({ name }) => name)]).size === 1;
-  const byRow = Map.groupBy(subjects, (each) => `${experimentOf(each)} ${parse(each)?.['row']}`);
+  const byRow = Map.groupBy(subjects, (each) => `${experimentOf(each)} ${findRoute(each)?.name}`);
   return (subject: NamedSubject): Pick<Change, 'name' | 'figure'> => {
     const experiment = experimentOf(subject);
     const prefix = isAlone ? '' : `${experiment} `;
@@ -123,16 +121,16 @@ function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { read
     }
     if (subject.question?.topic === 'worker' && subject.counted !== undefined)
       return { name: prefix + subject.counted.route, figure: showFigure(subject.counted.quantity) };
-    const { load, row, figure = '' } = parse(subject) ?? {};
+    const { load = '', name: row, figure = '' } = findRoute(subject) ?? {};
     if (row === undefined) {
-      const [, part, rest = ''] = (subject.kind === 'scenario' && /^(.+?): (.*)$/s.exec(metricOf(subject))) || [];
+      const { load: part, name: rest = '' } = (subject.kind === 'scenario' ? splitId(idWithPath(subject)) : undefined) ?? {};
       return part === undefined
         ? { name: isAlone && subject.kind === 'scenario' ? WHOLE_LOAD : experiment, figure: metricOf(subject) }
         : { name: prefix + part, figure: showFigure(rest) };
     }
-    const isShared = byRow.get(`${experiment} ${row}`)?.some((other) => parse(other)?.['load'] !== load) === true;
+    const isShared = byRow.get(`${experiment} ${row}`)?.some((other) => findRoute(other)?.load !== load) === true;
     const shown = row.replace(/^(iteration )?function$/, 'iterations');
-    return { name: `${prefix}${isShared ? showUrlNumber(`${load}: `) : ''}${shown}`, figure: showFigure(figure) };
+    return { name: `${prefix}${isShared ? `${showUrlNumber(load)}: ` : ''}${shown}`, figure: showFigure(figure) };
   };
 }
 

@@ -2,19 +2,17 @@
 // lists also accept the id without it.
 
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
-import { idWithPath, isGeneratedLoad, showFigure, showId, spellingsOf } from '../../../result/shown-names.ts';
+import { isGeneratedLoad, showFigure, showId } from '../../../result/shown-names.ts';
 import { gateQuestions } from './gate-questions.ts';
+import { idWithPath, findAskedRoute, isNamedBy, printRouteId } from '../../../result/routes/gate-names.ts';
 
 /**
  * Returns a function that removes the generated name of a load from a text about one route. A route of several loads keeps the
  * name, because an entry without it would apply to all of them.
  */
 export function makeIdShortener(gate: Gate): (text: string) => string {
-  const names = new Set(gateQuestions(gate).flatMap(({ topic, name }) => (topic === 'route' || topic === 'step' ? name : [])));
-  const routes = [...names].flatMap((name) => {
-    const [, scenario, load, route] = /^(\S+) ([^\s:]+): (.+)$/s.exec(name) ?? [];
-    return load === undefined ? [] : { name, load, short: `${scenario} ${route}` };
-  });
+  const asked = new Map(gateQuestions(gate).flatMap((question) => findAskedRoute(question) ?? []).map((route) => [printRouteId(route), route]));
+  const routes = [...asked].map(([name, route]) => ({ name, load: route.load, short: `${route.scenario} ${route.name}` }));
   const byShortName = Map.groupBy(routes, ({ short }) => short);
   // One path may be the beginning of another, so the longest must match first.
   const longestFirst = routes.toSorted((a, b) => b.name.length - a.name.length);
@@ -33,5 +31,5 @@ export function suggestEntryName(gate: Gate, subject: GateSubject): string {
   const id = idWithPath(subject);
   const name = showFigure(makeIdShortener(gate)(id));
   const withoutScenario = name.slice(name.indexOf(' ') + 1);
-  return gate.scenarios?.length === 1 && spellingsOf(id).includes(withoutScenario) ? withoutScenario : name;
+  return gate.scenarios?.length === 1 && isNamedBy(withoutScenario, subject) ? withoutScenario : name;
 }

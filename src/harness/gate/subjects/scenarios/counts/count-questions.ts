@@ -6,10 +6,10 @@ import { linkName } from '../../../../result/parts/calls.ts';
 import type { PlannedQuestion, Question } from '../../../../result/parts/questions.ts';
 import { SIDES } from '../../benchmarks/paired-round.ts';
 import { alwaysFails, type CountedRoute, isCompared, isMissed, type PassReadings, type RouteSide } from './counted-routes.ts';
-import { makeId } from '../../../lists/listed-ids.ts';
+import { makeId, askRoute } from '../../../lists/listed-ids.ts';
 
-export function nameRoute(scenario: string, { load, name }: Pick<CountedRoute, 'load' | 'name'>): string {
-  return makeId(scenario, `${load}:`, name);
+export function nameRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'name'>): string {
+  return askRoute(scenario, route).name;
 }
 
 export function answerRoute(scenario: string, route: CountedRoute, readings: PassReadings): Question {
@@ -85,7 +85,7 @@ export function answerLinks(scenario: string, readings: PassReadings): Question[
 }
 
 function askAboutRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'name'>): PlannedQuestion {
-  return { topic: 'route', name: nameRoute(scenario, route), figure: 'counts' };
+  return { ...askRoute(scenario, route), figure: 'counts' };
 }
 
 function leaveOpen(asked: PlannedQuestion, reason: string, remedy: string): Question {

@@ -2,15 +2,15 @@
 
 import { plural } from '../../../../../runtime/numbers.ts';
 import { compareMedians, compareSamples } from '../../../../compare/figures/compare-samples.ts';
-import { type CountedQuantity, countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
+import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { includeDoubtful, isInDoubt, MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
-import type { Question } from '../../../../result/parts/questions.ts';
-import { nameCount, showFigure } from '../../../../result/shown-names.ts';
+import type { Question, PlannedQuestion } from '../../../../result/parts/questions.ts';
+import { nameCount } from '../../../../result/shown-names.ts';
 import type { Edge } from '../../../../links/call-report.ts';
-import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
+import type { Threshold } from '../../../lists/thresholds.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import type { CountSamples, ExplainedChange } from './count-samples.ts';
 import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
@@ -28,6 +28,8 @@ import { sampleRepeatedCalls } from './repeated-calls.ts';
 import { sampleStatementBytes } from './statement-bytes.ts';
 import { sampleUnreadTraffic } from './unread-links.ts';
 import { compareWorkers } from './worker-counts.ts';
+import { askRoute } from '../../../lists/listed-ids.ts';
+import { findLimit, TOTALS } from '../../../lists/count-limits.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
@@ -51,8 +53,7 @@ interface CountContext {
 
 /** A route or a worker. */
 interface CountOwner {
-  readonly topic: string;
-  readonly id: string;
+  readonly asked: PlannedQuestion;
   readonly name: string;
   readonly requests: number;
 }
@@ -66,11 +67,6 @@ interface JudgedRoute {
 
 const MIN_ROUNDS_FOR_BRANCHES = 20;
 const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
-/** The total that includes each count of a single statement or call. */
-const TOTALS: Partial<Record<CountedQuantity, CountedQuantity>> = {
-  'repeated statements': 'statements',
-  'repeated calls': 'calls',
-};
 const LOOP_REMEDY =
   'Let the gate read these calls, for example by turning TLS off for the test, or list the rise in results/accepted.json.';
 const OPEN_RANGE = {
@@ -95,7 +91,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
   const context: CountContext = { scenario, thresholds, readings, unreadLinks: listUnreadLinks(readings) };
   const workers = compareWorkers(scenario, readings.base.workers, readings.head.workers);
   const ofWorkers = workers.flatMap((each) =>
-    each.changes.flatMap((change) => judgeChange({ ...each, topic: 'worker' }, change, context)),
+    each.changes.flatMap((change) => judgeChange({ ...each, asked: { topic: 'worker', name: each.id } }, change, context)),
   );
   const judged = judgeRoutes(routes, context);
   // A queue's own commands vary with the timing of its jobs, so a worker's change within the limit is not shown.
@@ -107,7 +103,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
     losses: lost.map((route) => ({
       ...COUNT,
       id: `${nameRoute(scenario, route)} failures`,
-      question: { topic: 'route', name: nameRoute(scenario, route), figure: 'failures' },
+      question: { ...askRoute(scenario, route), figure: 'failures' },
       measure: 'failures',
       unit: 'percent',
       verdict: 'slower',
@@ -195,10 +191,10 @@ function judgeRanges(best: readonly GateSubject[], worst: readonly GateSubject[]
 }
 
 function judgeRoute(route: CountedRoute, context: CountContext, compare = compareSamples): JudgedRoute {
-  const owner = { topic: 'route', id: nameRoute(context.scenario, route), name: route.name, requests: countRequests(route) };
+  const owner = { asked: askRoute(context.scenario, route), name: route.name, requests: countRequests(route) };
   let hasOutlier = false;
   const judge = (samples: CountSamples): GateSubject[] => {
-    const compared = compare(samples, findLimit(owner.id, samples, context));
+    const compared = compare(samples, findLimit(owner.asked, samples, context));
     const change = compared.change && samples.explain(compared.change);
     hasOutlier ||= compared.hasOutlier;
     return change === undefined ? [] : judgeChange(owner, { ...samples, ...change }, context, samples.after.length);
@@ -246,11 +242,11 @@ function judgeChange(
   headRequests = owner.requests,
 ): GateSubject[] {
   const { quantity, base, head, isCertain, risen, note, link, causes = [] } = change;
-  const { topic, id: name, requests } = owner;
-  const limitFor = findLimit(name, change, context);
+  const { asked, requests } = owner;
+  const limitFor = findLimit(asked, change, context);
   const limit = limitFor(base);
   // Among readable statements, a new loop of this size would fail. Round trips cannot tell it from as many different statements.
-  const loopLimit = findLimit(name, change, context, (value) => value + countLimit('repeated statements', 0))(base);
+  const loopLimit = findLimit(asked, change, context, (value) => value + countLimit('repeated statements', 0))(base);
   const mayBeLoop = quantity === 'round trips' && head > loopLimit && head <= limit;
   const verdict = !isCertain || mayBeLoop ? 'undecided' : head > limit ? 'slower' : base > limitFor(head) ? 'faster' : 'same';
   const doubt =
@@ -265,8 +261,8 @@ function judgeChange(
   return [
     {
       ...COUNT,
-      id: `${name} ${nameCount(quantity, link?.to)}`,
-      question: { topic, name, figure: nameCount(quantity, link?.to) },
+      id: `${asked.name} ${nameCount(quantity, link?.to)}`,
+      question: { ...asked, figure: nameCount(quantity, link?.to) },
       ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
       verdict,
       ...(remarks.length > 0 && { reason: remarks.join('; ') }),
@@ -288,29 +284,6 @@ function judgeChange(
   ];
 }
 
-/** Returns a function that gives the highest passing value for a value of BASE. */
-function findLimit(
-  route: string,
-  { quantity, link }: Count,
-  { scenario, thresholds }: CountContext,
-  defaultLimit = (base: number): number => countLimit(quantity, base),
-): (base: number) => number {
-  const [figure, total] = [nameCount(quantity, link?.to), TOTALS[quantity]];
-  const endings = [figure, showFigure(figure), nameCount(quantity, '*')];
-  // An entry that ends with the quantity replaces the rule. A wider entry may be meant for times, so it only loosens the rule.
-  const own = leastChangeFor(
-    `${route} ${figure}`,
-    thresholds.filter(({ benchmark }) => endings.some((ending) => benchmark.endsWith(ending))),
-  );
-  const [wider = 0] = [`${route} ${figure}`, `${route} ${total ?? figure}`, scenario].flatMap(
-    (id) => leastChangeFor(id, thresholds) ?? [],
-  );
-  return (base) => {
-    // A new statement has a count of 0 in BASE, which no share could raise.
-    const listed = Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(own ?? wider)).toFixed(3));
-    return Math.floor(own === undefined ? Math.max(listed, defaultLimit(base)) : listed);
-  };
-}
 
 function describeLinks({ readings, unreadLinks }: CountContext): string[] {
   if (!readings.base.hasLinks && !readings.head.hasLinks)

@@ -9,7 +9,7 @@ import { mannWhitney } from '../../../../compare/statistics/mann-whitney.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
 import { listOwnCpuMs } from '../../../../survey/route-code.ts';
-import { makeId } from '../../../lists/listed-ids.ts';
+import { makeId, askRoute } from '../../../lists/listed-ids.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import { type ComparedCpu, compareRouteCpu } from '../route-cpu.ts';
 import { nameRoute } from './count-questions.ts';
@@ -46,8 +46,8 @@ export function findCpuSuspects(
       )
     )
       return [];
-    const identity = { id: `${name} ${figure}`, question: { topic: 'route', name, figure } };
-    const [listed = 0] = [identity.id, ofTime, `${name} p50`, ofService, scenario].flatMap(
+    const identity = { id: `${name} ${figure}`, question: { ...askRoute(scenario, route), figure } };
+    const [listed = 0] = [identity.question, ...(route.operation === route.name ? [] : [ofTime]), { ...identity.question, figure: 'p50' }, ofService, scenario].flatMap(
       (id) => leastChangeFor(id, thresholds) ?? [],
     );
     const factor = Math.max(MIN_RISE.factor, Math.exp(listed));

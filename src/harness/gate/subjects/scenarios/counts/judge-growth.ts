@@ -13,17 +13,17 @@ import {
   isGrowing,
   type RouteGrowth,
 } from '../../../../result/parts/data-growth.ts';
-import type { Question } from '../../../../result/parts/questions.ts';
+import type { Question, PlannedQuestion } from '../../../../result/parts/questions.ts';
 import { describeCause, findHottest } from '../../../../survey/growth/growth-findings.ts';
 import { findShape, MIN_RISE, MIN_SIZES } from '../../../../survey/growth/shape.ts';
 import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
-import { nameRoute } from './count-questions.ts';
 import type { ExplainedGrowth, GrowthOptions } from '../../../../run/growth-pass.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { dropSideEffects } from '../../../../survey/growth/side-effects.ts';
 import { describeBlocked } from '../../../../report/text/causes/outside-servers.ts';
+import { askRoute } from '../../../lists/listed-ids.ts';
 
 /**
  * A growing value fails at the first multiple of BASE's if its shape is worse too, and else at the second. The commits are measured
@@ -47,7 +47,7 @@ export interface JudgedGrowth {
 }
 
 interface RoutePair {
-  readonly name: string;
+  readonly asked: PlannedQuestion;
   readonly sizes: readonly number[];
   readonly base: RouteGrowth;
   readonly head: RouteGrowth;
@@ -98,7 +98,7 @@ function judgeGrowth(
   const ofBase = new Map(base?.routes.map((route) => [routeKey(route), route]));
   const pairs = head.routes.flatMap((route): RoutePair[] => {
     const before = ofBase.get(routeKey(route));
-    return before === undefined ? [] : [{ name: nameRoute(scenario, route), sizes: head.sizes, base: before, head: route }];
+    return before === undefined ? [] : [{ asked: askRoute(scenario, route), sizes: head.sizes, base: before, head: route }];
   });
   const compared = new Set(
     pairs.filter((pair) => pair.head.open === undefined && countSizes(pair.base) >= MIN_SIZES).map((pair) => pair.head),
@@ -156,11 +156,11 @@ function countSizes({ series }: RouteGrowth): number {
   return series[0]?.values.length ?? 0;
 }
 
-function identify(name: string, figure: string): Pick<GateSubject, 'id' | 'question'> {
-  return { id: `${name} ${figure}`, question: { topic: 'route', name, figure } };
+function identify(asked: PlannedQuestion, figure: string): { readonly id: string; readonly question: PlannedQuestion } {
+  return { id: `${asked.name} ${figure}`, question: { ...asked, figure } };
 }
 
-function judgeFailure({ name, base, head }: RoutePair): GateSubject[] {
+function judgeFailure({ asked, base, head }: RoutePair): GateSubject[] {
   if (head.failed === undefined || countSizes(base) <= countSizes(head)) return [];
   const { size, failure } = head.failed;
   const values = {
@@ -172,7 +172,7 @@ function judgeFailure({ name, base, head }: RoutePair): GateSubject[] {
   } satisfies Partial<GateSubject>;
   const reason = `at size ${formatCount(size)}, it fails only in HEAD (${failure})`;
   return [
-    { ...WITHOUT_ROUNDS, ...identify(name, 'failures with more data'), ...values, verdict: 'slower', reason, withData: { size } },
+    { ...WITHOUT_ROUNDS, ...identify(asked, 'failures with more data'), ...values, verdict: 'slower', reason, withData: { size } },
   ];
 }
 
@@ -181,7 +181,7 @@ function findCpuGain({ measure, base = 0, head = 0 }: GateSubject): number {
 }
 
 function judgeSeries(
-  { name, sizes, base, head }: RoutePair,
+  { asked, sizes, base, head }: RoutePair,
   whole: GrowthSeries,
   thresholds: readonly Threshold[],
 ): GateSubject[] {
@@ -198,12 +198,12 @@ function judgeSeries(
     shape: findShape(sizes, { quantity, values: all.slice(0, length) }),
   });
   const [before, after, size] = [read(values, withBackground), read(whole.values, whole.withBackground), sizes[length - 1] ?? 0];
-  const identity = identify(name, `growth of ${nameSeries(whole)}`);
+  const identity = identify(asked, `growth of ${nameSeries(whole)}`);
   const isWorse = (one: typeof before, other: typeof before): boolean => {
     const isShapeWorse = GROWTH_SHAPES.indexOf(one.shape ?? 'flat') > GROWTH_SHAPES.indexOf(other.shape ?? 'flat');
     const factor = Math.max(
       isShapeWorse ? FACTOR.worseShape : FACTOR.sameShape,
-      Math.exp(leastChangeFor(identity.id, thresholds) ?? 0),
+      Math.exp(leastChangeFor(identity.question, thresholds) ?? 0),
     );
     return isGrowing(one) && one.value >= Math.max(factor * other.value, other.atMost + MIN_RISE[quantity]);
   };

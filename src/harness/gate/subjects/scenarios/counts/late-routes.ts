@@ -16,6 +16,7 @@ import { makeId } from '../../../lists/listed-ids.ts';
 export interface LateRoute {
   /** The name in its questions. */
   readonly name: string;
+  readonly route?: PlannedQuestion['route'];
   /** The route's requests as a share of those of the most frequent route. */
   readonly share: number;
 }
@@ -102,14 +103,15 @@ export function listUnreached({ name, thresholds }: ValidScenario, counted: read
   const named = new Set(thresholds.flatMap(({ selector }) => selector.tags.operation ?? []).filter(isRoute));
   return [...named]
     .map((route) => makeId(route))
-    .filter((route) => !counted.some((each) => each.name.endsWith(` ${route}`)))
+    .filter((route) => !counted.some((each) => each.name.endsWith(` ${route}`) || each.route?.formerName === route))
     .map((route) => leaveUncounted({ name: `${name} ${route}` }));
 }
 
-export function leaveUncounted({ name }: Pick<LateRoute, 'name'>): Question {
+export function leaveUncounted({ name, route }: Omit<LateRoute, 'share'>): Question {
   return {
     topic: 'route',
     name,
+    ...(route && { route }),
     figure: 'counts',
     answer: 'not answered',
     reason: `${name} was not counted, because no single request reached it`,

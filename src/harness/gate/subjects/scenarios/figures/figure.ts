@@ -7,6 +7,7 @@ import type { PlayedTurn } from '../../../../run/turns.ts';
 import type { Aggregation } from '../../../../options/threshold-expression.ts';
 import type { Metric } from '../../../../compare/rounds/experiment.ts';
 import type { RouteCalls } from './call-counter.ts';
+import type { GatedRoute } from '../../../../result/parts/routes.ts';
 
 /** The measurements of one side in one round. */
 export interface SideRound extends Partial<Pick<PlayedTurn, 'selectSamples'>> {
@@ -29,7 +30,7 @@ export interface Figure {
   /** The metric's id without the name of the scenario. */
   readonly name: string;
   /** The thing that the figure describes, with whose name `name` begins. Default: the whole scenario. */
-  readonly about?: { readonly topic: 'route' | 'step' | 'threshold'; readonly name: string };
+  readonly about?: { readonly topic: 'route' | 'step' | 'threshold'; readonly name: string; readonly route?: Omit<GatedRoute, 'scenario'> | undefined };
   readonly rule: FigureRule;
   /** Undefined if the round has no sample. */
   readonly value: number | undefined;

@@ -9,6 +9,7 @@ import { LatencyHistogram } from '../../../../result/statistics/histogram.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { executorOf } from '../../../../workloads/executors/registry.ts';
 import { type Figure, type FigureRule, MEDIAN, MIN_SERVICE_CHANGE, MIN_TAIL_CHANGE, TAIL, TIME } from './figure.ts';
+import type { GatedRoute } from '../../../../result/parts/routes.ts';
 
 /** The floor makes no failure at all comparable with some. */
 const FAILURES: FigureRule = {
@@ -88,20 +89,22 @@ function namedRows(result: ScenarioResult): { readonly label: string; readonly r
     .map((row) => ({ label: `${row.load}: ${row.kind === 'step' ? 'step ' : ''}${row.name}`, row }));
 }
 
-function describeRow(label: string, { kind }: Pick<RequestRow, 'kind'>): NonNullable<Figure['about']> {
-  return { topic: kind === 'step' ? 'step' : 'route', name: label };
+function describeRow(label: string, { kind, load = '', name = '' }: RequestRow, { routes }: ScenarioResult): NonNullable<Figure['about']> {
+  if (kind === 'step') return { topic: 'step', name: label };
+  const route = routes?.find((each) => each.load === load && (each.isFixed === true || each.name === name));
+  return { topic: 'route', name: label, route: route ?? { load, name } };
 }
 
 /** Returns the median of a request that no round has timed yet. @param label its load and operation, such as 'web: GET /' */
-export function expectedMedian(label: string): Figure {
-  const about = describeRow(label, { kind: 'request' });
+export function expectedMedian(label: string, route?: Omit<GatedRoute, 'scenario'>): Figure {
+  const about = { topic: 'route', name: label, route } as const;
   return { name: `${label} p50`, about, rule: MEDIAN, value: undefined, samples: { count: 0, needed: MIN_SAMPLES } };
 }
 
 export function requestTimes(result: ScenarioResult): Figure[] {
   return namedRows(result).flatMap(({ label, row }): Figure[] => {
     const { responseTime: { p50, p95 } = {}, timed, cells } = row;
-    const about = describeRow(label, row);
+    const about = describeRow(label, row, result);
     // Many pairs of single samples decide sooner than a few pairs of medians.
     const pooling = {
       aggregation: { kind: 'med' },
@@ -127,7 +130,7 @@ export function failureShares(result: ScenarioResult): Figure[] {
   const others = (result.subjects ?? []).filter(({ kind }) => kind === 'check' || kind === 'iteration' || kind === 'connection');
   return [
     ...(total === undefined || rows.length < 2 ? [] : [share('failures', total.failed, total.count)]),
-    ...rows.map(({ label, row }) => ({ ...share(`${label} failures`, row.failed, row.count), about: describeRow(label, row) })),
+    ...rows.map(({ label, row }) => ({ ...share(`${label} failures`, row.failed, row.count), about: describeRow(label, row, result) })),
     ...others.map(({ kind, load, name, periods }) => {
       const { failed, tried } = tally(periods);
       return share(`${load}: ${kind} ${name} failures`, failed, tried);

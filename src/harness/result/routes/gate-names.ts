@@ -1,0 +1,67 @@
+// Prints the names of a gate's routes and figures. Results up to version 0.20 have only ids, and so have the figures of services:
+// this is the one place that takes an id apart.
+
+import type { GateSubject } from '../documents/gate.ts';
+import { nameQuestion, type PlannedQuestion } from '../parts/questions.ts';
+import type { GatedRoute } from '../parts/routes.ts';
+import { showFigure } from '../shown-names.ts';
+
+type Identified = Pick<GateSubject, 'id' | 'question'>;
+
+const FIGURE_OF_ROUTE =
+  /^(.+?) (p\d+|growth of .+|CPU time of \S+|failures(?: with more data)?|(?:repeated )?(?:statements|calls)|rows|response bytes|(?:round trips to|bytes to and from) \S+)$/s;
+
+/** Returns an id such as 'shop buyers: GET /cart'. */
+export function printRouteId({ scenario, load, name }: GatedRoute): string {
+  return `${scenario} ${load}: ${name}`;
+}
+
+/** The inverse of `printRouteId`. In the id of a figure, `load` may be a service, and `name` ends with the figure. */
+export function splitId(id: string): GatedRoute | undefined {
+  const [, scenario = '', load = '', name] = /^(\S+) ([^:]+): (.+)$/s.exec(id) ?? [];
+  return name === undefined ? undefined : { scenario, load, name };
+}
+
+export function isSameRoute(one: GatedRoute | undefined, other: GatedRoute): boolean {
+  return one?.scenario === other.scenario && one.load === other.load && one.name === other.name;
+}
+
+/** Returns the route or step that a question is about. */
+export function findAskedRoute({ topic, name, route }: PlannedQuestion): GatedRoute | undefined {
+  return route ?? (topic === 'route' || topic === 'step' ? splitId(name) : undefined);
+}
+
+/** Returns the route, step or check of a scenario's row, and the figure. */
+export function findRouteFigure({ id, question }: Identified): (GatedRoute & { readonly figure: string }) | undefined {
+  if (question?.route !== undefined) return { ...question.route, figure: question.figure ?? '' };
+  const parts = splitId(idWithPath({ id, question }));
+  const [, name, figure = ''] = FIGURE_OF_ROUTE.exec(parts?.name ?? '') ?? [];
+  return parts === undefined || name === undefined || parts.load.includes(' ') ? undefined : { ...parts, name, figure };
+}
+
+/** Returns the id of a gate's figure with the path of its route. The id of a fixed request's time has only its method. */
+export function idWithPath({ id, question }: Identified): string {
+  return question?.topic === 'route' ? nameQuestion(question) : id;
+}
+
+/** Whether an entry of accepted.json names this row, by its id or by a shorter or former name. */
+export function isNamedBy(entry: string, { id, question }: Identified): boolean {
+  const route = question?.topic === 'route' ? findAskedRoute(question) : undefined;
+  const names = route === undefined ? [] : [route, { ...route, name: route.formerName ?? route.name }];
+  return spellId(id).includes(entry) || names.some((each) => spellRoute(each, question?.figure).includes(entry));
+}
+
+/** Returns the names by which a list may mean a route or its figure: with or without the scenario and the load. */
+export function spellRoute({ scenario, load, name }: GatedRoute, figure?: string): string[] {
+  const written = figure === undefined ? name : `${name} ${figure}`;
+  const shown = showFigure(written).replace(/^(iteration )?function /, 'iterations ');
+  const names = [...new Set([written, shown])].flatMap((each) => [`${load}: ${each}`, `${load} ${each}`, each]);
+  return names.flatMap((each) => [`${scenario} ${each}`, each]).filter((each) => each.includes(' '));
+}
+
+/** Like `spellRoute`, for any id. */
+export function spellId(id: string): string[] {
+  const parts = splitId(id);
+  if (parts !== undefined) return spellRoute(parts);
+  return /^\S+ jobs of /.test(id) ? [id, showFigure(id)] : [id];
+}
