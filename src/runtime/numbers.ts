@@ -70,3 +70,8 @@ function threeDigits(value: number): string {
 export function instructionsText(perOperation: number): string {
   return perOperation < 1_000 ? perOperation.toFixed(1) : formatCount(Math.round(perOperation));
 }
+
+/** Shortens a long list of names: 'api-1, api-2 and 18 more'. */
+export function namesInShort(names: readonly string[]): string {
+  return names.length <= 4 ? names.join(', ') : `${names.slice(0, 2).join(', ')} and ${formatCount(names.length - 2)} more`;
+}

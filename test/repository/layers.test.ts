@@ -62,6 +62,14 @@ describe('layers', () => {
     expect([...rows].map(([, layer]) => layer)).toEqual(HARNESS);
   });
 
+  test('the survey and the lists of the gate need no report, and no report answers a question', () => {
+    const isReport = (file: string) => file.startsWith('src/harness/report/');
+    const independent = sourceFiles.filter((file) => /^src\/harness\/(survey|gate\/lists)\//.test(file));
+    expect(independent.filter((file) => importsOf(file).some(isReport))).toEqual([]);
+    const answers = (file: string) => /(?<!Extract<Question, \{ )\banswer: '/.test(sources.get(file) as string);
+    expect(sourceFiles.filter(isReport).filter(answers)).toEqual([]);
+  });
+
   test('imports go only downwards', () => {
     const wrong = sourceFiles.flatMap((file) =>
       importsOf(file)

@@ -1,14 +1,6 @@
 // Applies a team's lists and flags to what a gate has measured, at the end and while rounds go on.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import {
-  answerGate,
-  answerSubject,
-  askAbout,
-  type GatePlan,
-  judgeGate,
-  type MeasuredGate,
-} from '../report/text/gate/gate-questions.ts';
 import type { Acceptance, Gate, GateSubject } from '../result/documents/gate.ts';
 import { nameQuestion, type Question, questionKey } from '../result/parts/questions.ts';
 import { isBlocking } from '../verdict/questions.ts';
@@ -17,6 +9,8 @@ import { ignoreSmallChanges } from './lists/min-change.ts';
 import { matchesThreshold } from './lists/thresholds.ts';
 import { documentWithoutSecrets } from '../result/storage/secrets.ts';
 import { findUnmatched, type ListsInUse } from './lists/unmatched.ts';
+import { answerGate, answerSubject, askAbout, type GatePlan, type MeasuredGate, judgeGateAnswers } from '../verdict/gate-questions.ts';
+import { regressionWords } from '../report/text/gate/gate-format.ts';
 
 export interface GateRules {
   readonly acceptances?: readonly Acceptance[];
@@ -28,7 +22,7 @@ export interface GateRules {
 /** Hides the secrets in a gate's result, and adds the questions and the exit code. */
 export function concludeGate(result: MeasuredGate, plan: GatePlan & Omit<ListsInUse, 'gaps'> & Pick<GateRules, 'gaps'> = {}): Gate {
   const { measured, answers } = documentWithoutSecrets({ measured: result, answers: plan.answers ?? [] }, ['command']);
-  const questions = acceptGaps(answerGate(measured, { ...plan, answers }), measured.subjects, plan.gaps);
+  const questions = acceptGaps(answerGate(measured, regressionWords(measured), { ...plan, answers }), measured.subjects, plan.gaps);
   const gate = withExit({ ...measured, questions });
   const unmatched = findUnmatched(gate, plan);
   return unmatched.length === 0 ? gate : { ...gate, unmatched };
@@ -42,7 +36,7 @@ export function withSaveFailure(gate: Gate): Gate {
 }
 
 function withExit(gate: MeasuredGate): Gate {
-  const { code, reasons } = judgeGate(gate);
+  const { code, reasons } = judgeGateAnswers(gate, gate.questions ?? []);
   return { ...gate, exit: { code, reasons } };
 }
 

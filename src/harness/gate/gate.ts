@@ -10,7 +10,6 @@ import { requireValgrind } from '../benchmarks/micro/instructions/count.ts';
 import { type Acceptance, type Gate, GATE_VERSION, type GateSubject } from '../result/documents/gate.ts';
 import { captureEnvironment } from '../result/environment.ts';
 import { resultId } from '../result/storage/files.ts';
-import { askAbout } from '../report/text/gate/gate-questions.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
 import { concludeGate, findOpenFigures, type GateRules, hasFailed } from './gate-verdict.ts';
@@ -29,6 +28,7 @@ import { listCommandSubjects } from './subjects/commands/command-subjects.ts';
 import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts';
 import type { GateContext, SubjectGroup, SubjectKind, SubjectListing } from './subjects/subject-group.ts';
 import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
+import { askAbout } from '../verdict/gate-questions.ts';
 
 const SUBJECT_KINDS: readonly SubjectKind[] = [listBenchmarkSubjects, listCommandSubjects, listScenarioSubjects];
 

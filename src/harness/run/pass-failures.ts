@@ -3,7 +3,6 @@
 import { EXIT } from '../../runtime/exit-code.ts';
 import type { Death } from '../faults/members/member-failures.ts';
 import { describeReason } from '../report/text/verdict/reason-sentences.ts';
-import { summariseFailure } from '../report/text/verdict/summaries.ts';
 import { isAboutFailures } from '../result/evidence.ts';
 import type { PassFailure } from '../result/parts/pass-failures.ts';
 import type { Reason } from '../result/parts/reasons.ts';
@@ -12,6 +11,7 @@ import { blamesSystem } from '../verdict/blame.ts';
 import { reasonsFor } from '../verdict/decide.ts';
 import { hasBlockedFailure } from '../result/parts/survey.ts';
 import type { OutsideNeededError } from './outside/confine.ts';
+import { summariseFailure } from '../verdict/summaries.ts';
 
 export interface SurveyReasons {
   /** These fail the run. */

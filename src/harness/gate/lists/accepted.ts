@@ -10,9 +10,8 @@ import { MIN_COUNTED_CHANGE } from '../../compare/figures/instructions.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
 import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
-import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/documents/gate.ts';
+import { type Acceptance, acceptanceSchema, type GateSubject, findRatioToAccept } from '../../result/documents/gate.ts';
 import type { Tree } from '../trees/trees.ts';
-import { findRatioToAccept } from '../../report/text/gate/gate-format.ts';
 import { findRouteFigure, isNamedBy } from '../../result/routes/gate-names.ts';
 
 /** The gate cannot determine whether an accepted slowdown applies. */

@@ -270,3 +270,14 @@ const gateVersion1 = gateSchema
 
 /** Reads the gate.json of any release, in today's shape. */
 export const storedGateSchema: z.ZodType<Gate> = z.discriminatedUnion('schemaVersion', [gateSchema, gateVersion1]);
+
+/** Returns the two values of a row, and their ratio. Without a value for BASE, the ratio of the rounds only ranks the row. */
+export function shownValues(subject: GateSubject): Record<'base' | 'head' | 'ratio', number | undefined> {
+  const { base, head } = subject.typical ?? subject;
+  return { base, head, ratio: base && head !== undefined ? head / base : subject.first.ratio };
+}
+
+/** Returns the number that the `ratio` of an entry in accepted.json limits. Growth from 0 has no ratio, so that is HEAD's value. */
+export function findRatioToAccept({ first, withData, measure, head }: GateSubject): number | undefined {
+  return first.ratio ?? (withData !== undefined && measure !== 'failures' ? head : undefined);
+}

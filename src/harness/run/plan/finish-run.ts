@@ -15,7 +15,7 @@ import type { RunDisplay } from '../display/display.ts';
 import { isPrinted, makeReport, type Report, type ResultPaths } from '../display/make-report.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { RunRecord } from './run-record.ts';
-import { withUnsavedFile } from '../../report/text/verdict/exit.ts';
+import { withUnsavedFile } from '../../verdict/run-questions.ts';
 
 const SAVE_PATIENCE_MS = 5_000;
 const NOT_SAVED = 'the result, a report or the log of requests could not be written';

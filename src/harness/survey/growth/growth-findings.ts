@@ -2,10 +2,10 @@
 
 import { formatCount } from '../../../runtime/numbers.ts';
 import { named, percent } from '../../observe/findings/format.ts';
-import { describePoints, formatGrowthValue, nameSeries } from '../../report/text/causes/data-growth.ts';
 import { describeCode } from '../../result/code-places.ts';
 import { type DataGrowth, findSeries, type GrowthSeries, isGrowing, type RouteGrowth } from '../../result/parts/data-growth.ts';
 import type { Finding } from '../../result/parts/findings.ts';
+import { describePoints, formatGrowthValue, nameSeries } from '../../result/growth-words.ts';
 
 /** Up to this size, a list may simply not have filled its first page. */
 const MAX_PAGE_SIZE = 200;

@@ -4,13 +4,13 @@ import { known } from '../../../../runtime/assert.ts';
 import { awaitAll } from '../../../../runtime/wait.ts';
 import { compareCounts } from '../../../compare/recorded/microbenchmarks.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
-import { COUNT_TOPIC } from '../../../report/text/gate/gate-questions.ts';
 import type { CountComparison } from '../../../result/documents/comparison.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { BenchmarkProcess, BenchmarkProcessError } from './benchmark-process.ts';
 import type { CountOutcome } from './benchmark-protocol.ts';
 import type { CommonBenchmark } from './benchmarks.ts';
 import type { Projects, Side } from './paired-round.ts';
+import { COUNT_TOPIC } from '../../../verdict/gate-questions.ts';
 
 export interface BenchmarkCounts {
   readonly counts: CountComparison[];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../../runtime/random.ts';
 import { gateChanges } from '../../../report/text/gate/gate-changes.ts';
-import { askAbout, judgeGate } from '../../../report/text/gate/gate-questions.ts';
+import { judgeGate } from '../../../report/text/gate/gate-questions.ts';
 import { renderGate } from '../../../report/text/gate/gate-text.ts';
 import { gateSchema } from '../../../result/documents/gate.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
@@ -13,6 +13,7 @@ import { leaveUncounted } from './counts/late-routes.ts';
 import { checkSide } from './round-verdict.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { BUSY, QUIET, simulateGate } from './testing/simulated-service.ts';
+import { askAbout } from '../../../verdict/gate-questions.ts';
 
 const RARE = { requests: 0.5 };
 const ROUTE = 'shop web: r0 p50';

@@ -22,7 +22,6 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
-import { askAbout } from '../../../report/text/gate/gate-questions.ts';
 import type { FailingRequest } from '../../gate-options.ts';
 import { accept, type AcceptedGap } from '../../lists/accepted.ts';
 import { matchesThreshold, type Threshold } from '../../lists/thresholds.ts';
@@ -59,6 +58,7 @@ import { makeId, askRoute } from '../../lists/listed-ids.ts';
 import type { GrowthOptions } from '../../../run/growth-pass.ts';
 import { areProfilesOff } from '../../../run/steps/with-profiler.ts';
 import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
+import { askAbout } from '../../../verdict/gate-questions.ts';
 
 export interface ScenarioExperimentOptions extends SideLauncherOptions {
   /** The entries of thresholds.json. */

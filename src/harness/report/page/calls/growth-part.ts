@@ -2,9 +2,10 @@
 
 import { formatCount } from '../../../../runtime/numbers.ts';
 import { type DataGrowth, type GrowthSeries, isGrowing } from '../../../result/parts/data-growth.ts';
-import { describeSizes, formatGrowthValue, nameSeries, nameShape, rankByGrowth } from '../../text/causes/data-growth.ts';
+import { describeSizes, rankByGrowth } from '../../text/causes/data-growth.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns, type Row } from '../html/tables.ts';
+import { formatGrowthValue, nameSeries, nameShape } from '../../../result/growth-words.ts';
 
 const [WIDTH, HEIGHT, MARGIN] = [120, 28, 3];
 

@@ -3,7 +3,6 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { perSecond } from '../../../load/statistics/rates.ts';
-import { namesInShort } from '../../text/verdict/reasons.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
 import { nameOfCheck } from '../../../result/evidence.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
@@ -21,6 +20,7 @@ import { seriesStyle } from './shades.ts';
 import { violationMs } from '../parts/violation-part.ts';
 import { showOperation } from '../../../result/shown-names.ts';
 import { labelLoad, type LoadContext } from '../../text/load-labels.ts';
+import { namesInShort } from '../../../../runtime/numbers.ts';
 
 /** Minimum value on a log axis: one microsecond, in milliseconds. */
 const MIN_MS = 0.001;

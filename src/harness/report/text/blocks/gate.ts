@@ -1,7 +1,7 @@
 // The blocks of a gate's report.
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
-import { formatNanoseconds, formatPercent, plural } from '../../../../runtime/numbers.ts';
+import { formatNanoseconds, formatPercent, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
@@ -31,7 +31,7 @@ import {
   unaffectedTexts,
   suggestRatio,
 } from '../gate/gate-format.ts';
-import { COUNT_TOPIC, gateQuestions, judgeGate } from '../gate/gate-questions.ts';
+import { gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
 import {
@@ -49,7 +49,7 @@ import {
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
 import { isNamedBy } from '../../../result/routes/gate-names.ts';
-import { namesInShort } from '../verdict/reasons.ts';
+import { COUNT_TOPIC } from '../../../verdict/gate-questions.ts';
 
 /** Returns the report of a gate. `path` is the path of gate.json, as the terminal shows it. */
 export function gateBlocks(original: Gate, path?: string): Block[] {

@@ -1,12 +1,11 @@
 // The one table of routes in the short report: each route's times under load, beside its cost alone.
 
-import { formatCount, plural } from '../../../../runtime/numbers.ts';
+import { formatCount, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
 import { explainOrder, isFailing, type RouteRow } from '../figures/route-rows.ts';
-import { namesInShort } from '../verdict/reasons.ts';
 import { asMarkedCell, type Column, numberColumn, type Table } from './block.ts';
 import { plainText } from './phrase.ts';
 import { listSurveyColumns, MAX_REMARKS, remarkOnRoute } from './survey.ts';

@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
+import { formatBytes, formatCount, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { isAboutFailures, loadsWithoutSuccess } from '../../../result/evidence.ts';
 import { describeSurveyFailures, failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
@@ -24,7 +24,6 @@ import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts'
 import { saturationTable } from '../figures/saturation-table.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { fold, type Style } from '../layout/text.ts';
-import { namesInShort } from '../verdict/reasons.ts';
 import {
   askedThresholds,
   observedText,

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
 import { renderForTerminal } from '../layout/terminal-renderer.ts';
 import { outcomeOf } from '../verdict/outcome.ts';
-import { answerPasses } from '../verdict/survey-answers.ts';
 import { scenarioBlocks } from './scenario.ts';
 import { surveyTable } from './survey.ts';
+import { answerPasses } from '../../../verdict/survey-answers.ts';
 
 const exactly = (value: number) => ({ min: value, median: value, max: value });
 const figures = (timeMs: number, more = {}) => ({

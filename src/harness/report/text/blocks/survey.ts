@@ -1,12 +1,11 @@
 // The survey's table: what one request of each route costs when it is alone.
 
-import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import { formatBytes, formatCount, formatLatency, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { RouteFigures, SurveyedRoute, SurveyResult } from '../../../result/parts/survey.ts';
 import { toErrorCode } from '../../../result/survey-failures.ts';
 import { formatPerRequest } from '../causes/call-lines.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import { namesInShort } from '../verdict/reasons.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
 import { quote } from './phrase.ts';
 import { showUrlNumber } from '../../../result/shown-names.ts';

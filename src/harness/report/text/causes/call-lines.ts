@@ -1,12 +1,11 @@
 // Describes the calls between services in the terminal.
 
-import { formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import { formatCount, formatLatency, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { PerRequest, RouteCalls } from '../../../result/parts/calls.ts';
 import { hasSurvey } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { shownText } from '../exchange-lines.ts';
-import { namesInShort } from '../verdict/reasons.ts';
 
 const MAX_ROUTES = 5;
 

@@ -1,41 +1,18 @@
 // Describes how the cost of each route grows with the data.
 
-import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
-import {
-  type DataGrowth,
-  findSeries,
-  type GrowthSeries,
-  type GrowthShape,
-  isGrowing,
-} from '../../../result/parts/data-growth.ts';
-import type { PlannedQuestion, Question } from '../../../result/parts/questions.ts';
+import { formatCount, plural, namesInShort } from '../../../../runtime/numbers.ts';
+import { type DataGrowth, findSeries, type GrowthSeries, isGrowing } from '../../../result/parts/data-growth.ts';
 import { type MarkedCell, type Table, textColumn } from '../blocks/block.ts';
 import { quote } from '../blocks/phrase.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import { namesInShort } from '../verdict/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
+import { nameShape } from '../../../result/growth-words.ts';
 
 const QUANTITIES = ['queries', 'rows', 'response bytes', 'CPU time'] as const;
 
-export function nameShape(shape: GrowthShape | undefined): string {
-  return shape === 'superlinear' ? 'worse than linear' : (shape ?? 'not known');
-}
 
-export function nameSeries({ quantity, service }: GrowthSeries): string {
-  return service === undefined ? quantity : `${quantity} of ${service}`;
-}
 
-export function formatGrowthValue({ quantity }: GrowthSeries, value: number): string {
-  if (quantity === 'CPU time') return formatLatency(value);
-  return quantity === 'response bytes' ? formatBytes(value) : formatCount(value);
-}
 
-/** Returns a text such as '11 at size 10, 101 at size 100, 1,001 at size 1,000'. */
-export function describePoints(sizes: readonly number[], series: GrowthSeries): string {
-  return series.values
-    .map((value, at) => `${formatGrowthValue(series, value)} at size ${formatCount(sizes[at] ?? 0)}`)
-    .join(', ');
-}
 
 export function describeSizes({ source, sizes, missedSize }: DataGrowth): string {
   const meaning =
@@ -72,19 +49,6 @@ export function growthTable(growth: DataGrowth | undefined): Table {
   };
 }
 
-/** Answers whether the experiment has worked. */
-export function answerGrowth(scenario: string, { problem, remedy }: Pick<DataGrowth, 'problem' | 'remedy'>): Question {
-  const asked: PlannedQuestion = { topic: 'growth test', name: scenario };
-  if (problem === undefined) return { ...asked, answer: 'held' };
-  const summary = 'growth with the data is not known';
-  return {
-    ...asked,
-    answer: 'not answered',
-    summary,
-    reason: `the growth test is incomplete: ${problem}`,
-    ...(remedy && { remedy }),
-  };
-}
 
 /** Warns that routes were measured without data. @param empty the routes that returned empty lists */
 export function describeEmptyLists(empty: readonly string[]): string[] {

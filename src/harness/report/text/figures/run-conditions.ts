@@ -2,11 +2,10 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { medianOf } from '../../../../runtime/median.ts';
-import { formatPercent, formatRate, plural } from '../../../../runtime/numbers.ts';
+import { formatPercent, formatRate, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { trendOf } from '../../../load/statistics/distributions/mann-kendall.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { namesInShort } from '../verdict/reasons.ts';
 
 /** The trend of the throughput is judged by the last seconds of the baseline. */
 const TREND_SECONDS = { min: 8, max: 60 };

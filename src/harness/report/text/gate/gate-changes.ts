@@ -1,15 +1,16 @@
 // Describes the subjects of a gate as changes.
 
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { type Acceptance, type Gate, type GateSubject, shownValues } from '../../../result/documents/gate.ts';
 import { showFigure, showUrlNumber } from '../../../result/shown-names.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
 import { quantityText } from '../comparison/comparison-format.ts';
-import { experimentOf, intervalText, remarkText, shownRounds, shownValues, wordText } from './gate-format.ts';
-import { askAbout, COUNT_TOPIC, gateQuestions } from './gate-questions.ts';
+import { experimentOf, intervalText, remarkText, shownRounds, wordText } from './gate-format.ts';
+import { gateQuestions } from './gate-questions.ts';
 import { idWithPath, findRouteFigure, splitId } from '../../../result/routes/gate-names.ts';
+import { askAbout, COUNT_TOPIC } from '../../../verdict/gate-questions.ts';
 
 export interface GateChange extends Change {
   readonly subject: GateSubject;

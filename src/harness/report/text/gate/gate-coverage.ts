@@ -4,7 +4,8 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
-import { askAbout, gateQuestions } from './gate-questions.ts';
+import { gateQuestions } from './gate-questions.ts';
+import { askAbout } from '../../../verdict/gate-questions.ts';
 
 export function describeGateCoverage(gate: Gate): string {
   const all = gateQuestions(gate);

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { type Gate, GATE_WORDS, type GatedScenario, type GateRatios, type GateSubject } from '../../../result/documents/gate.ts';
+import { type Gate, GATE_WORDS, type GatedScenario, type GateRatios, type GateSubject, shownValues, findRatioToAccept } from '../../../result/documents/gate.ts';
 import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
@@ -93,11 +93,6 @@ export function shownRounds({ first, rerun, refuted }: GateSubject): GateRatios 
   return (refuted && rerun) ?? first;
 }
 
-/** Returns the two values of a row, and their ratio. Without a value for BASE, the ratio of the rounds only ranks the row. */
-export function shownValues(subject: GateSubject): Record<'base' | 'head' | 'ratio', number | undefined> {
-  const { base, head } = subject.typical ?? subject;
-  return { base, head, ratio: base && head !== undefined ? head / base : subject.first.ratio };
-}
 
 function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
   return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
@@ -294,10 +289,6 @@ export function injectionText({ injected }: Gate): string | undefined {
   return injected && `HEAD was made slower on purpose: ${injected.kind}, ${Math.round(100 * injected.share)} %.`;
 }
 
-/** Returns the number that the `ratio` of an entry in accepted.json limits. Growth from 0 has no ratio, so that is HEAD's value. */
-export function findRatioToAccept({ first, withData, measure, head }: GateSubject): number | undefined {
-  return first.ratio ?? (withData !== undefined && measure !== 'failures' ? head : undefined);
-}
 
 /**
  * Returns a `ratio` for accepted.json, rounded towards the worse side. The next gate measures another ratio, so the result covers

@@ -4,8 +4,9 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import type { Run } from '../../../result/schema.ts';
 import { describeAnswer, isBlocking } from '../../../verdict/questions.ts';
-import { answerRun, judgeAnswers } from './exit.ts';
-import { summariseExitCode } from './summaries.ts';
+import { answerRun } from './exit.ts';
+import { summariseExitCode } from '../../../verdict/summaries.ts';
+import { judgeAnswers } from '../../../verdict/run-questions.ts';
 
 export interface Outcome {
   readonly passed: boolean;

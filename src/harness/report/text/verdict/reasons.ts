@@ -10,7 +10,7 @@ import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { describeFailedSubjects } from '../figures/fault-cost.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import { FEW_MARK, percentileText, phaseWords } from '../figures/headline.ts';
-import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
+import { formatCount, formatShare, namesInShort } from '../../../../runtime/numbers.ts';
 import { kneeWords } from '../figures/saturation-table.ts';
 import { labelLoad } from '../load-labels.ts';
 
@@ -52,10 +52,6 @@ export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nod
   return target === 'isolate-leader' ? `the leader${hit} from the others` : `${target}${hit}`;
 }
 
-/** Shortens a long list of names: 'api-1, api-2 and 18 more'. */
-export function namesInShort(names: readonly string[]): string {
-  return names.length <= 4 ? names.join(', ') : `${names.slice(0, 2).join(', ')} and ${formatCount(names.length - 2)} more`;
-}
 
 /** Formats the longest time without a success, and the sum if there were several such times. */
 export function unavailableWords(unavailableMs: number, { longestOutageMs, longestWriteGapMs }: Partial<FaultWindow>): string {

@@ -1,9 +1,9 @@
 // The times may take minutes, so the gate prints the counts that fail it at once.
 
 import { makeLabeller } from '../../../../report/text/gate/gate-changes.ts';
-import { worseText } from '../../../../report/text/gate/gate-questions.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
 import { type GateRules, hasFailed } from '../../../gate-verdict.ts';
+import { worseText } from '../../../../verdict/gate-questions.ts';
 
 /** Returns the lines to print before the rounds. Empty if no count fails the gate. */
 export function describeFailedCounts(

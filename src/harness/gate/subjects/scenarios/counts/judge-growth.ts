@@ -1,9 +1,8 @@
 // Compares how each route's cost grows with the data in the two commits.
 
-import { formatCount, plural } from '../../../../../runtime/numbers.ts';
+import { formatCount, plural, namesInShort } from '../../../../../runtime/numbers.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
-import { answerGrowth, describeEmptyLists, nameSeries, nameShape } from '../../../../report/text/causes/data-growth.ts';
-import { namesInShort } from '../../../../report/text/verdict/reasons.ts';
+import { describeEmptyLists } from '../../../../report/text/causes/data-growth.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
 import {
   type DataGrowth,
@@ -24,6 +23,8 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { dropSideEffects } from '../../../../survey/growth/side-effects.ts';
 import { describeBlocked } from '../../../../report/text/causes/outside-servers.ts';
 import { askRoute } from '../../../lists/listed-ids.ts';
+import { nameSeries, nameShape } from '../../../../result/growth-words.ts';
+import { answerGrowth } from '../../../../verdict/survey-answers.ts';
 
 /**
  * A growing value fails at the first multiple of BASE's if its shape is worse too, and else at the second. The commits are measured

@@ -1,15 +1,15 @@
 // Answers the questions that the passes of a scenario add: whether the survey worked, and what the user has left out.
 
-import { EXIT } from '../../../../runtime/exit-code.ts';
-import { describeServers } from '../../../result/parts/outside.ts';
-import type { PassFailure } from '../../../result/parts/pass-failures.ts';
-import type { Question } from '../../../result/parts/questions.ts';
-import { toErrorCode } from '../../../result/survey-failures.ts';
-import { hasBlockedFailure, type SurveyedRoute, type SurveyResult } from '../../../result/parts/survey.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
-import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
-import { namesInShort } from './reasons.ts';
-import { answerGrowth } from '../causes/data-growth.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { describeServers } from '../result/parts/outside.ts';
+import type { PassFailure } from '../result/parts/pass-failures.ts';
+import type { Question, PlannedQuestion } from '../result/parts/questions.ts';
+import { toErrorCode } from '../result/survey-failures.ts';
+import { hasBlockedFailure, type SurveyedRoute, type SurveyResult } from '../result/parts/survey.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { ScenarioTopics } from './scenario-topics.ts';
+import { namesInShort } from '../../runtime/numbers.ts';
+import type { DataGrowth } from '../result/parts/data-growth.ts';
 
 export function answerPasses(scenario: ScenarioResult): Question[] {
   const { leftOut = [], configuration } = scenario;
@@ -80,4 +80,18 @@ function failsOnlyInSurvey({ load, name, sent, failed }: SurveyedRoute, { reques
   // A load of one URL names its requests by their method alone.
   const named = ofLoad.find((row) => row.name === name) ?? (ofLoad.length <= 2 ? ofLoad[0] : undefined);
   return sent > 0 && failed === sent && named !== undefined && named.failed < named.count;
+}
+
+/** Answers whether the experiment has worked. */
+export function answerGrowth(scenario: string, { problem, remedy }: Pick<DataGrowth, 'problem' | 'remedy'>): Question {
+  const asked: PlannedQuestion = { topic: 'growth test', name: scenario };
+  if (problem === undefined) return { ...asked, answer: 'held' };
+  const summary = 'growth with the data is not known';
+  return {
+    ...asked,
+    answer: 'not answered',
+    summary,
+    reason: `the growth test is incomplete: ${problem}`,
+    ...(remedy && { remedy }),
+  };
 }

@@ -1,9 +1,9 @@
 // The few words of a run's headline.
 
-import { EXIT } from '../../../../runtime/exit-code.ts';
-import { hasNoSuccess } from '../../../result/evidence.ts';
-import type { Reason } from '../../../result/parts/reasons.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { hasNoSuccess } from '../result/evidence.ts';
+import type { Reason } from '../result/parts/reasons.ts';
+import type { ScenarioResult } from '../result/schema.ts';
 
 const OUTCOMES: ReadonlyMap<number, string> = new Map([
   [EXIT.passed, 'passed'],

@@ -1,21 +1,20 @@
 // Answers the questions of one scenario. A reason answers the question that it is about. Any other question holds only if the
 // result has evidence for it.
 
-import { known } from '../../../../runtime/assert.ts';
-import { EXIT } from '../../../../runtime/exit-code.ts';
-import { hasNoSuccess, isAboutFailures, nameOfCheck } from '../../../result/evidence.ts';
-import { type PlannedQuestion, type Question, questionKey } from '../../../result/parts/questions.ts';
-import type { Reason } from '../../../result/parts/reasons.ts';
-import type { ScenarioResult } from '../../../result/schema.ts';
-import { isLocalDoubt, spoilsOthers } from '../../../verdict/blame.ts';
-import { isWarning, reasonsFor } from '../../../verdict/decide.ts';
-import { findSpoiled, isLateness } from '../../../verdict/lateness.ts';
-import { isBlocking } from '../../../verdict/questions.ts';
-import { canBeJudged } from '../../../verdict/recovery-evidence.ts';
-import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
-import { describeReason } from './reason-sentences.ts';
-import { answerPasses } from './survey-answers.ts';
+import { known } from '../../runtime/assert.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
+import { hasNoSuccess, isAboutFailures, nameOfCheck } from '../result/evidence.ts';
+import { type PlannedQuestion, type Question, questionKey } from '../result/parts/questions.ts';
+import type { Reason } from '../result/parts/reasons.ts';
+import type { ScenarioResult } from '../result/schema.ts';
+import { isLocalDoubt, spoilsOthers } from './blame.ts';
+import { isWarning, reasonsFor } from './decide.ts';
+import { findSpoiled, isLateness } from './lateness.ts';
+import { isBlocking } from './questions.ts';
+import { canBeJudged } from './recovery-evidence.ts';
+import { ScenarioTopics } from './scenario-topics.ts';
 import { summariseExitCode, summariseFailure } from './summaries.ts';
+import { answerPasses } from './survey-answers.ts';
 
 /** Warnings that remark on a question which has held. Any other warning says that the scenario does not ask its question. */
 const REMARKS: ReadonlySet<Reason['kind']> = new Set([
@@ -29,11 +28,14 @@ const REMARKS: ReadonlySet<Reason['kind']> = new Set([
   'only-thresholds',
 ]);
 
+/** Makes the sentence for a reason. It has no influence on the answer. */
+export type DescribeReason = (reason: Reason, scenario: ScenarioResult) => string | undefined;
+
 /** @param all the scenarios of the run */
-export function answerScenario(scenario: ScenarioResult, all: readonly ScenarioResult[]): Question[] {
+export function answerScenario(scenario: ScenarioResult, all: readonly ScenarioResult[], describe: DescribeReason): Question[] {
   const reasons = reasonsFor(scenario).filter((reason) => !(isWarning(reason) && REMARKS.has(reason.kind)));
   const answers = [
-    ...reasons.map((reason) => answerByReason(reason, scenario, all)),
+    ...reasons.map((reason) => answerByReason(reason, scenario, all, describe)),
     ...answerCoveredThresholds(reasons, scenario, all),
     ...listOutsideScope(scenario),
   ];
@@ -48,8 +50,8 @@ export function answerScenario(scenario: ScenarioResult, all: readonly ScenarioR
   return [...answers, ...rest, ...answerPasses(scenario)];
 }
 
-function answerByReason(found: Reason, scenario: ScenarioResult, all: readonly ScenarioResult[]): Question {
-  const asked = { ...findQuestion(found, scenario), reason: describeReason(found, scenario) ?? '' };
+function answerByReason(found: Reason, scenario: ScenarioResult, all: readonly ScenarioResult[], describe: DescribeReason): Question {
+  const asked = { ...findQuestion(found, scenario), reason: describe(found, scenario) ?? '' };
   const { exitCode } = found;
   if (isWarning(found)) return { ...asked, answer: 'outside the scope' };
   if (exitCode !== EXIT.invalid) return { ...asked, answer: 'failed', exitCode, summary: summariseFailure(found, all) };
