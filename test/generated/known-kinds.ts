@@ -2,7 +2,7 @@
 
 import { applyChanges } from './model/changes.ts';
 import { writeSchema } from './model/statements.ts';
-import { type Address, type Change, resolveName, type Route, type Trial, type Write } from './model/trial.ts';
+import { type Change, resolveName, type Route, type Trial, type Write } from './model/trial.ts';
 import type { Mistake } from './oracle/mistake.ts';
 
 export interface KnownKind {
@@ -83,40 +83,9 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: (mistake, trial) => mistake.detail.includes('shop jobs of ') || misses(mistake, trial, 'loop')?.place === 'job',
   },
   {
-    name: 'GraphQL operations have no rows of their own',
-    seed: 99,
-    explains: (mistake, trial) => followsFromName(mistake, trial, hasAddress('graphql')),
-  },
-  {
-    name: 'pages that a word in the query chooses have no rows of their own',
-    seed: 29,
-    explains: (mistake, trial) => followsFromName(mistake, trial, hasAddress('query-word')),
-  },
-  {
-    name: 'a long word in a path is taken for an id',
-    seed: 34,
-    explains: (mistake, trial) =>
-      followsFromName(
-        mistake,
-        trial,
-        ({ key, address }) => resolveName(trial.application, key).length >= (address === 'dotted' ? 27 : 32),
-      ),
-  },
-  {
-    name: 'each slug becomes a route',
-    seed: 8,
-    explains: (mistake, trial) => trial.application.load !== 'urls' && listRoutes(mistake, trial).some(hasAddress('slug')),
-  },
-  {
     name: 'the gate sends too few requests to meet or to prove a rare loop',
     seed: 642,
     explains: (mistake, trial) => misses(mistake, trial, 'loop')?.step.when !== undefined,
-  },
-  {
-    name: 'a limit for all routes misses a path with a dot',
-    seed: 6300,
-    explains: (mistake, trial) =>
-      misses(mistake, trial, 'one-more-query') !== undefined && listRoutes(mistake, trial).some(hasAddress('dotted')),
   },
   {
     name: 'a route that only some iterations send gets no finding',
@@ -171,21 +140,9 @@ function hasNeeds({ application, changes }: Trial): boolean {
   return application.routes.some(({ needs }) => changes.some(({ route }) => route === needs));
 }
 
-function hasAddress(address: Address): (route: Route) => boolean {
-  return (route) => route.address === address;
-}
-
 /** Returns the route that a mistake is about, or all routes. */
 function listRoutes({ route }: Mistake, trial: Trial): Route[] {
   return applyChanges(trial).routes.filter(({ key }) => (route ?? key) === key);
-}
-
-/** One such route only lacks its name. Several share a row, which can spoil any figure of theirs. */
-function followsFromName(mistake: Mistake, trial: Trial, isUnnamed: (route: Route) => boolean): boolean {
-  const isShared =
-    trial.application.load !== 'urls' &&
-    [trial.application, applyChanges(trial)].some(({ routes }) => routes.filter(isUnnamed).length > 1);
-  return listRoutes(mistake, trial).some(isUnnamed) && (isShared || mistake.check === NO_ROW);
 }
 
 export function findKnownKind(mistake: Mistake, trial: Trial): KnownKind | undefined {

@@ -14,7 +14,14 @@ export interface Area {
 const GENERATED = '../../test/generated/seeds.test.ts';
 
 export const AREAS: Readonly<Record<string, Area>> = {
-  verdict: { sources: ['verdict/**/*.ts'], tests: ['verdict/**/*.test.ts', 'report/text/verdict/{exit,scenario-answers}.test.ts', 'gate/subjects/scenarios/open-questions.test.ts'] },
+  verdict: {
+    sources: ['verdict/**/*.ts'],
+    tests: [
+      'verdict/**/*.test.ts',
+      'report/text/verdict/{exit,scenario-answers}.test.ts',
+      'gate/subjects/scenarios/open-questions.test.ts',
+    ],
+  },
   thresholds: {
     sources: [
       'scenario/thresholds.ts',

@@ -9,7 +9,14 @@ import { ignoreSmallChanges } from './lists/min-change.ts';
 import { matchesThreshold } from './lists/thresholds.ts';
 import { documentWithoutSecrets } from '../result/storage/secrets.ts';
 import { findUnmatched, type ListsInUse } from './lists/unmatched.ts';
-import { answerGate, answerSubject, askAbout, type GatePlan, type MeasuredGate, judgeGateAnswers } from '../verdict/gate-questions.ts';
+import {
+  answerGate,
+  answerSubject,
+  askAbout,
+  type GatePlan,
+  type MeasuredGate,
+  judgeGateAnswers,
+} from '../verdict/gate-questions.ts';
 import { regressionWords } from '../report/text/gate/gate-format.ts';
 
 export interface GateRules {
@@ -20,9 +27,16 @@ export interface GateRules {
 }
 
 /** Hides the secrets in a gate's result, and adds the questions and the exit code. */
-export function concludeGate(result: MeasuredGate, plan: GatePlan & Omit<ListsInUse, 'gaps'> & Pick<GateRules, 'gaps'> = {}): Gate {
+export function concludeGate(
+  result: MeasuredGate,
+  plan: GatePlan & Omit<ListsInUse, 'gaps'> & Pick<GateRules, 'gaps'> = {},
+): Gate {
   const { measured, answers } = documentWithoutSecrets({ measured: result, answers: plan.answers ?? [] }, ['command']);
-  const questions = acceptGaps(answerGate(measured, regressionWords(measured), { ...plan, answers }), measured.subjects, plan.gaps);
+  const questions = acceptGaps(
+    answerGate(measured, regressionWords(measured), { ...plan, answers }),
+    measured.subjects,
+    plan.gaps,
+  );
   const gate = withExit({ ...measured, questions });
   const unmatched = findUnmatched(gate, plan);
   return unmatched.length === 0 ? gate : { ...gate, unmatched };

@@ -131,8 +131,13 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
   };
   const isUnpaired = listings.some(({ isInBase }) => isInBase) && !listings.some(({ hasPairs }) => hasPairs);
   const answers = groups.flatMap((group) => group.answers?.() ?? []);
-  const metrics = groups.flatMap(({ experiments }) => experiments).flatMap((each) => [each.id, ...each.metrics.map(({ id }) => id)]);
-  const inUse = { thresholds: lists.thresholds, measured: [...metrics, ...listings.flatMap((each) => each.lists?.translated ?? [])] };
+  const metrics = groups
+    .flatMap(({ experiments }) => experiments)
+    .flatMap((each) => [each.id, ...each.metrics.map(({ id }) => id)]);
+  const inUse = {
+    thresholds: lists.thresholds,
+    measured: [...metrics, ...listings.flatMap((each) => each.lists?.translated ?? [])],
+  };
   return { gate: concludeGate(result, { ...rules, ...inUse, planned, answers, isUnpaired }), profiles };
 }
 

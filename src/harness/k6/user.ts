@@ -298,7 +298,8 @@ export class ScriptUser {
         startMs,
         endMs,
         use.isCancelled && answer.outcome !== 'ok' ? { ...answer, ...UNFINISHED } : answer,
- undefined, route,
+        undefined,
+        route,
       );
       // The default rules excuse a failed request that a flow has caught. A script has no way to catch one.
       if (answer.outcome !== 'ok') measures?.sample(load, 'uncaught-request', name, 1);

@@ -137,11 +137,12 @@ type CalledRoutes = readonly (readonly [to: string, route: string])[];
 
 /** Like `settle`, for a token that a system draws once, as for its session. Such a token varies only between two systems. */
 export function settleBetweenSystems(one: CalledRoutes, other: CalledRoutes): (to: string, route: string) => string {
-  const mask = (route: string): string => route.replaceAll(/(?<=\/)[^/]+/g, (segment) => (looksUnusual(segment) ? VALUE : segment));
+  const mask = (route: string): string =>
+    route.replaceAll(/(?<=\/)[^/]+/g, (segment) => (looksUnusual(segment) ? VALUE : segment));
   const toKeys = (routes: CalledRoutes): Set<string> => new Set(routes.map((each) => each.join(' ')));
-  const maskOwn = (own: CalledRoutes, rest: CalledRoutes) => new Set([...toKeys(own).difference(toKeys(rest))].map(mask));
-  const varying = maskOwn(one, other).intersection(maskOwn(other, one));
-  return (to, route) => (varying.has(`${to} ${mask(route)}`) ? mask(route) : route);
+  const maskOwn = (own: Set<string>, rest: Set<string>) => new Set([...own].filter((key) => !rest.has(key)).map(mask));
+  const ofSystems = [maskOwn(toKeys(one), toKeys(other)), maskOwn(toKeys(other), toKeys(one))];
+  return (to, route) => (ofSystems.every((own) => own.has(`${to} ${mask(route)}`)) ? mask(route) : route);
 }
 
 export function isRoute(name: string): boolean {

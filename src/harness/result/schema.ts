@@ -84,7 +84,10 @@ const scenarioResult = z.strictObject({
     .record(z.string(), z.unknown())
     .refine(isPlainJson, 'must be plain JSON: finite numbers, text, booleans, null, lists and objects of them')
     .describe('The scenario as it ran, defaults filled in'),
-  routes: z.array(loadRoute).optional().describe('The HTTP routes of the loads, without requests that the user has named. Absent in older results'),
+  routes: z
+    .array(loadRoute)
+    .optional()
+    .describe('The HTTP routes of the loads, without requests that the user has named. Absent in older results'),
   startedAt: timestamp,
   durationMs: ms,
   phases: z.array(z.strictObject({ phase, startMs: ms, endMs: ms })),

@@ -9,6 +9,7 @@ const UNNAMED_LOAD = 'default';
 
 /** The names that --openapi, --har and the first --url give their loads. Ids and stored results keep them. */
 const GENERATED_LOADS = new Set(['users', 'visitors', 'url1']);
+const URL_LOAD = /^url(\d+)(?=$|: )/;
 
 /**
  * Returns 'the load buyers', or 'the load' if it has no name.
@@ -22,12 +23,12 @@ export function theLoad(load: string, scenario?: { readonly loads?: object | und
 
 /** Whether --url has named this load. */
 export function isUrlLoad(load: string): boolean {
-  return showUrlNumber(load) !== load;
+  return URL_LOAD.test(load);
 }
 
 /** Turns 'url2' into 'URL 2'. A label in a stored comparison may begin with its load, as in 'url2: GET /orders'. */
 export function showUrlNumber(load: string): string {
-  return load.replace(/^url(\d+)(?=$|: )/, 'URL $1');
+  return load.replace(URL_LOAD, 'URL $1');
 }
 
 export function isGeneratedLoad(load: string): boolean {
@@ -68,9 +69,12 @@ export type RouteContext = Partial<Pick<ScenarioResult, 'configuration' | 'route
  */
 export function showFixedRequests({ configuration = {}, routes }: RouteContext): Map<string, string> {
   // An older result has no records, and may have secrets.
-  const fixed = routes?.filter(({ isFixed }) => isFixed) ?? listFixedRoutes(withoutSecrets({ loads: configuration['loads'] }).loads);
+  const fixed =
+    routes?.filter(({ isFixed }) => isFixed) ?? listFixedRoutes(withoutSecrets({ loads: configuration['loads'] }).loads);
   const byName = Map.groupBy(fixed, ({ name }) => name);
-  return new Map(fixed.map(({ load, name }) => [load, byName.get(name)?.length === 1 ? name : `${showUrlNumber(load)}: ${name}`]));
+  return new Map(
+    fixed.map(({ load, name }) => [load, byName.get(name)?.length === 1 ? name : `${showUrlNumber(load)}: ${name}`]),
+  );
 }
 
 /** Returns the route of a load that --url made. Those loads are only numbered, so their routes name them better. */
@@ -98,5 +102,3 @@ export function nameCount(quantity: string, service = ''): string {
 export function showId(id: string): string {
   return id.replace(new RegExp(`^(\\S+) ${UNNAMED_LOAD}: `), '$1 ');
 }
-
-

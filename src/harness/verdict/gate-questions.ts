@@ -25,7 +25,11 @@ const ERROR = { answer: 'failed', exitCode: EXIT.error, summary: 'failed' } as c
 const NOTHING_COMPARED = 'nothing was compared';
 
 /** @param summary the headline of a gate with a regression */
-export function answerGate(gate: MeasuredGate, summary: string, { planned = [], answers = [], strict, isUnpaired }: GatePlan = {}): Question[] {
+export function answerGate(
+  gate: MeasuredGate,
+  summary: string,
+  { planned = [], answers = [], strict, isUnpaired }: GatePlan = {},
+): Question[] {
   const all = [
     ...askAboutPackages(gate),
     ...gate.subjects.map((subject) => answerSubject(subject, strict, summary)),
@@ -40,7 +44,6 @@ export function answerGate(gate: MeasuredGate, summary: string, { planned = [], 
     remedy: 'Run the gate again.',
   }));
 }
-
 
 /** @param passed the headline of a pass */
 export function judgeGateAnswers({ status }: MeasuredGate, questions: readonly Question[], passed?: string): CommandVerdict {

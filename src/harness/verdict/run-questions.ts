@@ -11,7 +11,6 @@ export type RunParts = Pick<Run, 'status' | 'microbenchmarks' | 'scenarios' | 'o
 
 const BREAKDOWN = { answer: 'failed', exitCode: EXIT.error, summary: summariseExitCode(EXIT.error) } as const;
 
-
 export function judgeAnswers(run: RunParts, questions: readonly Question[]): CommandVerdict {
   return judgeQuestions(questions, { interrupted: wasInterrupted(run) ? 'the measurement' : undefined });
 }
@@ -21,7 +20,7 @@ export function answerRunQuestions(
   run: RunParts,
   planned: readonly PlannedQuestion[],
   namesScenarios: boolean,
- describe: DescribeReason,
+  describe: DescribeReason,
 ): Question[] {
   const { scenarios, microbenchmarks, observerCost } = run;
   const answers = [

@@ -50,7 +50,12 @@ export function answerScenario(scenario: ScenarioResult, all: readonly ScenarioR
   return [...answers, ...rest, ...answerPasses(scenario)];
 }
 
-function answerByReason(found: Reason, scenario: ScenarioResult, all: readonly ScenarioResult[], describe: DescribeReason): Question {
+function answerByReason(
+  found: Reason,
+  scenario: ScenarioResult,
+  all: readonly ScenarioResult[],
+  describe: DescribeReason,
+): Question {
   const asked = { ...findQuestion(found, scenario), reason: describe(found, scenario) ?? '' };
   const { exitCode } = found;
   if (isWarning(found)) return { ...asked, answer: 'outside the scope' };

@@ -63,7 +63,8 @@ export function withTags(measures: Measures | undefined, tags: Tags | undefined)
   // Copy the tags, because the user's code may change its object while the request is in flight.
   const own = { ...tags };
   return {
-    request: (load, name, startMs, endMs, answer, _tags, route) => measures.request(load, name, startMs, endMs, answer, own, route),
+    request: (load, name, startMs, endMs, answer, _tags, route) =>
+      measures.request(load, name, startMs, endMs, answer, own, route),
     sample: (load, kind, name, value) => measures.sample(load, kind, name, value, own),
   };
 }

@@ -38,7 +38,11 @@ export function createDriver(
     const requests = iterate(routes, iterations++);
     for (let next = requests.next(); next.done !== true;) {
       const { method, url, json } = next.value;
-      const route = naming.identify(method, new URL(url, origin), kind === 'flow' ? json : json && Buffer.from(JSON.stringify(json)));
+      const route = naming.identify(
+        method,
+        new URL(url, origin),
+        kind === 'flow' ? json : json && Buffer.from(JSON.stringify(json)),
+      );
       await awaitTurn?.();
       const startMs = clock.now();
       const { body, answer } = await send(next.value);

@@ -20,7 +20,8 @@ export function alignRoutes(scenario: ScenarioResult, other: ScenarioResult): Sc
   const rename = <Row extends Named>(row: Row): Row => ({ ...row, name: names.get(keyOf(row)) ?? row.name });
   const group = <Row extends Named>(rows: readonly Row[]): Row[][] => [...Map.groupBy(rows.map(rename), keyOf).values()];
   // The counts of several routes are not those of their mix.
-  const keepUnmixed = <Row extends Named>(rows: readonly Row[]): Row[] => group(rows).flatMap((all) => (all.length > 1 ? [] : all));
+  const keepUnmixed = <Row extends Named>(rows: readonly Row[]): Row[] =>
+    group(rows).flatMap((all) => (all.length > 1 ? [] : all));
   const { requests, calls, survey, network } = scenario;
   const steps = (scenario.steps ?? []).map((cell) => ({ ...cell, operation: rename(nameCell(cell)).name }));
   return {

@@ -87,7 +87,12 @@ function prefixOf(load: string, loads: Loads): string {
   return Object.keys(loads).length === 1 ? '' : `${load}: `;
 }
 
-function nameOperation(load: string, operation: string, formerName: string | undefined, loads: Loads): Pick<OperationId, 'name' | 'former'> {
+function nameOperation(
+  load: string,
+  operation: string,
+  formerName: string | undefined,
+  loads: Loads,
+): Pick<OperationId, 'name' | 'former'> {
   const fixed = listFixedRoutes(loads);
   const own = fixed.find((route) => route.load === load);
   if (own === undefined) {

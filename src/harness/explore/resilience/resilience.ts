@@ -114,7 +114,11 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
       ...listWorkers(runnable(), survey).map(describeWorker),
     ];
     const formerNames = survey.operations.flatMap(({ name, former }) => (former ? { name, formerName: former.name } : []));
-    const columns = { operations: columnsOf(rows, survey), ...(formerNames.length > 0 && { formerNames }), operationCount: survey.operations.length };
+    const columns = {
+      operations: columnsOf(rows, survey),
+      ...(formerNames.length > 0 && { formerNames }),
+      operationCount: survey.operations.length,
+    };
     const soFar = {
       ...empty,
       ...columns,

@@ -95,10 +95,8 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   const slowdown = slowdownOf(measured, better);
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
   const acceptance =
-    acceptances.find(
-      ({ benchmark, ratio }) =>
-        isNamedBy(benchmark, subject) && slowdown <= slowdownOf(ratio, better) + margin,
-    ) ?? acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
+    acceptances.find(({ benchmark, ratio }) => isNamedBy(benchmark, subject) && slowdown <= slowdownOf(ratio, better) + margin) ??
+    acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }
 
@@ -120,7 +118,10 @@ export function acceptCount(compared: CountComparison, acceptances: readonly Acc
 function allowedByScenario({ benchmark, ratio }: Acceptance, { kind, id, measure, question }: GateSubject): number {
   const [, scenario, figure] = /^(\S+) (p\d+|throughput)$/.exec(benchmark) ?? [];
   const isPart =
-    question?.topic === 'threshold' || measure === 'cpu' || measure === 'tail' || (measure === 'time' && findRouteFigure({ id, question })?.figure === 'p50');
+    question?.topic === 'threshold' ||
+    measure === 'cpu' ||
+    measure === 'tail' ||
+    (measure === 'time' && findRouteFigure({ id, question })?.figure === 'p50');
   if (kind !== 'scenario' || scenario === undefined || !id.startsWith(`${scenario} `) || !isPart) return -Infinity;
   return slowdownOf(ratio, figure === 'throughput' ? 'higher' : 'lower');
 }

@@ -29,10 +29,13 @@ export function findLimit(
   const ofQuantity = thresholds.filter(({ benchmark }) => endings.some((ending) => benchmark.endsWith(ending)));
   const own = leastChangeFor(asked, ofQuantity);
   const tightening = tighteningFor(asked, ofQuantity);
-  const [wider = 0] = [asked, { ...owner, figure: total ?? figure }, scenario].flatMap((each) => leastChangeFor(each, thresholds) ?? []);
+  const [wider = 0] = [asked, { ...owner, figure: total ?? figure }, scenario].flatMap(
+    (each) => leastChangeFor(each, thresholds) ?? [],
+  );
   return (base) => {
     // A new statement has a count of 0 in BASE, which no share could raise.
-    const raise = (change: number): number => Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(change)).toFixed(3));
+    const raise = (change: number): number =>
+      Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(change)).toFixed(3));
     if (own !== undefined) return Math.floor(raise(own));
     const usual = Math.max(raise(wider), defaultLimit(base));
     return Math.floor(tightening === undefined ? usual : Math.min(usual, raise(tightening)));

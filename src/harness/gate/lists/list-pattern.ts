@@ -44,12 +44,15 @@ class ListPattern {
    */
   mayExcuse(listed: Listed): boolean {
     const hasNewName = typeof listed !== 'string' && listed.route !== undefined && this.#text.includes(listed.route.name);
-    return this.#spell(listed, hasNewName).some((name) => name === this.#text || (this.#matchesText(name) && matchesGlob(name, this.#text)));
+    return this.#spell(listed, hasNewName).some(
+      (name) => name === this.#text || (this.#matchesText(name) && matchesGlob(name, this.#text)),
+    );
   }
 
   #matchesText(name: string): boolean {
     if (name === this.#text) return true;
-    if (this.#expression === undefined) return matchesGlob(name, this.#text) || matchesGlob(name.replaceAll('/.', '/_'), this.#text);
+    if (this.#expression === undefined)
+      return matchesGlob(name, this.#text) || matchesGlob(name.replaceAll('/.', '/_'), this.#text);
     return this.#expression.test(name) || this.#expression.test(name.replaceAll(/\/+/g, '/'));
   }
 

@@ -26,8 +26,16 @@ export function makeId(...parts: readonly string[]): string {
 }
 
 /** Returns the question about a route, with the route's record. */
-export function askRoute(scenario: string, { load, name, formerName }: Omit<GatedRoute, 'scenario'>): PlannedQuestion & { readonly route: GatedRoute } {
-  const route = { scenario: makeId(scenario), load: makeId(load), name: makeId(name), ...(formerName !== undefined && { formerName: makeId(formerName) }) };
+export function askRoute(
+  scenario: string,
+  { load, name, formerName }: Omit<GatedRoute, 'scenario'>,
+): PlannedQuestion & { readonly route: GatedRoute } {
+  const route = {
+    scenario: makeId(scenario),
+    load: makeId(load),
+    name: makeId(name),
+    ...(formerName !== undefined && { formerName: makeId(formerName) }),
+  };
   return { topic: 'route', name: makeId(printRouteId({ scenario, load, name })), route };
 }
 

@@ -42,5 +42,12 @@ export function findUnmatched(
 function listPossibleFigures(entry: string): string[] {
   const service = entry.slice(entry.lastIndexOf(' ') + 1);
   const growth = /growth of .+/.exec(entry) ?? [];
-  return [...GATED_QUANTITIES.map((each) => nameCount(each, service)), `CPU time of ${service}`, ...growth, 'p50', 'p95', 'failures'];
+  return [
+    ...GATED_QUANTITIES.map((each) => nameCount(each, service)),
+    `CPU time of ${service}`,
+    ...growth,
+    'p50',
+    'p95',
+    'failures',
+  ];
 }

@@ -211,7 +211,7 @@ test('each step has a name of its own, GraphQL is checked unless it failed, and 
     ],
   );
   expect([...source.matchAll(/name: '([A-Z].*?)'/g)].map(([, name]) => name)).toEqual([
-    'GET /index.php edit Tea',
+    'GET /index.php edit',
     'GET /index.php history',
     'GET /index.php history #2',
     'POST /graphql Add',
@@ -241,4 +241,12 @@ test('a path that was visited before the login does not become the user name', (
   const login = { body: ['application/x-www-form-urlencoded', 'username=admin&password=tea-time'] } as const;
   const { lines } = flowOf(['GET /admin/'], ['POST /admin/login', login]);
   expect(lines.join('\n')).toMatch(/get\('\/admin\/'[^]*post\('\/admin\/login'.*username: FLOW_USERNAME/);
+});
+
+test('recorded operations get the names that a flow gives them, and keep their released names', () => {
+  const call = (method: string) =>
+    ['POST /rpc', { body: ['application/json', JSON.stringify({ jsonrpc: '2.0', method })] }] as const;
+  const { lines } = flowOf(call('list'), call('count'));
+  expect(lines[0]).not.toContain('name:');
+  expect(lines[1]).toContain("name: 'POST /rpc count', formerName: 'POST /rpc #2'");
 });

@@ -308,7 +308,16 @@ export class EventBatchWriter implements LoadRecorder, Measures {
     const ending = this.#labels.get(load)?.get(operation)?.[isRead ? 1 : 0]?.get(words);
     const same = message === undefined ? ending?.at : ending?.messages.get(message);
     if (same !== undefined) return same;
-    const label = { load, operation, isRead, outcome, code, message, stack: message && stack, ...(route?.name === operation && { route }) };
+    const label = {
+      load,
+      operation,
+      isRead,
+      outcome,
+      code,
+      message,
+      stack: message && stack,
+      ...(route?.name === operation && { route }),
+    };
     const isFull = this.#labelCount >= MAX_LABELS[outcome] || (message !== undefined && ending?.messages.size === MAX_MESSAGES);
     return isFull ? -this.#once.push(label) : this.#remember(label, ending ?? this.#addEnding(label, words));
   }

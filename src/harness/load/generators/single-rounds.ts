@@ -89,7 +89,9 @@ export class SingleRounds {
           return isActive() ? [] : (measures.points ?? []);
         },
         request: (load, name, startMs, endMs, answer, tags, route) =>
-          isActive() ? record(load, name, startMs, endMs, answer, tags, route) : measures.request(load, name, startMs, endMs, answer, tags, route),
+          isActive()
+            ? record(load, name, startMs, endMs, answer, tags, route)
+            : measures.request(load, name, startMs, endMs, answer, tags, route),
         sample: (load, kind, name, value, tags) => (isActive() ? undefined : measures.sample(load, kind, name, value, tags)),
       },
     };

@@ -24,7 +24,10 @@ export function learnRoutes(table: RouteTable | undefined, warmUp: readonly Sent
     );
 }
 
-export function renameRequests<Request extends SentRequest>(requests: readonly Request[], table: RouteTable | undefined): Request[] {
+export function renameRequests<Request extends SentRequest>(
+  requests: readonly Request[],
+  table: RouteTable | undefined,
+): Request[] {
   return requests.map((request) => {
     const route = request.route && table?.resolve(request.load, request.route);
     if (route === undefined || route.name === request.route?.name) return request;

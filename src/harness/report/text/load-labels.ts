@@ -11,7 +11,6 @@ export function labelLoad(load: string, scenario: LoadContext = {}): string {
   return route ?? showUrlNumber(load);
 }
 
-
 /** Turns 'errors{load:url2,code:reset}' into 'errors{code:reset} of GET /orders'. Other metrics stay as the user wrote them. */
 export function labelMetric(metric: string, scenario: LoadContext): string {
   const [, name, load = '', tags] = /^(\w+)\{load:(\w+)(?:,(.+))?\}$/s.exec(metric) ?? [];

@@ -238,7 +238,10 @@ export const gateSchema = z.strictObject({
   warnings: z.array(z.string()).optional().describe('Sentences on what both sides may share, such as a database'),
   minChange: z.number().positive().optional().describe('The share of --min-change. Smaller changes have the verdict `same`'),
   lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
-  unmatched: z.array(z.strictObject({ file: z.string(), benchmark: z.string() })).optional().describe('Entries of thresholds.json, and accepted gaps, that name nothing in this gate'),
+  unmatched: z
+    .array(z.strictObject({ file: z.string(), benchmark: z.string() }))
+    .optional()
+    .describe('Entries of thresholds.json, and accepted gaps, that name nothing in this gate'),
   unused: z
     .array(acceptanceSchema)
     .describe('Entries of results/accepted.json that accepted nothing. One whose subject is undecided may still be needed'),

@@ -71,7 +71,9 @@ export const thresholdResult = z.strictObject({
   covers: z
     .array(z.strictObject({ load: z.string(), name: z.string() }))
     .optional()
-    .describe("Only for a threshold on failures with tags of the user's or a route's former name: the subjects for which it replaces the defaults"),
+    .describe(
+      "Only for a threshold on failures with tags of the user's or a route's former name: the subjects for which it replaces the defaults",
+    ),
   undecided: z.literal(true).optional().describe('The evidence does not say whether it holds; it has not passed'),
   passed: z.boolean(),
   aborted: z.boolean(),

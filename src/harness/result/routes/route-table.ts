@@ -55,7 +55,7 @@ export class RouteTable {
   }
 
   list(): LoadRoute[] {
-    return [...new Map(this.#routes.values().map((route) => [keyOf(route.load, route.name), route])).values()];
+    return [...new Map([...this.#routes.values()].map((route) => [keyOf(route.load, route.name), route])).values()];
   }
 
   /** Learns from the rounds of one user. Earlier results of `resolve` may then be out of date. */

@@ -27,7 +27,9 @@ export interface SlugPlace {
 export function listSlugPatterns(route: Route): Route[] {
   if (route.name !== printRoute(route)) return [];
   const segments = route.path.split('/');
-  const places = [...segments.keys()].filter((at) => isSlug(segments[at] as string) && mayPrecedeSlugs(segments.slice(0, at).join('/')));
+  const places = [...segments.keys()].filter(
+    (at) => isSlug(segments[at] as string) && mayPrecedeSlugs(segments.slice(0, at).join('/')),
+  );
   const choices = [...places.map((at) => [at]), ...(places.length > 1 ? [places] : [])];
   return choices.map((chosen) => {
     const path = segments.map((segment, at) => (chosen.includes(at) ? ':slug' : segment)).join('/');
@@ -38,7 +40,9 @@ export function listSlugPatterns(route: Route): Route[] {
 
 /** @param requests those of one load, in the order in which they were sent */
 export function findSlugPlaces(requests: readonly RoundRequest[]): SlugPlace[] {
-  const instances = requests.flatMap((request) => listSlugPatterns(request.route).map(({ name }) => ({ ...request, pattern: name })));
+  const instances = requests.flatMap((request) =>
+    listSlugPatterns(request.route).map(({ name }) => ({ ...request, pattern: name })),
+  );
   const varying = [...Map.groupBy(instances, ({ pattern }) => pattern)].flatMap(([name, all]) => {
     const except = listSteadyRoutes(all);
     const rest = all.filter(({ route }) => !except.includes(route.name));
@@ -61,13 +65,15 @@ function countSlugs(name: string): number {
 function listSteadyRoutes(requests: readonly RoundRequest[]): string[] {
   const rounds = [...Map.groupBy(requests, ({ round }) => round).values()];
   const placed = rounds.flatMap((ofRound) => ofRound.map(({ route: { name } }, at) => ({ name, at })));
-  const steady = [...Map.groupBy(placed, ({ name, at }) => `${at} ${name}`).values()].filter(({ length }) => 2 * length > rounds.length);
+  const steady = [...Map.groupBy(placed, ({ name, at }) => `${at} ${name}`).values()].filter(
+    ({ length }) => 2 * length > rounds.length,
+  );
   return [...new Set(steady.flat().map(({ name }) => name))];
 }
 
 function keepsChanging(requests: readonly RoundRequest[]): boolean {
   const byName = Map.groupBy(requests, ({ route }) => route.name);
-  const withNewSlug = new Set(byName.values().map(([first]) => first?.round)).size;
+  const withNewSlug = new Set([...byName.values()].map(([first]) => first?.round)).size;
   const isUnbroken = withNewSlug === new Set(requests.map(({ round }) => round)).size;
   const hasCalls = requests.some(({ calls = [] }) => calls.length > 0);
   return withNewSlug >= (isUnbroken && hasCalls ? MIN_UNBROKEN_ROUNDS : MIN_ROUNDS);

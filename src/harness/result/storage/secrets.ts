@@ -47,9 +47,7 @@ export function rememberSecretsOf(
   const collect: OnSecret = (secret, name) => {
     if (!mayNameOperation(name, secret)) (isSecretName(name) ? named : others).push(secret);
   };
-  const shown = JSON.stringify(
-    shownConfiguration(plain, collect, sent),
-  );
+  const shown = JSON.stringify(shownConfiguration(plain, collect, sent));
   const searched = [...variables, ...given].filter((name) => {
     const value = process.env[name] ?? '';
     // The configuration must hide the same words as those of stored results, or the loads would count as different.

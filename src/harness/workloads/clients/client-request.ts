@@ -102,7 +102,8 @@ export class ClientRequest implements HopOptions {
       this.#chain && use.isFlow ? withRedirects(judged, this.#chain, this.#first, this.options, hop.outgoing) : judged;
     if (name !== undefined) this.#addHints(name, hop);
     use.hasRetryableRequest ||= isRetryable(answer);
-    if (name !== undefined && use.load !== undefined) this.#measures?.request(use.load, name, this.#startMs, hop.endMs, answer, undefined, this.#route);
+    if (name !== undefined && use.load !== undefined)
+      this.#measures?.request(use.load, name, this.#startMs, hop.endMs, answer, undefined, this.#route);
     if (answer.outcome === 'ok' || this.#missingValue === undefined || use.hints !== undefined) return answer;
     return { ...answer, message: `${answer.message ?? answer.code}; ${this.#missingValue}` };
   }
@@ -150,7 +151,6 @@ export class ClientRequest implements HopOptions {
     return error === undefined ? answer : fail(GRAPHQL_ERROR, error);
   }
 }
-
 
 /** Adds the redirects to a request's measurements. Their end is named only if it may surprise the user. */
 function withRedirects(

@@ -33,7 +33,9 @@ export async function explainSlower(
 ): Promise<GateSubject[]> {
   const { signal, onStep } = context;
   const isOwn = ({ id, question, singleRequests }: GateSubject): boolean =>
-    singleRequests === undefined ? scenario.metrics.some((metric) => metric.id === id) : question?.route?.scenario === makeId(scenario.id);
+    singleRequests === undefined
+      ? scenario.metrics.some((metric) => metric.id === id)
+      : question?.route?.scenario === makeId(scenario.id);
   const slower = subjects.filter((each) => each.verdict === 'slower' && !NOT_TIMES.has(each.measure) && isOwn(each));
   const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
   const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {
@@ -49,7 +51,8 @@ export async function explainSlower(
   };
 
   const isAbout = ({ question, measure }: GateSubject, route: CountedRoute): boolean =>
- (measure === 'time' || measure === 'tail' || measure === 'cpu') &&    isSameRoute(question?.route, askRoute(scenario.id, route).route);
+    (measure === 'time' || measure === 'tail' || measure === 'cpu') &&
+    isSameRoute(question?.route, askRoute(scenario.id, route).route);
   const explainAll = (all: readonly CountedRoute[]): boolean =>
     all.every((route) => !slower.some((each) => isAbout(each, route)) || findSlowerCalls(route).length > 0);
   const routes = await search(`timing the calls of ${scenario.id}`, (each) => scenario.sampleRoutes(explainAll, each));

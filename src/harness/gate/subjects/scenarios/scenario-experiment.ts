@@ -127,7 +127,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.#scenario = scenario;
     this.#options = options;
     this.#launcher = new SideLauncher(this.id, options);
-    const entries = [options.thresholds, options.acceptances, options.gaps].flatMap((list = []) => list.map(({ benchmark }) => benchmark));
+    const entries = [options.thresholds, options.acceptances, options.gaps].flatMap((list = []) =>
+      list.map(({ benchmark }) => benchmark),
+    );
     this.#launcher.routeTable.keepMentioned(entries);
     this.#constant = withConstantLoads(scenario).scenario;
     this.#turnMs = turnMs ?? turnLengthMs(this.#constant);

@@ -113,7 +113,9 @@ export class ScenarioMetrics {
       const label = figure.about?.name ?? '';
       const isOfLoads = loads.some((load) => load === figure.about?.route?.load);
       const isTimed = worsenings.length > 0 && this.#describeSamples(entry).notRequired === undefined;
-      return isOfLoads && isTimed ? { name: metric.question?.name ?? label, route: metric.question?.route, share: samples.head / most } : [];
+      return isOfLoads && isTimed
+        ? { name: metric.question?.name ?? label, route: metric.question?.route, share: samples.head / most }
+        : [];
     });
   }
 
@@ -181,7 +183,9 @@ export class ScenarioMetrics {
   #ask({ name, about }: Figure): PlannedQuestion {
     if (about === undefined) return { topic: 'scenario', name: this.#scenario, figure: makeId(name) };
     const figure = name.slice(about.name.length + 1);
-    const asked = about.route ? askRoute(this.#scenario, about.route) : { topic: about.topic, name: makeId(this.#scenario, about.name) };
+    const asked = about.route
+      ? askRoute(this.#scenario, about.route)
+      : { topic: about.topic, name: makeId(this.#scenario, about.name) };
     return { ...asked, ...(figure !== '' && { figure }) };
   }
 

@@ -24,5 +24,12 @@ await serveOrder(async ({ changed, learned, systemFile, options }: SideOrder, si
   const module = known(process.argv[2], 'a module');
   const [loaded] = await loadScenarios([module], dirname(module));
   const scenario = { ...known(loaded, 'a scenario'), ...changed, system: await systemIn(systemFile) };
-  return runScenario(scenario, { ...options, routeTable: new RouteTable(learned), clock: systemClock, signal, onStep: () => {}, onProgress: () => {} });
+  return runScenario(scenario, {
+    ...options,
+    routeTable: new RouteTable(learned),
+    clock: systemClock,
+    signal,
+    onStep: () => {},
+    onProgress: () => {},
+  });
 });

@@ -179,8 +179,7 @@ export class WebSocketSession {
     const measured = { ...answer, exchange: this.#connector.takeTimes() };
     const [sent, received] = [{ headers: Object.entries(headers) }, { headers: Object.entries(this.response.headers) }];
     this.#host.shared.context.transcript?.({ line: `OPEN ${url}`, sent, status: error || String(status), received, durationMs });
-    if (!this.#user.countRequest(this.#host, name ?? nameWebSocket(this.#url), this.#startMs, endMs, measured))
-      return;
+    if (!this.#user.countRequest(this.#host, name ?? nameWebSocket(this.#url), this.#startMs, endMs, measured)) return;
     this.#record('ws_sessions', 1);
     this.#record('ws_connecting', durationMs);
   }

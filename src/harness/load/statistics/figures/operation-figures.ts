@@ -45,7 +45,10 @@ export type Observation = Pick<ThresholdResult, 'observed' | 'bound' | 'note' | 
 export function judgedBy(thresholds: readonly Threshold[], routes?: RouteTable): Judged {
   const operations = new Set(thresholds.flatMap(({ selector: { tags } }) => [tags.operation, tags.name]));
   const codes = thresholds.flatMap(({ selector: { tags } }) => (tags.code === undefined ? [] : [codesMeantBy(tags.code)]));
-  return { operation: (name) => operations.has(name) || operations.has(routes?.formerNames.get(name) ?? name), code: (code) => codes.some((isMeant) => isMeant(code)) };
+  return {
+    operation: (name) => operations.has(name) || operations.has(routes?.formerNames.get(name) ?? name),
+    code: (code) => codes.some((isMeant) => isMeant(code)),
+  };
 }
 
 /**

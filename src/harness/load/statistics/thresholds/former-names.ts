@@ -25,6 +25,8 @@ export function withFormerNames(measurements: Measurements, routes: readonly Loa
     steps: () => rename(measurements.steps?.()),
     stepFailures: () => rename(measurements.stepFailures?.()),
     ...(lag && { lag }),
-    ...(samples && { samples: { cells: () => samples.cells().map((cell) => ({ ...cell, name: nameOf(cell.load, cell.name) })) } }),
+    ...(samples && {
+      samples: { cells: () => samples.cells().map((cell) => ({ ...cell, name: nameOf(cell.load, cell.name) })) },
+    }),
   };
 }

@@ -74,13 +74,17 @@ export function coveredBy(
       .filter((each) => each.selector.name === selector.name && each.selector.tags.userTags !== undefined)
       .map((each) => [JSON.stringify(each.selector.tags.userTags), each.selector]),
   );
-  const tagged = [...siblings.values()].flatMap((each) => countedBy(selector, withFormerNames(selectTagged(measurements, each), renamed)));
+  const tagged = [...siblings.values()].flatMap((each) =>
+    countedBy(selector, withFormerNames(selectTagged(measurements, each), renamed)),
+  );
   const all = countedBy(selector, withFormerNames(measurements, renamed));
   const failures = (cells: readonly Counted[], of: Pick<Counted, 'load' | 'name'>): number =>
     sum(cells, ({ load, name, failed }) => (load === of.load && name === of.name ? failed : 0));
   const own = countedBy(selector, selectTagged(measurements, selector));
   const subjects = new Map(own.map(({ load, name }) => [`${load} ${name}`, { load, name }]));
-  const covered = [...subjects.values()].filter((subject) => selector.tags.userTags === undefined || failures(tagged, subject) >= failures(all, subject));
+  const covered = [...subjects.values()].filter(
+    (subject) => selector.tags.userTags === undefined || failures(tagged, subject) >= failures(all, subject),
+  );
   const routes = renamed.filter((route) => covered.some(({ load }) => load === route.load));
   return { covers: [...covered, ...routes.map(({ load, name }) => ({ load, name }))] };
 }

@@ -8,7 +8,11 @@ import { seriesStyle } from './shades.ts';
 import { labelLoad } from '../../text/load-labels.ts';
 
 /** Returns the chart of active users, with a line for each load if there are several. Empty if no user was seen. */
-export function userCharts({ users = [], configuration, routes }: ScenarioResult, points: readonly Point[], group: number): ChartData[] {
+export function userCharts(
+  { users = [], configuration, routes }: ScenarioResult,
+  points: readonly Point[],
+  group: number,
+): ChartData[] {
   const peaks = (all: typeof users): number[] =>
     points.map(({ seconds }) => Math.max(...seconds.map((second) => sum(all, ({ counts }) => valueAt(counts, second)))));
   const total = peaks(users);

@@ -10,10 +10,6 @@ import { nameShape } from '../../../result/growth-words.ts';
 
 const QUANTITIES = ['queries', 'rows', 'response bytes', 'CPU time'] as const;
 
-
-
-
-
 export function describeSizes({ source, sizes, missedSize }: DataGrowth): string {
   const meaning =
     source === 'writes' ? "how often the load's writes were sent" : 'the number that was passed to the command of --grow-with';
@@ -48,7 +44,6 @@ export function growthTable(growth: DataGrowth | undefined): Table {
     shortening: { rank: RANK.figure, fixedRows: 1, keep: 5, more: (count) => `and ${plural(count, 'more route')} on the page` },
   };
 }
-
 
 /** Warns that routes were measured without data. @param empty the routes that returned empty lists */
 export function describeEmptyLists(empty: readonly string[]): string[] {

@@ -37,8 +37,10 @@ test.each([
   ['page', () => /<main.*<\/main>/s.exec(renderComparisonPage(COMPARISONS, RUNS))?.[0] ?? ''],
 ])('the %s of three commits has one table of measured ratios, and each caveat once', (_, render) => {
   const words = render().replaceAll(/(<[^>]*>|[|`\s])+/g, ' ');
-  expect(words).toMatch(/up to 2\.2 times slower.*abcd440: GET \/orders p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/);
-  for (const once of ['GET /orders p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'do not fail this command'])
+  expect(words).toMatch(
+    /up to 2\.2 times slower.*abcd440: GET \/orders\S+ p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/,
+  );
+  for (const once of ['GET /orders?key=*** p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'do not fail this command'])
     expect(words.split(once), once).toHaveLength(2);
   expect(words).toMatch(/Compared: (\d+) of \1 timings\. Correctness was judged in 1 of 1 scenario\. $/);
 });
@@ -58,14 +60,18 @@ test('a tail that grew much more than the median leads', () => {
     ratio: 2.3,
   };
   comparison.measurements.push(tail);
-  expect(renderComparison(comparison, TERMINAL)).toContain('(exit code 0)\n    `GET /orders` p99: 200ms → 460ms (x2.3)');
+  expect(renderComparison(comparison, TERMINAL)).toContain('(exit code 0)\n    `GET /orders?key=***` p99: 200ms → 460ms (x2.3)');
 });
 
 test('a row of --url shows its path, and keeps its ids', () => {
-  expect(COMPARISONS[0]?.measurements[0]).toMatchObject({ metric: 'url1 GET baseline p50', row: 'GET', label: 'GET /orders' });
-  expect(showLoadRow('url1', { configuration })).toBe('GET /orders');
+  expect(COMPARISONS[0]?.measurements[0]).toMatchObject({
+    metric: 'url1 GET baseline p50',
+    row: 'GET',
+    label: 'GET /orders?key=***',
+  });
+  expect(showLoadRow('url1', { configuration })).toBe('GET /orders?key=***');
   for (const metric of ['/orders p50', 'steady GET p50', 'url1 GET baseline p50'])
-    expect(trendsOf(RUNS, { refused: [], metric }).series).toMatchObject([{ label: 'steady GET /orders p50' }]);
+    expect(trendsOf(RUNS, { refused: [], metric }).series).toMatchObject([{ label: 'steady GET /orders?key=*** p50' }]);
 });
 
 test('incomparable times do not count as compared, and their tiles have no ratio', () => {

@@ -10,7 +10,10 @@ import { labelLoad, type LoadContext } from '../load-labels.ts';
 /** Returns a table with a row for each load. Empty for a single load. */
 export function loadsTable({ loads = [], configuration, routes }: ScenarioResult): Table {
   const rows = (loads.length < 2 ? [] : loads).map(({ load, ok, ended, failed, dropped, okPerSecond }): Row['cells'] => [
-    { text: quote(labelLoad(load, { configuration, routes })), tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful' },
+    {
+      text: quote(labelLoad(load, { configuration, routes })),
+      tone: failed === 0 ? undefined : failed === ended ? 'bad' : 'doubtful',
+    },
     formatCount(ok),
     formatCount(ended),
     markCount(failed, 'bad'),

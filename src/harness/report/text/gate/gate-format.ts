@@ -3,7 +3,15 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { type Gate, GATE_WORDS, type GatedScenario, type GateRatios, type GateSubject, shownValues, findRatioToAccept } from '../../../result/documents/gate.ts';
+import {
+  type Gate,
+  GATE_WORDS,
+  type GatedScenario,
+  type GateRatios,
+  type GateSubject,
+  shownValues,
+  findRatioToAccept,
+} from '../../../result/documents/gate.ts';
 import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
@@ -92,7 +100,6 @@ export function wordText({
 export function shownRounds({ first, rerun, refuted }: GateSubject): GateRatios {
   return (refuted && rerun) ?? first;
 }
-
 
 function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
   return subjects.toSorted((a, b) => GATE_WORDS.indexOf(a.verdict) - GATE_WORDS.indexOf(b.verdict));
@@ -288,7 +295,6 @@ function shardText({ index, of }: NonNullable<Gate['shard']>): string {
 export function injectionText({ injected }: Gate): string | undefined {
   return injected && `HEAD was made slower on purpose: ${injected.kind}, ${Math.round(100 * injected.share)} %.`;
 }
-
 
 /**
  * Returns a `ratio` for accepted.json, rounded towards the worse side. The next gate measures another ratio, so the result covers

@@ -11,7 +11,11 @@ import { idWithPath, findAskedRoute, isNamedBy, printRouteId } from '../../../re
  * name, because an entry without it would apply to all of them.
  */
 export function makeIdShortener(gate: Gate): (text: string) => string {
-  const asked = new Map(gateQuestions(gate).flatMap((question) => findAskedRoute(question) ?? []).map((route) => [printRouteId(route), route]));
+  const asked = new Map(
+    gateQuestions(gate)
+      .flatMap((question) => findAskedRoute(question) ?? [])
+      .map((route) => [printRouteId(route), route]),
+  );
   const routes = [...asked].map(([name, route]) => ({ name, load: route.load, short: `${route.scenario} ${route.name}` }));
   const byShortName = Map.groupBy(routes, ({ short }) => short);
   // One path may be the beginning of another, so the longest must match first.

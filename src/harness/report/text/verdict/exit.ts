@@ -11,6 +11,10 @@ export function exitOf(run: RunParts, planned: readonly PlannedQuestion[] = []):
   return { code, reasons };
 }
 
-export function answerRun(run: RunParts, planned: readonly PlannedQuestion[], namesScenarios: boolean = run.scenarios.length > 1): Question[] {
+export function answerRun(
+  run: RunParts,
+  planned: readonly PlannedQuestion[],
+  namesScenarios: boolean = run.scenarios.length > 1,
+): Question[] {
   return answerRunQuestions(run, planned, namesScenarios, describeReason);
 }

@@ -52,7 +52,6 @@ export function targetWords({ target, nodes }: Pick<FaultWindow, 'target' | 'nod
   return target === 'isolate-leader' ? `the leader${hit} from the others` : `${target}${hit}`;
 }
 
-
 /** Formats the longest time without a success, and the sum if there were several such times. */
 export function unavailableWords(unavailableMs: number, { longestOutageMs, longestWriteGapMs }: Partial<FaultWindow>): string {
   const total = formatDuration(unavailableMs);

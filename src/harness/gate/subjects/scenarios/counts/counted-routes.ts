@@ -26,7 +26,8 @@ export interface RouteSide {
   readonly requests: readonly SingleRequest[];
 }
 
-export interface CountedRoute extends Pick<SentRequest, 'load' | 'name' | 'formerName' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
+export interface CountedRoute
+  extends Pick<SentRequest, 'load' | 'name' | 'formerName' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
 
 const VALUES: Readonly<Record<(typeof COUNTED_QUANTITIES)[number], (request: SingleRequest) => number | undefined>> = {
   statements: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'statement').length,
@@ -80,7 +81,14 @@ export function pairRoutes({ base, head }: PassReadings): CountedRoute[] {
   };
   const [inBase, inHead] = [index(base), index(head)];
   const routes = new Map([...base.sent, ...head.sent].map((request) => [routeKey(request), request]));
-  return [...routes].map(([key, { load, name, formerName, operation }]) => ({ load, name, formerName, operation, base: inBase(key), head: inHead(key) }));
+  return [...routes].map(([key, { load, name, formerName, operation }]) => ({
+    load,
+    name,
+    formerName,
+    operation,
+    base: inBase(key),
+    head: inHead(key),
+  }));
 }
 
 /** Returns the number of single requests on the side that has fewer. */

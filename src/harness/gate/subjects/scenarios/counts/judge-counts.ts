@@ -284,7 +284,6 @@ function judgeChange(
   ];
 }
 
-
 function describeLinks({ readings, unreadLinks }: CountContext): string[] {
   if (!readings.base.hasLinks && !readings.head.hasLinks)
     return ['Only response bytes were counted, because no calls to another service could be read.'];

@@ -47,9 +47,13 @@ export function findCpuSuspects(
     )
       return [];
     const identity = { id: `${name} ${figure}`, question: { ...askRoute(scenario, route), figure } };
-    const [listed = 0] = [identity.question, ...(route.operation === route.name ? [] : [ofTime]), { ...identity.question, figure: 'p50' }, ofService, scenario].flatMap(
-      (id) => leastChangeFor(id, thresholds) ?? [],
-    );
+    const [listed = 0] = [
+      identity.question,
+      ...(route.operation === route.name ? [] : [ofTime]),
+      { ...identity.question, figure: 'p50' },
+      ofService,
+      scenario,
+    ].flatMap((id) => leastChangeFor(id, thresholds) ?? []);
     const factor = Math.max(MIN_RISE.factor, Math.exp(listed));
     return hasRisen(compared, all, factor) ? { ...compared, identity, factor } : [];
   });

@@ -173,7 +173,14 @@ function judgeFailure({ asked, base, head }: RoutePair): GateSubject[] {
   } satisfies Partial<GateSubject>;
   const reason = `at size ${formatCount(size)}, it fails only in HEAD (${failure})`;
   return [
-    { ...WITHOUT_ROUNDS, ...identify(asked, 'failures with more data'), ...values, verdict: 'slower', reason, withData: { size } },
+    {
+      ...WITHOUT_ROUNDS,
+      ...identify(asked, 'failures with more data'),
+      ...values,
+      verdict: 'slower',
+      reason,
+      withData: { size },
+    },
   ];
 }
 

@@ -30,7 +30,11 @@ export interface Figure {
   /** The metric's id without the name of the scenario. */
   readonly name: string;
   /** The thing that the figure describes, with whose name `name` begins. Default: the whole scenario. */
-  readonly about?: { readonly topic: 'route' | 'step' | 'threshold'; readonly name: string; readonly route?: Omit<GatedRoute, 'scenario'> | undefined };
+  readonly about?: {
+    readonly topic: 'route' | 'step' | 'threshold';
+    readonly name: string;
+    readonly route?: Omit<GatedRoute, 'scenario'> | undefined;
+  };
   readonly rule: FigureRule;
   /** Undefined if the round has no sample. */
   readonly value: number | undefined;

@@ -89,7 +89,11 @@ function namedRows(result: ScenarioResult): { readonly label: string; readonly r
     .map((row) => ({ label: `${row.load}: ${row.kind === 'step' ? 'step ' : ''}${row.name}`, row }));
 }
 
-function describeRow(label: string, { kind, load = '', name = '' }: RequestRow, { routes }: ScenarioResult): NonNullable<Figure['about']> {
+function describeRow(
+  label: string,
+  { kind, load = '', name = '' }: RequestRow,
+  { routes }: ScenarioResult,
+): NonNullable<Figure['about']> {
   if (kind === 'step') return { topic: 'step', name: label };
   const route = routes?.find((each) => each.load === load && (each.isFixed === true || each.name === name));
   return { topic: 'route', name: label, route: route ?? { load, name } };
@@ -130,7 +134,10 @@ export function failureShares(result: ScenarioResult): Figure[] {
   const others = (result.subjects ?? []).filter(({ kind }) => kind === 'check' || kind === 'iteration' || kind === 'connection');
   return [
     ...(total === undefined || rows.length < 2 ? [] : [share('failures', total.failed, total.count)]),
-    ...rows.map(({ label, row }) => ({ ...share(`${label} failures`, row.failed, row.count), about: describeRow(label, row, result) })),
+    ...rows.map(({ label, row }) => ({
+      ...share(`${label} failures`, row.failed, row.count),
+      about: describeRow(label, row, result),
+    })),
     ...others.map(({ kind, load, name, periods }) => {
       const { failed, tried } = tally(periods);
       return share(`${load}: ${kind} ${name} failures`, failed, tried);

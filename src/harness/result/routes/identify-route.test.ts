@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { hideSecrets } from '../../../runtime/secrets.ts';
+import { rememberSecretsOf } from '../storage/secrets.ts';
+import { identifyRoute, listFixedRoutes } from './identify-route.ts';
+
+const identify = (method: string, url: string, body?: unknown) => identifyRoute(method, new URL(url, 'http://shop'), body);
+const toLoads = (...urls: string[]) =>
+  Object.fromEntries(urls.map((url, at) => [`url${at + 1}`, { workload: { method: 'GET', url } }]));
+const rpc = (method: string) => ({ jsonrpc: '2.0', method });
+
+test.each([
+  ['/index.php?title=Tea&action=history', '/index.php history', '/index.php'],
+  ['/index.php?title=Special:RecentChanges', '/index.php Special:RecentChanges', '/index.php'],
+  ['/?view=article&option=com_content&id=7', '/ com_content article', '/'],
+  ['/items/7?action=edit', '/items/:id edit', '/items/:id'],
+  ['/graphql?query={cart{id}}', '/graphql cart', '/graphql'],
+  ['/export_monthly_sales_by_region_and_day', '/export_monthly_sales_by_region_and_day', '/:id'],
+])('%s is the route %s, which was %s', (url, name, formerName) => {
+  expect(identify('GET', url)).toMatchObject({ name: `GET ${name}`, formerName: `GET ${formerName}` });
+});
+
+test.each([
+  ['/index.php?q=history&search=tea&token=letmein', '/index.php'],
+  ['/index.php?page=2', '/index.php'],
+  ['/index.php?action=order_1234', '/index.php'],
+  ['/index.php?action=kXqPzRwvNbTjHsLmYcDfG', '/index.php'],
+  ['/index.php?do=ann@example.com', '/index.php'],
+  ['/items?view=grid', '/items'],
+  ['/search?query=query+shoes', '/search'],
+  ['/logs?query={job="api"}', '/logs'],
+  ['/posts/how-to-train-your-dragon-in-ten-days', '/posts/:id'],
+  ['/reset/kxqpzrwvnbtjhslm_ycdfgqzxwvkjhpqzx', '/reset/:id'],
+])('the values of %s are no part of its name', (url, path) => {
+  expect(identify('GET', url)).toEqual({ name: `GET ${path}`, method: 'GET', path });
+});
+
+test.each<[unknown, string | undefined]>([
+  [{ query: 'query Cart($id: ID) { cart(id: $id) { id } }' }, 'Cart'],
+  [{ operationName: 'ProductDetailsWithVariantsAndReviewsQuery', extensions: {} }, 'ProductDetailsWithVariantsAndReviewsQuery'],
+  [{ query: 'query Cart81723 { id }' }, undefined],
+  [{ query: 'mutation testing' }, undefined],
+  [{ query: { match: {} } }, undefined],
+  [{ method: 'card' }, undefined],
+  [rpc('eth_getBalance'), 'eth_getBalance'],
+  [['b', 'a', 'b'].map(rpc), 'a+b'],
+  [['a', 'b', 'c', 'd', 'e'].map(rpc), 'batch'],
+  [null, undefined],
+])('the body %j has the operation %s, as a value, as text and as bytes', (json, operation) => {
+  for (const body of [json, JSON.stringify(json), Buffer.from(JSON.stringify(json))])
+    expect(identify('POST', '/api', body).operation).toBe(operation);
+});
+
+test('a fixed URL has the name that a flow would give it, and keeps its released name', () => {
+  const loads = toLoads('http://wiki/index.php?title=Confidential&action=recentchanges', 'http://wiki/items/7?page=2');
+  rememberSecretsOf({ loads });
+  expect(listFixedRoutes(loads).map(({ name, formerName }) => [hideSecrets(name), formerName])).toEqual([
+    ['GET /index.php recentchanges', 'GET http://wiki/index.php?title=***&action=***'],
+    ['GET /items/7?page=2', 'GET http://wiki/items/7?page=2'],
+  ]);
+  expect(hideSecrets('Confidential')).toBe('***');
+});
+
+test('the same path on two servers is two routes', () => {
+  expect(listFixedRoutes(toLoads('/a', 'http://other/a')).map(({ name }) => name)).toEqual(['GET /a', 'GET http://other/a']);
+});

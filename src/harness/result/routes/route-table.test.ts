@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { makeRoute } from './identify-route.ts';
+import { MAX_OPERATIONS_OF_PATH, RouteTable } from './route-table.ts';
+
+const SLUGS = ['red', 'blue', 'green', 'black', 'white', 'pink', 'grey', 'gold'].map((colour) => `${colour}-mug`);
+const ITEMS = SLUGS.map((slug) => `/items/${slug}`);
+const IN_TURN = ITEMS.map((path) => [path]);
+
+const resolve = (table: RouteTable, path: string) => table.resolve('users', makeRoute('GET', path, undefined));
+
+/** Returns the paths of the routes that are left after these rounds. */
+function learn(rounds: readonly string[][], callsOf = (_path: string) => ['SELECT item'], table = new RouteTable()): string[] {
+  const requests = rounds.flatMap((paths, round) =>
+    paths.map((path) => ({ route: resolve(table, path), round, calls: callsOf(path) })),
+  );
+  table.learn('users', requests);
+  return table.list().map(({ path }) => path);
+}
+
+test('slugs that change with each round become one route, and a page beside them stays', () => {
+  expect(learn(ITEMS.slice(0, 4).map((path) => ['/items/top-sellers', path]))).toEqual(['/items/top-sellers', '/items/:slug']);
+});
+
+test('only the place that varies is replaced', () => {
+  const rounds = SLUGS.map((slug) => [`/shop/${slug}/price-list`, `/shop/${slug}/stock-level`, `/by/${slug}/${slug}/all`]);
+  expect(learn(rounds)).toEqual(['/shop/:slug/price-list', '/shop/:slug/stock-level', '/by/:slug/:slug/all']);
+});
+
+test('pages stay apart if every round sends them, if they do different work, or if they are few', () => {
+  expect(learn(ITEMS.map(() => ITEMS))).toEqual(ITEMS);
+  expect(learn(IN_TURN, (path) => [`SELECT ${path}`])).toEqual(ITEMS);
+  expect(learn([...IN_TURN.slice(0, 7), ...IN_TURN.slice(0, 7)])).toHaveLength(7);
+  expect(learn(IN_TURN.slice(0, 3))).toHaveLength(3);
+  expect(learn(SLUGS.map((slug) => [`/api/${slug}`]))).toHaveLength(8);
+});
+
+test('without calls to compare, more rounds are needed', () => {
+  expect(learn(IN_TURN.slice(0, 7), () => [])).toHaveLength(7);
+  expect(learn(IN_TURN, () => [])).toEqual(['/items/:slug']);
+});
+
+test('a slug that a threshold or a list names keeps its row, also in another process', () => {
+  const table = new RouteTable();
+  table.keepMentioned(['shop GET /items/red-mug queries']);
+  expect(learn(IN_TURN, undefined, table)).toEqual(['/items/red-mug', '/items/:slug']);
+  const copy = new RouteTable(structuredClone(table.learned));
+  expect(['/items/red-mug', '/items/tea-pot'].map((path) => resolve(copy, path).path)).toEqual([
+    '/items/red-mug',
+    '/items/:slug',
+  ]);
+});
+
+test('names do not change after a load has begun', () => {
+  const table = new RouteTable();
+  table.endLearning();
+  expect(learn(IN_TURN, undefined, table)).toEqual(ITEMS);
+});
+
+test('the operations of a path are limited', () => {
+  const table = new RouteTable();
+  for (let at = 0; at < 1_000; at++) table.resolve('users', makeRoute('POST', '/rpc', `call${at}`));
+  expect(table.list().slice(MAX_OPERATIONS_OF_PATH)).toEqual([
+    { load: 'users', name: 'POST /rpc', method: 'POST', path: '/rpc' },
+  ]);
+});
