@@ -4,6 +4,7 @@ import { isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Profiler } from 'node:inspector';
 import { sum } from '../../../../runtime/sum.ts';
+import { findGrownFunctions } from '../../../compare/figures/grown-functions.ts';
 import type { GrownFunction } from '../../../result/documents/gate.ts';
 import type { Surroundings } from '../../../compare/rounds/experiment.ts';
 import type { BenchmarkPair, Side } from './paired-round.ts';
@@ -47,10 +48,8 @@ export async function profileBenchmark(
   const [base, head] = [await on('base'), await on('head')];
   const before = timesOf(base.profile, medians.base, pair.projects.base);
   const after = timesOf(head.profile, medians.head, pair.projects.head);
-  const grown = [...after]
-    .map(([name, nanoseconds]) => ({ name, base: before.get(name) ?? 0, head: nanoseconds }))
-    .filter((each) => each.head - each.base >= MIN_GROWTH * medians.head)
-    .sort((a, b) => b.head - b.base - (a.head - a.base))
+  const grown = findGrownFunctions(before, after, { factor: 1, time: MIN_GROWTH * medians.head })
+    .map(({ entry, ...times }) => ({ name: entry.key, ...times }))
     .slice(0, MAX_FUNCTIONS);
   return { grown, profiles: { base: base.profile, head: head.profile } };
 }
@@ -65,7 +64,7 @@ function timesOf({ nodes, samples = [], timeDeltas = [] }: Profiler.Profile, med
     times.set(name, (times.get(name) ?? 0) + (timeDeltas[at] ?? 0));
   }
   const whole = sum(times.values());
-  return new Map([...times].map(([name, time]) => [name, (median * time) / whole]));
+  return [...times].map(([key, time]) => ({ key, time: (median * time) / whole }));
 }
 
 function nameOf({ functionName, url }: Profiler.Profile['nodes'][number]['callFrame'], project: string): string | undefined {

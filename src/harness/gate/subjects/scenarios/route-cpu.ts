@@ -1,7 +1,7 @@
 // Compares the CPU time of each route's single requests between the sides, and finds the functions that have gained it.
 
 import { quantileOf } from '../../../../runtime/intervals.ts';
-import { sum } from '../../../../runtime/sum.ts';
+import { findGrownFunctions } from '../../../compare/figures/grown-functions.ts';
 import { selectLargest } from '../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS } from '../../../observe/calls/attribution.ts';
 import { CallTree } from '../../../observe/profiles/call-tree.ts';
@@ -74,9 +74,7 @@ function compareService(route: ProfiledRoute, service: string, isChanged: Change
   const sampleMs = route.head.requests.at(-1)?.profiles?.get(service)?.cpuSampleMs ?? SAMPLE_MS;
   const minMs = Math.max(MIN_SHARE * (head - base), (MIN_SAMPLES * sampleMs) / countRequests(route));
   const findGains = (one: readonly WeightedStack[], other: readonly WeightedStack[]): GateCause[] =>
-    selectLargest(
-      compareFunctions(one, other, service).filter((each) => each.head >= Math.max(MIN_FACTOR * each.base, each.base + minMs)),
-    );
+    selectLargest(compareFunctions(one, other, service, minMs));
   const innermost = findGains(inBase, inHead);
   const callers = innermost.some(({ code }) => code?.inRepository === true && isChanged(code.file ?? ''))
     ? []
@@ -95,17 +93,21 @@ function nameFunction({ name, file = '' }: ProfiledFunction): string {
   return `${name} ${file}`.trim();
 }
 
-function compareFunctions(base: readonly WeightedStack[], head: readonly WeightedStack[], service: string): GateCause[] {
-  const index = (samples: readonly WeightedStack[]) => Map.groupBy(chargeFunctions(samples), ({ place }) => nameFunction(place));
-  const before = index(base);
-  return [...index(head)].map(([name, own]) => ({
+function compareFunctions(
+  base: readonly WeightedStack[],
+  head: readonly WeightedStack[],
+  service: string,
+  minMs: number,
+): GateCause[] {
+  const list = (samples: readonly WeightedStack[]) =>
+    chargeFunctions(samples).map(({ place, ms }) => ({ key: nameFunction(place), time: ms, place }));
+  return findGrownFunctions(list(base), list(head), { factor: MIN_FACTOR, time: minMs }).map(({ entry, ...times }) => ({
     kind: 'function',
-    name,
+    name: entry.key,
     service,
     unit: 'ms',
-    base: sum(before.get(name) ?? [], ({ ms }) => ms),
-    head: sum(own, ({ ms }) => ms),
-    code: own[0]?.place,
+    ...times,
+    code: entry.place,
   }));
 }
 
