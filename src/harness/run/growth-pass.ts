@@ -10,6 +10,10 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { toSurveyScenario } from '../scenario/passes.ts';
 import { isChecked, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { addFunctions, findBusyService, growData, type GrowingSystem, type GrowthPlan } from '../survey/growth/grow-data.ts';
+import { listUnevenRoutes } from '../survey/growth/costly-requests.ts';
+import { followPlan, type RoundBatch, type RoundProgress } from '../survey/round-plan.ts';
+import type { RoundFocus } from '../survey/survey.ts';
+import type { Clock } from '../../runtime/clock.ts';
 import { listGrowthFindings } from '../survey/growth/growth-findings.ts';
 import { reduceReading, type SizeReading } from '../survey/growth/size-reading.ts';
 import { LaunchError, type ServiceCommand, type SystemEvent } from '../systems/running-system.ts';
@@ -29,12 +33,16 @@ export interface GrowthOptions {
   readonly command?: ServiceCommand | undefined;
   /** See `GrowthPlan`. */
   readonly sizes?: readonly number[] | undefined;
+  /** The `routeKey`s of routes that get further requests, because they have needed them in another experiment. */
+  readonly unevenRoutes?: readonly string[] | undefined;
 }
 
 /** The rounds at each size. They follow a warm-up, and each of them writes too. */
 const ROUNDS = 5;
 const ROUNDS_OF_MANY_ROUTES = 3;
 const MANY_ROUTES = 20;
+/** Further rounds for the routes of which only some requests are costly. */
+const FURTHER: RoundBatch = { rounds: 30, ms: 15_000 };
 /** Longest wait for workers and the database to finish what the new data has caused. */
 const SETTLING_MS = 10_000;
 const MIN_TIMEOUT_MS = 20_000;
@@ -137,7 +145,8 @@ async function onGrowingSystem<Value>(
         { ...surveyed, backgroundWork: { drainTimeout: 0 } },
         { ...given, ...confinement, folder, onStep, onStart },
       );
-      const system = command === undefined ? growByWrites(turns, confinement) : growByCommand(turns, command, given);
+      const measuring = { turns, clock: given.clock, unevenRoutes: new Set(growth.unevenRoutes) };
+      const system = command === undefined ? growByWrites(measuring, confinement) : growByCommand(measuring, command);
       return await use(system, { ...growth, clock: given.clock, onStep });
     });
     return { ...confined, deaths: findDeaths(events) };
@@ -180,7 +189,15 @@ function withGrowth(result: ScenarioResult, dataGrowth: DataGrowth): ScenarioRes
   return { ...result, dataGrowth, diagnosis: { ...diagnosis, findings } };
 }
 
-function growByWrites(turns: Turns, { outsideGuard, signal }: Confinement): GrowingSystem {
+interface Measuring {
+  readonly turns: Turns;
+  readonly clock: Clock;
+  /** Each size adds to these. */
+  readonly unevenRoutes: Set<string>;
+}
+
+function growByWrites(measuring: Measuring, { outsideGuard, signal }: Confinement): GrowingSystem {
+  const { turns } = measuring;
   let written = 0;
   let rounds = ROUNDS;
   return {
@@ -198,15 +215,18 @@ function growByWrites(turns: Turns, { outsideGuard, signal }: Confinement): Grow
       return written + whileMeasuring;
     },
     async measure(isProfiled, onProgress) {
-      const reading = await measureRoutes(turns, rounds, isProfiled, onProgress);
-      written += 1 + rounds;
+      // Further rounds write too, and must not change the size much.
+      const maxFurther = Math.min(FURTHER.rounds, Math.floor(written / 3));
+      const { reading, played } = await measureRoutes(measuring, { rounds, maxFurther, isProfiled }, onProgress);
+      written += 1 + played;
       if (reading.size > MANY_ROUTES) rounds = ROUNDS_OF_MANY_ROUTES;
       return reading;
     },
   };
 }
 
-function growByCommand(turns: Turns, { service, command }: ServiceCommand, { clock }: RunScenarioOptions): GrowingSystem {
+function growByCommand(measuring: Measuring, { service, command }: ServiceCommand): GrowingSystem {
+  const { turns, clock } = measuring;
   const runCommand = known(turns.system.runCommand, 'a compose project runs commands');
   const runs: { readonly added: number; readonly ms: number }[] = [];
   let reached = 0;
@@ -223,24 +243,31 @@ function growByCommand(turns: Turns, { service, command }: ServiceCommand, { clo
       runs.push({ added, ms: clock.now() - startMs });
       return (reached = size);
     },
-    measure: (isProfiled, onProgress) => measureRoutes(turns, ROUNDS, isProfiled, onProgress),
+    async measure(isProfiled, onProgress) {
+      return (await measureRoutes(measuring, { rounds: ROUNDS, maxFurther: FURTHER.rounds, isProfiled }, onProgress)).reading;
+    },
   };
 }
 
 async function measureRoutes(
-  turns: Turns,
-  rounds: number,
-  isProfiled: boolean,
+  { turns, clock, unevenRoutes: routes }: Measuring,
+  { rounds, maxFurther, isProfiled }: { readonly rounds: number; readonly maxFurther: number; readonly isProfiled: boolean },
   onProgress: (text: string) => void,
-): Promise<SizeReading> {
-  const count = isProfiled ? ROUNDS_OF_MANY_ROUTES : rounds;
-  onProgress(`warm-up for ${count} iterations`);
+): Promise<{ readonly reading: SizeReading; readonly played: number }> {
+  type Batch = RoundBatch & { readonly focus?: RoundFocus };
+  const first: Batch = { rounds: isProfiled ? ROUNDS_OF_MANY_ROUTES : rounds };
+  onProgress(`warm-up for ${first.rounds} iterations`);
   await turns.awaitIdle(SETTLING_MS);
   const survey = await turns.beginPass({ isProfiled, keepsThinkTime: false });
-  for (let round = 1; round <= count; round++) {
-    onProgress(`iteration ${round} of ${count}`);
-    await survey.playRound();
-  }
+  const planMore = async ({ batches }: RoundProgress): Promise<Batch | undefined> => {
+    if (isProfiled || batches > 1) return undefined;
+    for (const key of listUnevenRoutes(await survey.read())) routes.add(key);
+    return routes.size === 0 || maxFurther === 0 ? undefined : { ...FURTHER, rounds: maxFurther, focus: { routes } };
+  };
+  const played = await followPlan(clock, { first, planMore }, (round, { focus }) => {
+    onProgress(focus === undefined ? `iteration ${round} of ${first.rounds}` : `iteration ${round}, because some counts vary`);
+    return survey.playRound(focus);
+  });
   await survey.endProfiles();
-  return reduceReading(await survey.read());
+  return { reading: reduceReading(await survey.read()), played };
 }

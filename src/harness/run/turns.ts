@@ -13,7 +13,7 @@ import type { Survey } from '../survey/survey.ts';
 import { factsOf } from '../systems/registry.ts';
 import { LaunchError, type RunningSystem } from '../systems/running-system.ts';
 import type { Slices } from '../workloads/executors/slices.ts';
-import { createRunCalls, createSurvey, meterServices } from './observers/links/create-survey.ts';
+import { createRunCalls, createSender, createSurvey, meterServices } from './observers/links/create-survey.ts';
 import type { ObserverSettings } from './observers/observer.ts';
 import { RunMembers } from './observers/run-members.ts';
 import { startGenerators, startSystem } from './steps/launch.ts';
@@ -22,7 +22,7 @@ import { resultOf } from './scenario-result.ts';
 import { loadAndBreak } from './steps/measurement.ts';
 import { DRAIN_TIMEOUT_MS } from '../scenario/background-options.ts';
 import { WorkWatch } from '../survey/effects/work-watch.ts';
-import { countWorkerCalls, type WorkerCalls } from '../survey/effects/worker-calls.ts';
+import { JobSurvey } from '../survey/effects/job-survey.ts';
 import { sleep } from '../../runtime/clock.ts';
 import { abortable, poll } from '../../runtime/wait.ts';
 import { runSetup } from './outside/confined-load.ts';
@@ -37,8 +37,8 @@ export interface PlayedTurn {
 }
 
 export interface CountingPass extends Pick<Survey, 'playRound' | 'endProfiles' | 'read' | 'routeNames'> {
-  /** Waits for the jobs of all rounds. Resolves with undefined after the first turn, because a turn may leave a backlog. */
-  countWorkers?(): Promise<WorkerCalls | undefined>;
+  /** Undefined after the first turn, because a turn may leave a backlog. */
+  readonly jobs?: JobSurvey | undefined;
 }
 
 export interface PassSettings {
@@ -137,7 +137,9 @@ export async function startTurns(scenario: ValidScenario, options: RunScenarioOp
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
     const survey = createSurvey(surveyed, { links, keepsThinkTime, startCpuMeter, profiler, goProfiler });
     await survey.warmUp();
-    return Object.assign(survey, { countWorkers: async () => work && countWorkerCalls(work, drainTimeout) });
+    return Object.assign(survey, {
+      jobs: work && new JobSurvey({ watch: work, links, sender: createSender(surveyed), limitMs: drainTimeout }),
+    });
   }
 
   async function listGoMembers(): Promise<GoMember[]> {

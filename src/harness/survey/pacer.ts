@@ -73,6 +73,11 @@ export class Pacer {
     if (requests.length === 0) this.#lastRoute = '';
   }
 
+  /** Whether one of these routes has ever followed the latest one. */
+  mayFollow(routes: ReadonlySet<string>): boolean {
+    return [...(this.#followers.get(this.#lastRoute)?.keys() ?? [])].some((route) => routes.has(route));
+  }
+
   /** Returns the idle time that the next request needs before it. */
   planIdleMs(round: number): number {
     const shadowMs = this.#shadowMs(this.#lastRoute);
@@ -97,6 +102,12 @@ export class Pacer {
   async readLinks(): Promise<void> {
     const report = await this.#links.read();
     if (report !== undefined) this.#reports.push(report);
+  }
+
+  /** Returns the reports since the last pause, without waiting. Never rejects. */
+  async takeReports(): Promise<CallReport[]> {
+    await this.readLinks();
+    return this.#reports.splice(0);
   }
 
   /** Waits until the services that these requests reached are quiet, and then for `idleMs`. @throws the signal's reason */

@@ -11,6 +11,8 @@ export interface SurveyLinks {
   readonly serviceOf: (member: string) => string;
   /** False if no link reads calls. */
   readonly hasLinks: boolean;
+  /** False if no link has carried a statement so far. The database may be embedded, or outside the run. */
+  readonly hasStatements?: boolean;
   readonly unreadLinks: readonly UnreadLink[];
   /** The calls that pass no link, or that links have stopped to report. */
   readonly gaps: readonly LinkGap[];

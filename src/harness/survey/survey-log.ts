@@ -12,13 +12,17 @@ const MIN_KEPT_REQUESTS = 5;
 
 export class SurveyLog {
   readonly #log: TrafficLog;
+  readonly #unpaced: TrafficLog;
   readonly #maxEntries: number;
   readonly #kept = new Map<string, { readonly requests: number; readonly entries: number }>();
   #untilMs: number;
+  /** Whether the links or the log had no room for some calls of requests with pauses. */
+  isTruncated = false;
 
   /** All times are wall times. */
   constructor(serviceOf: (member: string) => string, fromMs: number, maxEntries = MAX_ENTRIES) {
     this.#log = new TrafficLog({ serviceOf, originWallMs: 0, fromMs, maxEntries: Infinity, keepsUnread: true });
+    this.#unpaced = new TrafficLog({ serviceOf, originWallMs: 0, fromMs, maxEntries: 2 * maxEntries, keepsUnread: true });
     this.#maxEntries = maxEntries;
     this.#untilMs = fromMs;
   }
@@ -37,12 +41,29 @@ export class SurveyLog {
     if (hasRoom) {
       this.#kept.set(key, { requests: kept.requests + 1, entries: kept.entries + entries });
       for (const report of reports) this.#log.addReport(report, untilMs);
-    } else
-      this.#log.addReport(
-        { totals: [], edges: [], calls: [], connections: [], busyShare: 0, truncatedFromMs: this.#untilMs },
-        untilMs,
-      );
+    } else this.skip(untilMs);
+    this.isTruncated ||= !hasRoom || reports.some(({ truncatedFromMs }) => truncatedFromMs !== undefined);
     this.#untilMs = untilMs;
+  }
+
+  /** Like `add`, for requests without pauses. They are kept apart, and the oldest give way. */
+  addUnpaced(requests: readonly SentRequest[], reports: readonly CallReport[], untilMs: number): void {
+    for (const request of requests) this.#unpaced.addRequest(request);
+    for (const report of reports) this.#unpaced.addReport(report, untilMs);
+    this.skip(untilMs);
+  }
+
+  /** Marks the time since the last call as unknown, so that it is not taken for idle time. */
+  skip(untilMs: number): void {
+    this.#log.addReport(
+      { totals: [], edges: [], calls: [], connections: [], busyShare: 0, truncatedFromMs: this.#untilMs },
+      untilMs,
+    );
+    this.#untilMs = untilMs;
+  }
+
+  unpacedTraffic(): Traffic {
+    return this.#unpaced.traffic();
   }
 
   traffic(): Traffic {

@@ -33,7 +33,7 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
     const [sent = [], single = []] = [sentOf.get(key), singleOf.get(key)];
     const failed = sent.filter(({ outcome }) => outcome !== 'ok');
     const last = failed.at(-1);
-    const figures = single.length < MIN_REQUESTS ? undefined : computeFigures(single, reading.links);
+    const figures = single.length < MIN_REQUESTS ? undefined : markUnseen(computeFigures(single, reading.links), reading);
     const doubt =
       figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
     const outside = listNeededServers([...(inWarmUp.get(key) ?? []), ...sent]);
@@ -111,6 +111,16 @@ function explainDoubtfulCall(call: Call, requests: readonly SingleRequest[]): st
 /** A call to a service without links would not even show that the request reached it, so a gap concerns every route. */
 function explainGap({ gaps: [gap] }: SurveyReading): string | undefined {
   return gap && `some calls were not seen, because ${gap.reason}`;
+}
+
+/** Released programs read these counts in every route, so a 0 that nobody has measured is marked, and not left out. */
+function markUnseen(figures: RouteFigures, { hasLinks, hasStatements }: SurveyReading): RouteFigures {
+  const isBlind = !hasLinks || figures.links.some(({ unread }) => unread);
+  const notSeen = [
+    ...(figures.statements.max === 0 && (isBlind || hasStatements === false) ? (['statements', 'rows'] as const) : []),
+    ...(figures.calls.max === 0 && isBlind ? (['calls'] as const) : []),
+  ];
+  return notSeen.length === 0 ? figures : { ...figures, notSeen };
 }
 
 function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]): RouteFigures {

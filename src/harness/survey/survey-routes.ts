@@ -5,10 +5,11 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { formatCount, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
-import type { SentRequest } from '../observe/calls/call.ts';
+import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import { describeSurveyFailures } from '../result/survey-failures.ts';
 import { MANY_ROUTES } from './pacer.ts';
+import { followPlan, type RoundBatch, type RoundProgress } from './round-plan.ts';
 import { recordRoutes, type RouteState } from './survey-record.ts';
 import type { Survey } from './survey.ts';
 
@@ -18,6 +19,8 @@ const TIME_LIMIT = { ms: 4_500, perRouteMs: 375, timesResponses: 12 };
 const TIME_FOR_RANGES_MS = 12_000;
 /** Among many routes, some are nearly always open. Further rounds must not hold back the table of the others beyond this time. */
 const MANY_ROUTES_LIMIT_MS = 90_000;
+/** Limit for the rounds that wait for rare routes. */
+const RARE_ROUTES = { rounds: 60, ms: 20_000 };
 const PROGRESS_MS = 3_000;
 
 export interface SurveyRoutesOptions {
@@ -49,7 +52,7 @@ export async function surveyRoutes(
     problem ??= failure && failure.reason;
     states = recordRoutes(reading, expected);
   };
-  const showProgress = async (title: string, playRound: () => Promise<void>): Promise<void> => {
+  const showProgress = async (title: string, playRound: () => Promise<unknown>): Promise<void> => {
     const total = survey.sentInRound;
     onProgress(title);
     const stop = every(clock, PROGRESS_MS, () => {
@@ -65,22 +68,21 @@ export async function surveyRoutes(
     await showProgress(`surveying the routes, ${round}: ${detail}`, () => survey.playRound());
     roundsMs.push(clock.now() - fromMs);
   };
+  let limitMs: number | undefined;
+  const planMore = async (): Promise<(RoundBatch & { readonly detail: string }) | undefined> => {
+    await evaluate();
+    limitMs ??= planTimeMs(states);
+    const unsettled = states.filter(({ needsMore }) => needsMore);
+    const moreMs = unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
+    // The pauses of the rounds repeat after three.
+    const isLate = elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs;
+    if (unsettled.length === 0 || problem !== undefined || isLate) return undefined;
+    return { rounds: 1, detail: `${unsettled.length} of ${plural(states.length, 'route')} still without an exact count` };
+  };
   try {
     await showProgress('surveying the routes, warm-up', () => survey.warmUp());
-    while (roundsMs.length < MIN_REQUESTS) await play(plural(survey.routeCount, 'route'));
-    await evaluate();
-    const responsesMs = sum(states, ({ route }) => route.figures?.timeMs.median ?? 0);
-    const wantedMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
-    const limitMs = states.length > MANY_ROUTES ? Math.min(wantedMs, MANY_ROUTES_LIMIT_MS) : wantedMs;
-    for (;;) {
-      const unsettled = states.filter(({ needsMore }) => needsMore);
-      const moreMs = unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
-      if (unsettled.length === 0 || problem !== undefined) break;
-      // The pauses of the rounds repeat after three.
-      if (elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs) break;
-      await play(`${unsettled.length} of ${plural(states.length, 'route')} still without an exact count`);
-      await evaluate();
-    }
+    const first = { rounds: MIN_REQUESTS, detail: plural(survey.routeCount, 'route') };
+    await followPlan(clock, { first, planMore }, (_, { detail }) => play(detail));
   } catch (error) {
     problem = errorMessage(error);
   }
@@ -97,5 +99,45 @@ export async function surveyRoutes(
       ...(problem !== undefined && { problem }),
     },
     notes: open === undefined ? [...describeSurveyFailures(routes), ...onProfiles] : [open],
+  };
+}
+
+function planTimeMs(states: readonly RouteState[]): number {
+  const responsesMs = sum(states, ({ route }) => route.figures?.timeMs.median ?? 0);
+  const wantedMs = Math.max(TIME_LIMIT.ms, TIME_LIMIT.perRouteMs * states.length, TIME_LIMIT.timesResponses * responsesMs);
+  return states.length > MANY_ROUTES ? Math.min(wantedMs, MANY_ROUTES_LIMIT_MS) : wantedMs;
+}
+
+/**
+ * Continues a finished survey for the routes that a load has sent, and that were too rare for its rounds. The other routes keep
+ * their figures. Never rejects.
+ */
+export async function surveyRareRoutes(
+  survey: Survey,
+  record: SurveyResult,
+  { clock, onProgress, expected = [] }: SurveyRoutesOptions,
+): Promise<SurveyResult> {
+  // A route that only the warm-up has sent, such as a login, does not come again.
+  const firstOnly = new Set(record.routes.filter(({ sent }) => sent === 0).map(routeKey));
+  const listLacking = (): string[] => {
+    const sent = Map.groupBy(survey.traffic().requests, routeKey);
+    const wanted = new Set([...sent.keys(), ...expected.map(routeKey)]);
+    return [...wanted].filter((key) => (sent.get(key)?.length ?? 0) < MIN_REQUESTS && (sent.has(key) || !firstOnly.has(key)));
+  };
+  const routes = new Set(listLacking());
+  if (routes.size === 0 || routes.size > MANY_ROUTES || record.problem !== undefined) return record;
+  onProgress(`surveying ${plural(routes.size, 'route')} that only some iterations send`);
+  const startMs = clock.now();
+  const first = { rounds: 1 };
+  const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> =>
+    rounds < RARE_ROUTES.rounds && elapsedMs < RARE_ROUTES.ms && listLacking().some((key) => routes.has(key)) ? first : undefined;
+  await survey.resume();
+  // The run reports an interrupt or a failed generator itself.
+  await followPlan(clock, { first, planMore }, () => survey.playRound({ routes })).catch(() => {});
+  const settled = new Map(record.routes.flatMap((route) => (route.sent < MIN_REQUESTS ? [] : [[routeKey(route), route]])));
+  return {
+    ...record,
+    durationMs: record.durationMs + clock.now() - startMs,
+    routes: recordRoutes(await survey.read(), expected).map(({ route }) => settled.get(routeKey(route)) ?? route),
   };
 }

@@ -215,3 +215,25 @@ test('the shorter pauses among many routes still tell their jobs from them', asy
   expect(exact.length).toBeGreaterThan(60);
   expect(progress).toContainEqual(expect.stringMatching(/round 2 of 3: 70 routes, request \d+ of 70$/));
 });
+
+test('a focus keeps the pauses of one route, and the counts of the others apart', async () => {
+  const { survey, clock } = await surveySimulation({
+    routes: [quick(1), { ...quick(2), job: { afterMs: 5, statements: 1 } }, quick(7), quick(4)],
+  });
+  const playing = (async () => {
+    for (let round = 0; round < 2; round++) await survey.playRound({ routes: new Set(['web\nGET /1']) });
+    return survey.read();
+  })();
+  await clock.advanceAsync(10_000);
+  const { single, unpaced, isTruncated } = await playing;
+  const list = (requests) => requests.map(({ calls }) => calls.length).join('');
+  expect([list(single), list(unpaced.single), isTruncated]).toEqual(['11133333777444', '174174', false]);
+});
+
+test.for([
+  [false, undefined],
+  [true, ['statements', 'rows', 'calls']],
+])('counts behind TLS are marked as not seen (encrypted: %s)', async ([isEncrypted, notSeen]) => {
+  const { record } = await surveySimulation({ routes: [quick(0), quick(2)], isEncrypted });
+  expect(record.routes.map(({ figures }) => figures.notSeen)).toEqual([undefined, notSeen]);
+});

@@ -9,7 +9,8 @@ import type { SingleStep, StepOrder } from '../load/generators/single-rounds.ts'
 import { attributeCalls, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
 import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
-import { liesWithin, routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
+import { attributeInOrder } from '../observe/calls/calls-in-order.ts';
+import { routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
 import type { GoRequestProfiler } from '../observe/profiles/go-requests.ts';
 import type { MemberRecording } from '../observe/profiles/member-agents.ts';
 import { describeMissing, type SystemProfiler } from '../observe/profiles/system-profiler.ts';
@@ -50,6 +51,7 @@ export interface SurveyOptions {
 
 /** All times are wall times. */
 export interface SurveyReading {
+  /** The rounds without a focus. */
   readonly rounds: number;
   /** The requests that do not count, because they warm the system up. */
   readonly warmUp: readonly SentRequest[];
@@ -57,13 +59,25 @@ export interface SurveyReading {
   readonly sent: readonly SentRequest[];
   /** The successful requests whose calls are known. */
   readonly single: readonly SingleRequest[];
+  /** The requests that a focus has left without pauses. They are in no other list, and their calls are not exact. */
+  readonly unpaced?: Pick<SurveyReading, 'sent' | 'single'>;
   /** Whether some requests are missing from `single` because there were too many calls to keep. */
   readonly isTruncated: boolean;
   readonly hasLinks: boolean;
+  /** See `SurveyLinks`. */
+  readonly hasStatements?: boolean | undefined;
   /** The pairs of services whose links have carried traffic. */
   readonly links: readonly Edge[];
   readonly unread: readonly UnreadLink[];
   readonly gaps: readonly LinkGap[];
+}
+
+/** Limits the pauses of a round to the routes that need an exact count. */
+export interface RoundFocus {
+  /** Their `routeKey`s. */
+  readonly routes: ReadonlySet<string>;
+  /** Default: as in other rounds. */
+  readonly keepsThinkTime?: boolean;
 }
 
 interface RoundSummary {
@@ -85,6 +99,9 @@ export class Survey {
   #rounds = 0;
   #keepsThinkTime: boolean;
   #hasIdled = false;
+  /** Whether the latest request had a pause before it. */
+  #isPaced = true;
+  #focusedRounds = 0;
 
   constructor(options: SurveyOptions) {
     const { links, clock, signal, keepsThinkTime = false } = options;
@@ -129,10 +146,23 @@ export class Survey {
     this.#log = new SurveyLog(links.serviceOf, clock.wallTime());
   }
 
-  /** Runs each load once. @throws GeneratorError, or the signal's reason */
-  async playRound(): Promise<void> {
+  /** Runs each load once, and resolves with the number of failures. @throws GeneratorError, or the signal's reason */
+  async playRound(focus?: RoundFocus): Promise<number> {
     this.#rounds++;
-    await this.#play();
+    if (focus !== undefined) this.#focusedRounds++;
+    const { failures } = await this.#play(focus);
+    if (this.#isPaced) return failures;
+    // The last request stays, so that the next pause waits for its calls.
+    const reports = await this.#pacer.takeReports();
+    this.#log?.addUnpaced(this.#ended.splice(0, this.#ended.length - 1), reports, this.#options.clock.wallTime());
+    return failures;
+  }
+
+  /** Call this before further rounds, if the system has had other requests since the last `read`. */
+  async resume(): Promise<void> {
+    await this.#pacer.takeReports();
+    this.#log?.skip(this.#options.clock.wallTime());
+    this.#readIdleCores = this.#startIdleMeter();
   }
 
   /** Stops the profilers, after which `read` gives each request its samples. Resolves with notes on missing ones. Never rejects. */
@@ -146,19 +176,22 @@ export class Survey {
     const idleMs = this.#hasIdled ? 0 : this.#pacer.planFinalIdleMs();
     this.#hasIdled = true;
     await this.#pause(idleMs).catch(() => {});
-    const { hasLinks, unreadLinks, gaps } = this.#options.links;
+    const { hasLinks, hasStatements, unreadLinks, gaps } = this.#options.links;
     const traffic = this.traffic();
-    const { requests, calls, unread = [], complete } = traffic;
+    const { requests, calls, unread = [] } = traffic;
+    const unpaced = this.#focusedRounds === 0 ? undefined : this.#log?.unpacedTraffic();
     const samplesOf = indexSamples(this.#recordings);
     return {
-      rounds: this.#rounds,
+      rounds: this.#rounds - this.#focusedRounds,
       warmUp: this.#warmUp,
       sent: requests,
       single: attributeCalls(traffic, 1)
         .flat()
         .map((request) => ({ ...request, profiles: new Map([...samplesOf(request), ...(request.profiles ?? [])]) })),
-      isTruncated: complete.length > 1 || requests.some((each) => !complete.some((time) => liesWithin(each, time))),
+      ...(unpaced && { unpaced: { sent: unpaced.requests, single: attributeInOrder(nameTraffic(unpaced, this.routeNames)) } }),
+      isTruncated: this.#log?.isTruncated === true,
       hasLinks,
+      hasStatements,
       links: [...new Map([...calls, ...unread].map(({ from, to }) => [linkName({ from, to }), { from, to }])).values()],
       unread: unreadLinks,
       gaps,
@@ -170,7 +203,7 @@ export class Survey {
     return nameTraffic(this.#log?.traffic() ?? { requests: [], calls: [], complete: [] }, this.routeNames);
   }
 
-  async #play(): Promise<RoundSummary> {
+  async #play(focus?: RoundFocus): Promise<RoundSummary> {
     const { sender, clock, signal } = this.#options;
     let summary: RoundSummary = { failures: 0, hasCutThinkTime: false };
     let pending: Promise<SingleStep> | undefined;
@@ -180,8 +213,11 @@ export class Survey {
       // The first step only brings the first request to its turn. So does the step that begins a flow, which needs no second pause.
       for (let needsPause = true, isFirst = true; ; isFirst = false) {
         signal.throwIfAborted();
-        if (!isFirst && needsPause) await this.#pause(this.#pacer.planIdleMs(this.#rounds));
-        const step = await abortable((pending = this.#step()), signal);
+        if (!isFirst && needsPause) await this.#pace(focus);
+        const step = await abortable((pending = this.#step(focus?.keepsThinkTime ?? this.#keepsThinkTime)), signal);
+        // The pause was meant for another route, and this one keeps the samples that it has.
+        if (focus !== undefined && this.#ended.length > 0 && !this.#ended.some((each) => focus.routes.has(routeKey(each))))
+          this.#isPaced = false;
         needsPause = isFirst || step.requests.length > 0;
         summary = {
           failures: summary.failures + step.failures.length + step.requests.filter(({ outcome }) => outcome !== 'ok').length,
@@ -200,17 +236,24 @@ export class Survey {
     }
   }
 
-  async #step(): Promise<SingleStep> {
+  async #pace(focus: RoundFocus | undefined): Promise<void> {
+    if (focus === undefined || this.#pacer.mayFollow(focus.routes)) return this.#pause(this.#pacer.planIdleMs(this.#rounds));
+    // The system may still work on a request that got no response.
+    if (this.#isPaced || this.#ended.at(-1)?.outcome === 'abandoned') await this.#pause(0);
+    this.#isPaced = false;
+  }
+
+  async #step(keepsThinkTime: boolean): Promise<SingleStep> {
     const { sender, links, startCpuMeter, goProfiler, outsideGuard } = this.#options;
     // A connection during the pause belongs to a job or a timer.
     if (outsideGuard !== undefined) await outsideGuard.take();
     // Reading all sockets of the machine is slow, and the first rounds are enough.
     const matching = this.#rounds <= MIN_REQUESTS ? outsideGuard : undefined;
     if (matching !== undefined) await matching.matchClosed();
-    const idleCores = this.#readIdleCores?.();
+    const idleCores = this.#isPaced ? this.#readIdleCores?.() : undefined;
     const endGoProfiles = goProfiler && (await goProfiler.begin());
-    const readCpu = this.#log && startCpuMeter?.();
-    const step = await sender.step({ originMs: this.#originMs, keepsThinkTime: this.#keepsThinkTime });
+    const readCpu = this.#log !== undefined && this.#isPaced ? startCpuMeter?.() : undefined;
+    const step = await sender.step({ originMs: this.#originMs, keepsThinkTime });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
     const profiles = endGoProfiles && (await endGoProfiles());
     const outside = outsideGuard && (await outsideGuard.take());
@@ -221,7 +264,7 @@ export class Survey {
       profiles,
       outside: each.outside ?? outside,
     }));
-    if (requests.length > 0) this.#readIdleCores = this.#startIdleMeter();
+    if (requests.length > 0 && this.#isPaced) this.#readIdleCores = this.#startIdleMeter();
     if (requests.length > 0) this.#pacer.learn(requests);
     if (this.#log === undefined) this.#warmUp.push(...requests);
     this.#ended.push(...requests);
@@ -238,6 +281,12 @@ export class Survey {
   /** The warm-up has no pauses. */
   async #pause(idleMs: number): Promise<void> {
     if (this.#log === undefined) return;
+    if (!this.#isPaced) {
+      const last = await this.#pacer.pause(this.#ended.splice(0), 0);
+      this.#log.addUnpaced(last.requests, last.reports, this.#options.clock.wallTime());
+      this.#readIdleCores = this.#startIdleMeter();
+      this.#isPaced = true;
+    }
     const { requests, reports } = await this.#pacer.pause(this.#ended, idleMs);
     this.#ended = [];
     this.#log.add(requests, reports, this.#options.clock.wallTime());

@@ -1,6 +1,7 @@
 // Compares a count, such as the queries of a route, between the single requests of BASE and those of HEAD.
 
 import { largestOf, quantileOf } from '../../../runtime/intervals.ts';
+import { plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../../observe/calls/attribution.ts';
 import { fisherGreater } from '../statistics/fisher.ts';
@@ -26,7 +27,7 @@ export interface SampleChange {
 
 export interface SampleComparison {
   readonly change: SampleChange | undefined;
-  /** Whether one of a few requests exceeds the limit. That is no change yet, but more requests may show one. */
+  /** Whether some requests exceed the limit, and more requests could show that this is no chance. */
   readonly hasOutlier: boolean;
 }
 
@@ -38,14 +39,31 @@ const LEVEL = { certain: 0.001, suspected: 0.02 };
 const MIN_REQUESTS_FOR_MEAN = 20;
 /** A smaller share of costly requests raises no suspicion, because BASE may have missed its own by chance. */
 const MIN_SUSPECTED_SHARE = 0.05;
+/** A smaller share of costly requests is not followed up. */
+const MIN_OUTLIER_SHARE = 1 / 60;
+
+/** A count is the same while each value is within the other's limit. */
+export function findDirection(
+  { base, head }: Pick<SampleChange, 'base' | 'head'>,
+  limitFor: LimitRule,
+): 'more' | 'fewer' | 'same' {
+  if (head > limitFor(base)) return 'more';
+  return base > limitFor(head) ? 'fewer' : 'same';
+}
 
 export function compareSamples(samples: Samples, limitFor: LimitRule): SampleComparison {
   const typical = compareMedians(samples, limitFor);
   if (typical?.isCertain === true && typical.head > limitFor(typical.base)) return { change: typical, hasOutlier: false };
   const part = findRisenPart(samples, limitFor);
-  const hasOutlier = part?.risen?.length === 1;
-  const isWorse = part !== undefined && !hasOutlier && (part.isCertain || typical?.isCertain !== false);
+  const highest = limitFor(largestOf(samples.before));
+  const outliers = samples.before.length === 0 ? 0 : samples.after.filter((value) => value > highest).length;
+  const hasOutlier = part?.isCertain !== true && outliers > MIN_OUTLIER_SHARE * samples.after.length;
+  const isWorse = part !== undefined && part.risen?.length !== 1 && (part.isCertain || typical?.isCertain !== false);
   return { change: isWorse ? part : typical, hasOutlier };
+}
+
+export function describeRisen(risen: readonly number[], requests: number): string {
+  return `in ${risen.length} of ${plural(requests, 'request')}`;
 }
 
 /** Returns undefined if the medians are equal, or if they differ by chance and do no harm. */

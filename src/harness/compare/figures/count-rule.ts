@@ -33,15 +33,22 @@ export function countLimit(quantity: CountedQuantity, base: number): number {
 /**
  * Returns the statements or calls that account for the change of a count. Rows explain response bytes.
  * @param direction 1 if the count rose, and -1 if it fell
+ * @param request whether the typical or the most costly requests have changed
  */
-export function findCountCauses(base: RouteCalls, head: RouteCalls, quantity: CountedQuantity, direction = 1): GateCause[] {
+export function findCountCauses(
+  base: RouteCalls,
+  head: RouteCalls,
+  quantity: CountedQuantity,
+  direction = 1,
+  request: 'median' | 'max' = 'median',
+): GateCause[] {
   const kind = quantity === 'calls' ? 'call' : 'statement';
   const unit = quantity === 'calls' || quantity === 'statements' ? 'calls' : 'rows';
   const match = matchStatements([...base.byName, ...head.byName].map(({ name }) => name));
   const [former = [], after = []] = [base, head].map(({ byName }) => byName.map((each) => ({ ...each, name: match(each.name) })));
   const before = followColumnChanges(former, after);
   const [inBase, inHead] = [Map.groupBy(before, callKey), Map.groupBy(after, callKey)];
-  const valueIn = (byKey: typeof inBase, key: string): number => sum(byKey.get(key) ?? [], (each) => each[unit]?.median ?? 0);
+  const valueIn = (byKey: typeof inBase, key: string): number => sum(byKey.get(key) ?? [], (each) => each[unit]?.[request] ?? 0);
   const named = new Map([...before, ...after].map((each) => [callKey(each), each]));
   const causes = [...named].flatMap(([key, { name, to: service, role, kind: own }]): GateCause[] =>
     own === kind && role !== 'control'

@@ -2,6 +2,8 @@
 // own page, so that the three commands differ only in their statistics.
 
 import { sum } from '../../../runtime/sum.ts';
+import { routeKey } from '../../observe/calls/call.ts';
+import type { RouteFigures } from '../../result/parts/survey.ts';
 import { withoutForwarded } from '../../observe/calls/forwarded-calls.ts';
 import type { PerRequest, RouteCalls } from '../../result/parts/calls.ts';
 import { percentilesMs } from '../../result/parts/latency.ts';
@@ -26,6 +28,8 @@ export interface RequestRow extends RowFigures {
   readonly cells: readonly Statistic[];
   /** The calls of one such request, if links counted them. With `requests: 0`, they are means over the whole load. */
   readonly route: RouteCalls | undefined;
+  /** The counts of `route` that are 0 only because no link could read them. */
+  readonly notSeen?: RouteFigures['notSeen'];
   /** Bytes of one successful response. */
   readonly responseBytes: number | undefined;
 }
@@ -34,6 +38,7 @@ export interface RequestRow extends RowFigures {
 export function requestRows(scenario: ScenarioResult): RequestRow[] {
   const { requests, flows = [] } = scenario;
   const cells = groupCells(scenario);
+  const surveyed = new Map(scenario.survey?.routes.map((route) => [routeKey(route), route]));
   const all: RowFigures[] =
     requests === undefined ? computeRows(cells) : [...requests.map((row) => ({ ...row, kind: 'request' as const })), ...flows];
   const single = all.filter(({ load, name }) => load !== undefined && name !== undefined);
@@ -63,6 +68,7 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
         labelWithPath: addPath(row),
         cells: cells[kind].filter((cell) => covers(row, { load: cell.load, name: cell.operation })),
         route,
+        notSeen: route && surveyed.get(routeKey(route))?.figures?.notSeen,
         responseBytes: kind === 'request' ? (meanResponseBytes(row, scenario) ?? route?.responseBytes?.median) : undefined,
       };
     });

@@ -2,6 +2,7 @@
 
 import { sum } from '../../../runtime/sum.ts';
 import type { RequestQuantity } from '../../result/documents/comparison.ts';
+import type { StoredSamples } from '../../result/parts/samples.ts';
 import type { Phase, ScenarioResult } from '../../result/schema.ts';
 import { type RequestRow, requestRows } from './request-rows.ts';
 
@@ -55,23 +56,35 @@ export function nameRow({ label, labelWithPath }: RequestRow): { row: string; la
   return { row: label, ...(labelWithPath !== undefined && { label: labelWithPath }) };
 }
 
+export interface RecordedCount {
+  readonly value: number;
+  /** Absent for a mean or a share, and in the results of older versions. */
+  readonly samples?: StoredSamples | undefined;
+}
+
 /** Returns the percentage of a row that failed, and what one of its requests costs, as far as the result has that. */
-export function countsOfRow({ phase, count, failed, route, responseBytes }: IdentifiedRow): Map<RequestQuantity, number> {
-  const counts = new Map<RequestQuantity, number>();
+export function countsOfRow({
+  phase,
+  count,
+  failed,
+  route,
+  responseBytes,
+  notSeen,
+}: IdentifiedRow): Map<RequestQuantity, RecordedCount> {
+  const counts = new Map<RequestQuantity, RecordedCount>();
   if (phase !== undefined || count === 0) return counts;
-  counts.set('failures', (100 * failed) / count);
-  if (responseBytes !== undefined) counts.set('response bytes', responseBytes);
+  counts.set('failures', { value: (100 * failed) / count });
+  if (responseBytes !== undefined) counts.set('response bytes', { value: responseBytes });
   if (route === undefined) return counts;
   const { statement = [], call = [] } = Object.groupBy(
     route.byName.filter(({ role }) => role !== 'control'),
     ({ kind }) => kind,
   );
   const calls = statement.length === 0 ? route.calls.median : sum(call, (each) => each.calls.median);
-  counts.set('statements', Math.max(0, route.calls.median - calls));
-  counts.set('calls', calls);
-  counts.set(
-    'rows',
-    sum(statement, ({ rows }) => rows?.median ?? 0),
-  );
+  const { samples } = route;
+  counts.set('statements', { value: Math.max(0, route.calls.median - calls), samples: samples?.statements });
+  counts.set('calls', { value: calls, samples: samples?.calls });
+  counts.set('rows', { value: sum(statement, ({ rows }) => rows?.median ?? 0), samples: samples?.rows });
+  for (const quantity of notSeen ?? []) counts.delete(quantity);
   return counts;
 }

@@ -40,6 +40,7 @@ import {
 } from './microbenchmarks.ts';
 import { compareScenario, moreFailuresOf } from './scenarios.ts';
 import { acceptSkipped, type ComparisonScope } from './scope.ts';
+import { compareSurveys } from './survey-figures.ts';
 import { compareClusterFigures } from './cluster-figures.ts';
 
 export function describeNoise(factor: number): string {
@@ -124,12 +125,9 @@ function compareFigures(
   const ofBenchmarks = micro.both.flatMap((both) => judgeBenchmark(both, drift));
   const compared = scenarios.both.map(([one, other]) => {
     const ratio = machineRatio(one.run, other.run);
-    return compareScenario(
-      one,
-      other,
-      ratio === undefined ? undefined : { ratio, by: 'yardstick' },
-      chooseFactor(one.run, other.run),
-    );
+    const machine: MachineSpeed | undefined = ratio === undefined ? undefined : { ratio, by: 'yardstick' };
+    const clearly = chooseFactor(one.run, other.run);
+    return { ...compareScenario(one, other, machine, clearly), survey: compareSurveys(one, other, machine, clearly) };
   });
   const counts = micro.both.flatMap(([one, other]) => [
     ...compareCounts([one, other]),
@@ -142,12 +140,14 @@ function compareFigures(
   const moreFailures = scenarios.both.flatMap(([one, other]) => moreFailuresOf(one, other));
   const uncounted = scenarios.both.flatMap(([{ name }], at) => (compared[at]?.hasUncounted === true ? name : []));
   const cluster = scenarios.both.flatMap(([one, other]) => compareClusterFigures(one, other));
+  const survey = compared.flatMap((each) => each.survey);
   const newFindings = alike.flatMap(newFindingsOf);
   return {
     ...(drift !== undefined && { drift }),
     correctness,
     measurements: [...ofBenchmarks, ...compared.flatMap(({ measurements }) => measurements)],
     ...(compared.length > 0 && { requests: compared.flatMap(({ requests }) => requests) }),
+    ...(survey.length > 0 && { survey }),
     ...(cluster.length > 0 && { cluster }),
     ...(uncounted.length > 0 && { uncounted }),
     ...(growth.length > 0 && { growth }),

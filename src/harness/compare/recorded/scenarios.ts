@@ -9,7 +9,7 @@ import { findLinkedSide } from './configurations.ts';
 import { describeDifferences } from './describe-differences.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
 import { sides } from './microbenchmarks.ts';
-import { compareRequestCounts, isMuchMore } from '../figures/request-counts.ts';
+import { compareRequestCounts, failsMuchMore } from '../figures/request-counts.ts';
 import { mergeTimes } from '../figures/request-rows.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
 
@@ -86,7 +86,7 @@ export function moreFailuresOf(base: ScenarioResult, head: ScenarioResult): NonN
   // An iteration may succeed although its requests fail, and the other way round.
   return [ofRequests, ofOperations]
     .map((shareOf) => ({ scenario: head.name, base: shareOf(base), head: shareOf(head) }))
-    .filter((each) => isMuchMore('failures', 100 * each.base, 100 * each.head))
+    .filter((each) => failsMuchMore(100 * each.base, 100 * each.head))
     .slice(0, 1);
 }
 

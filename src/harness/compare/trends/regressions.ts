@@ -2,7 +2,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import type { Trend, Trends } from '../../result/documents/trends.ts';
-import { isMuchMore } from '../figures/request-counts.ts';
+import { compareRecorded, type RecordedChange } from '../figures/request-counts.ts';
 
 /** Smaller steps of measured values do not count, because among many series some always show one by chance. */
 const MIN_WORSENING = 1.1;
@@ -22,19 +22,27 @@ export function findRegressions(
 
 /** @param change an index into the changes of the series */
 export function judgeStep(trend: Trend, change: number): 'worse' | 'better' | 'small' {
-  const { quantity, better, unit, tolerance = 0 } = trend;
-  if (quantity !== undefined) {
-    const [before, after] = levelsAround(trend, change);
-    return isMuchMore(quantity, before, after) ? 'worse' : isMuchMore(quantity, after, before) ? 'better' : 'small';
-  }
+  const { better, unit, tolerance = 0 } = trend;
+  const counted = compareStep(trend, change);
+  if (counted?.verdict === 'more') return 'worse';
+  if (counted !== undefined) return counted.verdict === 'fewer' ? 'better' : 'small';
   const ratio = trend.changes?.[change]?.ratio ?? 1;
   const worsening = better === 'lower' ? ratio : 1 / ratio;
   const limit = unit === 'per operation' ? 1 + tolerance : MIN_WORSENING;
   return worsening > limit ? 'worse' : worsening < 1 / limit ? 'better' : 'small';
 }
 
+/** Compares the requests before and after a change, as far as the neighbouring changes. Undefined unless the series counts them. */
+export function compareStep({ quantity, points, changes = [] }: Trend, change: number): RecordedChange | undefined {
+  const select = (stretch: number): Trend['points'] => points.slice(changes[stretch - 1]?.at, changes[stretch]?.at);
+  return quantity && compareRecorded(quantity, select(change), select(change + 1));
+}
+
 /** Returns the medians before and after a change, as far as the neighbouring changes. An exact level is its first point. */
-export function levelsAround({ points, changes = [], exact }: Trend, change: number): [before: number, after: number] {
+export function levelsAround(trend: Trend, change: number): [before: number, after: number] {
+  const { points, changes = [], exact } = trend;
+  const counted = compareStep(trend, change);
+  if (counted !== undefined) return [counted.base, counted.head];
   const level = (stretch: number): number => {
     const values = points.slice(changes[stretch - 1]?.at, changes[stretch]?.at).map(({ value }) => value);
     return medianOf(exact === true ? values.slice(0, 1) : values);

@@ -4,6 +4,8 @@ import { medianOf } from '../../../runtime/median.ts';
 import { Random } from '../../../runtime/random.ts';
 import type { Trend, TrendPoint } from '../../result/documents/trends.ts';
 import { changePoints, MIN_POINTS } from '../statistics/change-points.ts';
+import { listValues } from '../figures/request-counts.ts';
+import { meanOf } from '../../../runtime/sum.ts';
 import { judgeInstructions } from '../figures/instructions.ts';
 
 /** Minimum number of points for computing a series' usual range (its band). Fewer give no useful deviation. */
@@ -42,14 +44,17 @@ function exactChanges(counts: readonly (readonly number[])[]): NonNullable<Trend
 export function findLevels({ points: all, counts, ...series }: GrowingTrend): Trend {
   const points = all.slice(-MAX_POINTS);
   if (counts.length > 0) return { ...series, exact: true, points, changes: exactChanges(counts.slice(-MAX_POINTS)) };
+  // A loop in only some requests moves their mean, and not their median.
+  const values = points.map((point) => meanOf(listValues(point)));
   // Noise is proportional to the value, so use logarithms, unless the series contains a 0.
   const hasLogarithm = points.every(({ value }) => value > 0);
-  const scaled = points.map(({ value }) => (hasLogarithm ? Math.log(value) : value));
+  const scale = (value: number): number => (hasLogarithm ? Math.log(value) : value);
+  const scaled = values.map(scale);
   const unscaled = (value: number) => (hasLogarithm ? Math.exp(value) : Math.max(0, value));
   const found = changePoints(scaled, new Random(SEED).fork(`${series.metric} ${series.machine} ${series.variant}`));
   const ends = [0, ...found.map(({ at }) => at), points.length];
   const level = (stretch: number) => medianOf(scaled.slice(ends[stretch], ends[stretch + 1]));
-  const last = scaled.slice(ends.at(-2));
+  const last = points.slice(ends.at(-2)).map(({ value }) => scale(value));
   const band = bandOf(last);
   return {
     ...series,

@@ -26,13 +26,14 @@ import { loadOf } from '../recorded/configurations.ts';
 import { countingFingerprintOf, fingerprintOf } from '../recorded/environments.ts';
 import { speedRatio } from '../recorded/machine-speed.ts';
 import { COMPARED_PERCENTILES, countsOfRow, identifyRows } from '../figures/row-figures.ts';
+import { listValues } from '../figures/request-counts.ts';
 import { faultTimes, hasTooManyFailures } from '../recorded/scenarios.ts';
 import { acceptSkipped, listSelection } from '../recorded/scope.ts';
 import type { MeasuredResult } from './trend-gaps.ts';
 import { findLevels, type GrowingTrend } from './trend-levels.ts';
 import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
 
-interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance'> {
+interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance'>, Pick<TrendPoint, 'samples'> {
   readonly metric: string;
   /** The label without the request's path, by which --metric also finds the series. */
   readonly formerLabel?: string;
@@ -92,7 +93,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     const readings = readingsOf(run.schema === 'foreign' ? { ...run, figures: run.figures.map(rename) } : run, speeds.get(own));
     if (run.schema !== 'windtunnel-gate')
       measured.push({ ...nameOf(run), ...describeAttempt(run), branch, metrics: new Set(readings.map((each) => each.metric)) });
-    for (const { value, condition = '', counts, formerLabel = '', ...what } of readings) {
+    for (const { value, samples, condition = '', counts, formerLabel = '', ...what } of readings) {
       const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
       if (
         ![what.metric, formerMetric, formerLabel, what.label ?? ''].some((each) =>
@@ -112,7 +113,12 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
       if (what.tolerance !== undefined) Object.assign(series.get(key) ?? {}, { tolerance: what.tolerance });
       const machineChanges = describeMachineChanges(latestFacts.get(key) ?? facts, facts);
       latestFacts.set(key, facts);
-      series.get(key)?.points.push({ ...nameOf(run), value, ...(machineChanges.length > 0 && { machineChanges }) });
+      series.get(key)?.points.push({
+        ...nameOf(run),
+        value,
+        ...(samples && { samples }),
+        ...(machineChanges.length > 0 && { machineChanges }),
+      });
       if (counts !== undefined) series.get(key)?.counts.push(counts);
     }
   }
@@ -129,7 +135,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     leastPoints: MIN_POINTS,
     // Most requests never fail, and many make no calls.
     series: [...series.values()]
-      .filter(({ quantity, points }) => quantity === undefined || points.some(({ value }) => value > 0))
+      .filter(({ quantity, points }) => quantity === undefined || points.flatMap(listValues).some(Boolean))
       .map(findLevels),
   };
   return { trends, measured };
@@ -262,8 +268,8 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
     const percentiles = COMPARED_PERCENTILES.filter((word) => hasTimes && !restsOnFewSamples(row.timed, word));
     return [
       ...percentiles.flatMap((word) => read(`${row.id} ${word}`, 'ms', row.responseTime?.[word], label(word))),
-      ...[...countsOfRow(row)].flatMap(([quantity, value]) =>
-        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { ...label(quantity), quantity }),
+      ...[...countsOfRow(row)].flatMap(([quantity, { value, samples }]) =>
+        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { ...label(quantity), quantity, samples }),
       ),
     ];
   });

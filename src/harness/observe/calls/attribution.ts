@@ -95,10 +95,11 @@ function findAloneRequests({ requests, calls, complete }: Traffic, steps: readon
     const nextMs = requests[at + 1]?.fromMs ?? Infinity;
     // Trailing calls of an earlier request do no harm if it had the same route.
     const isAlone = fromMs >= Math.max(busyUntilMs, othersUntilMs + TRAILING_MS) && toMs <= nextMs;
-    const idleBeforeMs = fromMs - Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
+    const idleFromMs = Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
     busyUntilMs = Math.max(busyUntilMs, workEndMs(request));
     const window = { fromMs, toMs: Math.min(toMs + TRAILING_MS, nextMs) };
-    if (!isAlone || request.outcome !== 'ok' || !complete.some((each) => liesWithin(window, each))) continue;
+    const recorded = isAlone && request.outcome === 'ok' ? complete.find((each) => liesWithin(window, each)) : undefined;
+    if (recorded === undefined) continue;
     const reached = selectReached<Call | Step>(request.service, [
       ...calls.slice(firstAfter(callStarts, fromMs), firstAfter(callStarts, window.toMs)),
       // A step has the time at which its millisecond began.
@@ -109,7 +110,7 @@ function findAloneRequests({ requests, calls, complete }: Traffic, steps: readon
       fromMs,
       toMs,
       window,
-      idleBeforeMs,
+      idleBeforeMs: fromMs - Math.max(idleFromMs, recorded.fromMs),
       calls: Map.groupBy(
         reached.filter((each) => 'name' in each),
         callKey,

@@ -6,6 +6,8 @@ import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { WholeStatements } from '../../../telemetry/statement-names.ts';
 import { callKey, type PerRequest, type RouteCalls } from '../../result/parts/calls.ts';
+import type { COUNTED_QUANTITIES } from '../../result/documents/causes.ts';
+import { packSamples } from '../../result/parts/samples.ts';
 import { includeDoubtful, type SingleRequest } from './attribution.ts';
 import { type Call, isCounted } from './call.ts';
 
@@ -13,6 +15,15 @@ const MAX_NAMES = 100;
 /** Routes repeat the statements that they share. Beyond this size of a route's names, further ones are shortened. */
 const MAX_NAME_CHARACTERS = 50_000;
 const MAX_EXAMPLE_CALLS = 200;
+
+export const REQUEST_COUNTS: Readonly<
+  Record<(typeof COUNTED_QUANTITIES)[number], (request: SingleRequest) => number | undefined>
+> = {
+  statements: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'statement').length,
+  calls: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'call').length,
+  rows: ({ calls }) => sum(calls.filter(isCounted), ({ rows = 0 }) => rows),
+  'response bytes': ({ responseBytes }) => responseBytes,
+};
 
 /** Returns the request with the median duration. */
 export function typicalRequest(requests: readonly SingleRequest[]): SingleRequest {
@@ -38,6 +49,8 @@ export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
   const omitted = example.calls.filter(isOnConnection).length - Math.min(shown.length, MAX_EXAMPLE_CALLS);
   const responseBytes = requests.flatMap((each) => each.responseBytes ?? []);
   const statements = new WholeStatements(MAX_NAME_CHARACTERS);
+  const pack = (quantity: keyof typeof REQUEST_COUNTS) =>
+    packSamples(requests.flatMap((each) => REQUEST_COUNTS[quantity](each) ?? []));
   return {
     load: example.load,
     name: hideSecrets(example.name),
@@ -45,6 +58,7 @@ export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
     ...(responseBytes.length > 0 && { responseBytes: rangeOf(responseBytes) }),
     calls: rangeWithDoubt(requests, ({ calls }) => calls.filter(isCounted).length),
     ...(requests.some(({ doubtful }) => doubtful.some(isCounted)) && { open: true as const }),
+    samples: { statements: pack('statements'), calls: pack('calls'), rows: pack('rows') },
     byName: names.map(([key, calls]) => {
       const { from, to, protocol, kind, name, role } = known(calls[0], 'a name has calls');
       const forwardedTo = [...new Set(calls.flatMap((call) => call.forwardedTo ?? []))];

@@ -34,6 +34,7 @@ export class CallAccount {
   /** The failed calls that had changed something before they were rolled back. */
   undone = 0;
   maxBytes = 0;
+  responseBytes = 0;
 
   constructor(call: CallName) {
     this.id = digestOf(callKey(call));

@@ -118,6 +118,7 @@ export class Ledger {
 
   #addCall(call: ObservedCall): void {
     const account = this.#findAccount(call);
+    if (account !== undefined) account.responseBytes += call.responseBytes;
     account?.sent.add(call.endMs);
     if (call.transaction === undefined) return account?.add(call);
     const connection = `${call.from} ${call.to} ${call.connection}`;

@@ -83,9 +83,24 @@ const requestComparison = z.strictObject({
   base: z.number().min(0),
   head: z.number().min(0),
   verdict: z.enum(['more', 'fewer', 'changed', 'same']).describe('`changed` is within the limit that the gate has for the count'),
+  reason: z
+    .string()
+    .optional()
+    .describe('Present if only some requests have risen, and says how many. `head` is then their median'),
   causes: z.array(cause).optional().describe('The statements or calls that account for the change, the largest first'),
 });
 export type RequestComparison = z.infer<typeof requestComparison>;
+
+const surveyComparison = z.strictObject({
+  scenario: z.string(),
+  load: z.string(),
+  row: z.string().describe('The name of the request'),
+  figure: z.string().describe("'time alone', or 'CPU time of' and a service"),
+  base: z.number().min(0).describe('The median, in milliseconds'),
+  head: z.number().min(0),
+  verdict: z.enum(VERDICT_WORDS),
+});
+export type SurveyComparison = z.infer<typeof surveyComparison>;
 
 const clusterComparison = nodeFigure.omit({ value: true }).extend({
   scenario: z.string(),
@@ -154,6 +169,7 @@ export const comparisonSchema = z.strictObject({
     .describe('Scenarios whose verdict changed, or is violated in both. Gated: one that is violated in HEAD'),
   measurements: z.array(measurement).describe('Reported, never gated'),
   requests: z.array(requestComparison).optional().describe('Failures, response bytes and calls of each request. Not gated'),
+  survey: z.array(surveyComparison).optional().describe('The times of single requests, for the routes that both surveys have'),
   cluster: z.array(clusterComparison).optional().describe("The nodes' own figures, and the times of elections. Not gated"),
   uncounted: z.array(z.string()).optional().describe('Scenarios whose calls changed, but were not counted for every request'),
   growth: z.array(growth).optional().describe('Where the time of slower scenarios went. Absent if none is, or without traces'),

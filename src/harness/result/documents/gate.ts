@@ -80,6 +80,7 @@ const routeCount = z.strictObject({
   service: z.string().optional().describe('The called service, for the round trips and bytes of a link'),
   requests: z.int().min(1).describe('Single requests on the side that had fewer'),
   risen: z.int().min(1).optional().describe('Present if only this many requests of HEAD have risen. `head` is then their median'),
+  causedBy: z.string().optional().describe('For a count of a worker, the route whose jobs these are'),
   limit: z.number().min(0).describe('The highest value of HEAD that passes'),
 });
 export type RouteCount = z.infer<typeof routeCount>;

@@ -1,6 +1,7 @@
 // Schema of the JSON of `windtunnel history`, from which text and page are made.
 
 import { z } from 'zod';
+import { storedSamples } from '../parts/samples.ts';
 import { questions } from '../parts/questions.ts';
 import { type RequestQuantity, requestQuantity } from './comparison.ts';
 
@@ -19,6 +20,7 @@ const point = z.strictObject({
   startedAt: z.string(),
   commit: z.string().optional(),
   value: z.number().min(0),
+  samples: storedSamples.optional(),
   machineChanges: z
     .array(z.string())
     .optional()

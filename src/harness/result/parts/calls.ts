@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { count, ms } from '../fields.ts';
+import { storedSamples } from './samples.ts';
 
 const edge = { from: z.string().describe('The calling service'), to: z.string().describe('The called service') };
 
@@ -66,6 +67,10 @@ const routeCalls = z.strictObject({
   responseBytes: perRequest.optional(),
   calls: perRequest.describe('Calls to all dependencies, without those whose role is `control`'),
   open: z.literal(true).optional().describe('Present if a timer may have made some calls. Only each `max` includes those'),
+  samples: z
+    .strictObject({ statements: storedSamples, calls: storedSamples, rows: storedSamples })
+    .optional()
+    .describe('The counts of the single requests. Here, `calls` has only those to services'),
   byName: z.array(
     z.strictObject({
       ...callName,

@@ -1,6 +1,7 @@
 // The growth experiment in run.json: what one request of each route costs at several sizes of the data.
 
 import { z } from 'zod';
+import { storedSamples } from './samples.ts';
 import { count, ms } from '../fields.ts';
 import { ownFunction } from './members.ts';
 import { passFailure } from './pass-failures.ts';
@@ -13,6 +14,10 @@ const growthSeries = z.strictObject({
   quantity: z.enum(['queries', 'rows', 'response bytes', 'CPU time']).describe('`queries` includes calls to other services'),
   service: z.string().optional().describe('The service whose CPU time this is'),
   values: z.array(z.number().min(0)).describe('One value for each of the first `sizes`. CPU time is in milliseconds'),
+  samples: z
+    .array(storedSamples)
+    .optional()
+    .describe('The counts of the single requests at each size. If some cost far more than the others, `values` has their median'),
   withBackground: z
     .array(z.number().min(0))
     .optional()

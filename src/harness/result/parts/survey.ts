@@ -40,6 +40,12 @@ const routeFigures = z.strictObject({
   statements: perRequest.describe('Statements and commands to databases, without those that control a transaction'),
   rows: perRequest.describe('Rows or elements that these statements returned'),
   calls: perRequest.describe('Requests to other services'),
+  notSeen: z
+    .array(z.enum(['statements', 'rows', 'calls']))
+    .optional()
+    .describe(
+      'The counts that no link could read, as those of SQLite or behind TLS. Their fields hold 0, which is no measurement',
+    ),
   repeats: count.describe('Highest number of times that one statement or call is made in the median request'),
   links: z.array(routeLink).describe('The links that the request used. `calls.routes` has each statement'),
   computing: z.array(routeComputing).optional().describe('The services that compute for some milliseconds or more'),

@@ -14,7 +14,18 @@ const exactly = (value) => ({ min: value, median: value, max: value });
 
 function readRoute(
   name,
-  { query = 'SELECT * FROM orders', queries = 1, rows = 1, items = rows, api = 1, db = 0.3, isBusy, wholeDb = db, ...more },
+  {
+    query = 'SELECT * FROM orders',
+    queries = 1,
+    rows = 1,
+    items = rows,
+    api = 1,
+    db = 0.3,
+    isBusy,
+    wholeDb = db,
+    samples,
+    ...more
+  },
 ) {
   const counts = { statements: exactly(queries), calls: exactly(0), rows: exactly(rows), links: [{ calls: exactly(queries) }] };
   const computing = [{ service: 'api', functions: [{ name: 'mergeRows', file: 'export.js', line: 41, share: 0.95 }] }];
@@ -28,6 +39,7 @@ function readRoute(
   return {
     route: { load: 'users', name, sent: 5, failed: 0, figures, ...more },
     cpuMs: new Map(Object.entries(isBusy ? { api } : { api, db })),
+    samples,
     wholeCpuMs: new Map(Object.entries({ api, db: wholeDb })),
     calls: new Map([[query, { from: 'api', to: 'db', name: query, queries, rows, time: db }]]),
   };
@@ -209,4 +221,25 @@ describe('the gate', () => {
     const { question } = await compare({ base: byKey, head: byKey }, [], { [side]: { msPerWrite: 3_000 } });
     expect(question).toMatchObject({ answer: 'not answered', reason: expect.stringContaining(`in ${side.toUpperCase()}`) });
   });
+});
+
+/** Some of 35 requests make a query for each ten rows. */
+const loopsIn = (costly) => (size) => ({
+  samples: {
+    queries: Array.from({ length: 35 }, (_, at) => (at < costly ? Math.ceil(size / 10) : 1)),
+    rows: [],
+    'response bytes': [],
+  },
+});
+
+test.for([
+  [0, 12, [['slower', expect.stringContaining('in 12 of 35 requests')]]],
+  [0, 3, [['undecided', expect.stringContaining('in 3 of 35 requests')]]],
+  [1, 3, []],
+  [10, 12, []],
+])('a growing loop in %i and then in %i requests', async ([base, head, expected]) => {
+  const { changes } = await compareGrowth('shop', { budgetMs: 40_000 }, [], (side, plan) =>
+    grow(loopsIn({ base, head }[side]), plan),
+  );
+  expect(changes.map(({ verdict, reason }) => [verdict, reason])).toEqual(expected);
 });

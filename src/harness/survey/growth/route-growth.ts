@@ -4,11 +4,13 @@ import { sum } from '../../../runtime/sum.ts';
 import { tablesOf } from '../../observe/findings/transactions.ts';
 import { findSeries, type GrowthSeries, isGrowing, type RouteGrowth } from '../../result/parts/data-growth.ts';
 import type { RouteFigures } from '../../result/parts/survey.ts';
+import { packSamples } from '../../result/parts/samples.ts';
+import { findCostlyValue, type GrowingCount } from './costly-requests.ts';
 import { findShape, MIN_RISE, MIN_SIZES } from './shape.ts';
 import type { RouteAtSize, SizeReading } from './size-reading.ts';
 import { dropSideEffects } from './side-effects.ts';
 
-const COUNTS: readonly (readonly [GrowthSeries['quantity'], (figures: RouteFigures) => number | undefined])[] = [
+const COUNTS: readonly (readonly [GrowingCount, (figures: RouteFigures) => number | undefined])[] = [
   ['queries', ({ links }) => sum(links, ({ calls }) => calls.median)],
   ['rows', ({ rows }) => rows.median],
   ['response bytes', ({ responseBytes }) => responseBytes?.median],
@@ -91,7 +93,12 @@ function listSeries(measured: readonly RouteAtSize[]): GrowthSeries[] {
   const all = [
     ...COUNTS.map(([quantity, value]) => ({
       quantity,
-      values: measured.map(({ route }) => route.figures && value(route.figures)),
+      values: measured.map(
+        ({ route, samples }) => findCostlyValue(quantity, samples?.[quantity] ?? []) ?? (route.figures && value(route.figures)),
+      ),
+      ...(measured.every(({ samples }) => samples) && {
+        samples: measured.map(({ samples }) => packSamples(samples?.[quantity] ?? [])),
+      }),
     })),
     ...[...services].map((service) => ({
       quantity: 'CPU time' as const,

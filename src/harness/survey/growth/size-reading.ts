@@ -5,6 +5,7 @@ import { sum } from '../../../runtime/sum.ts';
 import { type Call, isCounted, routeKey } from '../../observe/calls/call.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import type { SurveyedRoute } from '../../result/parts/survey.ts';
+import { type GrowingCount, sampleCounts, selectCostly } from './costly-requests.ts';
 import { listOwnCpuMs } from '../route-code.ts';
 import { recordRoutes } from '../survey-record.ts';
 import type { SurveyReading } from '../survey.ts';
@@ -26,6 +27,8 @@ export interface RouteAtSize {
   /** The same times before the background work was subtracted. */
   readonly wholeCpuMs?: ReadonlyMap<string, number>;
   readonly calls: ReadonlyMap<string, CallCost>;
+  /** The counts of each request. */
+  readonly samples?: Readonly<Record<GrowingCount, readonly number[]>>;
 }
 
 /** The routes by their `routeKey`. */
@@ -40,7 +43,7 @@ export function reduceReading(reading: SurveyReading): SizeReading {
     const isQuiet = (service: string): boolean =>
       requests.some(({ idleCores }) => idleCores !== undefined && (idleCores.get(service) ?? 0) <= MAX_IDLE_CORES);
     const services = Object.keys(route.figures?.cpuMs ?? {}).filter(isQuiet);
-    const grouped = requests.map(({ calls }) => Map.groupBy(calls.filter(isCounted), callKey));
+    const grouped = selectCostly(requests).map(({ calls }) => Map.groupBy(calls.filter(isCounted), callKey));
     const calls = [...new Map(grouped.flatMap((each) => [...each]))].map(([key, [first]]): [string, CallCost] => {
       const { from, to, name } = first as Call;
       const median = (value: (call: Call) => number): number =>
@@ -60,7 +63,7 @@ export function reduceReading(reading: SurveyReading): SizeReading {
         ),
       ]),
     );
-    return [routeKey(route), { route, cpuMs, wholeCpuMs, calls: new Map(calls) }];
+    return [routeKey(route), { route, cpuMs, wholeCpuMs, calls: new Map(calls), samples: sampleCounts(requests) }];
   });
   return new Map(routes);
 }

@@ -44,7 +44,9 @@ const EPOCH_MS = 1_800_000_000_000;
 const STATEMENT_MS = 0.4;
 
 /** The routes are named `GET /0`, `GET /1` and so on. */
-export async function surveySimulation(simulation: Simulation): Promise<SurveyOutcome & { survey: Survey; progress: string[] }> {
+export async function surveySimulation(
+  simulation: Simulation,
+): Promise<SurveyOutcome & { survey: Survey; clock: VirtualClock; progress: string[] }> {
   const { routes, timers = [], isEncrypted = false, failsAtStep, gaps = [], seed = 1 } = simulation;
   const [clock, random] = [new VirtualClock(EPOCH_MS), new Random(seed)];
   let calls: ObservedCall[] = [];
@@ -117,5 +119,5 @@ export async function surveySimulation(simulation: Simulation): Promise<SurveyOu
   const progress: string[] = [];
   const outcome = surveyRoutes(survey, { clock, onProgress: (text) => progress.push(text) });
   await clock.advanceAsync(3_600_000);
-  return { ...(await outcome), survey, progress };
+  return { ...(await outcome), survey, clock, progress };
 }

@@ -43,7 +43,16 @@ import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassRead
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
-import { playPassApart, playPassTogether, playProfiledPass, withProgress } from './counts/play-pass.ts';
+import { planCounting } from './counts/count-plan.ts';
+import {
+  FULL_PASS,
+  type PassPlan,
+  planWhile,
+  playPassApart,
+  playPassTogether,
+  playProfiledPass,
+  withProgress,
+} from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { checkSide } from './round-verdict.ts';
@@ -225,7 +234,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     try {
       await this.#sessionFor('first', surroundings);
       this.#options.onStep?.(`${this.id}, warming up`);
-      const readings = await this.#playPass(countable, (soFar) => this.#judgeCounts(soFar).needsMore, surroundings);
+      const readings = await this.#playPass(countable, planCounting(this.#judgeCounts, this.hasRounds), surroundings);
       this.#counts = this.#judgeCounts(readings);
       if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
       this.#expectRoutes(this.#counts.routes, readings);
@@ -288,7 +297,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       if (this.#starts === 1) await this[Symbol.asyncDispose]();
       const session = await this.#sessionFor(this.#latestKind, surroundings);
       if (session !== undefined) session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
-      this.#latestRoutes = pairRoutes(await this.#playPass(countable, needsMore, surroundings));
+      this.#latestRoutes = pairRoutes(await this.#playPass(countable, planWhile(needsMore), surroundings));
     } catch (error) {
       if (error instanceof ExperimentError) this.notes.add(`An error ended the comparison of CPU times: ${error.message}`);
       else if (!surroundings.signal.aborted) throw error;
@@ -318,7 +327,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const routes = this.#latestRoutes ?? this.#counts?.routes ?? [];
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
     if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
-    return pairRoutes(await playPassTogether(this.#session.sides, () => false, surroundings));
+    return pairRoutes(await playPassTogether(this.#session.sides, { first: FULL_PASS }, surroundings));
   }
 
   /**
@@ -466,14 +475,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return [...overall, ...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
   }
 
-  #playPass(
-    countable: ValidScenario,
-    needsMore: (soFar: PassReadings) => boolean,
-    surroundings: Surroundings,
-  ): Promise<PassReadings> {
+  #playPass(countable: ValidScenario, plan: PassPlan, surroundings: Surroundings): Promise<PassReadings> {
     return this.#session === undefined
       ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
-      : playPassTogether(this.#session.sides, needsMore, surroundings);
+      : playPassTogether(this.#session.sides, plan, surroundings);
   }
 
   #nextOrder(): readonly Side[] {

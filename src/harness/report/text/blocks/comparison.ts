@@ -52,6 +52,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
   const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
   const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
   const ofCluster = changes.filter(({ clusterUnit, isFolded }) => clusterUnit !== undefined && (all || !isFolded));
+  const ofSurvey = changes.filter(({ isOfSurvey, isFolded }) => isOfSurvey === true && (all || !isFolded));
   const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
   return [
     GAP,
@@ -61,6 +62,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
     { ...changesTable("the cluster's own figures", ofCluster, ''), only: 'terminal' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
+    { ...changesTable('survey: one request alone', ofSurvey, ''), only: 'terminal' },
     ...times(comparison.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),
     {
       ...countsTable(comparison.counts, all),
@@ -75,7 +77,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
 }
 
 function summary(comparison: Comparison, largest: Change | undefined, ofRequests: readonly Change[]): Block[] {
-  const { measurements, counts, questions, onTimes } = comparison;
+  const { measurements, survey = [], counts, questions, onTimes } = comparison;
   const hasRisen = counts.some(({ verdict }) => verdict === 'more');
   const explained = ofRequests.filter((each) => each !== largest && each.direction === 'worse' && each.causes !== undefined);
   const { ofCounts = [], others = [] } = Object.groupBy(listFailures(questions), ({ topic }) =>
@@ -98,7 +100,7 @@ function summary(comparison: Comparison, largest: Change | undefined, ofRequests
     },
     { kind: 'list', marker: '-', items: toItems([...reasons, ...causePhrases(comparison)]) },
     ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
-    paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { only: 'terminal' }),
+    paragraph(`times: ${verdictCounts([...measurements, ...survey]).join(', ') || 'no times in both'}`, { only: 'terminal' }),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal', tone: hasRisen ? 'bad' : undefined }),
     paragraph(speedText([comparison]) ?? '', { place: 'footer', tone: 'faint' }),
     ...environments(comparison),

@@ -26,14 +26,14 @@ export const MAX_REMARKS = 3;
 const COLUMNS: readonly SurveyColumn[] = [
   { head: 'time', value: ({ timeMs }) => timeMs.median, format: ({ timeMs }) => formatLatency(timeMs.median) },
   { head: 'CPU', value: totalCpuMs, format: (figures) => formatLatency(totalCpuMs(figures)) },
-  { head: 'queries', value: ({ statements }) => statements.max, format: ({ statements }) => formatPerRequest(statements) },
+  { head: 'queries', value: ({ statements }) => statements.max, format: (figures) => formatSeen(figures, 'statements') },
   {
     head: 'repeats',
     value: ({ repeats }) => (repeats > 1 ? repeats : 0),
     format: ({ repeats }) => (repeats > 1 ? formatCount(repeats) : '–'),
   },
-  { head: 'rows', value: ({ rows }) => rows.max, format: ({ rows }) => formatPerRequest(rows) },
-  { head: 'calls', value: ({ calls }) => calls.max, format: ({ calls }) => formatPerRequest(calls) },
+  { head: 'rows', value: ({ rows }) => rows.max, format: (figures) => formatSeen(figures, 'rows') },
+  { head: 'calls', value: ({ calls }) => calls.max, format: (figures) => formatSeen(figures, 'calls') },
   {
     head: 'round trips',
     value: (figures) => countRoundTrips(figures).max,
@@ -46,6 +46,10 @@ const COLUMNS: readonly SurveyColumn[] = [
     minScreenWidth: 79,
   },
 ];
+
+function formatSeen(figures: RouteFigures, quantity: 'statements' | 'rows' | 'calls'): string {
+  return figures.notSeen?.includes(quantity) === true ? '–' : formatPerRequest(figures[quantity]);
+}
 
 function totalCpuMs({ cpuMs }: RouteFigures): number | undefined {
   return cpuMs && sum(Object.values(cpuMs));

@@ -26,6 +26,7 @@ export interface Change {
   readonly quantity?: ShownQuantity | undefined;
   /** Present for a figure that a cluster reports about itself. It explains the response times, so it comes before them. */
   readonly clusterUnit?: 'count' | 'ms';
+  readonly isOfSurvey?: boolean;
   /** Whether the row sums up other rows, which say more exactly what changed. */
   readonly isTotal?: boolean;
   readonly base: ShownValue;

@@ -8,6 +8,7 @@ import {
   type Measurement,
   perOperation,
   type RequestComparison,
+  type SurveyComparison,
 } from '../../../result/documents/comparison.ts';
 import { unitOfQuantity } from '../../../result/documents/trends.ts';
 import { byImportance, type Change, findLargest, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
@@ -27,11 +28,14 @@ const DIRECTIONS = {
   undecided: 'open',
 } as const;
 
+/** A survey's time that has changed by this factor is shown, even if it is inconclusive. */
+const SHOWN_FACTOR = 2;
+
 const TOTAL = /^(all( [A-Z]+)?$|requests$|iterations|load |step )/;
 
 /** Returns the counts and the times of requests and benchmarks. A request has its scenario's name only if there are several. */
 export function comparisonChanges(comparison: Comparison, among: readonly Comparison[] = [comparison]): Change[] {
-  const { measurements, requests = [], cluster = [] } = comparison;
+  const { measurements, requests = [], cluster = [], survey = [] } = comparison;
   const names = among.flatMap((each) => [
     ...each.measurements.map(({ name }) => name),
     ...(each.requests ?? []).map(({ scenario }) => scenario),
@@ -47,6 +51,7 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
       at;
   return [
     ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.label ?? each.row))),
+    ...survey.map((each) => describeSurveyFigure(each, nameRow(each.scenario, each.row))),
     ...cluster.map(describeClusterFigure),
     ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),
   ];
@@ -77,6 +82,22 @@ function describeClusterFigure({ scenario, name, unit, base, head, verdict, doub
   };
 }
 
+function describeSurveyFigure({ figure, base, head, verdict }: SurveyComparison, name: string): Change {
+  const show = (value: number) => ({ value, text: trendValueText('ms', value) });
+  const isShown = verdict !== 'same' && Math.max(base, head) >= SHOWN_FACTOR * Math.min(base, head);
+  return {
+    name,
+    figure,
+    isOfSurvey: true,
+    base: show(base),
+    head: show(head),
+    ratio: base === 0 ? undefined : head / base,
+    direction: isShown ? DIRECTIONS[verdict] : 'none',
+    word: verdict,
+    isFolded: !isShown,
+  };
+}
+
 function describeTime(measurement: Measurement, name: string): Change {
   const { row, label = row, metric, base, head, ratio, ratioInterval, verdict, reason } = measurement;
   const show = (value: number | undefined) => ({ value, text: quantityText(measurement, value) });
@@ -100,7 +121,7 @@ function describeTime(measurement: Measurement, name: string): Change {
 }
 
 function describeRequestCount(
-  { row, label = row, quantity, base, head, verdict: stored, causes }: RequestComparison,
+  { row, label = row, quantity, base, head, verdict: stored, causes, reason }: RequestComparison,
   name: string,
 ): Change {
   // Limits excuse a small rise. A small fall is an improvement like any other.
@@ -118,6 +139,7 @@ function describeRequestCount(
     direction: DIRECTIONS[verdict],
     word: { more: worse, fewer: better, changed: SMALL_CHANGE, same: 'same' }[verdict],
     causes,
+    note: reason,
     isFolded: verdict === 'same',
   };
 }

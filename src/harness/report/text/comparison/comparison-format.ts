@@ -61,7 +61,7 @@ export function effectOf({ ratio = 1 }: Measurement): number {
 }
 
 /** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
-export function verdictCounts(measurements: Comparison['measurements']): string[] {
+export function verdictCounts(measurements: readonly Pick<Measurement, 'verdict'>[]): string[] {
   return VERDICT_WORDS.flatMap((word) => {
     const count = measurements.filter(({ verdict }) => verdict === word).length;
     return count === 0 ? [] : [`${count} ${word}`];
@@ -101,6 +101,9 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
       words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; this is only reported`,
     };
   if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are only reported` };
+  const alone = comparisons.flatMap(({ survey = [] }) => survey);
+  if (alone.some(({ verdict }) => verdict === 'slower'))
+    return { symbol: '!', mood: 'bad', words: 'single requests got slower; times are only reported' };
   if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
     return { symbol: '?', mood: 'doubtful', words: 'no regression found, but the times cannot be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))

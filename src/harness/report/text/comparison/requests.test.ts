@@ -7,6 +7,7 @@ import { trendsOf } from '../../../compare/trends/trends.ts';
 import { comparisonSchema } from '../../../result/documents/comparison.ts';
 import { trendsSchema } from '../../../result/documents/trends.ts';
 import type { RouteCalls } from '../../../result/parts/calls.ts';
+import { packSamples } from '../../../result/parts/samples.ts';
 import { latencyOf } from '../../../result/parts/latency.ts';
 import type { Run, ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
@@ -182,4 +183,66 @@ test('the last lines say how to get more samples, and why scenarios were left ou
   expect(text).toMatch(/1 of them has too few samples for a verdict: .* longer --duration/);
   expect(text).toContain("Left out: 2 scenarios of Windtunnel's own reference system, which HEAD did not run.");
   expect(text).not.toMatch(/timed benchmark|checked scenario/);
+});
+
+/** Of 21 requests, `costly` make 41 queries, and the others one. */
+function runWithLoops(costly, day = 10) {
+  const run = runWith({ day, queries: costly > 10 ? 41 : 1 });
+  const [route] = run.scenarios[0].calls.routes;
+  route.byName[1].calls.max = costly > 0 ? 40 : 0;
+  const statements = packSamples(Array.from({ length: 21 }, (_, at) => (at < costly ? 41 : 1)));
+  route.samples = { statements, calls: [[0, 21]], rows: [[0, 21]] };
+  return run;
+}
+
+test.for([
+  [0, 7, /1 → 41 queries, of which 40 are `SELECT items`.*in 7 of 21 requests/s],
+  [2, 21, /more queries/],
+  [21, 0, /fewer queries/],
+  [3, 7, /^(?!.*queries).*✓ no regression/s],
+  [9, 12, /^(?!.*queries).*✓ no regression/s],
+  [12, 9, /^(?!.*queries).*✓ no regression/s],
+])('compare judges a loop in %i and then in %i of 21 requests', ([before, after, expected]) => {
+  const comparison = comparisonSchema.parse(compareRuns(runWithLoops(before), runWithLoops(after)));
+  expect(renderComparison(comparison, TERMINAL)).toMatch(expected);
+});
+
+test('a result without samples may have had the same loop', () => {
+  expect(renderComparison(compareRuns(runWith(), runWithLoops(7)), TERMINAL)).toContain('✓ no regression');
+});
+
+test.for([
+  [[0, 0, 0, 0, 0, 0, 7, 6, 7, 8, 7, 7], 1],
+  [[9, 9, 10, 9, 10, 10, 11, 11, 12, 11, 11, 12], 0],
+])('history finds in the loops %j %i regression', ([loops, regressions]) => {
+  const trends = trendsSchema.parse(
+    trendsOf(
+      loops.map((each, at) => runWithLoops(each, 10 + at)),
+      { refused: [] },
+    ),
+  );
+  expect(findRegressions(trends.series, () => true)).toHaveLength(regressions);
+  expect(renderTrends(trends, TERMINAL).includes('1 → 41 queries')).toBe(regressions > 0);
+});
+
+function runWithSurvey(ms, more = {}, queries = 1) {
+  const run = runWith({ queries });
+  const figures = { timeMs: { min: 99, median: 100, max: 300 }, cpuMs: { api: ms }, ...more };
+  run.scenarios[0].survey = { routes: [{ load, name: 'GET /orders', figures }] };
+  return run;
+}
+
+test.for([
+  [71, 16, /`GET .orders` CPU time of api: 71.0ms → 16.0ms.*1 faster.*one request alone/s],
+  [16, 71, /! single requests got slower/],
+  [16, 36, /CPU time of api.*inconclusive/],
+  [0.2, 1.9, /^(?!.*CPU time)/s],
+])("compare shows a survey's CPU time of %d and %d ms", ([before, after, expected]) => {
+  const comparison = comparisonSchema.parse(compareRuns(runWithSurvey(before), runWithSurvey(after)));
+  expect(renderComparison(comparison, TERMINAL)).toMatch(expected);
+});
+
+test('queries that were not seen are no improvement', () => {
+  const { requests } = compareRuns(runWithSurvey(1, {}, 21), runWithSurvey(1, { notSeen: ['statements', 'rows'] }, 0));
+  expect(requests.map(({ quantity }) => quantity)).not.toContain('statements');
 });

@@ -1,8 +1,8 @@
 // Describes the changes of level in a history, and sums them up.
 
 import { plural } from '../../../../runtime/numbers.ts';
-import { judgeStep, levelsAround } from '../../../compare/trends/regressions.ts';
-import { isMuchMore } from '../../../compare/figures/request-counts.ts';
+import { compareStep, judgeStep, levelsAround } from '../../../compare/trends/regressions.ts';
+import { compareRecorded } from '../../../compare/figures/request-counts.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { type Change, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
@@ -17,6 +17,7 @@ export function trendChanges({ series, since }: Trends): Change[] {
       return {
         ...describeStep(trend, at, levelsAround(trend, change)),
         direction,
+        note: compareStep(trend, change)?.reason,
         word: direction === 'small' ? SMALL_CHANGE : direction,
         isFolded: !(isGated ?? direction !== 'small'),
       };
@@ -28,10 +29,12 @@ export function trendChanges({ series, since }: Trends): Change[] {
 /** A test needs three results after a change, but many failures or queries should show at once. */
 export function findLatestJump(trend: Trend): Change[] {
   const { quantity, points } = trend;
-  const [before, after] = points.slice(-2).map(({ value }) => value);
-  if (quantity === undefined || before === undefined || after === undefined || !isMuchMore(quantity, before, after)) return [];
-  const verdict = { direction: 'worse', word: QUANTITY_WORDS[quantity].worse, note: 'only the latest result shows it' } as const;
-  return [{ ...describeStep(trend, points.length - 1, [before, after]), ...verdict, isFolded: false }];
+  if (quantity === undefined || points.length < 2) return [];
+  const { base, head, verdict, reason } = compareRecorded(quantity, points.slice(-2, -1), points.slice(-1));
+  if (verdict !== 'more') return [];
+  const note = `only the latest result shows it${reason === undefined ? '' : `, ${reason}`}`;
+  const step = describeStep(trend, points.length - 1, [base, head]);
+  return [{ ...step, direction: 'worse', word: QUANTITY_WORDS[quantity].worse, note, isFolded: false }];
 }
 
 function describeStep(trend: Trend, at: number, [before, after]: readonly [number, number]) {

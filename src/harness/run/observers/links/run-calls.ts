@@ -34,6 +34,7 @@ export class RunCalls implements Listener, SurveyLinks {
   readonly serviceOf: (member: string) => string;
   /** Gets every report and every request, of the load and of a survey. */
   listener: Pick<WorkWatch, 'addReport' | 'addRequest'> | undefined;
+  hasStatements = false;
   readonly #liveRoutes: LiveRoutes;
   readonly #source: CallSource | undefined;
   readonly #gaps: readonly LinkGap[];
@@ -227,6 +228,7 @@ export class RunCalls implements Listener, SurveyLinks {
   }
 
   #add(report: CallReport): void {
+    this.hasStatements ||= report.totals.some(({ kind }) => kind === 'statement');
     this.listener?.addReport(report);
     this.#active?.addReport(report, this.#clock.wallTime());
     if (!this.#isLoading) return this.#sums.addUnread(report.edges);

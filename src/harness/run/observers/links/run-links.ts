@@ -9,7 +9,7 @@ import type { LinkCost, LinkResult } from '../../../result/parts/links.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
 import { isChecked } from '../../../scenario/valid-scenario.ts';
 import { addMissedRoutes } from '../../../survey/survey-record.ts';
-import { surveyRoutes } from '../../../survey/survey-routes.ts';
+import { surveyRareRoutes, surveyRoutes, type SurveyRoutesOptions } from '../../../survey/survey-routes.ts';
 import type { Survey } from '../../../survey/survey.ts';
 import { factsOf } from '../../../systems/registry.ts';
 import { type LaunchedRun, isWhole, type MeasuredRun } from '../../run-state.ts';
@@ -81,6 +81,9 @@ export class RunLinks implements Observer {
     if (!run.scenario.countCalls) return;
     if (this.#calls === undefined) this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
     if (isWhole(run) && this.#surveyed === undefined) await this.#survey(run);
+    if (!isWhole(run) || this.#surveyed === undefined) return;
+    const { survey, record } = this.#surveyed;
+    this.#surveyed = { survey, record: await surveyRareRoutes(survey, record, listSurveyOptions(run, this.#calls)) };
   }
 
   finish({ scenario, system }: LaunchedRun): Observation {
@@ -98,18 +101,21 @@ export class RunLinks implements Observer {
   }
 
   async #survey(run: LaunchedRun): Promise<SurveyResult> {
-    const { clock, onStep } = run.options;
     const links = this.#calls ?? createRunCalls(run);
     const ended = new AbortController();
     const startCpuMeter = meterServices(run, links.serviceOf, ended.signal);
     const survey = createSurvey(run, { links, startCpuMeter, profiler: run.profiler });
-    const onProgress = (text: string): void => onStep(text, 'surveying');
-    const { record, notes } = await surveyRoutes(survey, { clock, onProgress, expected: listRoutes(run, links) });
+    const { record, notes } = await surveyRoutes(survey, listSurveyOptions(run, links));
     ended.abort();
     this.#surveyed = { survey, record };
     this.#notes.push(...notes);
     return record;
   }
+}
+
+function listSurveyOptions(run: LaunchedRun, calls: RunCalls | undefined): SurveyRoutesOptions {
+  const { clock, onStep } = run.options;
+  return { clock, onProgress: (text) => onStep(text, 'surveying'), expected: listRoutes(run, calls) };
 }
 
 /** Returns the routes that have succeeded so far. Checked loads are not surveyed, and the names beyond a load's limit are no route. */

@@ -56,7 +56,8 @@ export function answerRoute(scenario: string, route: CountedRoute, readings: Pas
 /** Lists the routes that only the warm-up has sent, such as a login. */
 export function listFirstOnlyRoutes(scenario: string, { base, head }: PassReadings): Question[] {
   const routes = new Map([...base.warmUp, ...head.warmUp].map((route) => [routeKey(route), route]));
-  for (const request of [...base.sent, ...head.sent]) routes.delete(routeKey(request));
+  for (const request of [base, head].flatMap(({ sent, unpaced }) => [...sent, ...(unpaced?.sent ?? [])]))
+    routes.delete(routeKey(request));
   return [...routes.values()].map((route) =>
     exclude(askAboutRoute(scenario, route), `${route.name} was sent only in a user's first iteration, which warms the system up`),
   );

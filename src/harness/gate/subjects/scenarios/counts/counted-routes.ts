@@ -1,11 +1,10 @@
 // Pairs the single requests of both sides by route, and counts the totals of each request.
 
 import { lengthOf, quantileOf } from '../../../../../runtime/intervals.ts';
-import { sum } from '../../../../../runtime/sum.ts';
 import { findCountCauses } from '../../../../compare/figures/count-rule.ts';
 import { MIN_REQUESTS, type SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { isCounted, routeKey, type SentRequest } from '../../../../observe/calls/call.ts';
-import { summariseRoute } from '../../../../observe/calls/route-calls.ts';
+import { REQUEST_COUNTS, summariseRoute } from '../../../../observe/calls/route-calls.ts';
 import { COUNTED_QUANTITIES } from '../../../../result/documents/causes.ts';
 import { linkName } from '../../../../result/parts/calls.ts';
 import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
@@ -15,7 +14,13 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { type CountSamples, selectRisen } from './count-samples.ts';
 import { addAsRoundTrips } from './unread-links.ts';
 
-export type PassReadings = Readonly<Record<Side, SurveyReading & { readonly workers?: WorkerCalls | undefined }>>;
+export interface PassReading extends SurveyReading {
+  readonly workers?: WorkerCalls | undefined;
+  /** Further requests, each with the calls of its jobs. */
+  readonly jobs?: readonly SingleRequest[];
+}
+
+export type PassReadings = Readonly<Record<Side, PassReading>>;
 
 export interface RouteSide {
   readonly sent: number;
@@ -27,13 +32,6 @@ export interface RouteSide {
 }
 
 export interface CountedRoute extends Pick<SentRequest, 'load' | 'name' | 'operation'>, Readonly<Record<Side, RouteSide>> {}
-
-const VALUES: Readonly<Record<(typeof COUNTED_QUANTITIES)[number], (request: SingleRequest) => number | undefined>> = {
-  statements: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'statement').length,
-  calls: ({ calls }) => calls.filter((call) => isCounted(call) && call.kind === 'call').length,
-  rows: ({ calls }) => sum(calls.filter(isCounted), ({ rows = 0 }) => rows),
-  'response bytes': ({ responseBytes }) => responseBytes,
-};
 
 export function isMissed({ from, to }: Edge, { service }: LinkGap): boolean {
   return service === undefined || service === from || service === to;
@@ -104,7 +102,7 @@ export function isMuchSlower(route: CountedRoute): boolean {
 
 export function sampleTotals({ base, head }: CountedRoute): CountSamples[] {
   return COUNTED_QUANTITIES.map((quantity) => {
-    const valueOf = VALUES[quantity];
+    const valueOf = REQUEST_COUNTS[quantity];
     const measured = head.requests.filter((request) => valueOf(request) !== undefined);
     return {
       quantity,

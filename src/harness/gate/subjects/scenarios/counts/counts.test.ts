@@ -13,7 +13,8 @@ import { ScenarioMetrics } from '../scenario-metrics.ts';
 import { isMuchSlower, pairRoutes } from './counted-routes.ts';
 import { judgeCounts } from './judge-counts.ts';
 import { completeCounts, listUnreached } from './late-routes.ts';
-import { playPassApart, playPassTogether } from './play-pass.ts';
+import { planCounting } from './count-plan.ts';
+import { planWhile, playPassApart, playPassTogether } from './play-pass.ts';
 import { findSlowerCalls } from './slower-calls.ts';
 
 /** One request reads the orders, and then makes `items` further queries. */
@@ -99,8 +100,10 @@ function read(behaviour: Behaviour | ((round: number) => Behaviour) = {}, length
   };
 }
 
-const judge = (base: SurveyReading, head: SurveyReading, thresholds: Threshold[] = []) =>
-  judgeCounts('shop', { base, head }, thresholds);
+function judge(base: SurveyReading, head: SurveyReading, thresholds: Threshold[] = []) {
+  const judged = judgeCounts('shop', { base, head }, thresholds);
+  return { ...judged, needsMore: judged.needs.doubtful.length + judged.needs.rare.length > 0 };
+}
 const listChanges = (...args: Parameters<typeof judge>) =>
   judge(...args).changes.map(({ counted, base, head, verdict }) => `${counted?.quantity} ${base} ${head} ${verdict}`);
 
@@ -128,7 +131,9 @@ test.for<[Behaviour, Behaviour, ...string[]]>([
   [{ tls: {} }, { tls: { doubtful: { roundTrips: 8, bytes: 800 } } }, 'round trips 1 9 undecided'],
   [{ tls: { doubtful: { roundTrips: 1, bytes: 100 } } }, { tls: { doubtful: { roundTrips: 1, bytes: 100 } } }],
   [{ doubtful: 2 }, { doubtful: 2 }],
-  [{ doubtful: 12 }, { doubtful: 12 }, 'statements 1 13 undecided'],
+  [{ doubtful: 12 }, { doubtful: 12 }],
+  [{ doubtful: 12 }, { doubtful: 16 }, 'statements 1 17 undecided'],
+  [{ doubtful: 12 }, { items: 8, doubtful: 12 }, 'statements 1 9 slower'],
   [{ doubtful: 1 }, { items: 8, doubtful: 12 }, 'statements 2 9 slower'],
   [{ doubtful: 12 }, { items: 8 }, 'statements 1 9 undecided'],
   [{ items: 20, doubtful: 1 }, { doubtful: 1 }, 'statements 21 2 faster'],
@@ -284,10 +289,12 @@ test.for<[string, SurveyReading, SurveyReading, RegExp]>([
 });
 
 test('a rare route gets more requests until it is decided', () => {
-  expect(judge(rare(4, {}, 10), rare(4, {}, 10)).needsMore).toBe(true);
+  expect(judge(rare(4, {}, 10), rare(4, {}, 10)).needs.fewestRequests).toBe(4);
   expect(judge(rare(1), rare(0)).needsMore).toBe(true);
   expect(judge(rare(1), rare(1, { items: 20 }))).toMatchObject({ needsMore: true, changes: [{ verdict: 'undecided' }] });
-  expect(judge(rare(1), rare(1)).needsMore).toBe(false);
+  expect(judge(rare(1), rare(1)).needsMore).toBe(true);
+  expect(judge(rare(3), rare(3)).needsMore).toBe(false);
+  expect(judge(rare(0), rare(10)).needsMore).toBe(false);
 });
 
 test('a route that fails only in HEAD is a regression', () => {
@@ -334,7 +341,7 @@ test('both sides get equally many rounds, however slow one is', async () => {
         ['base', createSide(0)],
         ['head', createSide(headMs)],
       ]),
-      () => needsMore,
+      planWhile(() => needsMore),
       surroundings,
     );
   const passes = [
@@ -425,7 +432,8 @@ test.for<[string, SurveyReading, SurveyReading, ...string[]]>([
 
 test.for([
   [10, true],
-  [30, false],
+  [30, true],
+  [60, false],
 ] as const)('one costly request among %d is no change, and asks for more: %s', ([length, needsMore]) => {
   expect(judge(read({}, length), inEvery(length, { items: 40 }, {}, length))).toMatchObject({ changes: [], needsMore });
 });
@@ -442,4 +450,46 @@ test('a statement with a new column is not blamed for a loop beside it', () => {
     read({ items: 20, others: { 'SELECT a, b FROM t': 30 } }),
   );
   expect(changes).toMatchObject([{ causes: [{ name: 'SELECT items' }] }]);
+});
+
+test.for([
+  ['a loop', 5, 10, ['statements 1 41 undecided'], true],
+  ['one costly request', 5, 30, [], true],
+  ['a loop that many exact counts refute', 40, 3, [], false],
+  ['nothing', 5, 99, [], false],
+])('requests without pauses show %s', ([, exact, every, changes, needsMore]) => {
+  const base = { ...read({}, exact), unpaced: read({}, 30) };
+  const head = { ...read({}, exact), unpaced: inEvery(every, { items: 40 }) };
+  expect([listChanges(base, head), judge(base, head).needsMore]).toEqual([changes, needsMore]);
+});
+
+test.for([
+  ['fill up to 30 requests', {}, 5, 3_000, 25],
+  ['go on for a route of every third iteration', { fewestRequests: 10 }, 30, 5_000, 60],
+  ['reach 30 even if each has many requests', { fewestRequests: 50 }, 5, 3_000, 25],
+  ['end at 30 requests', {}, 30, 5_000, undefined],
+  ['of a slow load fill up to 12 requests', {}, 5, 25_000, 7],
+  ['of a very slow load end', {}, 5, 60_000, undefined],
+  ['go on for a doubt', { doubtful: ['a'] }, 200, 60_000, 100],
+  ['end despite a doubt', { doubtful: ['a'] }, 200, 150_000, undefined],
+  ['end despite a rare route', { rare: ['a'], fewestRequests: 1 }, 150, 9_000, undefined],
+])('the iterations %s', ([, given, rounds, elapsedMs, further]) => {
+  const needs = { doubtful: [], rare: [], fewestRequests: rounds, ...given };
+  expect(planCounting(() => ({ needs }), false).planMore({}, { rounds, elapsedMs })?.rounds).toBe(further);
+});
+
+test.for([
+  ['lose their think time', {}, [false, false, false]],
+  ['get it back if they fail without it', { failures: 1 }, [false, true, true]],
+  ['keep all pauses beside a worker', { jobs: { hasJobs: true } }, [undefined, undefined, undefined]],
+])('later iterations %s', async ([, { failures = 0, jobs }, expected]) => {
+  const kept = [];
+  const playRound = async (focus) => (kept.push(focus?.keepsThinkTime), focus?.keepsThinkTime === false ? failures : 0);
+  const side = { beginPass: async () => ({ playRound, jobs, read: async () => read() }) };
+  const plan = {
+    first: { rounds: 1 },
+    planMore: (_, { batches }) => (batches > 1 ? undefined : { rounds: 3, focus: new Set() }),
+  };
+  await playPassTogether(new Map(Object.entries({ base: side, head: side })), plan, { clock: new VirtualClock() });
+  expect(kept.slice(2)).toEqual(expected.flatMap((each) => [each, each]));
 });

@@ -1,18 +1,11 @@
 // Turns a pass of single requests into subjects of the gate's result.
 
-import { plural } from '../../../../../runtime/numbers.ts';
-import { compareMedians, compareSamples } from '../../../../compare/figures/compare-samples.ts';
-import { type CountedQuantity, countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
 import { includeDoubtful, isInDoubt, MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
-import type { GateRatios, GateSubject } from '../../../../result/documents/gate.ts';
-import { linkName } from '../../../../result/parts/calls.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
-import { nameCount, showFigure } from '../../../../result/shown-names.ts';
-import type { Edge } from '../../../../links/call-report.ts';
-import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
-import type { Side } from '../../benchmarks/paired-round.ts';
-import type { CountSamples, ExplainedChange } from './count-samples.ts';
+import type { SurveyReading } from '../../../../survey/survey.ts';
+import type { Threshold } from '../../../lists/thresholds.ts';
 import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
 import {
   alwaysFails,
@@ -22,12 +15,10 @@ import {
   listUnreadLinks,
   pairRoutes,
   type PassReadings,
-  sampleTotals,
 } from './counted-routes.ts';
-import { sampleRepeatedCalls } from './repeated-calls.ts';
-import { sampleStatementBytes } from './statement-bytes.ts';
-import { sampleUnreadTraffic } from './unread-links.ts';
-import { compareWorkers } from './worker-counts.ts';
+import { isFlagged, isOpenRange, judgeRanges } from './judge-ranges.ts';
+import { COUNT, type CountContext, describeUnreadLink, judgeRoute, selectWorstOfEach } from './judge-route.ts';
+import { judgeWorkers } from './worker-counts.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
@@ -37,69 +28,46 @@ export interface JudgedCounts {
   readonly losses: readonly GateSubject[];
   /** Whether each link, and each route that is not among the losses, could be compared. */
   readonly questions: readonly Question[];
-  /** Whether more requests could decide a count, or reach a rare route. */
-  readonly needsMore: boolean;
+  readonly needs: CountNeeds;
   readonly notes: readonly string[];
 }
 
-interface CountContext {
-  readonly scenario: string;
-  readonly thresholds: readonly Threshold[];
-  readonly readings: PassReadings;
-  readonly unreadLinks: readonly Edge[];
+/** What further requests could decide. Routes are given by their `routeKey`. */
+export interface CountNeeds {
+  /** The routes with a count that may have risen. */
+  readonly doubtful: readonly string[];
+  /** The routes that have too few requests for a count. */
+  readonly rare: readonly string[];
+  /** The requests of the counted route that has the fewest, with or without pauses. */
+  readonly fewestRequests: number;
+  readonly jobs: boolean;
 }
 
-/** A route or a worker. */
-interface CountOwner {
-  readonly topic: string;
-  readonly id: string;
-  readonly name: string;
-  readonly requests: number;
-}
-
-type Count = Pick<CountSamples, 'quantity' | 'link'>;
-
-interface JudgedRoute {
+interface RouteVerdict {
+  readonly route: CountedRoute;
   readonly subjects: readonly GateSubject[];
-  readonly hasOutlier: boolean;
+  readonly isDoubtful: boolean;
 }
 
-const MIN_ROUNDS_FOR_BRANCHES = 20;
-const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
-/** The total that includes each count of a single statement or call. */
-const TOTALS: Partial<Record<CountedQuantity, CountedQuantity>> = {
-  'repeated statements': 'statements',
-  'repeated calls': 'calls',
-};
-const LOOP_REMEDY =
-  'Let the gate read these calls, for example by turning TLS off for the test, or list the rise in results/accepted.json.';
-const OPEN_RANGE = {
+/** A range that is open after this many requests stays so. They also clear a suspicion from the requests without pauses. */
+const MAX_DOUBTED_REQUESTS = 40;
+/** If one side has had this many requests of a route, chance does not explain that the other side has had none. */
+const ONE_SIDED_REQUESTS = 10;
+const UNCONFIRMED = {
   verdict: 'undecided',
   fewSamples: true,
-  reason:
-    "the count is uncertain, because a timer or a job makes the same calls. These are BASE's lowest and HEAD's highest possible value",
-  remedy: 'Turn that timer or job off in the tested system, or move it to a service of its own.',
-} as const;
-const NO_ROUNDS: GateRatios = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
-const COUNT = {
-  kind: 'scenario',
-  measure: 'calls',
-  unit: 'per operation',
-  better: 'lower',
-  first: NO_ROUNDS,
-  seconds: 0,
+  suspected: true,
+  reason: 'requests without pauses showed this, and too few single requests could confirm it. Send the route in every iteration',
 } as const;
 
 export function judgeCounts(scenario: string, readings: PassReadings, thresholds: readonly Threshold[]): JudgedCounts {
-  const routes = pairRoutes(readings);
   const context: CountContext = { scenario, thresholds, readings, unreadLinks: listUnreadLinks(readings) };
-  const workers = compareWorkers(scenario, readings.base.workers, readings.head.workers);
-  const ofWorkers = workers.flatMap((each) =>
-    each.changes.flatMap((change) => judgeChange({ ...each, topic: 'worker' }, change, context)),
-  );
-  const judged = judgeRoutes(routes, context);
-  // A queue's own commands vary with the timing of its jobs, so a worker's change within the limit is not shown.
-  const changes = [...judged.flatMap(({ subjects }) => subjects), ...ofWorkers.filter(({ verdict }) => verdict !== 'same')];
+  const paced = indexRoutes(readings, (reading) => reading);
+  const rough = indexRoutes(readings, addUnpaced);
+  const routes = [...rough].map(([key, route]) => paced.get(key) ?? route);
+  const judged = judgeRoutes(routes.filter(isCompared), context).map((each) => addSuspicion(each, rough, context));
+  const workers = judgeWorkers(context);
+  const changes = [...judged.flatMap(({ subjects }) => subjects), ...workers.flatMap((each) => each.changes)];
   const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
@@ -120,10 +88,12 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
       ...answerLinks(scenario, readings),
       ...workers.map(({ question }) => question),
     ],
-    needsMore:
-      judged.some(({ hasOutlier }) => hasOutlier) ||
-      changes.some(({ fewSamples }) => fewSamples) ||
-      routes.some((route) => isRare(route, readings.head.rounds)),
+    needs: {
+      doubtful: judged.flatMap(({ route, isDoubtful }) => (isDoubtful ? routeKey(route) : [])),
+      rare: routes.filter((route) => !paced.has(routeKey(route)) || isRare(route)).map(routeKey),
+      fewestRequests: Math.min(...[...rough.values()].filter(isCompared).map(countRequests)),
+      jobs: workers.some(({ needsMore }) => needsMore),
+    },
     notes: describeLinks(context).filter((note) => !changes.some(({ reason }) => reason === note)),
   };
 }
@@ -138,177 +108,50 @@ function isLost({ base, head }: CountedRoute): boolean {
   return base.sent > 0 && base.failed === 0 && head.sent >= MIN_REQUESTS && alwaysFails(head);
 }
 
-function isRare(route: CountedRoute, rounds: number): boolean {
-  const sides = [route.base, route.head];
+function isRare({ base, head }: CountedRoute): boolean {
+  const sides = [base, head];
   if (sides.some((side) => alwaysFails(side) && side.sent >= MIN_REQUESTS)) return false;
-  const isOccasional = sides.every(({ sent, failed }) => sent - failed < rounds);
-  // A flow that skips a route in some iterations may have branches that it has not taken yet.
-  if (rounds < MIN_ROUNDS_FOR_BRANCHES) return isOccasional || !isCompared(route);
-  return isOccasional && !isCompared(route) && sides.some(({ sent, failed }) => sent - failed < MIN_REQUESTS);
+  const successes = sides.map(({ sent, failed }) => sent - failed);
+  return Math.min(...successes) < MIN_REQUESTS && Math.max(...successes) < ONE_SIDED_REQUESTS;
 }
 
-/** Where timers may have made some calls, a count is a range. The routes are then judged in the best and in the worst case for HEAD. */
-function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): JudgedRoute[] {
+function indexRoutes({ base, head }: PassReadings, edit: (reading: SurveyReading) => SurveyReading): Map<string, CountedRoute> {
+  return new Map(pairRoutes({ base: edit(base), head: edit(head) }).map((route) => [routeKey(route), route]));
+}
+
+function addDoubtful(reading: SurveyReading): SurveyReading {
+  return { ...reading, single: reading.single.map(includeDoubtful) };
+}
+
+function addUnpaced(reading: SurveyReading): SurveyReading {
+  const { sent = [], single = [] } = reading.unpaced ?? {};
+  return { ...reading, sent: [...reading.sent, ...sent], single: [...addDoubtful(reading).single, ...single] };
+}
+
+function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): RouteVerdict[] {
   const { readings } = context;
   const open = new Set([...readings.base.single, ...readings.head.single].filter(isInDoubt).map(routeKey));
-  const pairWithMost = (side: Side): Map<string, CountedRoute> => {
-    if (open.size === 0) return new Map();
-    const widened = { ...readings, [side]: { ...readings[side], single: readings[side].single.map(includeDoubtful) } };
-    return new Map(pairRoutes(widened).map((route) => [routeKey(route), route]));
-  };
-  const [best, worst] = [pairWithMost('base'), pairWithMost('head')];
-  return routes.filter(isCompared).map((route) => {
-    const key = routeKey(route);
-    if (!open.has(key)) return judgeRoute(route, context);
-    const atBest = judgeRoute(best.get(key) ?? route, context);
-    // A timer meets only some requests, so in the worst case these would always look like a new loop.
-    const atWorst = judgeRoute(worst.get(key) ?? route, context, (...args) => ({
-      change: compareMedians(...args),
-      hasOutlier: false,
-    }));
-    // A rare loop looks like a timer. With all doubtful calls on both sides, the timers cancel out, and the loop remains.
-    const withAll = judgeRoute({ ...route, base: (best.get(key) ?? route).base, head: (worst.get(key) ?? route).head }, context);
-    const subjects = judgeRanges(atBest.subjects, atWorst.subjects);
-    const isFlagged = subjects.some(({ verdict }) => verdict === 'slower' || verdict === 'undecided');
-    const rare = isFlagged ? [] : withAll.subjects.filter(({ counted }) => counted?.risen !== undefined);
-    return {
-      subjects: [
-        ...subjects.filter(({ id }) => !rare.some((each) => each.id === id)),
-        ...rare.map((each) => ({ ...each, ...OPEN_RANGE, reason: `${each.reason}; a timer or a job may have made these calls` })),
-      ],
-      hasOutlier: atBest.hasOutlier || withAll.hasOutlier,
-    };
+  const highest = open.size === 0 ? undefined : indexRoutes(readings, addDoubtful);
+  return routes.map((route) => {
+    const withAll = open.has(routeKey(route)) ? highest?.get(routeKey(route)) : undefined;
+    const { subjects, hasOutlier } = withAll === undefined ? judgeRoute(route, context) : judgeRanges(route, withAll, context);
+    const mayClose = (each: GateSubject): boolean => !isOpenRange(each) || countRequests(route) < MAX_DOUBTED_REQUESTS;
+    return { route, subjects, isDoubtful: hasOutlier || subjects.some((each) => each.fewSamples === true && mayClose(each)) };
   });
 }
 
-function judgeRanges(best: readonly GateSubject[], worst: readonly GateSubject[]): GateSubject[] {
-  const certain = best.filter(({ verdict, counted }) => verdict === 'slower' || counted?.risen !== undefined);
-  const possible = worst.flatMap((subject): GateSubject[] => {
-    const { id, verdict, base, head } = subject;
-    if (certain.some((each) => each.id === id)) return [];
-    const isSame = best.some((each) => each.id === id && each.base === base && each.head === head);
-    if (isSame || verdict === 'faster') return [subject];
-    // A certain rise has failed the route already.
-    return verdict === 'same' || certain.length > 0 ? [] : [{ ...subject, ...OPEN_RANGE }];
-  });
-  return [...certain, ...possible];
-}
-
-function judgeRoute(route: CountedRoute, context: CountContext, compare = compareSamples): JudgedRoute {
-  const owner = { topic: 'route', id: nameRoute(context.scenario, route), name: route.name, requests: countRequests(route) };
-  let hasOutlier = false;
-  const judge = (samples: CountSamples): GateSubject[] => {
-    const compared = compare(samples, findLimit(owner.id, samples, context));
-    const change = compared.change && samples.explain(compared.change);
-    hasOutlier ||= compared.hasOutlier;
-    return change === undefined ? [] : judgeChange(owner, { ...samples, ...change }, context, samples.after.length);
-  };
-  const totals = sampleTotals(route).flatMap(judge);
-  // A total names its loops already. A second row with the same verdict would need a second entry in accepted.json.
-  const isCovered = (loop: GateSubject): boolean => {
-    const verdict = totals.find(({ counted }) => counted?.quantity === (loop.counted && TOTALS[loop.counted.quantity]))?.verdict;
-    return verdict === 'slower' || (verdict === 'undecided' && loop.verdict === 'undecided');
-  };
-  const loops = sampleRepeatedCalls(route)
-    .flatMap(judge)
-    .filter((loop) => !isCovered(loop));
-  // More queries or rows bring more bytes, which for the same reason get no row of their own.
-  const bytes = [...totals, ...loops].some(isLargeRise) ? [] : sampleStatementBytes(route);
-  const unread = context.unreadLinks.flatMap((link) =>
-    sampleUnreadTraffic(link, describeUnreadLink(link, context.readings), route.base.requests, route.head.requests),
-  );
-  const parts = [...loops, ...[...bytes, ...unread].flatMap(judge)].filter(
-    ({ verdict, counted }) => verdict !== 'same' || counted?.quantity === 'round trips',
-  );
-  return { subjects: [...totals, ...[...Map.groupBy(parts, ({ id }) => id).values()].flatMap(selectWorst)], hasOutlier };
-}
-
-/** Whether a count has risen beyond its default limit, even if thresholds.json allows that. */
-function isLargeRise({ counted, base = 0, head = 0 }: GateSubject): boolean {
-  return counted !== undefined && head > countLimit(counted.quantity, base);
-}
-
-/** The loops of a route share an id, and so do its links to one service. The worst stands for all, and names their causes. */
-function selectWorst(subjects: readonly GateSubject[]): GateSubject[] {
-  const causes = selectLargest(subjects.flatMap((each) => each.causes ?? []));
-  return subjects
-    .toSorted(
-      (a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict) || (b.first.ratio ?? 1) - (a.first.ratio ?? 1),
-    )
-    .slice(0, 1)
-    .map((worst) => (worst.causes === undefined ? worst : { ...worst, causes: [...new Set([...worst.causes, ...causes])] }));
-}
-
-function judgeChange(
-  owner: CountOwner,
-  change: Count & ExplainedChange,
-  context: CountContext,
-  headRequests = owner.requests,
-): GateSubject[] {
-  const { quantity, base, head, isCertain, risen, note, link, causes = [] } = change;
-  const { topic, id: name, requests } = owner;
-  const limitFor = findLimit(name, change, context);
-  const limit = limitFor(base);
-  // Among readable statements, a new loop of this size would fail. Round trips cannot tell it from as many different statements.
-  const loopLimit = findLimit(name, change, context, (value) => value + countLimit('repeated statements', 0))(base);
-  const mayBeLoop = quantity === 'round trips' && head > loopLimit && head <= limit;
-  const verdict = !isCertain || mayBeLoop ? 'undecided' : head > limit ? 'slower' : base > limitFor(head) ? 'faster' : 'same';
-  const doubt =
-    requests < MIN_REQUESTS
-      ? `only ${plural(requests, 'request')} could be counted. Send the route in every iteration`
-      : `the count varies too much among ${requests} requests. Let them ask for the same data, or raise the limit in thresholds.json`;
-  const remarks = [
-    risen && `in ${risen.length} of ${plural(headRequests, 'request')}`,
-    verdict === 'slower' && note,
-    !isCertain && `too few samples: ${doubt}`,
-  ].filter((each) => typeof each === 'string');
-  return [
-    {
-      ...COUNT,
-      id: `${name} ${nameCount(quantity, link?.to)}`,
-      question: { topic, name, figure: nameCount(quantity, link?.to) },
-      ...((quantity === 'response bytes' || quantity === 'link bytes') && { measure: 'traffic', unit: 'bytes' }),
-      verdict,
-      ...(remarks.length > 0 && { reason: remarks.join('; ') }),
-      ...(!isCertain && { fewSamples: true, suspected: true }),
-      ...(mayBeLoop && { reason: `the ${head - base} further round trips may be one query in a loop`, remedy: LOOP_REMEDY }),
-      base,
-      head,
-      first: { ...NO_ROUNDS, ratio: Math.max(1, head) / Math.max(1, base) },
-      counted: {
-        route: owner.name,
-        quantity,
-        ...(link !== undefined && { service: link.to }),
-        requests,
-        ...(risen && { risen: risen.length }),
-        limit: mayBeLoop ? loopLimit : limit,
-      },
-      ...(causes.length > 0 && { causes }),
-    },
-  ];
-}
-
-/** Returns a function that gives the highest passing value for a value of BASE. */
-function findLimit(
-  route: string,
-  { quantity, link }: Count,
-  { scenario, thresholds }: CountContext,
-  defaultLimit = (base: number): number => countLimit(quantity, base),
-): (base: number) => number {
-  const [figure, total] = [nameCount(quantity, link?.to), TOTALS[quantity]];
-  const endings = [figure, showFigure(figure), nameCount(quantity, '*')];
-  // An entry that ends with the quantity replaces the rule. A wider entry may be meant for times, so it only loosens the rule.
-  const own = leastChangeFor(
-    `${route} ${figure}`,
-    thresholds.filter(({ benchmark }) => endings.some((ending) => benchmark.endsWith(ending))),
-  );
-  const [wider = 0] = [`${route} ${figure}`, `${route} ${total ?? figure}`, scenario].flatMap(
-    (id) => leastChangeFor(id, thresholds) ?? [],
-  );
-  return (base) => {
-    // A new statement has a count of 0 in BASE, which no share could raise.
-    const listed = Number(((total === undefined ? base : Math.max(1, base)) * Math.exp(own ?? wider)).toFixed(3));
-    return Math.floor(own === undefined ? Math.max(listed, defaultLimit(base)) : listed);
+/** A request without pauses also has the calls of timers and of the request before it, so it can only raise a suspicion. */
+function addSuspicion(verdict: RouteVerdict, rough: ReadonlyMap<string, CountedRoute>, context: CountContext): RouteVerdict {
+  const { route, subjects } = verdict;
+  const all = rough.get(routeKey(route)) ?? route;
+  const isKnown = subjects.some(isFlagged) || countRequests(route) >= MAX_DOUBTED_REQUESTS;
+  if (isKnown || all.head.requests.length <= route.head.requests.length) return verdict;
+  const judged = judgeRoute(all, context);
+  const suspects = judged.subjects.filter(isFlagged).map((each) => ({ ...each, ...UNCONFIRMED }));
+  return {
+    route,
+    subjects: selectWorstOfEach([...subjects, ...suspects]),
+    isDoubtful: verdict.isDoubtful || judged.hasOutlier || suspects.length > 0,
   };
 }
 
@@ -316,10 +159,4 @@ function describeLinks({ readings, unreadLinks }: CountContext): string[] {
   if (!readings.base.hasLinks && !readings.head.hasLinks)
     return ['Only response bytes were counted, because no calls to another service could be read.'];
   return unreadLinks.map((link) => describeUnreadLink(link, readings));
-}
-
-function describeUnreadLink(link: Edge, { base, head }: PassReadings): string {
-  const unread = [...head.unread, ...base.unread].find((each) => linkName(each) === linkName(link));
-  const why = unread === undefined ? '.' : `, because ${unread.cause}. To see each call: ${unread.remedy}`;
-  return `Calls from ${link.from} to ${link.to} are counted as round trips and bytes${why}`;
 }

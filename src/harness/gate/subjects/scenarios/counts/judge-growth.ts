@@ -1,6 +1,9 @@
 // Compares how each route's cost grows with the data in the two commits.
 
 import { formatCount, plural } from '../../../../../runtime/numbers.ts';
+import { compareSamples, describeRisen } from '../../../../compare/figures/compare-samples.ts';
+import { type StoredSamples, unpackSamples } from '../../../../result/parts/samples.ts';
+import { findCostlyValue } from '../../../../survey/growth/costly-requests.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import { answerGrowth, describeEmptyLists, nameSeries, nameShape } from '../../../../report/text/causes/data-growth.ts';
 import { namesInShort } from '../../../../report/text/verdict/reasons.ts';
@@ -66,8 +69,12 @@ export async function compareGrowth(
 ): Promise<JudgedGrowth> {
   const head = await measure('head', growth);
   const { sizes } = head;
+  const unevenRoutes = head.routes.filter(({ series }) => series.some(isUneven)).map(routeKey);
   // BASE must reach the same sizes, even if it or the machine is slower.
-  const base = sizes.length < MIN_SIZES ? undefined : await measure('base', { ...growth, budgetMs: 3 * growth.budgetMs, sizes });
+  const base =
+    sizes.length < MIN_SIZES
+      ? undefined
+      : await measure('base', { ...growth, budgetMs: 3 * growth.budgetMs, sizes, unevenRoutes });
   const judged = judgeGrowth(scenario, base, head, thresholds);
   if (!judged.changes.some(({ verdict, measure }) => verdict === 'slower' && measure === 'cpu')) return judged;
   const { dataGrowth, notes } = await explain(head);
@@ -138,6 +145,11 @@ function judgeGrowth(
   };
 }
 
+/** Whether a value of the series is that of only some requests. */
+function isUneven({ quantity, samples = [] }: GrowthSeries): boolean {
+  return quantity !== 'CPU time' && samples.some((each) => findCostlyValue(quantity, unpackSamples(each)) !== undefined);
+}
+
 function listCpuServices({ series }: RouteGrowth): string[] {
   return series.flatMap(({ service }) => service ?? []);
 }
@@ -180,6 +192,18 @@ function findCpuGain({ measure, base = 0, head = 0 }: GateSubject): number {
   return measure === 'cpu' ? head - base : NaN;
 }
 
+/** Returns undefined if BASE has such costly requests too. A count that was always 0 has no samples. */
+function judgePart(
+  head: StoredSamples = [],
+  base?: StoredSamples,
+): { readonly isCertain: boolean; readonly share?: string } | undefined {
+  const after = unpackSamples(head);
+  const before = base === undefined ? after.map(() => 0) : unpackSamples(base);
+  const { change } = compareSamples({ before, after }, (value) => FACTOR.worseShape * value);
+  if (change === undefined || change.head <= FACTOR.worseShape * change.base) return undefined;
+  return { isCertain: change.isCertain, ...(change.risen && { share: describeRisen(change.risen, after.length) }) };
+}
+
 function judgeSeries(
   { name, sizes, base, head }: RoutePair,
   whole: GrowthSeries,
@@ -188,8 +212,11 @@ function judgeSeries(
   const { quantity, service } = whole;
   const length = Math.min(countSizes(base), countSizes(head));
   // A count that was always 0 has no series. CPU time without one was not measured.
-  const { values = service === undefined ? sizes.map(() => 0) : [], withBackground } =
-    base.series.find((each) => each.quantity === quantity && each.service === service) ?? {};
+  const {
+    values = service === undefined ? sizes.map(() => 0) : [],
+    withBackground,
+    samples,
+  } = base.series.find((each) => each.quantity === quantity && each.service === service) ?? {};
   if (Math.min(length, values.length) < MIN_SIZES) return [];
   const read = (all: readonly number[], highest = all) => ({
     // During a long request, the estimate of the background work can exceed all that a service does for the request.
@@ -209,6 +236,8 @@ function judgeSeries(
   };
   if (!isWorse(after, before) && !isWorse(before, after)) return [];
   const isSlower = isWorse(after, before);
+  const part = isSlower && isUneven(whole) ? judgePart(whole.samples?.[length - 1], samples?.[length - 1]) : { isCertain: true };
+  if (part === undefined) return [];
   const place = isSlower ? findHottest(head, whole) : undefined;
   return [
     {
@@ -216,7 +245,8 @@ function judgeSeries(
       ...UNITS[quantity],
       ...identity,
       verdict: isSlower ? 'slower' : 'faster',
-      reason: `up to size ${formatCount(size)}, it is ${nameShape(before.shape)} in BASE and ${nameShape(after.shape)} in HEAD${isSlower ? describeCause(head, whole) : ''}`,
+      ...(!part.isCertain && { verdict: 'undecided', fewSamples: true, suspected: true }),
+      reason: `up to size ${formatCount(size)}, it is ${nameShape(before.shape)} in BASE and ${nameShape(after.shape)} in HEAD${part.share === undefined ? '' : `, ${part.share}`}${isSlower ? describeCause(head, whole) : ''}`,
       base: before.value,
       head: after.value,
       first: {

@@ -10,7 +10,7 @@ import type { RunningSide } from '../running-side.ts';
 import { nameRoute } from './count-questions.ts';
 import { isCompared, type PassReadings } from './counted-routes.ts';
 import type { JudgedCounts } from './judge-counts.ts';
-import { playPassTogether } from './play-pass.ts';
+import { planWhile, playPassTogether } from './play-pass.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 
 export interface LateRoute {
@@ -83,7 +83,7 @@ async function countLateRoutes(
       late.some((route) => !isSettled(route.name, scenario, counts) && !isOverdue(route, soFar))
     );
   };
-  const readings = await playPassTogether(sides, needsMore, surroundings, Infinity);
+  const readings = await playPassTogether(sides, planWhile(needsMore, Infinity), surroundings);
   const { changes, questions } = judge(readings);
   const answer = (route: LateRoute): Question => {
     const found = questions.find(({ name, answer }) => name === route.name && answer !== 'outside the scope');

@@ -1,60 +1,137 @@
 // Plays the pass of single requests on both sides. Both get the same number of rounds, because a round may add data.
 
 import { known } from '../../../../../runtime/assert.ts';
+import { sum } from '../../../../../runtime/sum.ts';
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
-import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import type { CountingPass } from '../../../../run/turns.ts';
+import type { RouteNames } from '../../../../links/route-names.ts';
+import { callKey } from '../../../../result/parts/calls.ts';
+import { followPlan, type RoundBatch, type RoundProgress } from '../../../../survey/round-plan.ts';
 import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
 import type { Surroundings } from '../../../../compare/rounds/experiment.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
 import type { RunningSide } from '../running-side.ts';
-import type { PassReadings } from './counted-routes.ts';
+import type { PassReading, PassReadings } from './counted-routes.ts';
+import { listPolls } from './worker-counts.ts';
 
 export interface PassSurroundings extends Surroundings {
-  readonly onRound?: (round: number, maxRounds: number) => void;
+  readonly onRound?: (text: string) => void;
 }
 
 /** Returns surroundings in which a pass tells how far it is. */
 export function withProgress(surroundings: Surroundings, title: string, onStep?: (step: string) => void): PassSurroundings {
-  return { ...surroundings, onRound: (round, maxRounds) => onStep?.(`${title}, iteration ${round} of at most ${maxRounds}`) };
+  return { ...surroundings, onRound: (text) => onStep?.(`${title}, ${text}`) };
 }
 
-interface PassLimit {
-  readonly rounds: number;
-  /** No round begins after this time, once there are `MIN_REQUESTS` rounds. */
-  readonly ms: number;
+export interface PassBatch extends RoundBatch {
+  /** The `routeKey`s of the routes that need pauses around their requests. Default: all do. */
+  readonly focus?: ReadonlySet<string>;
 }
+
+export interface PassPlan {
+  readonly first: PassBatch;
+  readonly planMore?: (readings: PassReadings, progress: RoundProgress) => PassBatch | undefined;
+  /** Whether more single jobs are needed. Default: workers are not counted. */
+  readonly needsJobs?: (readings: PassReadings) => boolean;
+}
+
+type Passes = ReadonlyMap<Side, CountingPass>;
 
 /** Thirty rounds reach a branch that a flow takes one time in ten, with a chance of 96 %. */
-const FIRST: PassLimit = { rounds: 30, ms: 10_000 };
+export const FULL_PASS: RoundBatch = { rounds: 30, ms: 10_000 };
 /** Rounds that are added while a doubt remains. */
-const FURTHER: PassLimit = { rounds: 20, ms: 30_000 };
+const FURTHER: RoundBatch = { rounds: 20, ms: 30_000 };
 /** A small gain needs many requests before its samples can name a function. */
-const PROFILED: PassLimit = { rounds: 100, ms: 30_000 };
+const PROFILED: RoundBatch = { rounds: 100, ms: 30_000 };
 /** The profiled requests of a route should gain this much CPU time together, which is 30 samples of the coarsest profiler. */
 const PROFILED_GAIN_MS = 300;
 /** Fewer requests cannot tell a gain from a garbage collection. */
 const MIN_PROFILED_ROUNDS = 8;
 const MAX_EXTENSIONS = 4;
+const JOB_BATCH: RoundBatch = { rounds: 3, ms: 15_000 };
+const JOB_LIMIT = { rounds: 600, ms: 180_000 };
+
+/** Returns a plan in which every route keeps its pauses. */
+export function planWhile(needsMore: (readings: PassReadings) => boolean, maxExtensions = MAX_EXTENSIONS): PassPlan {
+  return {
+    first: FULL_PASS,
+    planMore: (readings, { batches }) => (batches <= maxExtensions && needsMore(readings) ? FURTHER : undefined),
+  };
+}
 
 /** @throws ExperimentError that names the side; the signal's reason */
 export async function playPassTogether(
   sides: ReadonlyMap<Side, RunningSide>,
-  needsMore: (readings: PassReadings) => boolean,
+  plan: PassPlan,
   surroundings: PassSurroundings,
-  maxExtensions = MAX_EXTENSIONS,
 ): Promise<PassReadings> {
   const passes = await onBothSides(sides, surroundings, (running) => running.beginPass());
-  const play = async (limit: PassLimit): Promise<PassReadings> => {
-    await repeat(() => onBothSides(passes, surroundings, (pass) => pass.playRound()), limit, surroundings);
-    const readings = await onBothSides(passes, surroundings, (pass) => pass.read());
-    const names = [...passes.values()].map(({ routeNames }) => routeNames);
-    return shareRouteNames(known(readings.get('base'), 'BASE runs'), known(readings.get('head'), 'HEAD runs'), names);
+  let readings: PassReadings | undefined;
+  const planMore = async (progress: RoundProgress): Promise<PassBatch | undefined> => {
+    const read = await onBothSides(passes, surroundings, (pass) => pass.read());
+    readings = shareNames(known(read.get('base'), 'BASE runs'), known(read.get('head'), 'HEAD runs'), listNames(passes));
+    return plan.planMore?.(readings, progress);
   };
-  let readings = await play(FIRST);
-  for (let extensions = 0; extensions < maxExtensions && needsMore(readings); extensions++) readings = await play(FURTHER);
-  const workers = await onBothSides(passes, surroundings, async (pass) => pass.countWorkers?.());
-  return { base: { ...readings.base, workers: workers.get('base') }, head: { ...readings.head, workers: workers.get('head') } };
+  await followPlan(surroundings.clock, { first: plan.first, planMore }, createPlayer(passes, surroundings));
+  const ofRequests = known(readings, 'each batch is read');
+  return plan.needsJobs === undefined ? ofRequests : addJobs(ofRequests, passes, plan.needsJobs, surroundings);
+}
+
+/** The function that it returns plays one round on both sides. A round with a focus also goes without think time, if that works. */
+function createPlayer(passes: Passes, surroundings: PassSurroundings): (round: number, batch: PassBatch) => Promise<void> {
+  let usualFailures = 0;
+  let keepsThinkTime = false;
+  return async (round, { focus: routes }) => {
+    surroundings.onRound?.(`iteration ${round}`);
+    // Requests without pauses could queue jobs faster than a worker finishes them.
+    const hasJobs = [...passes.values()].some(({ jobs }) => jobs?.hasJobs);
+    const focus = routes === undefined || hasJobs ? undefined : { routes, keepsThinkTime };
+    const failures = sum((await onBothSides(passes, surroundings, (pass) => pass.playRound(focus))).values());
+    if (focus === undefined) usualFailures = Math.max(usualFailures, failures);
+    keepsThinkTime ||= failures > usualFailures;
+  };
+}
+
+async function addJobs(
+  ofRequests: PassReadings,
+  passes: Passes,
+  needsJobs: (readings: PassReadings) => boolean,
+  surroundings: PassSurroundings,
+): Promise<PassReadings> {
+  const totals = await onBothSides(passes, surroundings, async ({ jobs }) => jobs?.countTotals());
+  const readSide = (side: Side): PassReading => ({
+    ...ofRequests[side],
+    workers: totals.get(side),
+    jobs: passes.get(side)?.jobs?.read() ?? [],
+  });
+  const read = (): PassReadings => shareNames(readSide('base'), readSide('head'), listNames(passes));
+  const first = read();
+  if (!needsJobs(first)) return first;
+  const polls = listPolls(first);
+  const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> =>
+    rounds < JOB_LIMIT.rounds && elapsedMs < JOB_LIMIT.ms && needsJobs(read()) ? { ...JOB_BATCH, rounds } : undefined;
+  await followPlan(surroundings.clock, { first: JOB_BATCH, planMore }, (round) => {
+    surroundings.onRound?.(`the jobs of iteration ${round}`);
+    return onBothSides(passes, surroundings, async ({ jobs }) => jobs?.playRound(polls));
+  });
+  return read();
+}
+
+function listNames(passes: Passes): RouteNames[] {
+  return [...passes.values()].map(({ routeNames }) => routeNames);
+}
+
+function shareNames(base: PassReading, head: PassReading, names: readonly RouteNames[]): PassReadings {
+  const requests = shareRouteNames(base, head, names);
+  const unpaced = base.unpaced && head.unpaced && shareRouteNames(base.unpaced, head.unpaced, names);
+  const jobs = shareRouteNames({ single: base.jobs ?? [] }, { single: head.jobs ?? [] }, names);
+  const join = (side: Side): PassReading => ({
+    ...requests[side],
+    ...(unpaced && { unpaced: unpaced[side] }),
+    jobs: jobs[side].single,
+  });
+  return { base: join('base'), head: join('head') };
 }
 
 export interface ProfiledPass {
@@ -73,7 +150,7 @@ export async function playProfiledPass(
   gainMs: number,
   surroundings: PassSurroundings,
 ): Promise<ProfiledPass> {
-  const play = async (side: Side, limit: PassLimit) => {
+  const play = async (side: Side, limit: RoundBatch) => {
     await using cleanup = createCleanup();
     const pass = await (await start(side, cleanup)).beginPass({ isProfiled: true });
     const rounds = await repeat(() => pass.playRound(), limit, surroundings);
@@ -95,7 +172,7 @@ export async function playPassApart(
   start: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide>,
   surroundings: PassSurroundings,
 ): Promise<PassReadings> {
-  const play = async (side: Side, limit: PassLimit) => {
+  const play = async (side: Side, limit: RoundBatch) => {
     await using cleanup = createCleanup();
     const running = await start(side, cleanup);
     const pass = await blaming(side, surroundings, running.beginPass());
@@ -104,25 +181,31 @@ export async function playPassApart(
       surroundings,
       repeat(() => pass.playRound(), limit, surroundings),
     );
-    return { rounds, reading: { ...(await pass.read()), workers: await pass.countWorkers?.() }, names: pass.routeNames };
+    const reading = await pass.read();
+    const ofJobs = await blaming(side, surroundings, sampleJobs(pass, surroundings));
+    return { rounds, reading: { ...reading, ...ofJobs }, names: pass.routeNames };
   };
   // BASE has stopped when a doubt shows, so it gets more rounds from the start.
   const base = await play('base', FURTHER);
   const head = await play('head', { rounds: base.rounds, ms: Infinity });
-  return shareRouteNames(base.reading, head.reading, [base.names, head.names]);
+  return shareNames(base.reading, head.reading, [base.names, head.names]);
+}
+
+async function sampleJobs(
+  { jobs }: CountingPass,
+  surroundings: PassSurroundings,
+): Promise<Pick<PassReading, 'workers' | 'jobs'>> {
+  const workers = await jobs?.countTotals();
+  if (jobs === undefined || workers === undefined || workers.calls.length === 0) return { workers };
+  const polls = new Set(workers.ongoing.map(callKey));
+  await repeat(() => jobs.playRound(polls), { ...FURTHER, rounds: FULL_PASS.rounds }, surroundings);
+  return { workers, jobs: jobs.read() };
 }
 
 /** Resolves with the number of rounds. */
-async function repeat(
-  playRound: () => Promise<unknown>,
-  limit: PassLimit,
-  { clock, onRound }: PassSurroundings,
-): Promise<number> {
-  const deadlineMs = clock.now() + limit.ms;
-  let rounds = 0;
-  for (; rounds < limit.rounds && (rounds < MIN_REQUESTS || clock.now() < deadlineMs); rounds++) {
-    onRound?.(rounds + 1, limit.rounds);
-    await playRound();
-  }
-  return rounds;
+function repeat(playRound: () => Promise<unknown>, first: RoundBatch, { clock, onRound }: PassSurroundings): Promise<number> {
+  return followPlan(clock, { first }, (round) => {
+    onRound?.(`iteration ${round} of at most ${first.rounds}`);
+    return playRound();
+  });
 }

@@ -1,75 +1,136 @@
-// Compares the calls that each worker makes for one accepted request.
+// Compares the jobs of each worker. Its totals tell whether they have changed, and single jobs are then judged like requests.
 
+import { largestOf } from '../../../../../runtime/intervals.ts';
+import { formatCount, plural } from '../../../../../runtime/numbers.ts';
 import { sum } from '../../../../../runtime/sum.ts';
-import { countLimit, selectLargest } from '../../../../compare/figures/count-rule.ts';
-import type { CallName } from '../../../../links/call-report.ts';
-import type { GateCause } from '../../../../result/documents/causes.ts';
+import { countLimit } from '../../../../compare/figures/count-rule.ts';
+import { MIN_REQUESTS } from '../../../../observe/calls/attribution.ts';
+import { routeKey } from '../../../../observe/calls/call.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
-import type { CountSamples, ExplainedChange } from './count-samples.ts';
+import { type Side, SIDES } from '../../benchmarks/paired-round.ts';
+import { type CountedRoute, countRequests, isCompared, pairRoutes, type PassReadings } from './counted-routes.ts';
+import { type CountContext, judgeRoute, selectWorstOfEach } from './judge-route.ts';
 
-/** The calls of a worker are known only as totals, so there are no samples to compare. */
-type CountChange = ExplainedChange & Pick<CountSamples, 'quantity'>;
-
-export interface CountedWorker {
-  /** The worker's name in ids and questions. */
-  readonly id: string;
-  readonly name: string;
-  readonly requests: number;
-  readonly changes: readonly CountChange[];
+export interface JudgedWorker {
+  readonly changes: readonly GateSubject[];
   readonly question: Question;
+  /** Whether further single jobs could change the answer. */
+  readonly needsMore: boolean;
 }
 
-export function compareWorkers(scenario: string, base: WorkerCalls | undefined, head: WorkerCalls | undefined): CountedWorker[] {
+type Totals = Readonly<Record<Side, WorkerCalls['calls']>>;
+
+/** A queue's own commands vary with the timing of its jobs. Totals that differ by no more than this are equal. */
+const NOISE = { calls: 3, share: 0.04 };
+/** Single jobs that show this share of a total's rise explain it. */
+const EXPLAINED_SHARE = 0.7;
+/** A rise that this many jobs of each route do not repeat was that of a timer, or of the worker's start. */
+const MAX_JOBS = 30;
+
+export function listPolls({ base, head }: PassReadings): Set<string> {
+  return new Set([base, head].flatMap(({ workers }) => workers?.ongoing.map(callKey) ?? []));
+}
+
+export function judgeWorkers(context: CountContext): JudgedWorker[] {
+  const { scenario, readings } = context;
+  const base = readings.base.workers;
+  const head = readings.head.workers;
   if (base === undefined || head === undefined) return [];
-  const ongoing = new Set([...base.ongoing, ...head.ongoing].map(callKey));
+  const polls = listPolls(readings);
   const ofBase = new Set(base.calls.map(callKey));
-  const writes = [base, head].flatMap((side) => [...side.calls, ...side.ongoing.filter(({ isWrite }) => isWrite)]);
-  return [...new Set(writes.map(({ from }) => from))].map((service): CountedWorker => {
-    const name = `jobs of ${service}`;
-    const id = makeId(scenario, name);
-    const asked = { topic: 'worker', name: id, figure: 'counts' };
-    const common = { id, name, requests: Math.min(base.requests, head.requests), changes: [] };
-    const [before = [], after = []] = [base, head].map(({ calls }) =>
-      calls.filter((each) => each.from === service && !ongoing.has(callKey(each))),
-    );
+  const work = [base, head].flatMap((side) => [...side.calls, ...side.ongoing.filter(({ isWrite }) => isWrite)]);
+  return [...new Set(work.map(({ from }) => from))].map((service): JudgedWorker => {
+    const asked = { topic: 'worker', name: makeId(scenario, `jobs of ${service}`), figure: 'counts' };
+    const answer = (question: Question): JudgedWorker => ({ changes: [], question, needsMore: false });
+    const select = ({ calls }: WorkerCalls): WorkerCalls['calls'] =>
+      calls.filter((each) => each.from === service && !polls.has(callKey(each)));
+    const totals = { base: select(base), head: select(head) };
     if (head.ongoing.some((each) => each.from === service && each.isWrite && ofBase.has(callKey(each)))) {
       const reason = `${service} finished its jobs in BASE, but was still working in HEAD`;
       const remedy = 'Raise `backgroundWork.drainTimeout` in the scenario, if its jobs are meant to take longer.';
-      return { ...common, question: { ...asked, answer: 'not answered', reason, remedy } };
+      return answer({ ...asked, answer: 'not answered', reason, remedy });
     }
-    if (before.length === 0 || after.length === 0) {
-      const reason = `no calls of ${service} began and ended with the requests in ${before.length === 0 ? 'BASE' : 'HEAD'}`;
-      return { ...common, question: { ...asked, answer: 'outside the scope', reason } };
+    const idle = SIDES.find((side) => totals[side].length === 0);
+    if (idle !== undefined) {
+      const reason = `no calls of ${service} began and ended with the requests in ${idle.toUpperCase()}`;
+      return answer({ ...asked, answer: 'outside the scope', reason });
     }
-    const changes = (['statement', 'call'] as const).flatMap((kind) => compareKind(kind, before, after));
-    return { ...common, changes, question: { ...asked, answer: 'held' } };
+    const held = { ...asked, answer: 'held' } as const;
+    return hasRisen(totals.base, totals.head) || hasRisen(totals.head, totals.base)
+      ? judgeJobs(service, totals, held, context)
+      : answer(held);
   });
 }
 
-function compareKind(kind: CallName['kind'], before: WorkerCalls['calls'], after: WorkerCalls['calls']): CountChange[] {
-  const named = new Map([...before, ...after].filter((each) => each.kind === kind).map((each) => [callKey(each), each]));
-  const countIn = (calls: WorkerCalls['calls'], key: string): number =>
-    calls.find((each) => callKey(each) === key)?.perRequest ?? 0;
-  const causes = [...named].map(([key, { name, to }]): GateCause => ({
-    kind,
-    name,
-    service: to,
-    unit: 'calls',
-    base: countIn(before, key),
-    head: countIn(after, key),
-  }));
-  const create = (quantity: CountChange['quantity'], base: number, head: number): CountChange[] => [
-    { quantity, base, head, isCertain: true, causes: selectLargest(causes, Math.sign(head - base)) },
-  ];
-  const [base, head] = [sum(causes, (each) => each.base), sum(causes, (each) => each.head)];
-  if (base === head) return [];
-  const loop = selectLargest(causes).find(
-    (each) => each.base + Math.min(each.head - each.base, head - base) > countLimit(`repeated ${kind}s`, each.base),
+function hasRisen(before: WorkerCalls['calls'], after: WorkerCalls['calls']): boolean {
+  const bytesOf = (calls: WorkerCalls['calls']): number => sum(calls, ({ bytes }) => bytes);
+  const former = new Map(before.map((each) => [callKey(each), each]));
+  return (
+    bytesOf(after) > countLimit('link bytes', bytesOf(before)) ||
+    after.some((each) => {
+      const { total = 0, bytes = 0 } = former.get(callKey(each)) ?? {};
+      return each.total - total > Math.max(NOISE.calls, NOISE.share * total) || each.bytes > countLimit('link bytes', bytes);
+    })
   );
-  return loop === undefined || head > countLimit(`${kind}s`, base)
-    ? create(`${kind}s`, base, head)
-    : create(`repeated ${kind}s`, loop.base, loop.head);
+}
+
+function judgeJobs(service: string, totals: Totals, held: Question, context: CountContext): JudgedWorker {
+  const { readings } = context;
+  const all = pairJobs(service, readings).filter(isCompared);
+  const routes = all.filter((route) => SIDES.some((side) => countCalls(route, side) > 0));
+  const owner = { topic: 'worker', id: held.name, name: `jobs of ${service}` };
+  const judged = routes.map((route) => ({ route, ...judgeRoute(route, context, { owner }) }));
+  const rows = judged.flatMap(({ route, subjects }) => subjects.map((each) => addRoute(each, makeId(route.name))));
+  // A change within the limit may be that of the queue's own commands.
+  const changes = selectWorstOfEach(rows.filter(({ verdict }) => verdict !== 'same'));
+  const base = sum(totals.base, ({ total }) => total);
+  const head = sum(totals.head, ({ total }) => total);
+  const jobs = routes.length === 0 ? largestOf(all.map(countRequests)) : Math.min(...routes.map(countRequests));
+  const isExplained = jobs >= MIN_REQUESTS && (head <= base || projectRise(routes, readings) >= EXPLAINED_SHARE * (head - base));
+  const isKnown = isExplained || jobs >= MAX_JOBS || changes.some(({ verdict }) => verdict === 'slower');
+  const needsMore = !isKnown || judged.some(({ hasOutlier }) => hasOutlier) || rows.some(({ fewSamples }) => fewSamples);
+  if (isKnown) return { changes, question: held, needsMore };
+  const reason = `${service} made ${plural(head, 'call')} in HEAD and ${formatCount(base)} in BASE, and too few single jobs could be counted to explain that`;
+  const remedy = 'Send the routes that queue jobs in every iteration, and let the worker take a job at once.';
+  return { changes, question: { ...held, answer: 'not answered', reason, remedy }, needsMore };
+}
+
+function pairJobs(service: string, readings: PassReadings): CountedRoute[] {
+  const select = (side: Side): PassReadings[Side] => {
+    const { jobs = [] } = readings[side];
+    const single = jobs.map((job) => ({ ...job, calls: job.calls.filter(({ from }) => from === service) }));
+    return { ...readings[side], sent: single, single };
+  };
+  return pairRoutes({ base: select('base'), head: select('head') });
+}
+
+function countCalls(route: CountedRoute, side: Side): number {
+  return sum(route[side].requests, ({ calls }) => calls.length);
+}
+
+/** Returns the rise of the worker's total, if all earlier jobs were like the single ones. */
+function projectRise(routes: readonly CountedRoute[], readings: PassReadings): number {
+  const project = (side: Side): number => {
+    const { warmUp, sent, unpaced } = readings[side];
+    const accepted = [...warmUp, ...sent, ...(unpaced?.sent ?? [])].filter(({ outcome }) => outcome === 'ok');
+    const byRoute = Map.groupBy(accepted, routeKey);
+    return sum(
+      routes,
+      (route) => ((byRoute.get(routeKey(route))?.length ?? 0) * countCalls(route, side)) / route[side].requests.length,
+    );
+  };
+  return project('head') - project('base');
+}
+
+function addRoute(subject: GateSubject, causedBy: string): GateSubject {
+  const { counted, reason } = subject;
+  return {
+    ...subject,
+    reason: [`caused by ${causedBy}`, ...(reason === undefined ? [] : [reason])].join(', '),
+    ...(counted && { counted: { ...counted, causedBy } }),
+  };
 }

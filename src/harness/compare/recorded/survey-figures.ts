@@ -1,0 +1,64 @@
+// Compares what one request of each route costs when it is alone. Unlike the times of a load, this does not depend on the rate.
+
+import { routeKey } from '../../observe/calls/call.ts';
+import type { Quantity, SurveyComparison } from '../../result/documents/comparison.ts';
+import type { RouteFigures } from '../../result/parts/survey.ts';
+import type { ScenarioResult } from '../../result/schema.ts';
+import { judge, type MachineSpeed, relate } from './judge.ts';
+
+/** A few cold requests do not resolve smaller times. */
+const NOISE_MS = 2;
+
+interface AloneTime {
+  readonly median: number;
+  readonly min: number;
+}
+
+/** @param clearly the factor that a change must exceed; see `judge` */
+export function compareSurveys(
+  base: ScenarioResult,
+  head: ScenarioResult,
+  machine: MachineSpeed | undefined,
+  clearly: number,
+): SurveyComparison[] {
+  const ofBase = new Map(base.survey?.routes.map((route) => [routeKey(route), route]));
+  return (head.survey?.routes ?? []).flatMap((route) => {
+    const former = ofBase.get(routeKey(route));
+    // A route that was measured without its outside server may have skipped its work.
+    if (former?.figures === undefined || route.figures === undefined || (former.outside ?? route.outside) !== undefined)
+      return [];
+    const before = listTimes(former.figures);
+    return [...listTimes(route.figures)].flatMap(([figure, after]): SurveyComparison[] => {
+      const earlier = before.get(figure);
+      if (earlier === undefined) return [];
+      const verdict = judgeTime(earlier, after, machine, clearly);
+      return [
+        { scenario: head.name, load: route.load, row: route.name, figure, base: earlier.median, head: after.median, verdict },
+      ];
+    });
+  });
+}
+
+function listTimes({ timeMs, cpuMs = {}, computing = [] }: RouteFigures): Map<string, AloneTime> {
+  const ofServices = Object.entries(cpuMs).map(([service, median]): [string, AloneTime] => {
+    const min = computing.find((each) => each.service === service)?.minCpuMs ?? median;
+    return [`CPU time of ${service}`, { median, min: Math.min(min, median) }];
+  });
+  return new Map([...ofServices, ['time alone', timeMs]]);
+}
+
+/** Noise only adds to a time, so the true value lies between the lowest and the median. */
+function judgeTime(
+  base: AloneTime,
+  head: AloneTime,
+  machine: MachineSpeed | undefined,
+  clearly: number,
+): SurveyComparison['verdict'] {
+  if (Math.abs(head.median - base.median) < NOISE_MS) return 'same';
+  const toQuantity = ({ min, median }: AloneTime): Quantity => {
+    const value = Math.max(NOISE_MS, median);
+    return { value, interval95: [Math.max(NOISE_MS, min), value] };
+  };
+  const compared = { kind: 'scenario', name: '', metric: '', unit: 'ms', better: 'lower' } as const;
+  return judge(relate({ ...compared, base: toQuantity(base), head: toQuantity(head) }, undefined), machine, clearly).verdict;
+}

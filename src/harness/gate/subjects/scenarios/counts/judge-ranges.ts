@@ -1,0 +1,78 @@
+// Judges a route whose counts are ranges, because timers may have made some of its calls.
+
+import { compareMedians } from '../../../../compare/figures/compare-samples.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import type { CountedRoute } from './counted-routes.ts';
+import { type CountContext, type JudgedRoute, judgeRoute, type RouteJudging } from './judge-route.ts';
+
+const OPEN_RANGE = {
+  verdict: 'undecided',
+  fewSamples: true,
+  reason:
+    "the count is uncertain, because a timer or a job makes the same calls. These are BASE's lowest and HEAD's highest possible value",
+  remedy: 'Turn that timer or job off in the tested system, or move it to a service of its own.',
+} as const;
+
+/** A timer meets only some requests, so in the worst case these would always look like a new loop. */
+const BY_MEDIANS: RouteJudging = { compare: (...args) => ({ change: compareMedians(...args), hasOutlier: false }) };
+
+export function isOpenRange({ reason }: GateSubject): boolean {
+  return reason === OPEN_RANGE.reason;
+}
+
+/**
+ * @param lowest the requests with the calls that are certainly their own
+ * @param highest the same with all doubtful calls
+ */
+export function judgeRanges(lowest: CountedRoute, highest: CountedRoute, context: CountContext): JudgedRoute {
+  const atBest = judgeRoute({ ...lowest, base: highest.base }, context);
+  const atWorst = judgeRoute({ ...lowest, head: highest.head }, context, BY_MEDIANS);
+  // The same timers run on both sides, so they cancel out between the like ends of the ranges.
+  const ofLowest = judgeRoute(lowest, context);
+  const ofHighest = judgeRoute(highest, context);
+  const atBothEnds = ofLowest.subjects.filter(
+    (each) => isSlower(each) && ofHighest.subjects.some((other) => other.id === each.id && isSlower(other)),
+  );
+  const risen = atBest.subjects.filter((each) => isSlower(each) || each.counted?.risen !== undefined);
+  const certain = risen.some(isSlower) || atBothEnds.length === 0 ? risen : atBothEnds;
+  const isAlike = !ofLowest.subjects.some(isFlagged) && !hasRisenAtAll(highest, context);
+  const possible = atWorst.subjects.flatMap((subject): GateSubject[] => {
+    const { id, verdict, base, head } = subject;
+    if (certain.some((each) => each.id === id)) return [];
+    const isExact = atBest.subjects.some((each) => each.id === id && each.base === base && each.head === head);
+    if (isExact || verdict === 'faster') return [subject];
+    // A certain rise has failed the route already.
+    return verdict === 'same' || certain.length > 0 || isAlike ? [] : [{ ...subject, ...OPEN_RANGE }];
+  });
+  const subjects = [...certain, ...possible];
+  // A rare loop looks like a timer that only HEAD has.
+  const rare = subjects.some(isFlagged) ? [] : ofHighest.subjects.filter(({ counted }) => counted?.risen !== undefined);
+  return {
+    subjects: [
+      ...subjects.filter(({ id }) => !rare.some((each) => each.id === id)),
+      ...rare.map((each) => ({ ...each, ...OPEN_RANGE, reason: `${each.reason}; a timer or a job may have made these calls` })),
+    ],
+    hasOutlier: atBest.hasOutlier || ofHighest.hasOutlier,
+  };
+}
+
+/** A timer's calls would raise a limit that is a share, so only the allowance for a count of 0 applies here. */
+function hasRisenAtAll(route: CountedRoute, context: CountContext): boolean {
+  let hasRisen = false;
+  judgeRoute(route, context, {
+    compare(samples, limitFor) {
+      const change = compareMedians(samples, (base) => base + limitFor(0));
+      hasRisen ||= change !== undefined && change.head > change.base + limitFor(0);
+      return { change: undefined, hasOutlier: false };
+    },
+  });
+  return hasRisen;
+}
+
+function isSlower({ verdict }: GateSubject): boolean {
+  return verdict === 'slower';
+}
+
+export function isFlagged({ verdict }: GateSubject): boolean {
+  return verdict === 'slower' || verdict === 'undecided';
+}

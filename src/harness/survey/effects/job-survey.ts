@@ -1,0 +1,135 @@
+// Makes a sample of each job: it sends one request, and waits until the workers are quiet before it sends the next.
+
+import { sleep } from '../../../runtime/clock.ts';
+import { largestOf, quantileOf } from '../../../runtime/intervals.ts';
+import { abortable } from '../../../runtime/wait.ts';
+import { wallOffsetMs } from '../../../runtime/wall-offset.ts';
+import type { CallName } from '../../links/call-report.ts';
+import type { SingleRequest } from '../../observe/calls/attribution.ts';
+import { nameTraffic } from '../../observe/calls/call-names.ts';
+import { routeKey, type SentRequest } from '../../observe/calls/call.ts';
+import { attributeInOrder } from '../../observe/calls/calls-in-order.ts';
+import { TrafficLog } from '../../observe/calls/traffic-log.ts';
+import { MIN_CALLS } from '../../observe/ledger/activity.ts';
+import { isReadRoute } from '../../observe/ledger/ledger.ts';
+import { nameCall } from '../../observe/ledger/write-traits.ts';
+import { callKey } from '../../result/parts/calls.ts';
+import type { SurveyLinks } from '../survey-links.ts';
+import type { SurveySender } from '../survey.ts';
+import type { WorkWatch } from './work-watch.ts';
+import { countWorkerCalls, listWorkerCalls, type WorkerCalls } from './worker-calls.ts';
+
+const POLL_INTERVAL_MS = 100;
+/** Limits for the silence after which a job is taken to have ended. */
+const SILENCE_MS = { min: 200, max: 5_000 };
+/** The first requests of each route show whether it has jobs, and how long they pause. */
+const FIRST_REQUESTS = 2;
+/** If one round of first requests would take longer, only the routes that write are awaited. */
+const MAX_FIRST_ROUND_MS = 15_000;
+
+export interface JobSurveyOptions {
+  /** Its ledger has the requests and jobs of an earlier survey. */
+  readonly watch: WorkWatch;
+  readonly links: SurveyLinks;
+  readonly sender: SurveySender;
+  /** The longest wait for the workers. */
+  readonly limitMs: number;
+}
+
+export class JobSurvey {
+  readonly #options: JobSurveyOptions;
+  readonly #log: TrafficLog;
+  /** For each request of a route, the longest silence before a call of its jobs. It is 0 without a job. */
+  readonly #silencesMs = new Map<string, number[]>();
+  #firstSilenceMs = SILENCE_MS.max;
+
+  constructor(options: JobSurveyOptions) {
+    this.#options = options;
+    this.#log = new TrafficLog({ serviceOf: options.links.serviceOf, originWallMs: 0, fromMs: 0 });
+  }
+
+  /** Whether a worker repeats a call that it did not make before the first request. */
+  get hasJobs(): boolean {
+    const { ledger } = this.#options.watch;
+    return listWorkerCalls(ledger).some(({ id, calls }) => calls.total >= MIN_CALLS && !ledger.roles.timers.has(id));
+  }
+
+  /** Waits for the jobs of the earlier survey. Call this before the first round. */
+  async countTotals(): Promise<WorkerCalls | undefined> {
+    const { watch, limitMs } = this.#options;
+    const totals = await countWorkerCalls(watch, limitMs);
+    const polls = new Set(totals?.ongoing.map(callKey));
+    const startMs = Math.min(...watch.ledger.routes.map(({ accepted }) => accepted.firstMs));
+    // A job may have to wait for a whole period of a poll.
+    const delaysMs = listWorkerCalls(watch.ledger).map(({ call, sent }) =>
+      polls.has(callKey(call)) ? largestOf(sent.gapsMs) : sent.firstMs - startMs,
+    );
+    this.#firstSilenceMs = allowFor(largestOf(delaysMs));
+    return totals;
+  }
+
+  /** @param polls the `callKey`s of the calls that are no job's. @throws GeneratorError, or the signal's reason */
+  async playRound(polls: ReadonlySet<string>): Promise<void> {
+    const { watch, links, sender } = this.#options;
+    const { clock, signal } = watch.options;
+    try {
+      for (let isOver = false; !isOver;) {
+        const step = await abortable(sender.step({ originMs: -wallOffsetMs(clock), keepsThinkTime: true }), signal);
+        const requests = step.requests.map((each) => links.describeRequest(each));
+        isOver = step.isRoundOver;
+        for (const request of requests) this.#log.addRequest({ ...request, service: undefined, responseBytes: undefined });
+        if (requests[0] !== undefined) await this.#awaitJobs(requests[0], polls);
+      }
+    } catch (error) {
+      sender.cancel();
+      throw error;
+    }
+  }
+
+  /** Returns each successful request with the calls of its jobs, in place of its own. */
+  read(): SingleRequest[] {
+    return attributeInOrder(nameTraffic(this.#log.traffic(), this.#options.links.routeNames));
+  }
+
+  async #awaitJobs(request: SentRequest, polls: ReadonlySet<string>): Promise<void> {
+    const { watch, links, limitMs } = this.#options;
+    const { clock, signal } = watch.options;
+    const earlier = this.#silencesMs.get(routeKey(request)) ?? [];
+    const silenceMs = this.#planSilenceMs(request, earlier);
+    const isJobDue = request.outcome === 'ok' && quantileOf(earlier, 0) > 0;
+    let lastMs = request.toMs;
+    let longestMs = 0;
+    for (;;) {
+      const nowMs = clock.wallTime();
+      const report = await links.read();
+      if (report === undefined) return;
+      const calls = report.calls.filter((call) => this.#isOfJob(call, polls));
+      this.#log.addReport({ ...report, calls, connections: [] }, clock.wallTime());
+      for (const { endMs } of calls) {
+        longestMs = Math.max(longestMs, endMs - lastMs, 1);
+        lastMs = Math.max(lastMs, endMs);
+      }
+      const neededMs = longestMs === 0 && isJobDue ? SILENCE_MS.max : silenceMs;
+      if (nowMs - lastMs >= neededMs || nowMs - request.toMs >= limitMs) break;
+      await sleep(clock, POLL_INTERVAL_MS, signal);
+    }
+    this.#silencesMs.set(routeKey(request), [...earlier, longestMs]);
+  }
+
+  #planSilenceMs(request: SentRequest, earlier: readonly number[]): number {
+    if (earlier.length >= FIRST_REQUESTS) return largestOf(earlier) === 0 ? 0 : allowFor(largestOf(earlier));
+    const { routes } = this.#options.watch.ledger;
+    const skipsReads = routes.length * this.#firstSilenceMs > MAX_FIRST_ROUND_MS && !routes.every(isReadRoute);
+    return skipsReads && isReadRoute(request) ? 0 : this.#firstSilenceMs;
+  }
+
+  #isOfJob(call: CallName, polls: ReadonlySet<string>): boolean {
+    const { roles } = this.#options.watch.ledger;
+    const named = { from: roles.serviceOf(call.from), to: roles.serviceOf(call.to), name: nameCall(call) };
+    return call.role === undefined && !polls.has(callKey(named)) && roles.isWorker(named.from);
+  }
+}
+
+function allowFor(silenceMs: number): number {
+  return Math.min(SILENCE_MS.max, SILENCE_MS.min + 1.5 * silenceMs);
+}
