@@ -202,7 +202,9 @@ async function measure({ name, system, cluster, processes }: Store, contest: Con
       recorder: {
         record(event) {
           if (event.type === 'invoke' || event.atMs < LEAD_SECONDS * 1_000) return;
-          if (event.type !== 'ok') failures.set(event.code ?? event.type, (failures.get(event.code ?? event.type) ?? 0) + 1);
+          // A compare-and-set that found another value has done its work.
+          if (event.type !== 'ok' && event.code !== 'cas-mismatch')
+            failures.set(event.code ?? event.type, (failures.get(event.code ?? event.type) ?? 0) + 1);
           // Each client gets one more answer after the end, which is not part of the rate.
           else if (event.atMs < (LEAD_SECONDS + seconds) * 1_000) times.record((event.atMs - event.sentMs) * 1_000);
         },
