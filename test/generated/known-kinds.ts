@@ -55,11 +55,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       /\bjgroups|seed_(?:nodes|hosts)/.test(writeSchema(application).join()),
   },
   {
-    name: 'a timer with the same query as a route leaves the gate undecided',
-    seed: 101,
-    explains: ({ detail }) => detail.includes('because a timer or a job makes the same calls'),
-  },
-  {
     name: 'the full gate fails a quick route for one more query',
     seed: 241,
     explains: ({ check }, trial) => check === 'gate of nothing harmful' && hasChange(trial, 'one-more-query'),
@@ -76,11 +71,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     name: 'a load that needs the new shape of a response stops early in BASE',
     seed: 1265,
     explains: ({ check }, trial) => check !== NO_ROW && hasChange(trial, 'new-shape') && hasNeeds(trial),
-  },
-  {
-    name: "the gate adds up a worker's calls, and divides them by the requests of the busiest route",
-    seed: 19,
-    explains: (mistake, trial) => mistake.detail.includes('shop jobs of ') || misses(mistake, trial, 'loop')?.place === 'job',
   },
   {
     name: 'GraphQL operations have no rows of their own',
@@ -108,28 +98,10 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: (mistake, trial) => trial.application.load !== 'urls' && listRoutes(mistake, trial).some(hasAddress('slug')),
   },
   {
-    name: 'the gate sends too few requests to meet or to prove a rare loop',
-    seed: 642,
-    explains: (mistake, trial) => misses(mistake, trial, 'loop')?.step.when !== undefined,
-  },
-  {
     name: 'a limit for all routes misses a path with a dot',
     seed: 6300,
     explains: (mistake, trial) =>
       misses(mistake, trial, 'one-more-query') !== undefined && listRoutes(mistake, trial).some(hasAddress('dotted')),
-  },
-  {
-    name: 'a route that only some iterations send gets no finding',
-    seed: 1,
-    explains: (mistake, trial) =>
-      mistake.check.startsWith('no finding') && listRoutes(mistake, trial).some(({ every }) => every !== undefined),
-  },
-  {
-    name: 'a route that only some iterations send gets too few requests to be judged',
-    seed: 4958,
-    explains: (mistake, trial) =>
-      (mistake.category === 'false pass' || mistake.check === 'drain of nothing harmful') &&
-      listRoutes(mistake, trial).some(({ every }) => every !== undefined),
   },
   {
     name: "an API that the load overloads is blamed on the worker's stop",
@@ -138,14 +110,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       command === 'worker-stop' &&
       /recover|dropped/.test(detail) &&
       application.routes.some(({ work }) => work.some(({ kind }) => kind === 'compute')),
-  },
-  {
-    name: "a timer's queries are added to the exact count of a route whose own count varies",
-    seed: 8595,
-    explains: (mistake, trial) =>
-      mistake.check === 'count' &&
-      trial.application.timers.length > 0 &&
-      listRoutes(mistake, trial).some(({ work }) => work.some(({ when }) => when !== undefined)),
   },
 ];
 

@@ -20,7 +20,7 @@ const TIME_FOR_RANGES_MS = 12_000;
 /** Among many routes, some are nearly always open. Further rounds must not hold back the table of the others beyond this time. */
 const MANY_ROUTES_LIMIT_MS = 90_000;
 /** Limit for the rounds that wait for rare routes. */
-const RARE_ROUTES = { rounds: 60, ms: 20_000 };
+const RARE_ROUTES = { rounds: 60, ms: 45_000 };
 const PROGRESS_MS = 3_000;
 
 export interface SurveyRoutesOptions {

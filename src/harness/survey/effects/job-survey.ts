@@ -48,10 +48,12 @@ export class JobSurvey {
     this.#log = new TrafficLog({ serviceOf: options.links.serviceOf, originWallMs: 0, fromMs: 0 });
   }
 
-  /** Whether a worker repeats a call that it did not make before the first request. */
+  /** Whether a worker repeats a write that it did not make before the first request. */
   get hasJobs(): boolean {
     const { ledger } = this.#options.watch;
-    return listWorkerCalls(ledger).some(({ id, calls }) => calls.total >= MIN_CALLS && !ledger.roles.timers.has(id));
+    return listWorkerCalls(ledger).some(
+      ({ id, write, calls }) => write !== undefined && calls.total >= MIN_CALLS && !ledger.roles.timers.has(id),
+    );
   }
 
   /** Waits for the jobs of the earlier survey. Call this before the first round. */

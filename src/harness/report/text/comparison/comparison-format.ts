@@ -3,7 +3,7 @@
 import { isCompared } from '../../../compare/recorded/comparison-questions.ts';
 import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
-import { levelsAround } from '../../../compare/trends/regressions.ts';
+import { compareStep, levelsAround } from '../../../compare/trends/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
 import { showUrlNumber } from '../load-labels.ts';
@@ -37,7 +37,8 @@ export function stepText(trend: Trend, change: NonNullable<Trend['changes']>[num
   const levels = [before, after].map((value) => trendValueText(unit, value, metric)).join(' → ');
   if (exact === true) return `${levels} (x${(after / before).toFixed(3)}) from ${where} on`;
   const ratio = quantity === undefined && before > 0 ? ` (${ratioText(after / before)})` : '';
-  return `${levels}${ratio} from ${where} on, p = ${change.p}`;
+  const share = compareStep(trend, changes.indexOf(change))?.reason;
+  return `${levels}${share === undefined ? ratio : ` (${share})`} from ${where} on, p = ${change.p}`;
 }
 
 /** Formats an interval, such as '1.21 to 1.66'. */

@@ -222,7 +222,7 @@ test.for([
     ),
   );
   expect(findRegressions(trends.series, () => true)).toHaveLength(regressions);
-  expect(renderTrends(trends, TERMINAL).includes('1 → 41 queries')).toBe(regressions > 0);
+  expect(renderTrends(trends, TERMINAL).includes('1 → 41 (in 42 of 126 requests)')).toBe(regressions > 0);
 });
 
 function runWithSurvey(ms, more = {}, queries = 1) {
