@@ -184,8 +184,13 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
     return { link, figure, ...separateOwnShare(repeats, signals.ofLink(link)[figure]) } as const;
   });
   const all: readonly Separated<unknown>[] = [...ofCalls, ...ofLinks];
-  const isOwnSurplus = judgeSurplus(all, requests.length, signals.shares);
-  const shareOf = <Event>({ shares, surplus }: Separated<Event>, at: number): OwnShare<Event> => {
+  // A surplus that repeats proves nothing about one that came once, which may be a rare timer's.
+  const once = new Set(all.filter(({ surplus = [] }) => surplus.filter(({ amount }) => amount > 0).length === 1));
+  const isOwnOnce = judgeSurplus([...once], requests.length, signals.shares);
+  const isOwnRepeated = judgeSurplus(all, requests.length, signals.shares);
+  const shareOf = <Event>(separated: Separated<Event>, at: number): OwnShare<Event> => {
+    const { shares, surplus } = separated;
+    const isOwnSurplus = once.has(separated) ? isOwnOnce : isOwnRepeated;
     const [{ events = [], doubt = 0 } = {}, more] = [shares[at], surplus?.[at]];
     return { events, doubt: more !== undefined && isOwnSurplus(more.isBeforeResponse) ? doubt - more.amount : doubt };
   };

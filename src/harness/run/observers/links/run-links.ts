@@ -78,9 +78,9 @@ export class RunLinks implements Observer {
   }
 
   async probe(run: MeasuredRun): Promise<void> {
-    if (!run.scenario.countCalls) return;
-    if (this.#calls === undefined) this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
-    if (isWhole(run) && this.#surveyed === undefined) await this.#survey(run);
+    const { countCalls } = run.scenario;
+    if (countCalls && this.#calls === undefined) this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
+    if (countCalls && isWhole(run) && this.#surveyed === undefined) await this.#survey(run);
     if (!isWhole(run) || this.#surveyed === undefined) return;
     const { survey, record } = this.#surveyed;
     this.#surveyed = { survey, record: await surveyRareRoutes(survey, record, listSurveyOptions(run, this.#calls)) };

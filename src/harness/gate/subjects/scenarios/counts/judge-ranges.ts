@@ -34,7 +34,8 @@ export function judgeRanges(lowest: CountedRoute, highest: CountedRoute, context
     (each) => isSlower(each) && ofHighest.subjects.some((other) => other.id === each.id && isSlower(other)),
   );
   const risen = atBest.subjects.filter((each) => isSlower(each) || each.counted?.risen !== undefined);
-  const certain = risen.some(isSlower) || atBothEnds.length === 0 ? risen : atBothEnds;
+  // The highest values of BASE have a timer's calls, so the lowest are shown where they fail too.
+  const certain = [...new Map([...risen, ...atBothEnds].map((each) => [each.id, each])).values()];
   const isAlike = !ofLowest.subjects.some(isFlagged) && !hasRisenAtAll(highest, context);
   const possible = atWorst.subjects.flatMap((subject): GateSubject[] => {
     const { id, verdict, base, head } = subject;
