@@ -55,6 +55,9 @@ export class Pacer {
   readonly #followers = new Map<string, Map<string, number>>();
   readonly #reports: CallReport[] = [];
   #lastRoute = '';
+  /** The routes that have come after each route, by the length of its series and its key. */
+  readonly #afterSeries = new Map<string, Set<string>>();
+  #seriesLength = 0;
   /** The requests of the current round that have ended. */
   sentInRound = 0;
 
@@ -67,15 +70,17 @@ export class Pacer {
     for (const request of requests) {
       const followers = this.#followers.get(this.#lastRoute) ?? new Map<string, number>();
       this.#followers.set(this.#lastRoute, followers.set(routeKey(request), request.outcome === 'ok' ? lengthOf(request) : 0));
+      this.#afterSeries.set(this.#series, (this.#afterSeries.get(this.#series) ?? new Set<string>()).add(routeKey(request)));
+      this.#seriesLength = routeKey(request) === this.#lastRoute ? this.#seriesLength + 1 : 1;
       this.#lastRoute = routeKey(request);
     }
     this.sentInRound = requests.length === 0 ? 0 : this.sentInRound + requests.length;
     if (requests.length === 0) this.#lastRoute = '';
   }
 
-  /** Whether one of these routes has ever followed the latest one. */
+  /** Whether one of these routes has ever followed as many requests of the latest route. */
   mayFollow(routes: ReadonlySet<string>): boolean {
-    return [...(this.#followers.get(this.#lastRoute)?.keys() ?? [])].some((route) => routes.has(route));
+    return [...(this.#afterSeries.get(this.#series) ?? [])].some((route) => routes.has(route));
   }
 
   /** Returns the idle time that the next request needs before it. */
@@ -141,6 +146,10 @@ export class Pacer {
   async #sleepUntil(wallMs: number): Promise<void> {
     // A timer may fire a millisecond early.
     while (this.#clock.wallTime() < wallMs) await sleep(this.#clock, Math.max(0, wallMs - this.#clock.wallTime()), this.#signal);
+  }
+
+  get #series(): string {
+    return this.#lastRoute && `${this.#seriesLength} ${this.#lastRoute}`;
   }
 
   #shadowMs(route: string): number {

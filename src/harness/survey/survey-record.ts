@@ -83,6 +83,7 @@ function describeFailure({ status, code }: SentRequest): string {
 function explainNoFigures(sent: readonly SentRequest[], failed: number, wasInWarmUp: boolean, reading: SurveyReading): string {
   if (sent.length === 0) return wasInWarmUp ? 'it was sent only in the warm-up' : NEVER_SENT;
   if (failed > 0 && sent.length - failed < MIN_REQUESTS) return `${failed} of ${plural(sent.length, 'request')} failed`;
+  if (sent.length < MIN_REQUESTS && reading.unpaced !== undefined) return 'too few iterations send it';
   if (sent.length < MIN_REQUESTS)
     return `it was sent only ${sent.length === 1 ? 'once' : 'twice'} in ${plural(reading.rounds, 'round')}`;
   return reading.isTruncated ? 'the system made more calls than the survey can record' : 'its requests overlapped with others';
