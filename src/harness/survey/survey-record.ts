@@ -33,7 +33,7 @@ export function recordRoutes(reading: SurveyReading, expected: readonly SentRequ
     const [sent = [], single = []] = [sentOf.get(key), singleOf.get(key)];
     const failed = sent.filter(({ outcome }) => outcome !== 'ok');
     const last = failed.at(-1);
-    const figures = single.length < MIN_REQUESTS ? undefined : computeFigures(single, reading.links);
+    const figures = single.length < MIN_REQUESTS ? undefined : markUnseen(computeFigures(single, reading.links), reading);
     const doubt =
       figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
     const outside = listNeededServers([...(inWarmUp.get(key) ?? []), ...sent]);
@@ -84,6 +84,7 @@ function describeFailure({ status, code }: SentRequest): string {
 function explainNoFigures(sent: readonly SentRequest[], failed: number, wasInWarmUp: boolean, reading: SurveyReading): string {
   if (sent.length === 0) return wasInWarmUp ? 'it was sent only in the warm-up' : NEVER_SENT;
   if (failed > 0 && sent.length - failed < MIN_REQUESTS) return `${failed} of ${plural(sent.length, 'request')} failed`;
+  if (sent.length < MIN_REQUESTS && reading.unpaced !== undefined) return 'too few iterations send it';
   if (sent.length < MIN_REQUESTS)
     return `it was sent only ${sent.length === 1 ? 'once' : 'twice'} in ${plural(reading.rounds, 'round')}`;
   return reading.isTruncated ? 'the system made more calls than the survey can record' : 'its requests overlapped with others';
@@ -112,6 +113,16 @@ function explainDoubtfulCall(call: Call, requests: readonly SingleRequest[]): st
 /** A call to a service without links would not even show that the request reached it, so a gap concerns every route. */
 function explainGap({ gaps: [gap] }: SurveyReading): string | undefined {
   return gap && `some calls were not seen, because ${gap.reason}`;
+}
+
+/** Released programs read these counts in every route, so a 0 that nobody has measured is marked, and not left out. */
+function markUnseen(figures: RouteFigures, { hasLinks, hasStatements }: SurveyReading): RouteFigures {
+  const isBlind = !hasLinks || figures.links.some(({ unread }) => unread);
+  const notSeen = [
+    ...(figures.statements.max === 0 && (isBlind || hasStatements === false) ? (['statements', 'rows'] as const) : []),
+    ...(figures.calls.max === 0 && isBlind ? (['calls'] as const) : []),
+  ];
+  return notSeen.length === 0 ? figures : { ...figures, notSeen };
 }
 
 function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]): RouteFigures {

@@ -41,6 +41,8 @@ function findOtherNames({ steps = [], routes = [] }: ScenarioResult, other: Scen
   const inOther = new Set(other.steps?.map(nameCell).map(keyOf));
   const records = new Map(routes.map((route) => [keyOf(route), route]));
   const names = new Map<string, string>();
+  for (const { isFixed, formerName, ...route } of other.routes === undefined ? routes : [])
+    if (isFixed && formerName !== undefined) names.set(keyOf(route), formerName);
   for (const row of steps.map(nameCell)) {
     if (inOther.has(keyOf(row))) continue;
     // An older result has no records.

@@ -95,10 +95,11 @@ function findAloneRequests({ requests, calls, complete }: Traffic, steps: readon
     const nextMs = requests[at + 1]?.fromMs ?? Infinity;
     // Trailing calls of an earlier request do no harm if it had the same route.
     const isAlone = fromMs >= Math.max(busyUntilMs, othersUntilMs + TRAILING_MS) && toMs <= nextMs;
-    const idleBeforeMs = fromMs - Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
+    const idleFromMs = Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
     busyUntilMs = Math.max(busyUntilMs, workEndMs(request));
     const window = { fromMs, toMs: Math.min(toMs + TRAILING_MS, nextMs) };
-    if (!isAlone || request.outcome !== 'ok' || !complete.some((each) => liesWithin(window, each))) continue;
+    const recorded = isAlone && request.outcome === 'ok' ? complete.find((each) => liesWithin(window, each)) : undefined;
+    if (recorded === undefined) continue;
     const reached = selectReached<Call | Step>(request.service, [
       ...calls.slice(firstAfter(callStarts, fromMs), firstAfter(callStarts, window.toMs)),
       // A step has the time at which its millisecond began.
@@ -109,7 +110,7 @@ function findAloneRequests({ requests, calls, complete }: Traffic, steps: readon
       fromMs,
       toMs,
       window,
-      idleBeforeMs,
+      idleBeforeMs: fromMs - Math.max(idleFromMs, recorded.fromMs),
       calls: Map.groupBy(
         reached.filter((each) => 'name' in each),
         callKey,
@@ -183,8 +184,13 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
     return { link, figure, ...separateOwnShare(repeats, signals.ofLink(link)[figure]) } as const;
   });
   const all: readonly Separated<unknown>[] = [...ofCalls, ...ofLinks];
-  const isOwnSurplus = judgeSurplus(all, requests.length, signals.shares);
-  const shareOf = <Event>({ shares, surplus }: Separated<Event>, at: number): OwnShare<Event> => {
+  // A surplus that repeats proves nothing about one that came once, which may be a rare timer's.
+  const once = new Set(all.filter(({ surplus = [] }) => surplus.filter(({ amount }) => amount > 0).length === 1));
+  const isOwnOnce = judgeSurplus([...once], requests.length, signals.shares);
+  const isOwnRepeated = judgeSurplus(all, requests.length, signals.shares);
+  const shareOf = <Event>(separated: Separated<Event>, at: number): OwnShare<Event> => {
+    const { shares, surplus } = separated;
+    const isOwnSurplus = once.has(separated) ? isOwnOnce : isOwnRepeated;
     const [{ events = [], doubt = 0 } = {}, more] = [shares[at], surplus?.[at]];
     return { events, doubt: more !== undefined && isOwnSurplus(more.isBeforeResponse) ? doubt - more.amount : doubt };
   };

@@ -3,10 +3,8 @@
 import { looksUnusual } from '../../../telemetry/random-text.ts';
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
 import { isRoute, type RouteNames, settleBetweenSystems } from '../../links/route-names.ts';
-import type { SingleRequest } from './attribution.ts';
-import type { Call, Traffic, SentRequest } from './call.ts';
-import type { RouteTable } from '../../result/routes/route-table.ts';
-import { renameRequests } from './request-names.ts';
+import type { Call, Traffic } from './call.ts';
+import { renameReading, type SurveyedRequests } from './request-names.ts';
 
 /** A route is shown during the load after this many reports without a new route beside it. */
 const STEADY_REPORTS = 2;
@@ -16,22 +14,15 @@ export function nameTraffic(traffic: Traffic, names: RouteNames): Traffic {
   return { ...traffic, calls: traffic.calls.map((call) => renameCall(call, rename)) };
 }
 
-interface NamedRequests {
-  readonly routeTable?: RouteTable | undefined;
-  readonly warmUp?: readonly SentRequest[];
-  readonly sent?: readonly SentRequest[];
-  readonly single: readonly SingleRequest[];
-}
-
 type Rename = (to: string, route: string) => string;
 
 /** Gives the calls of two systems the same names: a value that either one has shown is a value in both. */
-export function shareRouteNames<Reading extends NamedRequests>(
+export function shareRouteNames<Reading extends SurveyedRequests>(
   base: Reading,
   head: Reading,
   learned: readonly (RouteNames | undefined)[],
 ): Record<'base' | 'head', Reading> {
-  let sides = { base: renameOwnRequests(base), head: renameOwnRequests(head) };
+  let sides = { base: renameReading(base), head: renameReading(head) };
   const apply = (rename: Rename): void => {
     sides = { base: renameCalls(sides.base, rename), head: renameCalls(sides.head, rename) };
   };
@@ -40,23 +31,11 @@ export function shareRouteNames<Reading extends NamedRequests>(
   return sides;
 }
 
-/** The system that was read last may have shown slugs in the load's own paths. */
-function renameOwnRequests<Reading extends NamedRequests>(reading: Reading): Reading {
-  const { routeTable, warmUp = [], sent = [], single } = reading;
-  if (routeTable === undefined) return reading;
-  return {
-    ...reading,
-    warmUp: renameRequests(warmUp, routeTable),
-    sent: renameRequests(sent, routeTable),
-    single: renameRequests(single, routeTable),
-  };
-}
-
-function listRoutes({ single }: NamedRequests): [to: string, route: string][] {
+function listRoutes({ single }: SurveyedRequests): [to: string, route: string][] {
   return single.flatMap(({ calls }) => calls.filter(({ name }) => isRoute(name))).map(({ to, name }) => [to, name]);
 }
 
-function renameCalls<Reading extends NamedRequests>(reading: Reading, rename: Rename): Reading {
+function renameCalls<Reading extends SurveyedRequests>(reading: Reading, rename: Rename): Reading {
   return {
     ...reading,
     single: reading.single.map((each) => ({

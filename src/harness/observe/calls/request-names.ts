@@ -1,27 +1,54 @@
 // Teaches a scenario's table of routes from single requests, and gives those requests the names that follow from it.
 
 import type { RouteTable } from '../../result/routes/route-table.ts';
-import { attributeCalls } from './attribution.ts';
-import { isCounted, type SentRequest, routeKey, type Traffic } from './call.ts';
-import { listSlugPatterns } from '../../result/routes/slugs.ts';
+import { isCounted, type SentRequest, routeKey } from './call.ts';
+import { listSlugPatterns, type RoundRequest } from '../../result/routes/slugs.ts';
 
-/** @param readTraffic returns the requests and calls after the warm-up */
-export function learnRoutes(table: RouteTable | undefined, warmUp: readonly SentRequest[], readTraffic: () => Traffic): void {
-  if (table === undefined) return;
-  // Attributing calls is slow, and most loads send the same routes in every round.
+interface Requests {
+  readonly sent?: readonly SentRequest[];
+  /** The requests whose calls are known. */
+  readonly single: readonly SingleRequest[];
+}
+
+export interface SurveyedRequests extends Requests {
+  readonly routeTable?: RouteTable | undefined;
+  readonly warmUp?: readonly SentRequest[];
+  readonly unpaced?: Requests | undefined;
+}
+
+/** Whether a route with the form of a slug has appeared since the warm-up. Most loads send the same routes in every round. */
+export function mayHaveSlugs(table: RouteTable | undefined, warmUp: readonly SentRequest[]): boolean {
+  if (table?.isLearning !== true) return false;
   const first = new Set(renameRequests(warmUp, table).map(routeKey));
-  if (table.list().every((route) => first.has(routeKey(route)) || listSlugPatterns(route).length === 0)) return;
-  const traffic = readTraffic();
-  const sent = [...warmUp, ...traffic.requests];
-  const single = attributeCalls(traffic, 1).flat();
-  const callsByStart = new Map(single.map(({ fromMs, calls }) => [fromMs, calls.filter(isCounted).map(({ name }) => name)]));
-  for (const [load, requests] of Map.groupBy(sent, (each) => each.load))
-    table.learn(
-      load,
-      requests.flatMap(({ route, round, fromMs }) =>
-        route === undefined || round === undefined ? [] : { route, round, calls: callsByStart.get(fromMs) },
-      ),
-    );
+  return table.list().some((route) => !first.has(routeKey(route)) && listSlugPatterns(route).length > 0);
+}
+
+/** Returns whether the table has merged any routes. */
+export function learnRoutes({ routeTable, warmUp = [], sent = [], single, unpaced }: SurveyedRequests): boolean {
+  const counted = [...single, ...(unpaced?.single ?? [])];
+  const callsByStart = new Map(counted.map(({ fromMs, calls }) => [fromMs, calls.filter(isCounted).map(({ name }) => name)]));
+  const all = [...warmUp, ...sent, ...(unpaced?.sent ?? [])].sort((a, b) => a.fromMs - b.fromMs);
+  const toRoundRequest = ({ route, round, fromMs }: SentRequest): RoundRequest[] =>
+    route === undefined || round === undefined ? [] : [{ route, round, calls: callsByStart.get(fromMs) }];
+  return [...Map.groupBy(all, ({ load }) => load)]
+    .map(([load, requests]) => routeTable?.learn(load, requests.flatMap(toRoundRequest)))
+    .includes(true);
+}
+
+/** Brings a reading up to date with what its table has since learned from another system. */
+export function renameReading<Reading extends SurveyedRequests>(reading: Reading): Reading {
+  const { routeTable, warmUp = [], unpaced } = reading;
+  if (routeTable === undefined) return reading;
+  const rename = ({ sent = [], single }: Requests): Requests => ({
+    sent: renameRequests(sent, routeTable),
+    single: renameRequests(single, routeTable),
+  });
+  return {
+    ...reading,
+    ...rename(reading),
+    warmUp: renameRequests(warmUp, routeTable),
+    ...(unpaced && { unpaced: rename(unpaced) }),
+  };
 }
 
 export function renameRequests<Request extends SentRequest>(

@@ -58,14 +58,19 @@ export class RouteTable {
     return [...new Map([...this.#routes.values()].map((route) => [keyOf(route.load, route.name), route])).values()];
   }
 
-  /** Learns from the rounds of one user. Earlier results of `resolve` may then be out of date. */
-  learn(load: string, requests: readonly RoundRequest[]): void {
+  /** Learns from the rounds of one user. Returns whether earlier results of `resolve` are now out of date. */
+  learn(load: string, requests: readonly RoundRequest[]): boolean {
     const { slugs } = this.learned;
     const found = this.#isLearning ? findSlugPlaces(requests).filter(({ name }) => !(keyOf(load, name) in slugs)) : [];
-    if (found.length === 0) return;
+    if (found.length === 0) return false;
     for (const place of found) slugs[keyOf(load, place.name)] = place;
     for (const [key, route] of this.#routes)
       if (route.load === load && !this.#isMentioned(route)) this.#routes.set(key, { ...this.#replaceSlugs(load, route), load });
+    return true;
+  }
+
+  get isLearning(): boolean {
+    return this.#isLearning;
   }
 
   endLearning(): void {

@@ -3,7 +3,7 @@
 import { isCompared } from '../../../compare/recorded/comparison-questions.ts';
 import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
-import { levelsAround } from '../../../compare/trends/regressions.ts';
+import { compareStep, levelsAround } from '../../../compare/trends/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
 import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
 import { QUANTITY_WORDS } from './change.ts';
@@ -37,7 +37,8 @@ export function stepText(trend: Trend, change: NonNullable<Trend['changes']>[num
   const levels = [before, after].map((value) => trendValueText(unit, value, metric)).join(' → ');
   if (exact === true) return `${levels} (x${(after / before).toFixed(3)}) from ${where} on`;
   const ratio = quantity === undefined && before > 0 ? ` (${ratioText(after / before)})` : '';
-  return `${levels}${ratio} from ${where} on, p = ${change.p}`;
+  const share = compareStep(trend, changes.indexOf(change))?.reason;
+  return `${levels}${share === undefined ? ratio : ` (${share})`} from ${where} on, p = ${change.p}`;
 }
 
 /** Formats an interval, such as '1.21 to 1.66'. */
@@ -61,7 +62,7 @@ export function effectOf({ ratio = 1 }: Measurement): number {
 }
 
 /** Counts by verdict, such as ['1 slower', '12 inconclusive', '3 same']. */
-export function verdictCounts(measurements: Comparison['measurements']): string[] {
+export function verdictCounts(measurements: readonly Pick<Measurement, 'verdict'>[]): string[] {
   return VERDICT_WORDS.flatMap((word) => {
     const count = measurements.filter(({ verdict }) => verdict === word).length;
     return count === 0 ? [] : [`${count} ${word}`];
@@ -101,6 +102,9 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
       words: `${[...risen, ...(slower ? [timesSlower(slower)] : [])].join(', ')}; this is only reported`,
     };
   if (slower !== undefined) return { symbol: '!', mood: 'bad', words: `${timesSlower(slower)}; times are only reported` };
+  const alone = comparisons.flatMap(({ survey = [] }) => survey);
+  if (alone.some(({ verdict }) => verdict === 'slower'))
+    return { symbol: '!', mood: 'bad', words: 'single requests got slower; times are only reported' };
   if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
     return { symbol: '?', mood: 'doubtful', words: 'no regression found, but the times cannot be compared' };
   if (suspect === undefined && measurements.some(isUnjudged))
