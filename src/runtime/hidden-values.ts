@@ -121,10 +121,17 @@ export function shownBody(body: string, onSecret: OnSecret = ignore): string {
  * Returns the secrets among environment variables: values with a secret name, and credentials in
  * URLs.
  * @param used names that a scenario reads. Their values are secret unless they look harmless.
+ * @param isShown whether the value of a field inside a variable is no secret
  */
-export function secretsOfEnvironment(environment: Readonly<Record<string, unknown>>, used: readonly string[] = []): string[] {
+export function secretsOfEnvironment(
+  environment: Readonly<Record<string, unknown>>,
+  used: readonly string[] = [],
+  isShown?: (field: string, value: string) => boolean,
+): string[] {
   const found: string[] = [];
-  const onSecret: OnSecret = (secret) => void found.push(secret);
+  const onSecret: OnSecret = (secret, field) => {
+    if (isShown?.(field, secret) !== true) found.push(secret);
+  };
   for (const [name, value] of Object.entries(environment)) {
     if (typeof value !== 'string') continue;
     if (/^OTEL_.*HEADERS$/.test(name)) shownQuery(value.replaceAll(',', '&'), onSecret);

@@ -72,7 +72,22 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     seed: 1265,
     explains: ({ check }, trial) => check !== NO_ROW && hasChange(trial, 'new-shape') && hasNeeds(trial),
   },
-  {},
+  {
+    name: 'a slug that only some iterations send is met too rarely to become one route',
+    seed: 772,
+    explains: (mistake, trial) =>
+      mistake.check === 'the route has several rows' &&
+      listRoutes(mistake, trial).some(({ address, every }) => address === 'slug' && every !== undefined),
+  },
+  {
+    name: 'without a survey before the load, each slug is a route, and too rare to be tied to its job',
+    seed: 734,
+    explains: ({ category }, { command, application: { load, routes } }) =>
+      category !== 'false pass' &&
+      (command === 'drain' || command === 'worker-stop') &&
+      load !== 'urls' &&
+      routes.some(({ address, job }) => address === 'slug' && job !== undefined),
+  },
   {
     name: "an API that the load overloads is blamed on the worker's stop",
     seed: 6200,

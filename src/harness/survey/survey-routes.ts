@@ -11,7 +11,7 @@ import { describeSurveyFailures } from '../result/survey-failures.ts';
 import { MANY_ROUTES } from './pacer.ts';
 import { followPlan, type RoundBatch, type RoundProgress } from './round-plan.ts';
 import { recordRoutes, type RouteState } from './survey-record.ts';
-import type { Survey } from './survey.ts';
+import type { Survey, SurveyReading } from './survey.ts';
 
 /** Rounds are added while a route is open, up to the longest of these times: in all, for each route, and for slow routes. */
 const TIME_LIMIT = { ms: 4_500, perRouteMs: 375, timesResponses: 12 };
@@ -46,11 +46,12 @@ export async function surveyRoutes(
   const roundsMs: number[] = [];
   let states: RouteState[] = [];
   let problem: string | undefined;
-  const evaluate = async (): Promise<void> => {
+  const evaluate = async (): Promise<SurveyReading> => {
     const reading = await survey.read();
     const failure = reading.gaps.find(({ isFailure }) => isFailure);
     problem ??= failure && failure.reason;
     states = recordRoutes(reading, expected);
+    return reading;
   };
   const showProgress = async (title: string, playRound: () => Promise<unknown>): Promise<void> => {
     const total = survey.sentInRound;
@@ -70,8 +71,10 @@ export async function surveyRoutes(
   };
   let limitMs: number | undefined;
   const planMore = async (): Promise<(RoundBatch & { readonly detail: string }) | undefined> => {
-    await evaluate();
+    const { hasMergedRoutes } = await evaluate();
     limitMs ??= planTimeMs(states);
+    // The ledger of background work cannot rename its requests, so it needs some under the new name.
+    if (hasMergedRoutes === true && problem === undefined) return { rounds: 2, detail: 'routes with slugs' };
     const unsettled = states.filter(({ needsMore }) => needsMore);
     const moreMs = survey.mayHaveSlugs || unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
     // The pauses of the rounds repeat after three.

@@ -64,6 +64,8 @@ export interface SurveyReading extends Pick<SurveyLinks, 'routeTable'> {
   readonly unpaced?: Pick<SurveyReading, 'sent' | 'single'>;
   /** Whether some requests are missing from `single` because there were too many calls to keep. */
   readonly isTruncated: boolean;
+  /** Whether this reading is the first in which some slugs are one route. */
+  readonly hasMergedRoutes?: boolean;
   readonly hasLinks: boolean;
   /** See `SurveyLinks`. */
   readonly hasStatements?: boolean | undefined;
@@ -179,7 +181,7 @@ export class Survey {
     await this.#pause(idleMs).catch(() => {});
     const reading = this.#evaluate();
     // Calls are attributed route by route, so they must be attributed again if routes were merged.
-    return this.mayHaveSlugs && learnRoutes(reading) ? this.#evaluate() : reading;
+    return this.mayHaveSlugs && learnRoutes(reading) ? { ...this.#evaluate(), hasMergedRoutes: true } : reading;
   }
 
   /** Whether further rounds may show that several routes are one. */

@@ -20,7 +20,7 @@ export function findUnmatched(
 ): NonNullable<Gate['unmatched']> {
   // Another shard, or the rest of the run, may have used the entry.
   if (shard !== undefined || status !== 'complete') return [];
-  const things = [...new Map(questions.map(({ figure: _, ...thing }) => [thing.name, thing])).values()];
+  const things = [...new Map(questions.map(({ figure: _figure, ...thing }) => [thing.name, thing])).values()];
   const ids = subjects.map(({ id }) => id);
   const known = [...things, ...questions, ...ids, ...scenarios.map(({ name }) => name), ...measured];
   const counted = things.filter(({ topic }) => topic === 'route' || topic === 'worker');

@@ -16,9 +16,14 @@ const GRAPHQL_SELECTION = /\{\s*(?:#|\.{3}|\w+\b\s*[\w({}:,@#.])/;
  * Nothing in a request tells `action=history` from the search `q=history`. So a value is left out, like any that may be private,
  * unless frameworks dispatch on its parameter.
  */
-const DISPATCH_PARAMETER = /^(?:action|controller|rest_route|_route)$/i;
+const DISPATCH_PARAMETERS = ['action', 'controller', 'rest_route', '_route'];
 /** These parameters choose a page in a front controller such as /index.php. Elsewhere they are usually options of one route. */
-const SCRIPT_PARAMETER = /^(?:act|cmd|do|method|mod|module|op|option|page|r|route|task|view)$/i;
+const SCRIPT_PARAMETERS = 'act cmd do method mod module op option page r route task view'.split(' ');
+/** Rules out most queries without parsing them, because this runs for every request. */
+const OPERATION_PARAMETER = new RegExp(
+  `(?:^|[?&])(?:query|operationName|title|${[...DISPATCH_PARAMETERS, ...SCRIPT_PARAMETERS].join('|')})=\\D`,
+  'i',
+);
 const SCRIPT_PATH = /^\/$|\.(?:php|cgi|pl|aspx?|ashx|jsp|do|cfm)$/i;
 /** MediaWiki has its own pages among the titles of articles. */
 const SPECIAL_PAGE = /^Special:[A-Za-z]+$/;
@@ -30,13 +35,13 @@ export type RequestUrl = Pick<URL, 'pathname' | 'search'>;
 /** @param body text, bytes, or the value of a JSON body */
 export function findOperation({ pathname, search }: RequestUrl, body: unknown): string | undefined {
   const ofBody = body === undefined ? undefined : findCalledOperation(body);
-  if (ofBody !== undefined || search === '') return ofBody;
+  if (ofBody !== undefined || search === '' || !OPERATION_PARAMETER.test(search)) return ofBody;
   const parameters = Object.fromEntries(new URLSearchParams(search));
   return findCalledOperation(parameters) ?? findPage(pathname, parameters);
 }
 
 /** Returns the GraphQL operation or JSON-RPC method of a body. The order and the repeats in a batch make no new name. */
-export function findCalledOperation(body: unknown): string | undefined {
+function findCalledOperation(body: unknown): string | undefined {
   const json = parseBody(body);
   if (!Array.isArray(json)) return nameCall(json);
   if (nameCall(json[0]) === undefined) return undefined;
@@ -59,12 +64,13 @@ export function findOperationName(request: unknown): string | undefined {
 
 /** Whether the value of a field may become the name of a route. Such a value must not be remembered as a secret. */
 export function mayNameOperation(field: string, value: string): boolean {
-  return (field === 'operationName' || choosesPage(field, value, true)) && isName(value);
+  const decoded = attempt(() => decodeURIComponent(value)) ?? value;
+  return (field === 'operationName' || choosesPage(field, decoded, true)) && isName(decoded);
 }
 
 function choosesPage(parameter: string, value: string, isScript: boolean): boolean {
-  if (DISPATCH_PARAMETER.test(parameter)) return true;
-  return isScript && (SCRIPT_PARAMETER.test(parameter) || (parameter === 'title' && SPECIAL_PAGE.test(value)));
+  if (DISPATCH_PARAMETERS.includes(parameter.toLowerCase())) return true;
+  return isScript && (SCRIPT_PARAMETERS.includes(parameter.toLowerCase()) || (parameter === 'title' && SPECIAL_PAGE.test(value)));
 }
 
 function parseBody(body: unknown): unknown {

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { rememberSecretsOf } from '../storage/secrets.ts';
 import { identifyRoute, listFixedRoutes } from './identify-route.ts';
@@ -63,3 +63,14 @@ test('a fixed URL has the name that a flow would give it, and keeps its released
 test('the same path on two servers is two routes', () => {
   expect(listFixedRoutes(toLoads('/a', 'http://other/a')).map(({ name }) => name)).toEqual(['GET /a', 'GET http://other/a']);
 });
+
+test.each(['action=watchlistfeed&title=Undisclosed', 'title=Special%3AStatistics'])(
+  'the page of %s is no secret in a variable either',
+  (query) => {
+    vi.stubEnv('URL1_QUERY', query);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const loads = toLoads(`/index.php?${query}`);
+    rememberSecretsOf({ loads }, ['URL1_QUERY']);
+    expect(hideSecrets(listFixedRoutes(loads)[0]?.name ?? '')).toMatch(/^GET \/index.php [\w:]+$/);
+  },
+);

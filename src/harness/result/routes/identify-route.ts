@@ -11,8 +11,11 @@ export function identifyRoute(method: string, url: RequestUrl, body?: unknown): 
 }
 
 export function makeRoute(method: string, pathname: string, operation: string | undefined): Route {
-  const parts = { method, path: withoutIds(pathname), ...(operation !== undefined && { operation }) };
-  return withNames(parts, printRoute(parts), `${method} ${toFormerPath(parts.path)}`);
+  const path = withoutIds(pathname);
+  const name = printRoute({ method, path, operation });
+  const formerPath = toFormerPath(path);
+  if (operation === undefined && formerPath === path) return { name, method, path };
+  return { name, method, path, ...(operation !== undefined && { operation }), formerName: `${method} ${formerPath}` };
 }
 
 /** Names the opening of a WebSocket, such as 'WS /rooms/:id'. */
@@ -27,10 +30,11 @@ export function withoutIds(path: string): string {
 
 /** Up to version 0.20, every long segment was an id. */
 export function toFormerPath(path: string): string {
+  if (path.length < LONG_SEGMENT) return path;
   return path.replaceAll(/[^/]+/g, (segment) => (segment.length >= LONG_SEGMENT ? ':id' : segment));
 }
 
-export function withNames({ formerName: _, ...parts }: Omit<Route, 'name'>, name: string, formerName = name): Route {
+export function withNames({ formerName: _formerName, ...parts }: Omit<Route, 'name'>, name: string, formerName = name): Route {
   return { ...parts, name, ...(formerName !== name && { formerName }) };
 }
 

@@ -53,7 +53,10 @@ export function rememberSecretsOf(
     // The configuration must hide the same words as those of stored results, or the loads would count as different.
     return shown.includes(value) ? variables.includes(name) : !isSetting(name, value);
   });
-  others.push(...secretsOfEnvironment(process.env, searched));
+  // A generated scenario reads a whole query from a variable, and its first field then seems to include the others.
+  others.push(
+    ...secretsOfEnvironment(process.env, searched, (field, value) => mayNameOperation(field, value.replace(/&.*/s, ''))),
+  );
   rememberSecrets(named);
   const description = hideSecrets(plain.description ?? '');
   rememberSecrets(others.filter((value) => !description.includes(value)));

@@ -36,9 +36,11 @@ test.each([
   ['Markdown', () => renderComparisonMarkdown(COMPARISONS)],
   ['page', () => /<main.*<\/main>/s.exec(renderComparisonPage(COMPARISONS, RUNS))?.[0] ?? ''],
 ])('the %s of three commits has one table of measured ratios, and each caveat once', (_, render) => {
-  const words = render().replaceAll(/(<[^>]*>|[|`\s])+/g, ' ');
+  const words = render()
+    .replaceAll(/&#(\d+);/g, (_entity, code) => String.fromCodePoint(Number(code)))
+    .replaceAll(/(<[^>]*>|[|`\s])+/g, ' ');
   expect(words).toMatch(
-    /up to 2\.2 times slower.*abcd440: GET \/orders\S+ p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/,
+    /up to 2\.2 times slower.*abcd440: GET \/orders\?key=\*{3} p50: 200ms → 440ms \(x2\.2\).*abcd200 abcd290 abcd440/,
   );
   for (const once of ['GET /orders?key=*** p50 200ms 290ms (x1.45) 440ms (x2.20)', 'A fixed test', 'do not fail this command'])
     expect(words.split(once), once).toHaveLength(2);

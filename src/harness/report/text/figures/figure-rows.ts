@@ -2,7 +2,7 @@
 
 import { type RequestFigures, rowsByName } from '../../../result/parts/requests.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { showLoadRow, showRow } from '../../../result/shown-names.ts';
+import { showLoadRow, showRow, findUrlRoute, showFixedRequests } from '../../../result/shown-names.ts';
 import { type FigureRow, FLOW_NAME, hasFlows, subjectNoun } from './figure-row.ts';
 import { olderRows } from './older-rows.ts';
 import { OTHER_NAME } from './request-remarks.ts';
@@ -22,8 +22,13 @@ export function figureRows(scenario: ScenarioResult): FigureRow[] {
       .reduce((dropped, each) => dropped + each.dropped, 0);
   const ofLoads = requests.filter(({ load, name }) => load !== undefined && name === undefined);
   const named = rowsByName(requests);
+  const isShownAsLoad = ({ load = '' }: RequestFigures): boolean =>
+    ofLoads.length > 1 && findUrlRoute(load, scenario) !== undefined;
   // List the names beyond the limit first, because a full screen drops the last rows.
-  const shown = named.toSorted((a, b) => Number(b.name === OTHER_NAME) - Number(a.name === OTHER_NAME));
+  const shown = named
+    .filter((row) => !isShownAsLoad(row))
+    .toSorted((a, b) => Number(b.name === OTHER_NAME) - Number(a.name === OTHER_NAME));
+  const fixed = showFixedRequests(scenario);
   const noun = subjectNoun(scenario);
   return [
     toRow(total, 'total', hasFlows(scenario) || noun === 'iteration' ? `${noun}s` : 'all', droppedOf(undefined, false)),
@@ -34,7 +39,7 @@ export function figureRows(scenario: ScenarioResult): FigureRow[] {
       toRow(row, 'load', showLoadRow(row.load ?? '', scenario), droppedOf(row.load, false)),
     ),
     ...(named.length > 1 || hasFlows(scenario) ? shown : []).map((row) =>
-      toRow(row, 'request', showRow('request', row.name as string, scenario)),
+      toRow(row, 'request', fixed.get(row.load ?? '') ?? showRow('request', row.name as string, scenario)),
     ),
     ...rowsByName(steps).map((row) => toRow(row, 'step', showRow('step', row.name, scenario))),
   ];
