@@ -13,7 +13,7 @@ const HARNESS = join(ROOT, 'src/harness');
 const READERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/resilience/, ['resilience']],
   [/^explore\/hunt\//, ['hunt']],
-  [/(^|\/)gate[/.]/, ['gate']],
+  [/(^|\/)gate([/.]|-questions)/, ['gate']],
   [/^workloads\/grpc\//, ['grpc']],
   [/^inputs\/openapi\//, ['run', 'resilience', 'hunt', 'gate', 'init']],
   [/^(inputs|run|survey|load|workloads|verdict|observe|report\/text\/(verdict|figures|blocks))\//, ['run']],
