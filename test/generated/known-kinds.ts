@@ -73,11 +73,13 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: ({ check }, trial) => check !== NO_ROW && hasChange(trial, 'new-shape') && hasNeeds(trial),
   },
   {
-    name: 'a slug that only some iterations send is met too rarely to become one route',
+    name: 'a slow survey ends before it has learned a slug that is rare, or whose route makes no query',
     seed: 772,
     explains: (mistake, trial) =>
       mistake.check === 'the route has several rows' &&
-      listRoutes(mistake, trial).some(({ address, every }) => address === 'slug' && every !== undefined),
+      listRoutes(mistake, trial).some(
+        ({ address, every, work }) => address === 'slug' && (every !== undefined || work.every(({ kind }) => kind !== 'query')),
+      ),
   },
   {
     name: 'without a survey before the load, each slug is a route, and too rare to be tied to its job',
