@@ -235,7 +235,9 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     if (attempt.profiling !== undefined) await addProfilers(model, outline, project, attempt.profiling);
     const members = longRunning(outline).flatMap((service) => service.members);
     const onlyObserves = attempt.network === 'direct' && attempt.observesCalls === true && attempt.whyNoLinks === undefined;
-    const observed = onlyObserves ? chooseObservedServices(model, outline, attempt.sealPlan.settings, front) : undefined;
+    const observed = onlyObserves
+      ? chooseObservedServices(model, outline, attempt.sealPlan.settings, front, system.network)
+      : undefined;
     const hasLinks = attempt.network === 'links' || (observed !== undefined && observed.targets.size > 0);
     const linkNetworks = hasLinks ? leadToLinks(model, members, name, observed?.targets) : undefined;
     const packetFaults = attempt.network === 'links' ? undefined : attempt.packetFaults;

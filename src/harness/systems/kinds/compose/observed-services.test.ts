@@ -1,13 +1,20 @@
 import { expect, test } from 'vitest';
+import { findClusterSetting } from './cluster-settings.ts';
 import type { ModelService } from './model.ts';
 import { chooseObservedServices } from './observed-services.ts';
 import { outlineOf } from './outline.ts';
 import { readSettings } from './seal/settings.ts';
 
-function choose(others: Record<string, ModelService>) {
+function choose(others: Record<string, ModelService>, network?: 'links') {
   const model = { services: { api: { expose: [80] }, ...others } };
   const outline = outlineOf(model);
-  const { targets, notes } = chooseObservedServices(model, outline, readSettings({ model, directory: '/' }, outline), 'api');
+  const { targets, notes } = chooseObservedServices(
+    model,
+    outline,
+    readSettings({ model, directory: '/' }, outline),
+    'api',
+    network,
+  );
   return { links: [...targets].map(([from, to]) => `${from}: ${to.join(' ')}`), notes };
 }
 
@@ -36,6 +43,7 @@ test.each<[string, Record<string, ModelService>, string[]]>([
   ['stores with unknown protocols have links', { db: { image: 'mongo:8' }, cache: { expose: [11_211] } }, ['api: db cache']],
   ['a replica set of MongoDB has no links', { db: { image: 'mongo:8', command: '--replSet rs0' } }, []],
   ['numbered services that name each other are peers', { n1: peer, n2: peer }, ['api: n1 n2']],
+  ['an application may be called sentinel', { a: { image: 'acme/sentinel-api', command: 'price-sentinel' } }, ['api: a']],
   ['a collector of spans has no links', { jaeger: { expose: [16_686, 4318] } }, []],
 ])('%s', (_, services, links) => expect(choose(services).links).toEqual(links));
 
@@ -44,6 +52,28 @@ test('a note names the services that are left out', () => {
     choose({ queue: { image: 'confluentinc/cp-kafka:7' }, db: { networks: { default: { ipv4_address: '10.0.0.2' } } } }),
   ).toEqual({
     links: [],
-    notes: [expect.stringContaining('queue tells its clients where to connect, db has a fixed IP address')],
+    notes: [
+      expect.stringMatching(
+        /queue tells its clients where to connect, to judge by its image; db has a fixed IP address.*'links'/,
+      ),
+    ],
   });
+});
+
+test.for([
+  ['config', 'init.sql', 'CREATE TABLE jgroups_ping (seed_nodes text, seed_hosts text);', undefined],
+  ['variable', 'POSTGRES_DB', 'jgroups', undefined],
+  ['variable', 'SEED_NODES', '500', undefined],
+  ['variable', 'SEED_NODES', 'a:7000,b:7000', 'SEED_NODES'],
+  ['variable', 'discovery.seed_hosts', 'elsewhere', 'discovery.seed_hosts'],
+  ['variable', 'JAVA_OPTS', '-Xmx1g -Djgroups.dns.query=a', '-Djgroups'],
+  ['config', 'redis.conf', 'port 7000\ncluster-enabled yes', 'cluster-enabled yes'],
+  ['config', 'watch.conf', 'sentinel monitor main a 6379 2', 'sentinel monitor'],
+  ['file', 'redis.conf', 'cluster-enabled yes', undefined],
+] as const)('the %s %s with %j', ([kind, name, text, setting]) =>
+  expect(findClusterSetting({ kind, name, text }, ['a'])).toBe(setting),
+);
+
+test("the option network: 'links' overrules a guess", () => {
+  expect(choose({ feed: { image: 'acme/orders-kafka' } }, 'links')).toEqual({ links: ['api: feed'], notes: [] });
 });

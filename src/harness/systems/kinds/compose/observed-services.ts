@@ -2,6 +2,7 @@
 // has each caller. The peers of a cluster advertise and check such addresses, so they keep their direct connections.
 
 import type { LinkGap } from '../../../links/call-report.ts';
+import { findClusterSetting } from './cluster-settings.ts';
 import { isStorePort } from './front.ts';
 import type { ComposeModel } from './model.ts';
 import { longRunning, type ServiceOutline } from './outline.ts';
@@ -23,29 +24,37 @@ const ADVERTISING_IMAGE = /(?:^|[/-])(?:kafka|redpanda|cassandra|scylla|\w*ftpd?
 const ADVERTISING_PORTS = new Set([53, 1521, 7687, 9042, 9092, 29_092, 26_379]);
 export const STORE_IMAGE =
   /(?:^|\/)(?:redis|valkey|postgres(?:ql)?|mysql|mariadb|mongo(?:db)?|rabbitmq|nats|memcached|zookeeper)(?:$|[:@])/;
-const CLUSTER_IMAGE = /sentinel|(?:redis|valkey)-cluster|(?:^|\/)(?:consul|hazelcast|spark|flink|hadoop)(?:$|[:@])/;
-const CLUSTER_SETTING =
-  /cluster-enabled\W+yes|--cluster\s+create|--sentinel\b|sentinel\s+monitor|^(?:command|entrypoint)=\S*-sentinel\b|--replSet\b|^MONGODB_REPLICA_SET_MODE=|--routes\W+nats|^RELEASE_NODE=|\bjgroups|seed[-_.]?(?:nodes|hosts)/i;
+const CLUSTER_IMAGE = /(?:redis|valkey)-(?:cluster|sentinel)|(?:^|\/)(?:consul|hazelcast|spark|flink|hadoop)(?:$|[:@])/;
+const OVERRULE = "If that is wrong, give compose() the option network: 'links'";
 
+/** @param network the option of the system. 'links' overrules what images, ports and settings suggest */
 export function chooseObservedServices(
   model: ComposeModel,
   outline: readonly ServiceOutline[],
   settings: ProjectSettings,
   front: string | undefined,
+  network?: 'packets' | 'links',
 ): ObservedServices {
   const services = longRunning(outline);
   // Other files are left out, because services often share a folder with the files of all of them.
   const configures = ({ name }: ServiceOutline, pattern: RegExp): boolean =>
     (settings.get(name) ?? []).some((each) => each.kind !== 'file' && pattern.test(`${each.name}=${each.text}`));
   const findObstacle = (service: ServiceOutline): string | undefined => {
-    const { name, image = '', members, ports } = service;
+    const { name, members } = service;
     const own = model.services?.[members[0] ?? name];
     if (own?.network_mode !== undefined) return 'has a network_mode';
     if (Object.values(own?.networks ?? {}).some((each) => each?.ipv4_address !== undefined)) return 'has a fixed IP address';
-    if (ADVERTISING_IMAGE.test(image) || ADVERTISING_PORTS.has(ports[0] ?? 0)) return 'tells its clients where to connect';
-    return CLUSTER_IMAGE.test(image) || configures(service, CLUSTER_SETTING) ? 'belongs to a cluster' : undefined;
+    return network === 'links' ? undefined : guessObstacle(service);
+  };
+  const guessObstacle = ({ name, image = '', ports }: ServiceOutline): string | undefined => {
+    if (ADVERTISING_IMAGE.test(image)) return 'tells its clients where to connect, to judge by its image';
+    if (ADVERTISING_PORTS.has(ports[0] ?? 0)) return 'tells its clients where to connect, to judge by its port';
+    if (CLUSTER_IMAGE.test(image)) return 'belongs to a cluster, to judge by its image';
+    const [setting] = (settings.get(name) ?? []).flatMap((each) => findClusterSetting(each, [...settings.keys()]) ?? []);
+    return setting && `belongs to a cluster, to judge by its setting ${setting}`;
   };
   const arePeers = (a: ServiceOutline, b: ServiceOutline): boolean =>
+    network !== 'links' &&
     withoutNumber(a.name) === withoutNumber(b.name) &&
     configures(a, hostPattern(b.name)) &&
     (configures(b, hostPattern(a.name)) || configures(b, hostPattern(b.name)));
@@ -67,10 +76,12 @@ export function chooseObservedServices(
     obstacle === undefined || services.length === 1 ? [] : [{ service: name, reason: `${name} ${obstacle}` }],
   );
   const reasons = gaps.map(({ reason }) => reason);
+  const isGuessed = [...obstacles].some(([service, obstacle]) => obstacle !== undefined && obstacle === guessObstacle(service));
+  const note = `the calls to and from some services were not read: ${reasons.join('; ')}${isGuessed ? `. ${OVERRULE}` : ''}`;
   return {
     targets: new Map(targets),
     gaps,
-    notes: gaps.length > 0 ? [`the calls to and from some services were not read: ${reasons.join(', ')}`] : [],
+    notes: gaps.length > 0 ? [note] : [],
   };
 }
 

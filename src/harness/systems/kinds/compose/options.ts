@@ -92,6 +92,7 @@ export interface ComposeFiles {
   /**
    * How network faults are applied. 'packets': to all traffic between containers, by a privileged helper container. 'links': to
    * TCP connections to the members' names, without privileges. Default: packets, or links where packets are not possible.
+   * With 'links', calls are also read where a service seems to belong to a cluster.
    */
   readonly network?: 'packets' | 'links';
   /** Where to read Prometheus metrics. Default: nowhere, unless a threshold needs them. */
