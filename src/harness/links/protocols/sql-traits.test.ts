@@ -8,6 +8,7 @@ test.each([
   ['SELECT * FROM public."Orders" o, items i JOIN `shop`.`tags` t ON t.id = i.id ORDER BY a, b', undefined, 'orders items tags'],
   ["SELECT extract(year FROM born), 'insert into x' FROM users /* from y */ FOR UPDATE SKIP LOCKED", undefined, 'users'],
   ['SELECT (replace(a, 1, 2)) FROM (SELECT a, b FROM t) s, unnest($1) WHERE a IS DISTINCT FROM b', undefined, 't'],
+  ['SELECT id FROM pulls WHERE (merge = 1) OR (truncate IS NULL)', undefined, 'pulls'],
   ['SELECT * FROM (a JOIN b ON x = y), pg_catalog.pg_type', undefined, 'a b'],
   ['INSERT INTO orders (a, b) VALUES (1, 2), (3, 4)', 'cumulative', 'orders'],
   ['WITH made AS (INSERT INTO orders VALUES ($1) RETURNING id) SELECT id FROM made', 'cumulative', 'orders'],

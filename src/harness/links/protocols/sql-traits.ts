@@ -11,7 +11,9 @@ const SYSTEM_TABLE = /^(?:pg_|information_schema\.|performance_schema\.|mysql\.|
 const STATEMENT_START = /^(?:select|insert|replace|update|delete|merge)$/;
 const MODIFIER = /^(?:only|lateral|ignore|low_priority|table)$/;
 const END_OF_TABLES = /^(?:where|set|group|order|having|limit|window|returning|for|union|values|select|with|stdin|;)$/;
-const WRITE = /(?:^|[()] ?|^set statement .*? for )(insert|replace|update|delete|merge|truncate) (?!\()/g;
+/** A function or a column may have the name of a verb, as in `where (merge = ?)`. */
+const WRITE =
+  /(?:^|[()] ?|^set statement .*? for )(insert|replace|update|delete|merge|truncate) (?![(=<>!]|(?:is|in|and|or|like) )/g;
 const COPY_IN = /^(?:copy .* from stdin|load data)\b/;
 const UPSERT = /\bon (?:conflict\b.*\bdo update|duplicate key update)\b/;
 /** Matches `stock = stock - ?` and `n = (coalesce(t.n, ?) + ?)`. */
@@ -77,7 +79,7 @@ function findTables(text: string): string[] {
     } else if (token === 'join' || (token === 'from' && scope.isStatement && previous !== 'distinct'))
       expectsTable = scope.isInList = true;
     else if (token === ',') expectsTable = scope.isInList;
-    else if (token === 'into' || (/^(?:update|truncate|copy)$/.test(token) && /^[();]$/.test(previous))) expectsTable = true;
+    else if (token === 'into' || /^(?:[();] update|; truncate|; copy)$/.test(`${previous} ${token}`)) expectsTable = true;
   }
   return [...tables].filter((name) => !subqueries.has(name));
 }

@@ -2,7 +2,7 @@
 
 import type { Fate } from '../call-report.ts';
 import { cacheByText } from './text-cache.ts';
-import { MAX_PENDING_CALLS, type PendingCall } from './wire-protocol.ts';
+import { type CallLabel, MAX_PENDING_CALLS, type PendingCall } from './wire-protocol.ts';
 
 interface Step {
   readonly action: 'begin' | 'commit' | 'rollback' | 'savepoint' | 'release' | 'rollback to' | 'other';
@@ -31,6 +31,14 @@ const readSteps = cacheByText((sql): readonly Step[] =>
     return text === '' ? [] : [{ action, savepoint: pattern?.exec(text)?.[1] }];
   }),
 );
+
+/** Returns how a control statement or command begins or ends a transaction. Undefined if it does neither. */
+export function findBoundary({ role, protocol, name, sql = '' }: CallLabel): 'begin' | 'commit' | 'rollback' | undefined {
+  if (role !== 'control') return undefined;
+  if (protocol === 'redis') return name === 'EXEC' ? 'commit' : undefined;
+  const action = readSteps(sql)[0]?.action;
+  return action === 'begin' || action === 'commit' || action === 'rollback' ? action : undefined;
+}
 
 export class Transaction {
   /** The savepoints that can still be rolled back to, the oldest first. */

@@ -2,6 +2,7 @@
 
 import { RingQueue } from '../../../../runtime/ring-queue.ts';
 import { rememberPrepared, SqlLabels } from '../sql-labels.ts';
+import { findBoundary } from '../transaction.ts';
 import {
   type Batch,
   type CallLabel,
@@ -14,9 +15,7 @@ import {
 export const LABELS: SqlLabels = new SqlLabels('postgresql');
 
 const MAX_PORTALS = 1_000;
-const BEGINS = /^(?:begin|start transaction)\b/i;
 const COUNTING_TAG = /^(INSERT \d+|UPDATE|DELETE|MERGE|COPY) (\d{1,15})$/;
-const ENDS = /^(?:commit|end|rollback|abort)\b(?!.* to )/i;
 
 /** A statement with its parameters. It is one call, however many Execute messages fetch its rows. */
 interface Portal {
@@ -189,13 +188,13 @@ export class PostgresSession {
 
   #complete(call: PendingCall): void {
     if (this.#pending.first === SYNC) return void (this.#committing = call);
-    const { name, role } = call.label;
+    const boundary = findBoundary(call.label);
     // JDBC sends BEGIN together with the first statement.
     const isBatched = this.#pending.length > 0;
-    const isIdle = role === 'control' && !ENDS.test(name);
+    const isIdle = call.label.role === 'control' && (boundary === undefined || boundary === 'begin');
     this.#endTurn(call, !isBatched ? undefined : isIdle ? 'no-work' : () => this.#listBatch());
     // Only ReadyForQuery has the state of the transaction, and it comes after the whole batch.
-    if (role === 'control' && (BEGINS.test(name) || ENDS.test(name))) this.#sink.setTransaction(BEGINS.test(name), call);
+    if (boundary !== undefined) this.#sink.setTransaction(boundary === 'begin', call);
     this.#sink.report(call);
   }
 

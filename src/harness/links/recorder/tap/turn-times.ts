@@ -3,14 +3,13 @@
 
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import { BATCH } from '../../call-report.ts';
+import { findBoundary } from '../../protocols/transaction.ts';
 import { type Batch, type CallLabel, createPendingCall, type PendingCall, RESOLUTION_MS } from '../../protocols/wire-protocol.ts';
 
 /** Only this many calls of a batch are compared. */
 const MAX_COMPARED = 1_000;
 /** A batch is named after its statements if it has no more than these. */
 const NAMED = { statements: 3, characters: 80 };
-/** The only control statements that can take long. */
-const COMMITS = /^(?:commit|end|exec)\b/i;
 
 export class TurnTimes {
   /** The time up to which the connection's time has been given to calls. */
@@ -44,7 +43,8 @@ export class TurnTimes {
     const names = new Set([call.label.name]);
     let calls = 1;
     for (const { label } of listLater()) {
-      if (label.role === 'control' && !COMMITS.test(label.name)) continue;
+      // A commit is the only control statement that can take long.
+      if (label.role === 'control' && findBoundary(label) !== 'commit') continue;
       names.add(label.name);
       if (++calls === MAX_COMPARED) break;
     }
