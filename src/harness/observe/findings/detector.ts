@@ -26,6 +26,8 @@ export interface Detector {
   readonly isQueue?: true;
   /** Whether the cause shows in counts or in a server's own work, so that the cost of links cannot bring it about. */
   readonly holdsWithoutLinks?: true;
+  /** Returns the evidence that stands for the further detections of a group. */
+  describeGroup?(others: readonly Detection[]): string;
   /** Returns nothing when in doubt: a wrong finding is worse than none. */
   detect(evidence: Evidence): Detection[];
 }
@@ -58,8 +60,8 @@ export interface Detection {
   readonly metIn?: string;
   /** Whether this is a fact that costs too little to be a cause. It is listed last, and accounts for no time. */
   readonly isMinor?: boolean;
-  /** Whether it says only that the service computes. Of those, each service keeps one finding, so that they hide no others. */
-  readonly isUnspecific?: boolean;
+  /** Detections of one kind and service that have the same group become one finding, so that they hide no others. */
+  readonly group?: string | undefined;
   /** Whether the application's own code takes the time, so that its calls do not explain it. */
   readonly isInOwnCode?: boolean;
   /** Whether the evidence is of a kind that spans do not have, such as transactions. */

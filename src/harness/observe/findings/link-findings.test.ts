@@ -6,6 +6,7 @@ import { markup } from '../../report/page/html/markup.ts';
 import { requestPart } from '../../report/page/parts/request-part.ts';
 import { scenarioCalls } from '../../result/parts/calls.ts';
 import { observeCalls } from '../calls/call-threshold.ts';
+import { isStore } from './service-names.ts';
 import { MadeTraffic } from './testing/made-traffic.ts';
 import { diagnosed, places } from './testing/made-run.ts';
 
@@ -258,4 +259,31 @@ test('lookups that are scattered over a request claim none of the queries betwee
   const traffic = every(500, (r) => repeat(65, (at) => (at % 16 === 0 ? r.call(ITEM, 1) : r.call(`SELECT part${at}`, 3))));
   const loop = traffic.diagnose().diagnosis.findings.find(({ kind }) => kind === 'n-plus-one');
   expect([loop.minor, loop.evidence[0]]).toEqual([true, expect.stringMatching(/whole loop takes 5(\.0+)?ms/)]);
+});
+
+test('a transaction that is idle after several statements is one finding', () => {
+  const traffic = every(500, (r) =>
+    r.transaction(() =>
+      r.call(UPDATE, 1).own(150).call(ITEM, 1).call('SELECT a', 1).call('SELECT b', 1).call(SEARCH, 1).own(100),
+    ),
+  );
+  expect(traffic.diagnose().diagnosis.findings).toMatchObject([
+    {
+      sentence: expect.stringContaining('idle for 150ms'),
+      evidence: expect.arrayContaining([expect.stringContaining(`1 other statement: \`${SEARCH}`)]),
+    },
+  ]);
+});
+
+test.for([
+  [1_000, true],
+  [2_000, false],
+])('an idle time of 35 ms beside %i ms of other work is named: %s', ([otherMs, isNamed]) => {
+  const traffic = every(100, (r) => r.own(otherMs).transaction(() => r.call(UPDATE, 1).own(35)));
+  expect(sentences(traffic).some((each) => each.startsWith('idle-transaction'))).toBe(isNamed);
+});
+
+test('the calls of a service tell whether it is a database, whatever its name', () => {
+  const calls = { byName: [{ from: 'cache-api', to: 'orders', kind: 'statement' }] };
+  expect(['cache-api', 'orders', 'redis'].map((service) => isStore(service, { calls }))).toEqual([false, true, true]);
 });

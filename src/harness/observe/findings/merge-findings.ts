@@ -35,6 +35,10 @@ export function causeKey({ detector, detection: { service, subject = '' } }: Fou
   return JSON.stringify([detector.kind, service, subject]);
 }
 
+function groupKey({ detector, detection: { service, group } }: Found): string | undefined {
+  return group && JSON.stringify([detector.kind, service, group]);
+}
+
 /** Returns one finding for each cause, the most important first. A symptom becomes evidence of its cause. */
 export function mergeFindings(found: readonly Found[]): Finding[] {
   const byCause = Map.groupBy(found, causeKey);
@@ -48,19 +52,14 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
     return cause === undefined ? symptom : causeOf(cause);
   };
   const byRoot = Map.groupBy(distinct, causeOf);
-  const alike = Map.groupBy(byRoot.keys(), (each) => (each.detection.isUnspecific === true ? each.detection.service : each));
+  const alike = Map.groupBy(byRoot.keys(), (each) => groupKey(each) ?? each);
   return [...alike.values()].slice(0, MAX_FINDINGS).map((causes) => {
     const [cause, ...others] = causes as [Found, ...Found[]];
     const symptoms = (byRoot.get(cause) ?? [])
       .filter((each) => each !== cause)
       .map(({ finding }) => `As a result, ${finding.sentence}`);
-    const routes = joinRoutes([...causes, ...(byCause.get(causeKey(cause)) ?? [])]);
-    const more =
-      others.length === 0
-        ? []
-        : [
-            `The service also uses much CPU time in ${plural(others.length, 'other route')}. The table of routes has their CPU times.`,
-          ];
+    const routes = joinRoutes([...causes, ...causes.flatMap((each) => byCause.get(causeKey(each)) ?? [])]);
+    const more = others.length === 0 ? undefined : cause.detector.describeGroup?.(others.map(({ detection }) => detection));
     return {
       ...cause.finding,
       ...(routes.length > 0 && { routes }),
@@ -68,7 +67,7 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
         cause.sample.links?.route !== undefined && {
           headline: `${cause.finding.headline}; also in ${plural(routes.length - 1, 'other route')}`,
         }),
-      evidence: [...cause.finding.evidence, ...symptoms, ...more],
+      evidence: [...cause.finding.evidence, ...symptoms, ...(more === undefined ? [] : [more])],
     };
   });
 }

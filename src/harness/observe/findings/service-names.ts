@@ -3,8 +3,10 @@
 
 import type { ScenarioResult } from '../../result/schema.ts';
 
-/** Whether a service has a name that databases and caches usually have. */
-export function isStore(service: string): boolean {
+/** Whether a service is a database or a cache. Its name counts only if no link has read a call to it or from it. */
+export function isStore(service: string, { calls }: Pick<ScenarioResult, 'calls'> = {}): boolean {
+  const own = calls?.byName.filter(({ from, to }) => from === service || to === service) ?? [];
+  if (own.length > 0) return own.some(({ to, kind }) => to === service && kind === 'statement');
   return /postgres|mysql|maria|redis|valkey|mongo|memcache|\b(db|pg|database|cache)\b/.test(service);
 }
 
@@ -12,10 +14,13 @@ export function isStore(service: string): boolean {
 const MIDDLEMEN = /kafka|nats|rabbit|etcd|nginx|proxy/;
 
 /** Returns a function that gives a member's service the name that it has in `traced`, where the match is clear. */
-export function namesInSpans(traced: readonly string[], { memberResources = [] }: ScenarioResult): (service: string) => string {
+export function namesInSpans(
+  traced: readonly string[],
+  { memberResources = [], calls }: ScenarioResult,
+): (service: string) => string {
   const services = new Set(memberResources.map(({ service }) => service));
   const strangers = traced.filter((name) => !services.has(name));
-  const silent = [...services].filter((name) => !traced.includes(name) && !isStore(name) && !MIDDLEMEN.test(name));
+  const silent = [...services].filter((name) => !traced.includes(name) && !isStore(name, { calls }) && !MIDDLEMEN.test(name));
   return (service) => {
     if (!silent.includes(service)) return service;
     const isOnlyPair = silent.length === 1 && strangers.length === 1;

@@ -33,7 +33,7 @@ export interface Hold extends Interval {
 }
 
 /** Matches statements that lock rows. The end of a long SELECT is cut off, and may have asked for a lock. */
-const LOCKS_ROWS = /\b(UPDATE|DELETE|INSERT|MERGE|REPLACE|SHARE)\b|advisory_xact_lock|…$/i;
+const LOCKS_ROWS = /(?<![\w."`])(UPDATE|DELETE|INSERT|(MERGE|REPLACE) INTO|(FOR|KEY|IN) SHARE)\b|advisory_xact_lock|…$/i;
 /** Matches statements for which readers wait too. */
 const LOCKS_TABLE = /^(LOCK|ALTER|TRUNCATE|DROP|REINDEX|CLUSTER|REFRESH)\b/i;
 const TABLE = /\b(?:FROM|JOIN|INTO|UPDATE|LOCK|TRUNCATE|TABLES?|VIEW) (?:TABLES? |ONLY )*([\w."`$]+)|(advisory_xact_lock)/gi;

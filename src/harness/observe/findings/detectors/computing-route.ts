@@ -1,5 +1,6 @@
 // Detects a route for which a service computes for long. The survey has measured that with each request alone.
 
+import { plural } from '../../../../runtime/numbers.ts';
 import { describeCode, placeOf } from '../../../result/code-places.ts';
 import type { RouteComputing } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -15,6 +16,8 @@ export const computingRoute: Detector = {
   kind: 'saturated-cpu',
   title: 'Slow code',
   sources: ['survey'],
+  describeGroup: ({ length }) =>
+    `The service also uses much CPU time in ${plural(length, 'other route')}. The table of routes has their CPU times.`,
   detect: ({ result, sample: { computing = [], meanMs, words } }) =>
     computing
       .filter(({ cpuMs, minCpuMs }) => minCpuMs >= MIN_MS && cpuMs >= Math.min(VERY_HEAVY_MS, MIN_SHARE * meanMs))
@@ -44,7 +47,7 @@ function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { mem
     ],
     steps: [],
     totalMs: cpuMs,
-    isUnspecific: hot === undefined,
+    group: hot === undefined ? 'no hot function' : undefined,
     isInOwnCode: hot?.file !== undefined && hot.share > 0.5 && hot.library === undefined,
     link: { to: 'chart', chart: 'cpu', member: memberResources?.find((each) => each.service === service)?.member ?? service },
   };

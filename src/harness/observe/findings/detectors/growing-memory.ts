@@ -30,12 +30,10 @@ export const growingMemory: Detector = {
     const { result, activity, sample } = evidence;
     // Leave out databases, which are meant to grow with their data. A service has spans, or at
     // least serves HTTP or gRPC.
-    const isQueried = (service: string): boolean =>
-      result.calls?.byName.some(({ to, kind }) => to === service && kind === 'statement') === true;
     const isService = ({ service }: MemberResources): boolean =>
       activity.services.length > 0
         ? activity.services.includes(service)
-        : result.network !== undefined && result.checks.length === 0 && !isStore(service) && !isQueried(service);
+        : result.network !== undefined && result.checks.length === 0 && !isStore(service, result);
     return sample.group === 'tail'
       ? (result.memberResources ?? []).filter(isService).flatMap((each) => growthOf(each, evidence))
       : [];

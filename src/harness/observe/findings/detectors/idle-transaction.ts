@@ -3,15 +3,31 @@
 import { lengthOf, overlapWith, quantileOf, totalMs } from '../../../../runtime/intervals.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { callKey } from '../../../result/parts/calls.ts';
-import { type Detection, type Detector, type Evidence, hadFreeCore, MIN_MS, MIN_OBSERVATIONS, noiseMs } from '../detector.ts';
-import { named, time } from '../format.ts';
+import {
+  type Detection,
+  type Detector,
+  type Evidence,
+  hadFreeCore,
+  MIN_MS,
+  MIN_OBSERVATIONS,
+  noiseMs,
+  sizeOf,
+} from '../detector.ts';
+import { MAX_LISTED, named, time } from '../format.ts';
 import { fillsRequests } from '../timers.ts';
 import { type IdleTime, idleTimesOf, transactionsOf } from '../transactions.ts';
+
+/** A smaller share of the requests' time is not worth a finding. */
+const MIN_IDLE_SHARE = 0.02;
 
 export const idleTransaction: Detector = {
   kind: 'idle-transaction',
   title: 'Idle transaction',
   sources: ['links'],
+  describeGroup(others) {
+    const listed = others.slice(0, MAX_LISTED).map(({ subject = '' }) => named(subject));
+    return `Its transactions are also idle after ${plural(others.length, 'other statement')}${others.length > MAX_LISTED ? ', such as' : ':'} ${listed.join(', ')}.`;
+  },
   detect(evidence) {
     const { links } = evidence.sample;
     if (links?.minMs !== 0) return [];
@@ -29,6 +45,7 @@ function detectionOf(own: readonly IdleTime[], all: readonly IdleTime[], evidenc
   const [first] = own;
   const shortestMs = quantileOf(own.map(lengthOf), 0);
   if (first === undefined || own.length < MIN_OBSERVATIONS || shortestMs < MIN_MS) return [];
+  if (totalMs(own) / sizeOf(evidence.sample) < MIN_IDLE_SHARE * evidence.sample.meanMs) return [];
   const { from: service, to, name } = first.after;
   // A busy service is late after every statement. Some drivers send BEGIN and the first statement together, which shows nothing
   // of how busy the service is.
@@ -45,6 +62,8 @@ function detectionOf(own: readonly IdleTime[], all: readonly IdleTime[], evidenc
       service,
       subject: name,
       peer: to,
+      // A framework that wraps each request in a transaction leaves it idle after many statements.
+      group: to,
       sentence: `${named(service)} leaves a transaction idle for ${time(quantileOf(own.map(lengthOf), 0.5))} after ${named(name)}`,
       evidence: [
         `That is the median of ${plural(own.length, 'transaction')} in ${named(to)}. Each holds its connection and its locks meanwhile.`,

@@ -61,11 +61,11 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
 }
 
 /** Whether the service is a database or another program without spans, and requests spend much time waiting for it. */
-function isCalledMuch(service: string, { activity, steps, sample }: Evidence): boolean {
+function isCalledMuch(service: string, { activity, steps, sample, result }: Evidence): boolean {
   const isToIt = ({ kind, peer = '' }: Step): boolean =>
     kind === 'call'
       ? peer.includes(service)
-      : (kind === 'statement' || kind === 'pool') && (peer.includes(service) || isStore(service));
+      : (kind === 'statement' || kind === 'pool') && (peer.includes(service) || isStore(service, result));
   return !activity.services.includes(service) && matters(steps.filter(isToIt), sample);
 }
 
@@ -73,7 +73,7 @@ function isCalledMuch(service: string, { activity, steps, sample }: Evidence): b
  * Reports that a called service, such as a database, has no CPU left. The detection accounts for no steps, so that a later
  * detector can still name the slow statement.
  */
-function ofCalled({ member, service }: MemberResources, limit: string, { activity, sample }: Evidence): Detection {
+function ofCalled({ member, service }: MemberResources, limit: string, { activity, sample, result }: Evidence): Detection {
   const holders = activity.services.flatMap((caller) => holderOf(activity, { service: caller }, windowsOf(sample)) ?? []);
   const [most] = holders.filter(({ kind }) => kind === 'statement').toSorted((a, b) => b.atOnce - a.atOnce);
   return {
@@ -81,7 +81,9 @@ function ofCalled({ member, service }: MemberResources, limit: string, { activit
     sentence: `${named(service)} has no CPU left`,
     evidence: [
       limit,
-      ...(most === undefined || !isStore(service) ? [] : [`The query with the highest total time is ${named(most.name)}.`]),
+      ...(most === undefined || !isStore(service, result)
+        ? []
+        : [`The query with the highest total time is ${named(most.name)}.`]),
     ],
     steps: [],
     link: { to: 'chart', chart: 'cpu', member },
@@ -128,8 +130,7 @@ function isHeavyAndStarved(member: MemberResources, requestMs: number, { sample,
  * each route instead, and the work of a database is named by its statement.
  */
 function isComputingWithoutSpans(service: string, requestMs: number, { result, sample, activity }: Evidence): boolean {
-  const isDatabase =
-    isStore(service) || result.calls?.byName.some(({ to, kind }) => to === service && kind === 'statement') === true;
+  const isDatabase = isStore(service, result);
   const isSurveyed = result.survey?.routes.some(({ figures }) => figures?.cpuMs !== undefined) === true;
   if (requestMs < HEAVY_REQUEST_MS || activity.services.includes(service) || isDatabase || isSurveyed) return false;
   const [members, windows] = [membersOf(result, service), [sample.during]];
