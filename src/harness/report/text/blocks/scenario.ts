@@ -51,6 +51,7 @@ import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 import { labelLoad } from '../load-labels.ts';
 import { countInstances } from '../causes/member-format.ts';
 import { describeOutsideServers } from '../causes/outside-servers.ts';
+import { describeSlowRoutes } from '../causes/slow-routes.ts';
 import { describeConditions } from '../figures/run-conditions.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
@@ -98,6 +99,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
       keep: 1,
     }),
     ...findings(scenario),
+    sentences('·', describeSlowRoutes(scenario), { rank: RANK.cause, keep: 1 }),
     sentences('·', callSentences(scenario), { rank: hasSurvey(scenario) ? RANK.figure : RANK.aside }),
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
     sentences('!', [...unsteady, ...listNotes(scenario), ...skipped], notes),
