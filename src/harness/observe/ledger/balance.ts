@@ -6,6 +6,7 @@ import type { CallAccount } from './call-account.ts';
 import { CountSeries } from './count-series.ts';
 import { traceExpected } from './job-waits.ts';
 import { type Ledger, MAX_ACCOUNTS } from './ledger.ts';
+import { isQueueRecord } from './queue-records.ts';
 import type { FindRecorded } from './recorded-writes.ts';
 
 export interface Balance extends Pick<
@@ -13,7 +14,8 @@ export interface Balance extends Pick<
   'effect' | 'expected' | 'done' | 'missing' | 'unsure' | 'twice' | 'surplus' | 'failed'
 > {
   readonly series: CountSeries;
-  readonly isCumulative: boolean;
+  /** 'absorbed' if the server has ignored or refused such a write, as a unique key does, and no repeat has added anything. */
+  readonly repeats: 'harmless' | 'absorbed' | 'harmful';
 }
 
 /** A call of this many times the usual size may carry the results of several jobs. */
@@ -25,16 +27,33 @@ export function balanceEffects(effects: readonly Effect[], ledger: Ledger, findR
   const balances = effects.map((effect) => balanceEffect(effect, effects, ledger, findRecorded));
   // A timestamp or a fresh id hides a repeat from the digests. A surplus shows it, unless it is only that of a log of attempts.
   return balances.map((each) => {
-    const siblings = balances.filter(({ effect }) => effect.from === each.effect.from);
-    const isRepeated = /^insert /i.test(each.effect.name) && siblings.every(({ twice, surplus }) => twice + surplus > 0);
+    const siblings = balances.filter(({ effect }) => haveSameJobs(effect, each.effect));
+    const isRepeated =
+      each.repeats === 'harmful' &&
+      /^insert /i.test(each.effect.name) &&
+      siblings.every(({ twice, surplus }) => twice + surplus > 0);
     return isRepeated ? { ...each, twice: each.twice + each.surplus, surplus: 0 } : each;
   });
+}
+
+function haveSameJobs(one: Effect, other: Effect): boolean {
+  return one.from === other.from && one.causes.some(({ id }) => other.causes.some((cause) => cause.id === id));
 }
 
 function balanceEffect(effect: Effect, all: readonly Effect[], ledger: Ledger, findRecorded?: FindRecorded): Balance {
   const expected = traceExpected(effect.causes, ledger).total;
   const account = ledger.accounts.find(({ id }) => id === effect.id);
-  const none = { effect, expected, done: 0, missing: 0, unsure: 0, twice: 0, surplus: 0, failed: 0, isCumulative: false };
+  const none = {
+    effect,
+    expected,
+    done: 0,
+    missing: 0,
+    unsure: 0,
+    twice: 0,
+    surplus: 0,
+    failed: 0,
+    repeats: 'harmless',
+  } as const;
   if (account === undefined)
     return { ...none, series: new CountSeries(), [ledger.accounts.length < MAX_ACCOUNTS ? 'missing' : 'unsure']: expected };
   const { calls, rows, unanswered, unchanged, failed, write } = account;
@@ -51,14 +70,17 @@ function balanceEffect(effect: Effect, all: readonly Effect[], ledger: Ledger, f
     (unanswered - confirmed + Math.max(0, unchanged - confirmed)) * perCall + countOtherForms(account, deficit, all, ledger);
   const unsure = hasBatches ? deficit : Math.min(deficit, possible);
   const counts = { ...none, series, done, missing: deficit - unsure, unsure, failed };
-  if (write?.isCumulative !== true || (write.store === 'redis' && ledger.roles.mayBeQueue(effect.to))) return counts;
+  if (write?.isCumulative !== true) return counts;
   const isRecorded = recorded !== undefined && series.total === calls.total;
   const excess = Math.max(0, (isRecorded ? recorded.added : ledger.isApproximate ? 0 : series.total) - expected);
+  const isResult = !isQueueRecord(account, ledger);
   // Two requests may have equal values by chance, so a repeat counts only if there are too many writes as well.
-  const twice = effect.isDistinct === true ? Math.min(excess, recorded?.repeats ?? 0) : 0;
+  const twice = isResult && effect.isDistinct === true ? Math.min(excess, recorded?.repeats ?? 0) : 0;
   // A request that failed may have left a job all the same.
   const ofFailed = sum(effect.causes, ({ id, times }) => times * (ledger.routes.find((route) => route.id === id)?.failed ?? 0));
-  return { ...counts, isCumulative: true, twice, surplus: Math.max(0, Math.floor(excess - twice - ofFailed)) };
+  const surplus = Math.max(0, Math.floor(excess - twice - ofFailed));
+  if (!isResult) return { ...counts, surplus };
+  return { ...counts, twice, surplus, repeats: unchanged > 0 && twice + surplus === 0 ? 'absorbed' : 'harmful' };
 }
 
 /** Counts the unknown writes of the same service to the same table, because a retry or a batch may use another statement. */

@@ -4,6 +4,8 @@ import { createHash } from 'node:crypto';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { shortenStatement } from '../../../telemetry/statement-names.ts';
 import type { CallName, ObservedCall } from '../../links/call-report.ts';
+import type { StatementTraits } from '../../links/protocols/database-protocol.ts';
+import { describeSql } from '../../links/protocols/sql-traits.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import { CountSeries } from './count-series.ts';
 import { describeWrite, type WriteTraits } from './write-traits.ts';
@@ -19,9 +21,13 @@ export class CallAccount {
   /** `from` and `to` are services. */
   readonly call: CallName;
   readonly write: WriteTraits | undefined;
+  /** Undefined unless the call is an SQL statement. */
+  readonly sql: StatementTraits | undefined;
   /** The calls that succeeded, and changed or returned something. An empty poll is not among them. */
   readonly calls = new CountSeries();
   readonly rows = new CountSeries();
+  /** The same calls, and those that had changed something before they were rolled back. */
+  readonly attempts = new CountSeries();
   /** All calls, whatever their outcome. */
   readonly sent = new CountSeries();
   /** The ends of the first successes since the first request. */
@@ -31,14 +37,13 @@ export class CallAccount {
   /** The calls that found nothing to change. */
   unchanged = 0;
   failed = 0;
-  /** The failed calls that had changed something before they were rolled back. */
-  undone = 0;
   maxBytes = 0;
 
   constructor(call: CallName) {
     this.id = digestOf(callKey(call));
     this.call = call;
     this.write = describeWrite(call);
+    this.sql = call.kind === 'statement' && call.protocol !== 'redis' ? describeSql({ ...call, sql: call.name }) : undefined;
   }
 
   /** The name for results. */
@@ -47,10 +52,10 @@ export class CallAccount {
   }
 
   /** Counts a write that was rolled back. @param error that of its commit, which may meet a deferred unique key */
-  undo({ affectedRows }: CallOutcome, error = ''): void {
+  undo({ affectedRows, endMs }: CallOutcome, error = ''): void {
     if (CONFLICT.test(error)) return void this.unchanged++;
     this.failed++;
-    if (affectedRows !== 0) this.undone++;
+    if (affectedRows !== 0) this.attempts.add(endMs);
   }
 
   /** @param times the number of calls that the outcome stands for. Its rows are those of all of them */
@@ -62,6 +67,7 @@ export class CallAccount {
     else if (error !== undefined) this.failed += times;
     else {
       this.calls.add(endMs, Math.min(times, amount));
+      this.attempts.add(endMs, Math.min(times, amount));
       this.rows.add(endMs, amount);
       this.maxBytes = Math.max(this.maxBytes, requestBytes);
       if (this.samplesMs.length < MAX_SAMPLES && times === 1) this.samplesMs.push(endMs);

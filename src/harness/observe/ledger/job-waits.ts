@@ -46,18 +46,32 @@ export function sampleWaitsMs(expected: Course, done: Course): number[] {
   });
 }
 
-/**
- * Finds a wait that grows throughout. A fixed delay, a poll and a single stall do not raise the shortest wait of every quarter.
- * @param requests the number of accepted requests behind `expected`
- */
-export function findGrowingBacklog(expected: Course, done: Course, requests: number): LedgerEntry['backlog'] {
-  const [waitsMs, perRequest] = [sampleWaitsMs(expected, done), expected.total / requests];
-  if (Math.min(waitsMs.length, done.total / perRequest) < BACKLOG.minJobs) return undefined;
+/** Whether no write came before the request that would have caused it. */
+export function followsRequests(expected: Course, done: Course): boolean {
+  return sampleWaitsMs(expected, done).every((ms) => ms > 0);
+}
+
+/** Whether each write followed its request after about the same time, compared with the time between the requests. */
+export function keepsPace(expected: Course, done: Course): boolean {
+  const waitsMs = sampleWaitsMs(expected, done);
+  const gapMs = (expected.lastMs - expected.firstMs) / (expected.total - 1);
+  return followsRequests(expected, done) && Math.max(...waitsMs) - Math.min(...waitsMs) < gapMs / 2;
+}
+
+/** Whether waits show a growing queue. A fixed delay, a poll and a single stall do not raise the shortest wait of every quarter. */
+export function growsThroughout(waitsMs: readonly number[]): boolean {
   const quarters = Map.groupBy(waitsMs, (_, at) => Math.floor((QUARTERS * at) / waitsMs.length));
   const floorsMs = [...quarters.values()].map((own) => Math.min(...own));
   const risesMs = floorsMs.slice(1).map((ms, at) => ms - (floorsMs[at] as number));
   const growthMs = sum(risesMs);
-  if (growthMs < BACKLOG.minGrowthMs || risesMs.some((ms) => ms < growthMs / 10)) return undefined;
+  return quarters.size === QUARTERS && growthMs >= BACKLOG.minGrowthMs && risesMs.every((ms) => ms >= growthMs / 10);
+}
+
+/** @param requests the number of accepted requests behind `expected` */
+export function findGrowingBacklog(expected: Course, done: Course, requests: number): LedgerEntry['backlog'] {
+  const [waitsMs, perRequest] = [sampleWaitsMs(expected, done), expected.total / requests];
+  if (Math.min(waitsMs.length, done.total / perRequest) < BACKLOG.minJobs) return undefined;
+  if (!growsThroughout(waitsMs)) return undefined;
   const rateOf = ({ total, firstMs, lastMs }: Course): number =>
     (1_000 * (total / perRequest - 1)) / Math.max(1, lastMs - firstMs);
   const [acceptedRate, doneRate] = [rateOf(expected), rateOf(done)];

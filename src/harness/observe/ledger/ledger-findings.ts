@@ -94,7 +94,7 @@ export function listLedgerNotes(run: LedgerRun): string[] {
   const open = ledger.entries.filter((each) => each.backlog === undefined && !isUnfinished(each, run));
   const notes = selectWorst(open, ({ missing, unsure }) => missing + unsure).map((each) => {
     const { effect, missing, expected, isActive } = each;
-    if (missing === 0) return describeUnsure(each);
+    if (missing === 0) return `${describeUnsure(each)}. ${USE_VERIFY}`;
     const counts = `\`${effect.from}\` had not done ${formatCount(missing)} of ${plural(expected, 'write')} of ${quoteCall(effect)} ${formatDuration(ledger.waitedMs)} after the load`;
     return isActive
       ? `${counts}, and was still working.`
@@ -119,6 +119,11 @@ function quoteError({ effect: { from } }: LedgerEntry, { logPatterns = [], membe
 export function observeDrainTime(ledger: LedgerResult | undefined, expression: ThresholdExpression): Observation {
   if (ledger === undefined || ledger.entries.length === 0)
     return { note: `no background work was seen that makes a steady number of writes for each request. ${USE_VERIFY}` };
+  const rolledBack = ledger.unsteady.find(({ undone }) => undone !== undefined);
+  if (ledger.drainMs !== undefined && rolledBack !== undefined && holds(ledger.drainMs, expression))
+    return {
+      note: `\`${rolledBack.from}\` rolled back some writes of ${quoteCall(rolledBack)}, whose right number is not known. ${USE_VERIFY}`,
+    };
   if (ledger.drainMs !== undefined) return { observed: ledger.drainMs };
   const note = `some work was not seen to be done ${formatDuration(ledger.waitedMs)} after the load; look for errors in the worker's output, or lower the rate`;
   const isMissed =

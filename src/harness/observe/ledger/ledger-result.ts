@@ -26,17 +26,20 @@ export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: D
   const unsteady = ledger
     .listBackgroundWrites()
     .filter(
-      ({ id, call, rows }) =>
-        rows.total >= MIN_CALLS && ledger.roles.isWorker(call.from) && !all.some(({ effect }) => effect.id === id),
+      ({ id, call, rows, attempts }) =>
+        Math.max(rows.total, attempts.total) >= MIN_CALLS &&
+        ledger.roles.isWorker(call.from) &&
+        !all.some(({ effect }) => effect.id === id),
     )
     .toSorted((a, b) => b.calls.total - a.calls.total)
     .slice(0, MAX_UNSTEADY)
-    .map(({ call: { from, to }, shownName, calls }) => ({
+    .map(({ call: { from, to }, shownName, calls, attempts }) => ({
       from,
       to,
       name: shownName,
       count: calls.total,
       isActive: isActive(calls, closedMs),
+      ...(attempts.total > calls.total && { undone: attempts.total - calls.total }),
     }));
   if (balances.length + unsteady.length === 0) return undefined;
   const at = Array.from({ length: TIMELINE_POINTS + 1 }, (_, step) => Math.ceil((step * (closedMs - startMs)) / TIMELINE_POINTS));
@@ -53,7 +56,7 @@ export function summariseLedger(ledger: Ledger, all: readonly Balance[], load: D
 }
 
 function createEntry(
-  { series, isCumulative: _isCumulative, ...counts }: Balance,
+  { series, repeats: _repeats, ...counts }: Balance,
   ledger: Ledger,
   load: DrainedLoad,
   at: readonly number[],

@@ -43,7 +43,7 @@ export function describeHalfDone({ effect, missing, expected }: LedgerEntry, { e
 }
 
 export function describeUnsure({ effect, unsure, expected }: LedgerEntry): string {
-  return `${formatCount(unsure)} of ${plural(expected, 'write')} of ${quoteCall(effect)} by \`${effect.from}\` may be lost: they got no response, changed nothing, or may have been made in another form. ${USE_VERIFY}`;
+  return `${formatCount(unsure)} of ${plural(expected, 'write')} of ${quoteCall(effect)} by \`${effect.from}\` may be lost: they got no response, changed nothing, or may have been made in another form`;
 }
 
 /** Returns a sentence for each worker that has writes without a steady ratio. */

@@ -1,11 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { known } from '../../../runtime/assert.ts';
 import type { ObservedCall } from '../../links/call-report.ts';
 import type { RecordedCall } from '../../links/recorder/records.ts';
 import { ledgerResult } from '../../result/parts/ledger.ts';
 import { parseExpression } from '../../scenario/thresholds.ts';
 import { balanceEffects } from './balance.ts';
 import { CountSeries } from './count-series.ts';
-import { learnFromSingles, learnFromTotals } from './learn-effects.ts';
+import { learnFromTotals } from './learn-effects.ts';
+import { learnFromSingles, type SingleRequest } from './learn-from-singles.ts';
 import { findLedgerProblems, listLedgerNotes, observeDrainTime } from './ledger-findings.ts';
 import { summariseLedger } from './ledger-result.ts';
 import type { Ledger } from './ledger.ts';
@@ -27,6 +29,24 @@ function summarise(job: Job, healthy = once) {
   const ledger = playJobs(job);
   const load = { startMs: 0, endMs: 4_000, closedMs: LATE_MS, hasFaults: false };
   return { ledger: ledgerResult.parse(summariseLedger(ledger, balanceEffects(learn(healthy), ledger), load)), faults: [] };
+}
+
+/** The last of the routes is the one that is measured. */
+function single(writes: number, ...routes: string[]): SingleRequest {
+  const ledger = playJobs(() => Array.from({ length: writes }, () => ({})), { routes, count: 1 });
+  return { route: known(ledger.routes.at(-1), 'a route'), ledger };
+}
+
+/** Returns the causes of a write, if every `period`th iteration also sends POST /rare. */
+function learnBesideRareRoute(period: number, job: Job): string[] {
+  const ledger: Ledger = playJobs(job);
+  for (let fromMs = 0; fromMs < 4_000; fromMs += 100 * period)
+    ledger.addRequest(
+      { load: 'users', operation: '', name: 'POST /rare', fromMs, toMs: fromMs + 10, outcome: 'ok' },
+      0,
+      () => 'api',
+    );
+  return learnFromTotals(ledger, LATE_MS).flatMap(({ causes }) => causes.map(({ name, times }) => `${times} ${name}`));
 }
 
 describe('learning', () => {
@@ -61,15 +81,51 @@ describe('learning', () => {
   test('only single requests tell two routes with equal counts apart', () => {
     const routes = ['POST /orders', 'POST /carts'];
     expect(learnFromTotals(playJobs(once, { routes }), LATE_MS)).toMatchObject([{ isShared: true }]);
-    const single = (route: string, writes: number): Ledger =>
-      playJobs(() => Array.from({ length: writes }, () => ({})), { routes: [route], count: 1 });
-    const play = (...counts: number[]) => learnFromSingles(counts.map((writes, at) => single(routes[at % 2] as string, writes)));
+    const play = (...counts: number[]) => learnFromSingles(counts.map((writes, at) => single(writes, routes[at % 2] as string)));
     expect(play(2, 0, 2, 0)).toMatchObject([{ causes: [{ name: 'POST /orders', times: 2 }] }]);
     expect(play(1, 0, 0, 1)).toEqual([]);
   });
+
+  test('the jobs of measured routes are subtracted from those of a rare route, which must be seen twice', () => {
+    const singles = [single(1, 'POST /a'), single(1, 'POST /a'), single(3, 'POST /a', 'POST /rare'), single(2, 'POST /rare')];
+    expect(learnFromSingles(singles)).toMatchObject([{ causes: [{ times: 1 }, { name: 'POST /rare', times: 2 }] }]);
+    expect(learnFromSingles(singles.slice(0, 3))).toEqual([]);
+  });
+
+  const undone = [{ transaction: 1 }, control('ROLLBACK', 'undone')];
+  test.for<[string, number, Job, string[]]>([
+    ['the commits fit the other route', 2, (number) => (number % 2 === 0 ? [{}] : undone), ['1 POST /orders']],
+    ['each job rolls back and tries again', 3, () => [...undone, {}], ['1 POST /orders']],
+    ['four writes follow four requests', 10, (number) => (number % 10 === 0 ? [{}] : []), ['1 POST /rare']],
+    ['four writes precede their requests', 10, (number) => (number < 4 ? [{}] : []), []],
+    ['four writes come at the end', 10, (number) => (number >= 36 ? [{}] : []), []],
+  ])('the cause if %s', ([, period, job, causes]) => expect(learnBesideRareRoute(period, job)).toEqual(causes));
 });
 
 describe('the balance', () => {
+  const count = { name: 'UPDATE jobs SET attempts = attempts + ?' };
+  const push = { protocol: 'redis', to: 'queue', name: 'RPUSH receipts' };
+  const poll = { name: 'SELECT id FROM jobs', affectedRows: undefined, rows: 0 };
+  test.for<[string, Partial<ObservedCall>, Partial<ObservedCall>[], number]>([
+    ['an INSERT with a conflict clause', { name: `${INSERT.name} ON CONFLICT DO NOTHING` }, [], 5],
+    ['an INSERT into a table of executions', { name: 'INSERT INTO executions VALUES (?)' }, [], 5],
+    ['a lease that is deleted again', {}, [{ name: 'DELETE FROM receipts' }], 0],
+    ['a counter', count, [], 5],
+    ['a counter in a table that jobs look up', count, [poll], 5],
+    ['a counter in a table that is polled', count, [{ ...poll, endMs: 9_000 }], 0],
+    ['a counter in a table that hands out jobs', count, [{ name: 'SELECT id FROM jobs FOR UPDATE SKIP LOCKED' }], 0],
+    ['an INSERT into a table that is polled', {}, [{ ...poll, name: 'SELECT id FROM receipts', endMs: 9_000 }], 5],
+    ['a list in a shared Redis', push, [], 5],
+    ['a list in a Redis that hands out jobs', push, [{ ...push, name: 'LPOP jobs' }], 0],
+  ])('five repeats of %s', ([, write, others, twice]) => {
+    const ledger = playJobs((number) => [write, ...(number < 5 ? [write] : []), ...others]);
+    const totals = others.map((call) => ({ ...INSERT, ...call, calls: 1, errors: 0, totalMs: 0, minMs: 0, maxMs: 0 }));
+    ledger.addReport({ ...createReport([]), totals }, 4_000);
+    const effects = learn(() => [write]).map((each) => ({ ...each, isDistinct: true }));
+    const recorded = { committed: 45, distinct: 40, added: 45, repeats: 5 };
+    expect(balanceEffects(effects, ledger, () => recorded)).toMatchObject([{ twice, surplus: 5 - twice }]);
+  });
+
   test.for<[string, Partial<ObservedCall>[], object]>([
     ['dropped jobs', [], { missing: 5 }],
     ['refused writes', [{ error: '25006' }], { missing: 5 }],
@@ -177,6 +233,10 @@ describe('a run', () => {
       observeDrainTime(summarise(job).ledger, parseExpression(text, 'drain_time')).observed;
     expect(observe((number) => [{ endMs: 250 * (number + 1) }], 'max<5s')).toBe(6_000);
     expect([observe(disturb([]), 'max<5s'), observe(disturb([]), 'max<5m')]).toEqual([96_000, undefined]);
+    const other = { name: 'INSERT INTO mails VALUES (?)', transaction: 1 };
+    const withOther = (fate: 'committed' | 'undone') =>
+      disturb([{}, other, control('COMMIT', 'committed'), other, control('END', fate)]);
+    expect([observe(withOther('committed'), 'max<5s'), observe(withOther('undone'), 'max<5s')]).toEqual([0, undefined]);
   });
 });
 

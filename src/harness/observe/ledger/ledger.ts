@@ -98,7 +98,8 @@ export class Ledger {
         !this.roles.timers.has(each.id) &&
         (this.roles.isWorker(each.call.from) || this.#liesOutsideRequests(each)),
     );
-    const isInQueue = ({ write, call }: CallAccount): boolean => write?.store === 'redis' && this.roles.mayBeQueue(call.to);
+    const isInQueue = ({ write, call }: CallAccount): boolean =>
+      write?.store === 'redis' && (this.roles.isQueue(call.to) || this.roles.hasSeveralCallers(call.to));
     // If a service has results elsewhere, its writes to a shared Redis are the records of its queue, or a cache.
     const withResults = new Set(writes.filter((each) => !isInQueue(each)).map(({ call }) => call.from));
     return writes.filter((each) => !isInQueue(each) || !withResults.has(each.call.from));
@@ -186,4 +187,9 @@ export class Ledger {
 /** Whether a route's method says that it changes nothing. */
 export function isReadRoute({ name }: Pick<RouteAccount, 'name'>): boolean {
   return /^(?:GET|HEAD|OPTIONS)\b/.test(name);
+}
+
+/** Returns the routes that may change something, or all if there are none. */
+export function preferWriting(routes: readonly RouteAccount[]): readonly RouteAccount[] {
+  return routes.every(isReadRoute) ? routes : routes.filter((route) => !isReadRoute(route));
 }

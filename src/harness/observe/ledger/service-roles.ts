@@ -3,6 +3,9 @@
 import type { CallReport, Edge } from '../../links/call-report.ts';
 import { linkName } from '../../result/parts/calls.ts';
 
+/** The commands with which a worker takes a job from Redis without waiting for it. */
+const TAKING_COMMAND = /^(?:[LRSZ]M?POP|[LS]MOVE|[LZ]REM|XREAD|EVAL|FCALL)/;
+
 export class ServiceRoles {
   readonly serviceOf: (member: string) => string;
   /** The ids of the calls that were made before any request, or that never paused. */
@@ -10,7 +13,7 @@ export class ServiceRoles {
   /** The wall time of each service's first connection. */
   readonly connectedMs = new Map<string, number>();
   readonly #links = new Map<string, Edge>();
-  readonly #awaited = new Set<string>();
+  readonly #queues = new Set<string>();
   readonly #fronts = new Map<string, string | undefined>();
   #connected: readonly string[] = [];
 
@@ -26,7 +29,8 @@ export class ServiceRoles {
       this.#links.set(linkName(link), link);
     }
     this.#connected = edges.filter(({ connectionsOpen }) => connectionsOpen > 0).map(({ from }) => this.serviceOf(from));
-    for (const { to, role } of totals) if (role === 'wait') this.#awaited.add(this.serviceOf(to));
+    for (const { to, role, protocol, name } of totals)
+      if (role === 'wait' || (protocol === 'redis' && TAKING_COMMAND.test(name))) this.#queues.add(this.serviceOf(to));
   }
 
   /** Notes the service that gets a route. Only some requests carry their address, so it is looked up until it is known. */
@@ -52,8 +56,12 @@ export class ServiceRoles {
     return new Set(this.#connected.filter((service) => !called.has(service))).size > 1;
   }
 
-  /** Whether somebody waits for events at this service, or several services share it. */
-  mayBeQueue(service: string): boolean {
-    return this.#awaited.has(service) || [...this.#links.values()].filter(({ to }) => to === service).length > 1;
+  /** Whether somebody waits for events at this service, or takes items from it. */
+  isQueue(service: string): boolean {
+    return this.#queues.has(service);
+  }
+
+  hasSeveralCallers(service: string): boolean {
+    return [...this.#links.values()].filter(({ to }) => to === service).length > 1;
   }
 }

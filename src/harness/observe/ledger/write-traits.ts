@@ -1,4 +1,4 @@
-// Tells from the name of a call whether it can be the result of a job, and whether a repeat does harm.
+// Tells from the name of a call whether it can be the result of a job, and whether a repeat can do harm.
 
 import type { CallName } from '../../links/call-report.ts';
 import { describeRedisCommand } from '../../links/protocols/redis/command-traits.ts';
@@ -9,15 +9,14 @@ export interface WriteTraits {
   readonly store: 'sql' | 'redis' | 'service';
   /** Equal for the writes that may do the same work in another form, such as two INSERTs into one table. */
   readonly target: string;
-  /** Whether a repeat adds the same thing again. */
+  /** Whether it is SQL that inserts rows. */
+  readonly addsRows?: boolean;
+  /** Whether a repeat can add the same thing again. Only the server's count of rows tells whether it did. */
   readonly isCumulative: boolean;
 }
 
 /** Queues take, lock and acknowledge jobs with the other commands and with scripts, in numbers that depend on the backlog. */
 const STORING_COMMAND = /^(?:(?:[HMP]|HM)?SET(?:EX)?|H?INCR\w*|DECR\w*|ZINCRBY|[LR]PUSH|[SZX]ADD|APPEND) /;
-/** A record of attempts is meant to grow when a job runs again, and a conflict clause absorbs a repeat. */
-const EXPECTS_REPEATS =
-  /attempt|retry|retries|\btries|execution|version\W* ?=|\bon conflict\b.*\bdo nothing|^insert ignore\b|\bnot exists\b/i;
 
 /** Returns undefined for a call that is no such write. */
 export function describeWrite({ protocol, kind, name }: Pick<CallName, 'protocol' | 'kind' | 'name'>): WriteTraits | undefined {
@@ -32,10 +31,9 @@ export function describeWrite({ protocol, kind, name }: Pick<CallName, 'protocol
     return STORING_COMMAND.test(name) ? { store: 'redis', target: name, isCumulative } : undefined;
   }
   const { write, tables } = describeSql(label);
-  const verb = /^(?:insert|copy|load|replace)/i.test(name) ? 'insert' : 'change';
-  return (
-    write && { store: 'sql', target: `${verb} ${tables[0]}`, isCumulative: write === 'cumulative' && !EXPECTS_REPEATS.test(name) }
-  );
+  const addsRows = /^(?:insert|copy|load|replace)/i.test(name);
+  const target = `${addsRows ? 'insert' : 'change'} ${tables[0]}`;
+  return write && { store: 'sql', target, addsRows, isCumulative: write === 'cumulative' };
 }
 
 /** Returns the name under which a call is counted. It does not depend on earlier calls, so it is the same in every run. */

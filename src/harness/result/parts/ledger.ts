@@ -54,7 +54,16 @@ export type LedgerEntry = z.infer<typeof ledgerEntry>;
 export const ledgerResult = z.strictObject({
   entries: z.array(ledgerEntry),
   unsteady: z
-    .array(z.strictObject({ from: z.string(), to: z.string(), name: z.string(), count, isActive: z.boolean() }))
+    .array(
+      z.strictObject({
+        from: z.string(),
+        to: z.string(),
+        name: z.string(),
+        count,
+        isActive: z.boolean(),
+        undone: count.optional().describe('Further writes that were rolled back. Absent without any'),
+      }),
+    )
     .describe("The workers' writes that have no steady ratio to the requests, and so are not judged"),
   accepted: count.describe('The successful requests of all routes'),
   at: z.array(ms).describe('Times since the start of the load'),

@@ -22,7 +22,8 @@ test.for<[string, string, number, Partial<DrainPlan>, boolean]>([
   ['no fault has held a job up', INSERT.name, 39, { hasFaults: false }, false],
   ['the worker has died', INSERT.name, 39, { isGone: () => true }, false],
   ['a stopped worker may repeat a job', INSERT.name, 40, { stopped }, true],
-  ['that repeat would be harmless', guarded, 40, { stopped }, false],
+  ['a conflict clause may lack its index', guarded, 40, { stopped }, true],
+  ['that repeat would be harmless', 'UPDATE orders SET sent = ?', 40, { stopped }, false],
 ])('the wait 20 s after the load if %s', ([, name, done, changes, waits]) => {
   const effects = learnFromTotals(
     playJobs(() => [{ name }]),
@@ -38,4 +39,18 @@ test('a worker that finishes its first job at the end of the load is awaited, bu
   const describeAfter = (waitedMs: number) =>
     describeOpenWrites(ledger, { effects: [], minWaitMs: 0 }, { nowMs: 4_000 + waitedMs, waitedMs, limitMs: 30_000 });
   expect([2_000, 4_000].map(describeAfter)).toEqual(['worker has only just begun to write', undefined]);
+});
+
+test('no further repeat is awaited once the server has ignored one', () => {
+  const ledger = playJobs((number) => (number === 5 ? [{}, { affectedRows: 0 }] : [{}]));
+  const plan = { effects: learnFromTotals(ledger, Infinity), hasFaults: true, stopped, isGone: () => false, minWaitMs: 0 };
+  expect(plan.effects).toHaveLength(1);
+  expect(describeOpenEffects(ledger, plan, after(20_000))).toBeUndefined();
+});
+
+test('a threshold waits for a sparse write to stop, but not for ever', () => {
+  const ledger = playJobs((number) => (number < 12 ? [{ endMs: 1_000 * number }] : []));
+  const waits = (minWaitMs: number, waitedMs: number) =>
+    describeOpenWrites(ledger, { effects: [], minWaitMs }, after(waitedMs)) !== undefined;
+  expect([waits(0, 0), waits(20_000, 0), waits(20_000, 7_000)]).toEqual([false, true, false]);
 });

@@ -58,10 +58,13 @@ export function describeOpenWrites(
       (account.calls.lastMs < proofMs || state.waitedMs <= minWaitMs)
     );
   };
+  // A threshold asks about all work. The total of a rare or partly lost write can be judged only when that write has stopped.
+  const isAskedFor = ({ call, calls }: CallAccount): boolean =>
+    minWaitMs > 0 && state.waitedMs < MIN_WATCH_MS && ledger.roles.isWorker(call.from) && isActive(calls, state.nowMs);
   const open = ledger
     .listBackgroundWrites()
     .filter((each) => !known.some(({ id }) => id === each.id) && listPossibleCauses(each, ledger).length > 0)
-    .find((each) => mayStillBalance(each, ledger, state) || mayBeBehind(each));
+    .find((each) => mayStillBalance(each, ledger, state) || mayBeBehind(each) || isAskedFor(each));
   if (open === undefined) return known.length === 0 ? describeColdWorker(ledger, state) : undefined;
   return `${open.call.from} has made ${plural(open.calls.total, 'write')} for ${plural(ledger.accepted, 'request')}`;
 }
@@ -85,9 +88,9 @@ function isOpen(
   { hasFaults, stopped, isGone, minWaitMs }: DrainPlan,
   { nowMs, waitedMs, limitMs }: WaitState,
 ): boolean {
-  const { effect, expected, done, twice, series, isCumulative } = balance;
+  const { effect, expected, done, twice, series, repeats } = balance;
   const mayRepeat = twice === 0 && stopped.has(effect.from) && waitedMs < DRAIN_TIMEOUT_MS.afterFault;
-  if (done >= expected) return isCumulative && (isActive(series, nowMs) || mayRepeat);
+  if (done >= expected) return repeats === 'harmful' && (isActive(series, nowMs) || mayRepeat);
   if (waitedMs <= Math.max(minWaitMs, effect.delayMs)) return true;
   if (isActive(series, nowMs))
     return waitedMs < MIN_WATCH_MS || predictMs(series, expected - done, nowMs) < 2 * (limitMs - waitedMs);

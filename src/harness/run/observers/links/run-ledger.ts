@@ -1,10 +1,10 @@
 // Observes the background work of a run: learns which writes follow accepted requests, and waits for them after the load.
 
 import { largestOf } from '../../../../runtime/intervals.ts';
-import type { WaitState } from '../../../observe/ledger/activity.ts';
+import { MIN_CALLS, type WaitState } from '../../../observe/ledger/activity.ts';
 import { balanceEffects } from '../../../observe/ledger/balance.ts';
 import { traceExpected } from '../../../observe/ledger/job-waits.ts';
-import { learnFromTotals } from '../../../observe/ledger/learn-effects.ts';
+import { learnFromTotals, listPossibleCauses } from '../../../observe/ledger/learn-effects.ts';
 import { listLedgerNotes } from '../../../observe/ledger/ledger-findings.ts';
 import { type DrainedLoad, summariseLedger } from '../../../observe/ledger/ledger-result.ts';
 import type { Ledger } from '../../../observe/ledger/ledger.ts';
@@ -12,7 +12,7 @@ import { type FindRecorded, indexRecordedWrites } from '../../../observe/ledger/
 import { type Effect, isExact, type LedgerResult } from '../../../result/parts/ledger.ts';
 import { DRAIN_TIMEOUT_MS } from '../../../scenario/background-options.ts';
 import { describeOpenEffects, describeOpenWrites, type DrainPlan } from '../../../survey/effects/drain.ts';
-import { learnSingleEffects, settleWork } from '../../../survey/effects/single-effects.ts';
+import { learnSingleEffects, planAfterLoad, planAfterSurvey, settleWork } from '../../../survey/effects/single-effects.ts';
 import { WorkWatch } from '../../../survey/effects/work-watch.ts';
 import { isWhole, type LaunchedRun, type MeasuredRun } from '../../run-state.ts';
 import type { RunStage } from '../../stage.ts';
@@ -63,7 +63,8 @@ export class RunLedger implements Observer {
     const writes = await settleWork(watch);
     // Without any write so far, the ledger keeps the survey's requests, because their jobs may still come.
     if (writes.length === 0) return;
-    if (this.#effects.length === 0) this.#effects = await learnSingleEffects(watch, createSender(run), writes);
+    if (this.#effects.length === 0)
+      this.#effects = await learnSingleEffects(watch, createSender(run), planAfterSurvey(watch.ledger, writes));
     watch.restart();
   }
 
@@ -115,10 +116,18 @@ export class RunLedger implements Observer {
     if (watch === undefined || closed === undefined || run.scenario.countCalls !== true || !isWhole(run)) return;
     const { ledger, findRecorded } = closed;
     const exact = this.#effects.filter(isExact);
-    if (ledger.routes.length < 2 || ledger.listBackgroundWrites().length <= exact.length) return;
+    const listOpen = () =>
+      ledger
+        .listBackgroundWrites()
+        .filter((each) => each.rows.total >= MIN_CALLS && listPossibleCauses(each, ledger).length > 0)
+        .filter(({ id }) => !exact.some((effect) => effect.id === id));
+    // A survey before the load has sent its single requests already.
+    if (ledger.routes.length < 2 || listOpen().length === 0 || run.options.onSurvey !== undefined) return;
     this.#stage = 'surveying';
-    const writes = await settleWork(watch);
-    const single = writes.length === 0 ? [] : await learnSingleEffects(watch, createSender(run), writes);
+    const plan = planAfterLoad(ledger, listOpen(), run.scenario.recordDetails === true);
+    await watch.waitWhile(plan.pauseMs, () => 'the survey may have left jobs');
+    await settleWork(watch);
+    const single = listOpen().length === 0 ? [] : await learnSingleEffects(watch, createSender(run), plan);
     const confirmed = single.flatMap((effect): Effect[] => {
       const account = ledger.accounts.find(({ id }) => id === effect.id);
       if (account?.[effect.unit].total !== traceExpected(effect.causes, ledger).total) return [];
