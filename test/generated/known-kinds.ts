@@ -1,8 +1,7 @@
 // The kinds of mistake that the product still makes. Remove a kind with its repair, and never narrow the generator instead.
 
 import { applyChanges } from './model/changes.ts';
-import { writeSchema } from './model/statements.ts';
-import { type Address, type Change, resolveName, type Route, type Trial, type Write } from './model/trial.ts';
+import { type Address, type Change, resolveName, type Route, type Trial } from './model/trial.ts';
 import type { Mistake } from './oracle/mistake.ts';
 
 export interface KnownKind {
@@ -16,44 +15,6 @@ const NO_ROW = 'no row names the route';
 
 /** The first kind that fits counts. */
 export const KNOWN_KINDS: readonly KnownKind[] = [
-  {
-    name: 'a job that writes a second later is tied to no route, so its worker is not tested',
-    seed: 388,
-    explains: ({ detail }, { command }) =>
-      command === 'worker-stop' && /selects no row|104 became|became 104|104, but|but 104/.test(detail),
-  },
-  {
-    name: 'a repeated job passes if its results are in a Redis that another service uses',
-    seed: 110,
-    explains: (mistake, trial) => misses(mistake, trial, 'repeated-job') !== undefined && trial.application.database === 'redis',
-  },
-  {
-    name: 'a conflict clause excuses a repeat that added a row',
-    seed: 300,
-    explains: (mistake, trial) => misses(mistake, trial, 'repeated-job')?.conflict === 'no-index',
-  },
-  {
-    name: 'a word such as "execution" in a table or a column excuses a repeat',
-    seed: 9366,
-    explains: (mistake, trial) =>
-      misses(mistake, trial, 'repeated-job') !== undefined &&
-      listWrites(mistake, trial).some(({ table, column }) =>
-        [table, column].some((key) => /attempt|retry|tries|execution/.test(resolveName(trial.application, key))),
-      ),
-  },
-  {
-    name: "a job's lost writes pass if their total fits another route, or are too few to judge",
-    seed: 668,
-    explains: (_, trial) => hasChange(trial, 'undone-write'),
-  },
-  {
-    name: 'a table whose name suggests a cluster switches the counts off',
-    seed: 5919,
-    explains: ({ check }, { application }) =>
-      application.isComposed === true &&
-      !/row/.test(check) &&
-      /\bjgroups|seed_(?:nodes|hosts)/.test(writeSchema(application).join()),
-  },
   {
     name: 'a timer with the same query as a route leaves the gate undecided',
     seed: 101,
@@ -132,12 +93,9 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       listRoutes(mistake, trial).some(({ every }) => every !== undefined),
   },
   {
-    name: "an API that the load overloads is blamed on the worker's stop",
+    name: "a worker's stop is not tested if the load overloads the API",
     seed: 6200,
-    explains: ({ detail }, { command, application }) =>
-      command === 'worker-stop' &&
-      /recover|dropped/.test(detail) &&
-      application.routes.some(({ work }) => work.some(({ kind }) => kind === 'compute')),
+    explains: ({ category, detail }) => category === 'exit code 96' && detail.includes('steadily slower even before the fault'),
   },
   {
     name: "a timer's queries are added to the exact count of a route whose own count varies",
@@ -157,10 +115,6 @@ function misses<Kind extends Change['kind']>(
 ): (Change & { readonly kind: Kind }) | undefined {
   if (category !== 'false pass' && category !== 'exit code 96' && category !== 'broken rule') return undefined;
   return changes.find((each): each is Change & { readonly kind: Kind } => each.kind === kind);
-}
-
-function listWrites(mistake: Mistake, trial: Trial): Write[] {
-  return listRoutes(mistake, trial).flatMap(({ job = [] }) => job.filter((step) => step.kind === 'write'));
 }
 
 function hasChange({ changes }: Trial, ...kinds: Change['kind'][]): boolean {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
+import { exitCodeOf } from './questions.ts';
 import { type Model, testModel } from './testing/model.ts';
 
 const effect: Effect = {
@@ -27,13 +28,28 @@ test.for<[Partial<LedgerEntry>, string[], string]>([
   [{ missing: 5 }, ['api: 5 of 40 writes not done'], ''],
   [{ twice: 2 }, ['api: 2 of 40 writes done twice'], ''],
   [{ missing: 5, isActive: true }, [], 'still working off its backlog'],
-  [{ unsure: 1 }, [], 'may be lost'],
   [{ missing: 5, effect: { ...effect, isDistinct: false, isCumulative: false } }, [], 'one write may stand for all'],
 ])('a row with the counts %j', async ([counts, labels, note]) => {
   const { rows, notes, variants } = await testModel(['api:db:restart'], withLedger(createLedger(counts)));
   expect(rows[0]?.weaknesses.map(({ label }) => label)).toEqual(labels);
   expect(notes.join()).toContain(note);
   expect(variants.at(-1)?.backgroundWork).toEqual({ effects: [effect] });
+});
+
+test('writes that may be lost leave the row without an answer, unless `verify` gives it', async () => {
+  const model = withLedger(createLedger({ done: 37, unsure: 3 }));
+  const open = await testModel(['api:db:restart'], model);
+  expect([exitCodeOf(open, false), open.rows[0]?.problem]).toEqual([96, expect.stringMatching(/^3 of 40 writes.*may be lost/)]);
+  const everyResult = { ...model.everyResult, checks: [{ hook: 'verify', verdict: 'valid' }] };
+  const verified = await testModel(['api:db:restart'], { ...model, everyResult });
+  expect([exitCodeOf(verified, false), verified.notes.join()]).toEqual([0, expect.stringMatching(/may be lost.*`verify` holds/)]);
+});
+
+test("a worker's stop does not pass while one of its writes has no known route", async () => {
+  const ledger = createLedger({});
+  ledger.entries.push(...createLedger({ effect: { ...effect, id: 'other', isShared: true } }).entries);
+  const { rows } = await testModel(['worker-stop'], { everyResult: { ledger } });
+  expect(rows).toMatchObject([{ outcome: 'untested', problem: expect.stringContaining('which route causes') }]);
 });
 
 test('a job that waits for its lease is late, and no weakness', async () => {
@@ -97,4 +113,15 @@ test('--drain-timeout holds for the survey, the row and the healthy run that con
     drainTimeoutMs: 15_000,
   });
   expect(variants.map(({ backgroundWork }) => backgroundWork?.drainTimeout)).toEqual(['15s', '15s', '15s']);
+});
+
+test.for([
+  [0, 'weak'],
+  [0.8, 'untested'],
+] as const)('lasting failures after requests got %d ms slower in each ms before the fault: %s', async ([slope, outcome]) => {
+  const { rows } = await testModel(['worker-stop'], {
+    ...withLedger(createLedger({})),
+    respond: ({ atMs, fault }) => (fault === undefined ? { tookMs: 5 + slope * Math.max(0, atMs - 500) } : { error: 'HTTP_503' }),
+  });
+  expect([rows[0]?.outcome, rows[0]?.problem?.includes('steadily slower') ?? false]).toEqual([outcome, slope > 0]);
 });

@@ -12,6 +12,7 @@ import { rowId } from './rows.ts';
 import type { Survey } from './survey.ts';
 
 const MAX_NAMED_EFFECTS = 3;
+const VERIFIED = '`verify` holds';
 
 /** Returns why missing writes are no weakness, as a clause that can follow 'but'. */
 export function whyLossExcused({ effect, isActive }: LedgerEntry, { row, operations, control }: RowEvidence): string | undefined {
@@ -27,8 +28,16 @@ export function whyLossExcused({ effect, isActive }: LedgerEntry, { row, operati
 
 export function whyRepeatExcused({ result, giveUpMs }: RowEvidence): string | undefined {
   if (giveUpMs !== undefined) return 'the callers repeated their requests too';
-  const rules = result.checks.filter(({ hook }) => hook === 'verify');
-  return rules.length > 0 && rules.every(({ verdict }) => verdict === 'valid') ? '`verify` holds' : undefined;
+  return isVerified(result) ? VERIFIED : undefined;
+}
+
+function isVerified({ checks }: ScenarioResult): boolean {
+  const rules = checks.filter(({ hook }) => hook === 'verify');
+  return rules.length > 0 && rules.every(({ verdict }) => verdict === 'valid');
+}
+
+function whyDoubtExcused(entry: LedgerEntry, evidence: RowEvidence): string | undefined {
+  return isVerified(evidence.result) ? VERIFIED : whyLossExcused(entry, evidence);
 }
 
 /** Quotes the worker's own error, or else that of the row's caller. */
@@ -37,10 +46,18 @@ export function describeWorkerError({ effect }: LedgerEntry, evidence: RowEviden
   return own.length > 0 ? own : describeLoggedError(evidence, evidence.fault.startMs);
 }
 
-/** Returns why a run says nothing about background work that the healthy run has shown, or undefined. */
-export function whyNoLedger({ survey, result }: RowEvidence): string | undefined {
-  const isMissing = survey.effects.length > 0 && result.ledger === undefined && result.calls !== undefined;
-  return isMissing ? 'the background work was not counted, because the links failed or no job was accepted' : undefined;
+/** Returns why a run does not show whether the background work of the healthy run was done, or undefined. */
+export function whyWorkUnknown(evidence: RowEvidence): string | undefined {
+  const { row, survey, result } = evidence;
+  if (survey.effects.length > 0 && result.ledger === undefined && result.calls !== undefined)
+    return 'the background work was not counted, because the links failed or no job was accepted';
+  const unexcused = result.ledger?.entries.filter((each) => whyDoubtExcused(each, evidence) === undefined);
+  const [doubtful] = selectWorst(unexcused ?? [], ({ unsure }) => unsure);
+  if (doubtful !== undefined)
+    return `${describeUnsure(doubtful)}. Raise --drain-timeout, or check them with a scenario's \`verify\``;
+  if (row.failure.actsOn !== 'worker' || isVerified(result)) return undefined;
+  const shared = survey.ledger?.entries.find(({ effect }) => effect.from === row.to && effect.isShared === true);
+  return shared && `it is not known which route causes ${quoteCall(shared.effect)}: test that route alone`;
 }
 
 export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
@@ -57,14 +74,17 @@ export function notesOnBackgroundWork(evidence: RowEvidence): string[] {
   const { entries, waitedMs, drainMs = 0 } = ledger;
   const open = selectWorst(entries, ({ missing, unsure }) => missing + unsure).flatMap((each) => {
     const [{ effect, missing, expected }, excuse] = [each, whyLossExcused(each, evidence)];
-    if (missing === 0) return [describeUnsure(each)];
+    if (missing === 0) {
+      const answer = whyDoubtExcused(each, evidence);
+      return [`${describeUnsure(each)}${answer === undefined ? '' : `, but ${answer}`}.`];
+    }
     const counts = `${formatCount(missing)} of ${plural(expected, 'write')} of ${quoteCall(effect)}`;
     return excuse === undefined
       ? []
       : [`\`${effect.from}\` had not done ${counts} ${formatDuration(waitedMs)} after the load, but ${excuse}.`];
   });
   const repeated = selectWorst(entries, ({ twice, surplus }) => twice + surplus).flatMap((each) => {
-    const excuse = each.twice > 0 ? whyRepeatExcused(evidence) : 'they were not seen to repeat earlier values';
+    const excuse = each.twice > 0 ? whyRepeatExcused(evidence) : "they have new values, or may be a queue's own records";
     const counts = `${plural(each.twice + each.surplus, 'more write')} of ${quoteCall(each.effect)}`;
     return excuse === undefined ? [] : [`\`${each.effect.from}\` made ${counts} than the requests call for, but ${excuse}.`];
   });

@@ -2,8 +2,9 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
+import { growsThroughout } from '../../observe/ledger/job-waits.ts';
 import { classifyInvalid, describeUnproven } from '../../result/evidence.ts';
-import { whyNoLedger } from './background-work.ts';
+import { whyWorkUnknown } from './background-work.ts';
 import { judgeCallerExit } from './caller-exits.ts';
 import { isFailedRestart } from './detectors/dies.ts';
 import type { RowEvidence } from './evidence.ts';
@@ -31,7 +32,7 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
       judgeCallerExit(each, evidence) === undefined &&
       !isFailedRestart(each, evidence),
   );
-  const unhealthy = casualty?.reason ?? whyCold(evidence);
+  const unhealthy = casualty?.reason ?? whyCold(evidence) ?? whyOverloaded(evidence);
   if (unhealthy !== undefined) return unhealthy;
   const lacksProof = needsProof && !fault.proof.proven;
   const [skipped] = needsProof ? (result.skippedFaults ?? []) : [];
@@ -71,6 +72,13 @@ export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | 
   );
 }
 
+/** A queue that grows before the fault makes requests fail sooner or later, so their failures say nothing about the recovery. */
+function whyOverloaded({ operations, assertions }: RowEvidence): string | undefined {
+  if ([...operations, ...assertions].every(({ late }) => failuresAmong(late).length === 0)) return undefined;
+  const queueing = operations.find(({ before }) => growsThroughout(before.map(({ tookMs }) => tookMs)));
+  return queueing && `\`${queueing.name}\` got steadily slower even before the fault, so the load is too high: lower --rate`;
+}
+
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */
 export function whyNoWitness(evidence: RowEvidence): string | undefined {
   const { row, survey, operations } = evidence;
@@ -101,7 +109,7 @@ export function whyIncomplete(evidence: RowEvidence): string | undefined {
   const { row, operations, resumeMs } = evidence;
   if (resumeMs === undefined && operations.every(({ during }) => during.length === 0))
     return 'no request was sent during the failure: raise --rate';
-  return row.failure.whyUntested?.(evidence) ?? whyNoLedger(evidence);
+  return row.failure.whyUntested?.(evidence) ?? whyWorkUnknown(evidence);
 }
 
 /** Returns how much longer the load had to last to show whether operations recover, or to see a replica's callers cope. */

@@ -119,7 +119,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
       ...columns,
       rows,
       ...(leftOutRows.length > 0 && { leftOutRows }),
-      notes: [...runNotes.filter((text) => !isAboutJob(text)), ...notes, ...tester.notes],
+      notes: [...runNotes.filter((text) => !isAboutJob(text)), ...notes, ...tester.notes, ...tester.exceptions.describe()],
     };
     return { ...soFar, questions: answerMatrix(soFar, planMatrix(session, shown, selected, leftOut)) };
   };

@@ -2,12 +2,14 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { plural } from '../../../runtime/numbers.ts';
+import { notesOnAssumptions } from './assumptions.ts';
 import { notesOnBackgroundWork } from './background-work.ts';
 import { listCallerExits } from './caller-exits.ts';
 import { notesOnDeadConnections } from './detectors/keeps-dead-connections.ts';
 import { notesOnRequired } from './detectors/needs-optional.ts';
 import { notesOnRepeatedWrites } from './detectors/repeats-writes.ts';
 import { describePastFailure, type RowEvidence } from './evidence.ts';
+import { describeHalfDoneRequests } from './half-done-requests.ts';
 import { type Detected, findLastingInSideRun, type JudgedRun } from './judge.ts';
 import { observeLink } from './link-use.ts';
 import { readinessNotes } from './readiness.ts';
@@ -22,7 +24,9 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     .map(({ sentence }) => `In ${rowId(shown.row)}, one run showed what no other run confirmed: ${sentence}`);
   return [
     ...(isHeavy(shown.row) ? [] : readinessNotes(shown)),
-    ...(shown.row.failure.notes?.(shown) ?? []).map((note) => `In ${rowId(shown.row)}, ${note}`),
+    ...[...(shown.row.failure.notes?.(shown) ?? []), ...describeHalfDoneRequests(shown)].map(
+      (note) => `In ${rowId(shown.row)}, ${note}`,
+    ),
     ...notesOnGrowth(shown),
     ...restartNotes(shown),
     ...notesOnRepeatedWrites(shown),
@@ -30,6 +34,7 @@ export function notesOnRow(shown: RowEvidence, runs: readonly JudgedRun[], weakn
     ...notesOnDeadConnections(shown),
     ...(weaknesses.length === 0 ? [...notesOnRequired(shown), ...slowLinkNotes(shown)] : []),
     ...unconfirmed,
+    ...notesOnAssumptions(shown),
   ];
 }
 

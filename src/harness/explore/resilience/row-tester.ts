@@ -10,6 +10,7 @@ import { LONGER_RUNS, type LongerRun } from './detector.ts';
 import { machineState, missingWatchMs, whyCold, whyMismeasured } from './doubts.ts';
 import { type EvidenceContext, gatherEvidence, type RowEvidence } from './evidence.ts';
 import { decideRow, type Detected, type JudgedRun, type RowDecision, spoiledRun } from './judge.ts';
+import { NewExceptions } from './new-exceptions.ts';
 import { hasReport, type PlayOutcome } from './player.ts';
 import { notesOnRow } from './row-notes.ts';
 import type { RowPlan } from './row-plan.ts';
@@ -60,6 +61,7 @@ export interface TestedRow {
 export class RowTester {
   readonly notes = new Set<string>();
   readonly drivers = new KnownDrivers();
+  readonly exceptions: NewExceptions;
   readonly #session: ResilienceSession;
   readonly #context: EvidenceContext;
   readonly #rates: LoadRates;
@@ -73,6 +75,7 @@ export class RowTester {
   #hasReported = false;
 
   constructor(session: ResilienceSession, context: EvidenceContext, rates: LoadRates) {
+    this.exceptions = new NewExceptions(context.survey.logPatterns);
     this.#rates = rates;
     this.#session = session;
     this.#context = context;
@@ -193,6 +196,7 @@ export class RowTester {
   ): Promise<MatrixRow> {
     const shownLast = [...sources].toSorted(([a], [b]) => Number(a === shown) - Number(b === shown)).map(([, source]) => source);
     const runs = foldersOf(shownLast);
+    for (const run of sources.keys()) if (run.evidence !== undefined) this.exceptions.add(run.evidence);
     if (problem !== undefined && detected.length === 0) return untestedRow(row, problem, runs);
     const evidence = known(shown?.evidence, 'a decided row has a run with evidence');
     for (const note of notesOnRow(evidence, [...sources.keys()], detected)) this.notes.add(note);

@@ -47,7 +47,15 @@ export interface RunEvidence extends Limits {
   readonly members: readonly Member[];
   readonly survey: Pick<
     Survey,
-    'dependencies' | 'fronts' | 'hasTraffic' | 'hasUnreadTraffic' | 'servicesOf' | 'dropsPackets' | 'effects' | 'ledger'
+    | 'dependencies'
+    | 'fronts'
+    | 'hasTraffic'
+    | 'hasUnreadTraffic'
+    | 'servicesOf'
+    | 'dropsPackets'
+    | 'effects'
+    | 'ledger'
+    | 'jointWrites'
   >;
   /** The row's failure. A restart ends when the member is ready again. */
   readonly fault: FaultWindow;

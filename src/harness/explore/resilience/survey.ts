@@ -6,6 +6,7 @@ import { describeReason } from '../../report/text/verdict/reason-sentences.ts';
 import type { Details, LinkCall, LinkStatement } from '../../result/documents/details.ts';
 import type { CallFigures } from '../../result/parts/calls.ts';
 import { type Effect, isExact, type LedgerResult } from '../../result/parts/ledger.ts';
+import type { LogPattern } from '../../result/parts/members.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { CLIENT } from '../../links/rule.ts';
 import type { Member } from '../../systems/running-system.ts';
@@ -19,6 +20,7 @@ import {
   type Operation,
   type OperationId,
 } from './operations.ts';
+import { type JointWrites, learnJointWrites } from './half-done-requests.ts';
 import type { Played } from './player.ts';
 import { type DependencyUse, findFronts, hasUnreadTraffic, observeUse, whyTableUnused } from './route-use.ts';
 import type { Dependency } from './row-plan.ts';
@@ -33,6 +35,10 @@ export interface Survey {
   readonly ledger: LedgerResult | undefined;
   /** The background writes that the rows count. */
   readonly effects: readonly Effect[];
+  /** The writes that the requests themselves make together. */
+  readonly jointWrites: readonly JointWrites[];
+  /** The errors and warnings that members log without any fault. */
+  readonly logPatterns: readonly LogPattern[];
   /** One member of each service that makes such writes. */
   readonly workers: readonly Member[];
   /** Time from the start of the load until each of these writes had been made once, rounded down to half seconds. */
@@ -135,6 +141,8 @@ export function readSurvey(run: SurveyRun, scenario: ValidScenario, members: rea
     dependencies,
     ledger,
     effects: entries.map(({ effect }) => effect),
+    jointWrites: learnJointWrites(run.result.calls?.routes ?? [], details, members),
+    logPatterns: run.result.logPatterns ?? [],
     workers: [...working].flatMap((name) => members.find(({ service }) => service === name) ?? []),
     workStartMs: Math.floor(Math.max(0, ...entries.map(({ firstMs = 0 }) => firstMs)) / 500) * 500,
     replicas: members.filter(({ service }) => ids(service).length > 1 && isConnected(service)),

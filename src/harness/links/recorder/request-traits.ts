@@ -45,7 +45,14 @@ export function findIdempotencyKey({ target, headers }: RequestHead, body: strin
 export function isWrite(head: RequestHead, body: string): boolean {
   if (IDEMPOTENT_METHODS.has(head.method)) return false;
   if (/"query"\s*:\s*"(?:\s|\\n)*(?:query\b|\{)/.test(body)) return false;
-  const name = requestPath(head).split(/[/:]/).findLast(Boolean) ?? '';
+  return !isReadByName(`${head.method} ${requestPath(head)}`);
+}
+
+/** Whether only the verb in its path says that a request changes nothing. @param route such as 'POST /products/_search' */
+export function isReadByName(route: string): boolean {
+  const [method = '', path = ''] = route.split(' ');
+  if (IDEMPOTENT_METHODS.has(method)) return false;
+  const name = path.split(/[/:]/).findLast(Boolean) ?? '';
   const [, verb = ''] = /^_?(?:[Bb]atch[_-]?)?([A-Za-z][a-z]*)/.exec(name) ?? [];
-  return !READ_VERBS.has(verb.toLowerCase()) || /OrCreate|And[A-Z]|[_-](?:and|or|out|in)\b|^Check(?:Out|In)/.test(name);
+  return READ_VERBS.has(verb.toLowerCase()) && !/OrCreate|And[A-Z]|[_-](?:and|or|out|in)\b|^Check(?:Out|In)/.test(name);
 }

@@ -31,6 +31,10 @@ export const coldCache: Failure = {
   whyUntested: (run) => OVERLOAD.whyUntested(run) ?? whyNoCache(run),
   // The deleted data may be missed by a check, which is no fault of the service.
   skipsDetector: (kind, run) => kind === 'wrong-results' || OVERLOAD.skipsDetector(kind, run),
+  notes: ({ row: { to } }) =>
+    CACHE_NAME.test(to)
+      ? [`\`${to}\` is assumed to be a cache because of its name. If it is none, give --skip ${to}:cold-cache.`]
+      : [],
   imitates: () => 'a cache that is flushed or replaced at a busy time',
   describe: ({ to }) => `when \`${to}\` is emptied under load`,
   describePast: ({ to }) => `\`${to}\` was emptied`,
