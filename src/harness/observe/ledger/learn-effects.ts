@@ -54,9 +54,13 @@ export function learnFromTotals(ledger: Ledger, nowMs: number, findRecorded?: Fi
 function findRatioOfAttempts(account: CallAccount, ledger: Ledger): Ratio | undefined {
   const { attempts, calls } = account;
   if (attempts.total === calls.total) return undefined;
-  const routes = listPossibleCauses(account, ledger).filter(
-    ({ accepted }) => accepted.total === attempts.total && followsRequests(accepted, attempts),
-  );
+  const possible = listPossibleCauses(account, ledger);
+  const fitting = [...possible.map((route) => [route]), preferWriting(possible)].filter((group) => {
+    const causes = group.map((route) => toCause(route, 1));
+    const expected = traceExpected(causes, ledger);
+    return expected.total === attempts.total && followsRequests(expected, attempts);
+  });
+  const routes = [...new Set(fitting.flat())];
   return findRatio(attempts.total, routes);
 }
 

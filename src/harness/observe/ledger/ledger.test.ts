@@ -95,6 +95,12 @@ describe('learning', () => {
   const undone = [{ transaction: 1 }, control('ROLLBACK', 'undone')];
   test.for<[string, number, Job, string[]]>([
     ['the commits fit the other route', 2, (number) => (number % 2 === 0 ? [{}] : undone), ['1 POST /orders']],
+    [
+      'both routes make it, and the commits fit one',
+      2,
+      (number) => (number % 2 === 0 ? [{}, ...undone] : [{}]),
+      ['1 POST /orders', '1 POST /rare'],
+    ],
     ['each job rolls back and tries again', 3, () => [...undone, {}], ['1 POST /orders']],
     ['four writes follow four requests', 10, (number) => (number % 10 === 0 ? [{}] : []), ['1 POST /rare']],
     ['four writes precede their requests', 10, (number) => (number < 4 ? [{}] : []), []],

@@ -59,8 +59,8 @@ export function describeOpenWrites(
     );
   };
   // A threshold asks about all work. The total of a rare or partly lost write can be judged only when that write has stopped.
-  const isAskedFor = ({ call, calls }: CallAccount): boolean =>
-    minWaitMs > 0 && state.waitedMs < MIN_WATCH_MS && ledger.roles.isWorker(call.from) && isActive(calls, state.nowMs);
+  const isAskedFor = ({ calls }: CallAccount): boolean =>
+    minWaitMs > 0 && state.waitedMs < MIN_WATCH_MS && isActive(calls, state.nowMs);
   const open = ledger
     .listBackgroundWrites()
     .filter((each) => !known.some(({ id }) => id === each.id) && listPossibleCauses(each, ledger).length > 0)
