@@ -26,7 +26,12 @@ function withDatabase(attempts: (sinceMs: number) => Partial<LinkStatement>[], m
     });
     return [{ ...common, name: SELECT, tables: ['prices'], startMs: 0, drivers: ['SQLAlchemy'] }, ...writes];
   };
-  const route = (load: string, name: string) => ({ load, name: `GET /${load}`, requests: 10, byName: [{ ...EDGE, name }] });
+  const route = (load: string, name: string) => ({
+    load,
+    name: `GET /${load}`,
+    requests: 10,
+    byName: [{ ...EDGE, name, calls: { min: 1, median: 1, max: 1 } }],
+  });
   const calls = {
     dependencies: [],
     byName: [

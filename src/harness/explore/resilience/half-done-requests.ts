@@ -9,8 +9,7 @@ import type { Details } from '../../result/documents/details.ts';
 import { callKey, type RouteCalls } from '../../result/parts/calls.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { callsOn } from './call-lists.ts';
-import { failuresAmong } from './operations.ts';
-import type { RunEvidence } from './run-evidence.ts';
+import { failuresAmong, type Operation } from './operations.ts';
 
 type RouteWrite = RouteCalls['byName'][number];
 
@@ -22,6 +21,12 @@ interface Recorded {
 /** Two or more writes that each request of a route makes, and that nothing else makes. */
 export interface JointWrites extends Pick<RouteCalls, 'load' | 'name'> {
   readonly writes: readonly RouteWrite[];
+}
+
+interface DisturbedRun extends Recorded {
+  readonly survey: { readonly jointWrites: readonly JointWrites[] };
+  readonly operations: readonly Operation[];
+  readonly members: readonly Member[];
 }
 
 /** @param recorded the calls of the healthy run that has shown these routes */
@@ -38,7 +43,7 @@ export function learnJointWrites(routes: readonly RouteCalls[], recorded: Record
   });
 }
 
-export function describeHalfDoneRequests(run: RunEvidence): string[] {
+export function describeHalfDoneRequests(run: DisturbedRun): string[] {
   return run.survey.jointWrites.flatMap(({ load, name, writes }) => {
     const counted = writes
       .map((write) => ({ name: shortenStatement(write.name), requests: countRequests(write, run, run.members) }))

@@ -186,6 +186,6 @@ test.for<[string, NonNullable<Client['call']>]>([
   ['assumed to only read', (request) => (request % 2 === 0 ? { route: 'POST /check', isWrite: false } : {})],
   ['assumed to apply such a call only once', (request) => ({ keyDigest: String(request) })],
 ])('a repeat that a name excuses gets the note: %s', async ([note, call]) => {
-  expect(String((await judge('lost-response', { pausesMs: [10], call })).notes)).toContain(note);
-  expect(String((await judge('lost-response', { pausesMs: [10] })).notes)).not.toContain(note);
+  expect((await judge('lost-response', { pausesMs: [10], call })).notes).toContain(note);
+  expect((await judge('lost-response', { pausesMs: [10] })).notes).not.toContain(note);
 });

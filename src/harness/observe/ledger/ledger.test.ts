@@ -105,7 +105,7 @@ describe('learning', () => {
     ['four writes follow four requests', 10, (number) => (number % 10 === 0 ? [{}] : []), ['1 POST /rare']],
     ['four writes precede their requests', 10, (number) => (number < 4 ? [{}] : []), []],
     ['four writes come at the end', 10, (number) => (number >= 36 ? [{}] : []), []],
-  ])('the cause if %s', ([, period, job, causes]) => expect(learnBesideRareRoute(period, job)).toEqual(causes));
+  ])('the cause if %s', ([, period, job, causes]) => expect(learnBesideRareRoute(period, job).sort()).toEqual(causes));
 });
 
 describe('the balance', () => {
