@@ -84,8 +84,8 @@ a fresh system for each commit and runs the whole scenario. The gate judges the 
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
-results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
-HEAD and not in BASE. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies while BASE's
+version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
 An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. It never expires.
 
 results/thresholds.json raises the smallest change that counts, for the benchmarks that it lists: [{ "benchmark": "orders/*", "change": "10%" }].

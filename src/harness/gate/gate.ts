@@ -14,7 +14,8 @@ import { askAbout } from '../report/text/gate/gate-questions.ts';
 import { makeGateFolder } from './gate-folder.ts';
 import type { GateOptions } from './gate-options.ts';
 import { concludeGate, findOpenFigures, type GateRules, hasFailed } from './gate-verdict.ts';
-import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './lists/accepted.ts';
+import { accept, readAccepted } from './lists/accepted.ts';
+import { selectEntries } from './lists/entries-in-force.ts';
 import type { GateLists } from './lists/listed-ids.ts';
 import { ignoreSmallChanges } from './lists/min-change.ts';
 import { readThresholds } from './lists/thresholds.ts';
@@ -49,15 +50,13 @@ export interface GateOutcome {
 /**
  * Runs the gate.
  * @param cleanup stops all processes and removes both trees. Dispose it after the result is saved
- * @throws TreeError, BenchmarkProcessError, ResultError or AcceptanceError when the gate cannot start, and the signal's reason when it is
+ * @throws TreeError, BenchmarkProcessError or ResultError when the gate cannot start, and the signal's reason when it is
  * aborted before the first round
  */
 export async function runGate(options: GateOptions, cleanup: AsyncDisposableStack): Promise<GateOutcome> {
   const { clock, onProgress } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const entries = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
-  const accepted = entries.filter((each) => each.unanswered === undefined);
-  const gaps = entries.filter((each) => each.unanswered === true);
   const renamings = await readRenamings(join(options.checkout, 'results', 'renamed.json'));
   const thresholds = await readThresholds(options.thresholdsPath);
   const startedWallMs = clock.wallTime();
@@ -67,12 +66,11 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
   const hasOthers = options.scenarios.length + (options.commands?.length ?? 0) > 0;
   const beforeInstall = async (checkedOut: Trees) => (hasOthers ? undefined : requireBenchmarkFiles(checkedOut, options));
   const trees = await prepareTrees({ ...options, folder, onStep, beforeInstall }, cleanup);
-  const holding = await acceptancesBetween(accepted, trees.base, trees.head, clock);
-  const lapsed = await lapsedAcceptances(accepted, trees.head, clock);
+  const { acceptances, gaps, lapsed, warnings } = await selectEntries(entries, options.acceptedPath, trees, clock);
   const environment = await captureEnvironment(clock, { folder: trees.head.folder });
   const cores = pinnableCores();
-  const lists = { acceptances: holding, thresholds };
-  const found = { trees, folder, gaps, renamings, valgrind, cores, lists, lapsed, environment };
+  const lists = { acceptances, thresholds };
+  const found = { trees, folder, gaps, renamings, valgrind, cores, lists, lapsed, warnings, environment };
   return judgeTrees({ ...options, ...found, startMs, startedWallMs, cleanup, onStep });
 }
 
@@ -80,6 +78,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
 export interface PreparedGate extends Omit<GateContext, 'random' | 'profiles'> {
   readonly lists: GateLists;
   readonly lapsed: NonNullable<Gate['lapsed']>;
+  readonly warnings?: readonly string[];
   readonly environment: Gate['environment'];
   readonly startMs: number;
   readonly startedWallMs: number;
@@ -103,6 +102,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
     .flatMap(({ experiments }) => experiments)
     .flatMap(({ metrics }) => metrics.filter(isPrimary).map(askAbout));
   const measured = await measure(groups, rules, budgetMs, context);
+  const warnings = [...(trees.isolation?.warnings ?? []), ...(prepared.warnings ?? [])];
   const result: Omit<Gate, 'exit'> = {
     schema: 'windtunnel-gate',
     schemaVersion: GATE_VERSION,
@@ -122,6 +122,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
     ...(shard && { shard }),
     ...ignoreSmallChanges(measured, options.minChange),
     ...trees.isolation,
+    ...(warnings.length > 0 && { warnings }),
     added: listings.flatMap(({ added = [] }) => added),
     removed: listings.flatMap(({ removed = [] }) => removed),
     broken: listings.flatMap(({ broken = [] }) => broken),

@@ -1,17 +1,14 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { systemClock } from '../../../runtime/clock.ts';
 import { renderGateMarkdown } from '../../report/formats/gate-markdown.ts';
 import { renderGate } from '../../report/text/gate/gate-text.ts';
 import { type Acceptance, type Gate, type GateSubject, gateSchema } from '../../result/documents/gate.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
-import { accept, acceptancesBetween, lapsedAcceptances, readAccepted } from './accepted.ts';
+import { accept, readAccepted } from './accepted.ts';
 import { concludeGate } from '../gate-verdict.ts';
 import { leastChangeFor, readThresholds } from './thresholds.ts';
-import { GatedRepository } from '../testing/gated-repository.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -64,29 +61,6 @@ describe('the file', () => {
   ])('that is %s is refused, the place named', async (_, text, message) => {
     await expect(read(text)).rejects.toThrow(message);
   });
-});
-
-test('an acceptance holds while its commit is in HEAD and not in BASE', async () => {
-  using repository = new GatedRepository();
-  const [first, second, third] = [1, 2, 3].map((steps) => repository.commit({ steps, messages: 1 }));
-  const tree = (commit = '') => ({ folder: repository.folder, project: repository.folder, commit, dirty: false });
-  const of = async (commit = '', base = first, head = third) =>
-    (await acceptancesBetween([{ ...ENTRY, commit }], tree(base), tree(head), systemClock)).length;
-  expect(await of(second)).toBe(1);
-  expect(await of(third?.slice(0, 8))).toBe(1);
-  expect(await of(first)).toBe(0);
-  expect(await of(third, first, second)).toBe(0);
-  expect(await of('0123456')).toBe(0);
-  const entries = [first, third, '0123456'].map((commit = '') => ({ ...ENTRY, commit }));
-  expect(await lapsedAcceptances(entries, tree(second), systemClock)).toEqual(entries.slice(1));
-  // In a shallow clone, as CI makes it, nobody can tell whether HEAD has the commit.
-  const clone = join(folder, 'clone');
-  execFileSync('git', ['clone', '--quiet', '--depth', '1', `file://${repository.folder}`, clone]);
-  const shallow = { ...tree(third), folder: clone };
-  const entry = { ...ENTRY, commit: second ?? '' };
-  await expect(acceptancesBetween([entry], shallow, shallow, systemClock)).rejects.toThrow("run 'git fetch --unshallow' first");
-  execFileSync('git', ['fetch', '--quiet', '--unshallow'], { cwd: clone });
-  expect(await acceptancesBetween([entry], { ...shallow, commit: first ?? '' }, shallow, systemClock)).toEqual([entry]);
 });
 
 describe('a slowdown is accepted', () => {

@@ -1,24 +1,15 @@
-// results/accepted.json lists intended slowdowns, reviewed like code. Each entry names a commit. The entry applies to a gate if
-// HEAD contains that commit and BASE does not. The file also lists the questions that may stay unanswered, in any gate.
+// results/accepted.json lists intended slowdowns, reviewed like code. The file also lists the questions that may stay
+// unanswered. entries-in-force.ts selects the entries that apply to a gate.
 
 import { z } from 'zod';
 import type { CountComparison } from '../../result/documents/comparison.ts';
-import { ExpectedError } from '../../../runtime/exit-code.ts';
-import type { Clock } from '../../../runtime/clock.ts';
 import { MIN_CHANGE } from '../../compare/rounds/gate-rule.ts';
 import { MIN_COUNTED_CHANGE } from '../../compare/figures/instructions.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
-import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject } from '../../result/documents/gate.ts';
 import { idWithPath, spellingsOf } from '../../result/shown-names.ts';
-import type { Tree } from '../trees/trees.ts';
 import { findRatioToAccept } from '../../report/text/gate/gate-format.ts';
-
-/** The gate cannot determine whether an accepted slowdown applies. */
-class AcceptanceError extends ExpectedError {
-  override readonly name = 'AcceptanceError';
-}
 
 const gapSchema = z.strictObject({
   benchmark: z.string().min(1).describe('The name of a route, a link, a benchmark or one figure, or a glob'),
@@ -48,39 +39,6 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
     if (error instanceof ResultError && error.code === 'missing') return [];
     throw error;
   }
-}
-
-/**
- * Returns the accepted slowdowns whose commit is in HEAD but not in BASE.
- * @throws AcceptanceError if a shallow clone lacks the history to decide that
- */
-export async function acceptancesBetween(
-  accepted: readonly Acceptance[],
-  base: Tree,
-  head: Tree,
-  clock: Clock,
-): Promise<Acceptance[]> {
-  const isIn = async (commit: string, tree: Tree) =>
-    (await git(head.folder, clock, 'merge-base', '--is-ancestor', commit, tree.commit)) !== undefined;
-  const isShallow = accepted.length > 0 && (await git(head.folder, clock, 'rev-parse', '--is-shallow-repository')) === 'true';
-  const holding: Acceptance[] = [];
-  for (const each of accepted) {
-    const [isOfHead, isOfBase] = [await isIn(each.commit, head), await isIn(each.commit, base)];
-    if (isShallow && !isOfHead && !isOfBase)
-      throw new AcceptanceError(
-        `the accepted slowdown of ${each.benchmark} refers to commit ${each.commit}, which this shallow clone does not have: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`,
-      );
-    if (isOfHead && !isOfBase) holding.push(each);
-  }
-  return holding;
-}
-
-/** Returns the accepted slowdowns whose commit is not an ancestor of HEAD, as after a rebase or a squash. */
-export async function lapsedAcceptances(accepted: readonly Acceptance[], head: Tree, clock: Clock): Promise<Acceptance[]> {
-  const lapsed: Acceptance[] = [];
-  for (const each of accepted)
-    if ((await git(head.folder, clock, 'merge-base', '--is-ancestor', each.commit, head.commit)) === undefined) lapsed.push(each);
-  return lapsed;
 }
 
 /**

@@ -63,7 +63,8 @@ export const acceptanceSchema = z.strictObject({
   commit: z
     .string()
     .regex(/^[0-9a-f]{7,40}$/, 'a commit is 7 to 40 hexadecimal digits')
-    .describe('The commit that made it slower. It must be part of HEAD and not of BASE'),
+    .optional()
+    .describe('The commit that made it slower. The entry does not apply if BASE has that commit'),
 });
 export type Acceptance = z.infer<typeof acceptanceSchema>;
 

@@ -134,10 +134,13 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     paragraph(packagesPhrase(gate), { label: 'packages' }),
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
     ...unused.map(({ benchmark, commit }) =>
-      remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) ${whyUnused(benchmark, gate)}`),
+      remark(
+        'unused acceptance',
+        phrase`${quote(benchmark)}${commit === undefined ? '' : phrase` (${quote(commit.slice(0, 7))})`} ${whyUnused(benchmark, gate)}`,
+      ),
     ),
     ...(timed.length === 0 ? [] : [paragraph(whyTimed, { indent: 0, tone: 'doubtful' })]),
-    ...lapsed.map(({ benchmark, commit }) =>
+    ...lapsed.map(({ benchmark, commit = '' }) =>
       remark(
         'lapsed acceptance',
         phrase`${quote(benchmark)} names ${quote(commit.slice(0, 7))}, which is not part of HEAD: after a rebase, name the new commit`,
@@ -163,14 +166,19 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
   return series([...shown, ...(packages.length > MAX_PACKAGES ? [`and ${packages.length - MAX_PACKAGES} more`] : [])]);
 }
 
-/** Shows the entry of accepted.json for the largest regression. CI often measures a merge commit, so the user names the commit. */
+const MAX_ENTRIES = 10;
+
+/** Shows the entries of accepted.json for the regressions, the largest first. */
 function acceptancePhrase(gate: Gate): Phrase {
-  const { subject, direction } = findLargest(gateChanges(gate)) ?? {};
-  if (direction !== 'worse' || subject === undefined) return '';
-  const ratio = suggestRatio(subject);
-  if (ratio === undefined) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
-  return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}, with the hash of the commit that causes it`;
+  const entries = byImportance(gateChanges(gate)).flatMap(({ subject, direction }) => {
+    const ratio = suggestRatio(subject);
+    if (direction !== 'worse' || ratio === undefined) return [];
+    const name = subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id;
+    return `{ "benchmark": ${JSON.stringify(name)}, "ratio": ${ratio}, "reason": "…" }`;
+  });
+  if (entries.length === 0) return '';
+  const list = `[${entries.slice(0, MAX_ENTRIES).join(', ')}]`;
+  return phrase`list each regression in results/accepted.json, as in ${quoteName(list)}, and commit that with your change`;
 }
 
 function describeAcceptedGaps(gate: Gate): string[] {

@@ -143,5 +143,5 @@ function valueText({ unit, id, measure }: GateSubject, value: number | undefined
 }
 
 function acceptanceText({ ratio, commit, reason }: Acceptance): string {
-  return `up to ${changeText(ratio)}, by ${commit.slice(0, 7)}: ${reason}`;
+  return `up to ${changeText(ratio)}${commit === undefined ? '' : `, by ${commit.slice(0, 7)}`}: ${reason}`;
 }

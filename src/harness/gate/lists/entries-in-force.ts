@@ -1,0 +1,97 @@
+// Decides which entries of accepted.json apply to a gate. An entry applies while BASE's file lacks it, so it survives a rebase or
+// a squash, and ends with its merge.
+
+import { join, relative, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Clock } from '../../../runtime/clock.ts';
+import { isWithin, realPath } from '../../../runtime/real-path.ts';
+import type { Acceptance } from '../../result/documents/gate.ts';
+import { git } from '../../result/environment.ts';
+import { ResultError } from '../../result/storage/error.ts';
+import type { Trees } from '../trees/trees.ts';
+import { type AcceptedGap, readAccepted } from './accepted.ts';
+
+/** The name of the gap that lets a gate pass although BASE cannot start. Other gaps never expire. */
+export const BASE_GAP = 'BASE';
+
+type Entry = Awaited<ReturnType<typeof readAccepted>>[number];
+
+export interface EntriesInForce {
+  readonly acceptances: Acceptance[];
+  readonly gaps: AcceptedGap[];
+  /** Entries of a file outside git whose commit is not in HEAD. Nothing can tell whether they have been merged. */
+  readonly lapsed: Acceptance[];
+  readonly warnings: string[];
+}
+
+/** @param path the file that has `entries` */
+export async function selectEntries(
+  entries: readonly Entry[],
+  path: string,
+  trees: Trees,
+  clock: Clock,
+): Promise<EntriesInForce> {
+  const inForce: EntriesInForce = { acceptances: [], gaps: [], lapsed: [], warnings: [] };
+  if (entries.length === 0) return inForce;
+  const ofBase = await readEntriesOfBase(path, trees, clock);
+  const added = subtract(entries, ofBase ?? [], isDeepStrictEqual);
+  const dropped = subtract(ofBase ?? [], entries, isDeepStrictEqual);
+  const fresh = subtract(added, dropped, (a, b) => isDeepStrictEqual({ ...a, reason: '' }, { ...b, reason: '' }));
+  for (const entry of entries) {
+    if (entry.unanswered === true) {
+      if (entry.benchmark !== BASE_GAP || fresh.includes(entry)) inForce.gaps.push(entry);
+    } else if (fresh.includes(entry)) {
+      const place = entry.commit === undefined ? 'between' : await locateCommit(entry.commit, trees, clock);
+      if (place === 'unknown' && ofBase === undefined) inForce.lapsed.push(entry);
+      else if (place !== 'outside') inForce.acceptances.push(entry);
+    }
+  }
+  for (const { benchmark } of added.filter((each) => isBoundToMerge(each) && !fresh.includes(each)))
+    inForce.warnings.push(
+      `The accepted entry '${benchmark}' does not apply, because only its reason differs from BASE's. For a new change, keep the old entry and add another.`,
+    );
+  if (ofBase === undefined && entries.some(isBoundToMerge))
+    inForce.warnings.push(
+      `The entries of ${path} never expire, because BASE has no readable version of that file. Commit it, with 'git add -f' if git ignores it.`,
+    );
+  return inForce;
+}
+
+function isBoundToMerge(entry: Entry): boolean {
+  return entry.unanswered === true ? entry.benchmark === BASE_GAP : entry.commit === undefined;
+}
+
+/** Returns undefined for a file that git cannot have, or that is malformed in BASE. */
+async function readEntriesOfBase(path: string, { checkout, base }: Trees, clock: Clock): Promise<Entry[] | undefined> {
+  const file = realPath(resolve(path));
+  if (!isWithin(checkout, file) || (await git(checkout, clock, 'check-ignore', file)) !== undefined) return undefined;
+  try {
+    return await readAccepted(join(base.folder, relative(checkout, file)));
+  } catch (error) {
+    if (error instanceof ResultError) return undefined;
+    throw error;
+  }
+}
+
+/** Each of `others` removes at most one entry, so that the same slowdown can be accepted a second time. */
+function subtract(entries: readonly Entry[], others: readonly Entry[], isSame: (a: Entry, b: Entry) => boolean): Entry[] {
+  const left = [...entries];
+  for (const other of others) {
+    const at = left.findIndex((entry) => isSame(entry, other));
+    if (at >= 0) left.splice(at, 1);
+  }
+  return left;
+}
+
+/** A commit is unknown after a rebase or a squash, and in a shallow clone. */
+async function locateCommit(
+  commit: string,
+  { base, head, checkout }: Trees,
+  clock: Clock,
+): Promise<'between' | 'outside' | 'unknown'> {
+  const isAncestor = async (older: string, newer: string): Promise<boolean> =>
+    (await git(checkout, clock, 'merge-base', '--is-ancestor', older, newer)) !== undefined;
+  if (await isAncestor(commit, base.commit)) return 'outside';
+  if (await isAncestor(commit, head.commit)) return 'between';
+  return (await isAncestor(head.commit, commit)) ? 'outside' : 'unknown';
+}
