@@ -19,7 +19,10 @@ export const DEFAULT_GATES = 10;
 export const DEFAULT_TURNS = 2;
 
 export const GATE_OPTIONS = {
-  base: { placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
+  base: {
+    placeholder: 'REF',
+    description: "the commit, branch or tag to compare with; 'main...' is the commit at which your branch left main",
+  },
   head: {
     placeholder: 'REF',
     description: 'the commit, branch or tag to judge',

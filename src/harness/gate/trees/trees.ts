@@ -7,6 +7,7 @@ import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.t
 import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
 import { checkOut } from './check-out.ts';
+import { findCommits } from './commits.ts';
 import { breakHardLinks } from './copy-packages.ts';
 import { provideDependencies } from './dependencies.ts';
 import { listMeasuredPrograms, type Measured } from './measured-programs.ts';
@@ -60,10 +61,8 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   const root = await git(checkout, clock, 'rev-parse', '--show-toplevel');
   if (root === undefined) throw new TreeError(`${checkout} is not a git checkout: run the gate inside a repository`);
   const project = (await git(checkout, clock, 'rev-parse', '--show-prefix')) ?? '';
-  const commits = {
-    base: await commitOf(root, options.base, '--base', clock),
-    head: await commitOf(root, options.head ?? 'HEAD', '--head', clock),
-  };
+  const commits = await findCommits(root, options.base, options.head ?? 'HEAD', clock);
+  if (commits.warning !== undefined) options.onNote?.(commits.warning);
   const makeTree = async (name: 'base' | 'head', withChanges: boolean): Promise<Tree> => {
     const commit = commits[name];
     signal.throwIfAborted();
@@ -79,6 +78,7 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   const exposure = await separateTrees([trees.base.folder, trees.head.folder], root, cleanup);
   if (exposure !== undefined) options.onNote?.(exposure);
   const isolation = await isolate(trees, options);
+  if (commits.warning !== undefined) isolation.warnings = [commits.warning, ...(isolation.warnings ?? [])];
   for (const side of ['base', 'head'] as const) {
     await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
     if (options.prepare === undefined) continue;
@@ -112,51 +112,4 @@ async function build(command: string, side: string, { project, commit }: Tree, o
     const { message } = error as Error;
     throw new TreeError(`--prepare failed in ${where}: ${message}${adviseOnOverlays(project, message)}`, { cause: error });
   });
-}
-
-async function commitOf(root: string, ref: string, option: string, clock: Clock): Promise<string> {
-  // Git would read a leading '-' as an option.
-  const find = (name: string) => git(root, clock, 'rev-parse', '--verify', '--quiet', `${name}^{commit}`);
-  const commit = ref.startsWith('-') ? undefined : await find(ref);
-  if (commit !== undefined) return commit;
-  throw new TreeError(`${option} '${ref}' is not a commit of ${root}${await adviceFor(root, ref, option, find, clock)}`);
-}
-
-const MAX_BRANCHES = 8;
-
-async function describeBranches(root: string, clock: Clock): Promise<string> {
-  const listed = await git(
-    root,
-    clock,
-    'for-each-ref',
-    '--sort=-committerdate',
-    '--format=%(refname:lstrip=2)',
-    'refs/heads',
-    'refs/remotes',
-  );
-  const names = (listed ?? '').split('\n').filter((name) => name !== '' && !name.endsWith('/HEAD'));
-  if (names.length === 0) return ". The repository has no branch: name a commit from 'git log'";
-  const shown = names.slice(0, MAX_BRANCHES).join(', ');
-  return names.length > MAX_BRANCHES
-    ? `. The latest branches are: ${shown}. 'git branch --all' lists the rest`
-    : `. The branches are: ${shown}`;
-}
-
-/** Returns advice on how to fetch the commit. Clones in CI often have one branch and one commit. */
-async function adviceFor(
-  root: string,
-  ref: string,
-  option: string,
-  find: (ref: string) => Promise<string | undefined>,
-  clock: Clock,
-): Promise<string> {
-  if ((await find(`origin/${ref}`)) !== undefined) return `; there is ${option} origin/${ref}`;
-  if (ref === 'main' && (await find('master')) !== undefined) return `; there is ${option} master`;
-  if ((await git(root, clock, 'rev-parse', '--is-shallow-repository')) !== 'true') return describeBranches(root, clock);
-  if (/^[0-9a-f]{40}$/.test(ref)) return `, which is a shallow clone: run 'git fetch --depth 1 origin ${ref}' first`;
-  const branch = /^(?:origin\/)?([\w./-]+)$/.exec(ref)?.[1];
-  const isBranch = branch !== undefined && !/^([0-9a-f]{7,40}|HEAD)$/.test(branch);
-  return isBranch
-    ? `, which is a shallow clone: run 'git fetch --depth 1 origin ${branch}:refs/remotes/origin/${branch}', and use ${option} origin/${branch}`
-    : `, which is a shallow clone: run 'git fetch --unshallow' first (in GitHub Actions: fetch-depth: 0)`;
 }
