@@ -50,6 +50,7 @@ async function gateUpgrade(file: string, template: string, baseVersion = '1') {
 
 test.each([
   ['requirements.txt', 'shoptax==VERSION'],
+  ...nightly(['requirements-dev.txt', 'shoptax==VERSION\nmypy==VERSION\nunbuildable==1']),
   ...nightly(['constraints.txt', 'shoptax==VERSION']),
   ...nightly(['pyproject.toml', '[project]\nname = "shop"\n[dependency-groups]\nbench = ["shoptax<=VERSION"]']),
 ])('each side gets the packages of its own %s', async (file, template) => {

@@ -5,7 +5,6 @@ import { symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ProgramError } from '../../../../runtime/program.ts';
-import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { pythonFolder } from '../../../../runtime/tree-path.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
 import { readOptionalFile } from '../manifests.ts';
@@ -14,6 +13,8 @@ import { TreeError } from '../run-in-tree.ts';
 import type { TrackedFiles } from '../tracked-files.ts';
 import { planManifests } from './changed-manifests.ts';
 import { mayRun, programPattern, PYTHON } from './ecosystems.ts';
+import { summariseInstallerError } from './installer-error.ts';
+import { withoutUnusedTools } from './python-tools.ts';
 import { installPython } from './python-install.ts';
 import { type PythonManifest, readPythonManifest } from './python-manifests.ts';
 
@@ -32,7 +33,6 @@ export interface PackageOptions {
 }
 
 const MAKES_ENVIRONMENT = programPattern('(?:-m|uv) venv|virtualenv|uv sync');
-const MAX_ERROR_LENGTH = 300;
 
 export async function providePackages(options: PackageOptions): Promise<PackageReport> {
   const { files, programs, prepare, signal, onStep } = options;
@@ -42,14 +42,16 @@ export async function providePackages(options: PackageOptions): Promise<PackageR
   const report: PackageReport = { unhonoured: [...plan.unhonoured], warnings: [...plan.warnings], packages: [] };
   if (plan.python.length === 0 || MAKES_ENVIRONMENT.test(prepare ?? '')) return report;
   const wanted = manifests.filter(({ file }) => plan.python.includes(file));
+  const needs = programs.every(({ scenario }) => scenario !== undefined) ? 'production' : 'development';
   const problems: string[] = [];
   const install = async (side: 'base' | 'head', other: 'base' | 'head') => {
     onStep(`installing the Python packages of ${side}`);
     const own = wanted.map((each) => ({ file: each.file, own: each[side], other: each[other] }));
-    return installPython(options[side], own, signal).catch((error: unknown) => {
+    return installPython(options[side], own, needs, signal).catch((error: unknown) => {
       if (!(error instanceof TreeError)) throw error;
-      const text = hideSecrets(error.cause instanceof ProgramError ? error.cause.reason : error.message);
-      problems.push(`the install for ${side.toUpperCase()} failed: ${text.replaceAll(/\s+/g, ' ').slice(-MAX_ERROR_LENGTH)}`);
+      const { cause, message } = error;
+      const output = cause instanceof ProgramError ? `${cause.stdout}\n${cause.stderr}`.trim() : '';
+      problems.push(`the install for ${side.toUpperCase()} failed: ${summariseInstallerError(output || message)}`);
       return new Map<string, string>();
     });
   };
@@ -80,9 +82,10 @@ export async function adoptPreparedPython({
   if (made !== undefined && !existsSync(pythonFolder(folder))) await symlink(made, pythonFolder(folder));
 }
 
-async function readChangedPython({ base, head, files }: PackageOptions) {
+async function readChangedPython({ base, head, files, programs, prepare = '' }: PackageOptions) {
+  const commands = [prepare, ...programs.map((each) => each.commands)].join(' ');
   const read = async (tree: string, file: string): Promise<PythonManifest> =>
-    readPythonManifest(file, (await readOptionalFile(join(tree, file))) ?? '');
+    withoutUnusedTools(readPythonManifest(file, (await readOptionalFile(join(tree, file))) ?? ''), commands);
   const paths = files.changed.filter((path) => PYTHON.files.test(path));
   const all = await Promise.all(
     paths.map(async (file) => ({ file, base: await read(base, file), head: await read(head, file) })),

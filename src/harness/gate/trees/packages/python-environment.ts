@@ -69,7 +69,7 @@ export class PythonEnvironment {
       if (findOnPath('uv') !== undefined) return void (await this.runInstaller('uv', ['pip', 'install', ...args], cwd));
       await this.runPython(['-m', 'ensurepip']);
     }
-    await this.runPython(['-m', 'pip', 'install', '--quiet', '--no-input', '--disable-pip-version-check', ...args], cwd);
+    await this.runPython(['-m', 'pip', 'install', '--no-input', '--disable-pip-version-check', ...args], cwd);
   }
 
   /** Returns the version of each package that an import would find. */

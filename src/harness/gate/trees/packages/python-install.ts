@@ -20,8 +20,9 @@ interface LockTool {
   readonly manifest: string;
   readonly lockFile: string;
   readonly install: readonly string[];
-  /** Further arguments for optional packages. They can be huge or conflict, so they are installed only if one of them matters. */
-  readonly extras: readonly string[];
+  /** Further arguments, without and with the packages for development. */
+  readonly production: readonly string[];
+  readonly development?: readonly string[];
 }
 
 const POETRY: LockTool = {
@@ -29,14 +30,15 @@ const POETRY: LockTool = {
   manifest: 'pyproject.toml',
   lockFile: 'poetry.lock',
   install: ['install', '--no-root', '--no-interaction'],
-  extras: ['--all-extras', '--all-groups'],
+  production: ['--only', 'main'],
 };
 const PIPENV: LockTool = {
   name: 'pipenv',
   manifest: 'Pipfile',
   lockFile: 'Pipfile.lock',
-  install: ['sync', '--dev'],
-  extras: [],
+  install: ['sync'],
+  production: [],
+  development: ['--dev'],
 };
 const LOCK_TOOLS: readonly LockTool[] = [
   {
@@ -44,12 +46,14 @@ const LOCK_TOOLS: readonly LockTool[] = [
     manifest: 'pyproject.toml',
     lockFile: 'uv.lock',
     install: ['sync', '--frozen', '--inexact', '--no-install-project'],
-    extras: ['--all-extras', '--all-groups', '--all-packages'],
+    production: ['--no-dev'],
   },
   POETRY,
-  { name: 'pdm', manifest: 'pyproject.toml', lockFile: 'pdm.lock', install: ['sync', '--no-self'], extras: [] },
+  { name: 'pdm', manifest: 'pyproject.toml', lockFile: 'pdm.lock', install: ['sync', '--no-self'], production: ['--prod'] },
   PIPENV,
 ];
+
+const FOR_DEVELOPMENT = /(^|[_.-])(dev(elop(ment)?)?|test(s|ing)?|typing)[_.-]/;
 
 const READ_PYPROJECT = `import json, sys
 try: import tomllib
@@ -61,11 +65,13 @@ print(json.dumps([project.get('dependencies', []), [each for group in groups for
 
 /**
  * Makes the environment of a side, and returns the versions of its packages.
+ * @param needs a benchmark's runner is a package for development. A service takes such packages from the active environment
  * @throws TreeError if an install fails, or if a package whose pin differs between the sides has another version afterwards
  */
 export async function installPython(
   tree: string,
   manifests: readonly SideManifest[],
+  needs: 'production' | 'development',
   signal: AbortSignal,
 ): Promise<Map<string, string>> {
   const environment = new PythonEnvironment(tree, signal);
@@ -78,7 +84,8 @@ export async function installPython(
     else locked.set(join(tree, dirname(manifest.file)), tool);
   }
   try {
-    for (const [folder, { name, install }] of locked) await environment.runInstaller(name, install, folder);
+    for (const [folder, tool] of locked)
+      await environment.runInstaller(tool.name, [...tool.install, ...(tool[needs] ?? [])], folder);
   } finally {
     // After a failure, the gate still measures what the commits' own code changes.
     await environment.inheritActive();
@@ -87,14 +94,16 @@ export async function installPython(
     const args = await choosePipArguments(join(tree, manifest.file), manifest, environment);
     if (args.length > 0) await environment.pipInstall(args, join(tree, findOwner(manifest.file)));
   }
-  let versions = await environment.listVersions();
-  if (findWrongVersion(manifests, versions) !== undefined) {
-    for (const [folder, { name, install, extras }] of locked)
-      if (extras.length > 0) await environment.runInstaller(name, [...install, ...extras], folder);
-    versions = await environment.listVersions();
-  }
-  const wrong = findWrongVersion(manifests, versions);
-  if (wrong !== undefined) throw new TreeError(wrong);
+  // Whole groups of optional packages can be huge or conflict, so only those are installed that the sides pin differently.
+  const inherited = listWrongVersions(manifests, await environment.listVersions());
+  if (locked.size > 0 && inherited.length > 0)
+    await environment.pipInstall(['--', ...inherited.map(({ name, allowed }) => `${name}==${allowed.at(-1)}`)], tree);
+  const versions = await environment.listVersions();
+  const [wrong] = listWrongVersions(manifests, versions);
+  if (wrong !== undefined)
+    throw new TreeError(
+      `${wrong.name} has version ${versions.get(wrong.name)} after the install, and not ${wrong.allowed.join(' or ')}`,
+    );
   return versions;
 }
 
@@ -104,7 +113,7 @@ async function findLockTool(path: string): Promise<LockTool | undefined> {
     ({ manifest, lockFile }) => name === lockFile || (name === manifest && existsSync(join(dirname(path), lockFile))),
   );
   if (tool !== undefined) return tool;
-  if (name === PIPENV.manifest) return { ...PIPENV, install: ['install', '--dev'] };
+  if (name === PIPENV.manifest) return { ...PIPENV, install: ['install'] };
   return /^\[tool\.poetry\.dependencies\]/m.test((await readOptionalFile(path)) ?? '') ? POETRY : undefined;
 }
 
@@ -113,9 +122,16 @@ async function choosePipArguments(path: string, { own, other }: SideManifest, en
   if (name.startsWith('setup.')) return ['--editable', dirname(path)];
   if (name === 'pyproject.toml') {
     const [required, optional] = JSON.parse(await environment.runPython(['-c', READ_PYPROJECT, path])) as [string[], string[]];
-    const wanted = [...required, ...optional.filter((each) => !other.entries.some((entry) => entry.includes(`"${each}"`)))];
+    const lists = ({ entries }: PythonManifest, requirement: string): boolean =>
+      entries.some((entry) => entry.includes(JSON.stringify(requirement)) || entry.includes(`'${requirement}'`));
+    const wanted = [...required, ...optional.filter((each) => lists(own, each) && !lists(other, each))];
     return wanted.length === 0 ? [] : ['--', ...wanted];
   }
+  const changed = own.entries.filter((entry) => !other.entries.includes(entry));
+  // Options, such as another index or hashes, apply only if pip reads the file itself.
+  const isPlain = changed.every((entry) => /^\w/.test(entry)) && !own.entries.some((entry) => /(^|\s)-[^r]/.test(entry));
+  if (FOR_DEVELOPMENT.test(name) && isPlain && !name.includes('constraints'))
+    return changed.length === 0 ? [] : ['--', ...changed];
   if (!name.includes('constraints')) return ['--requirement', path];
   // Constraints install nothing by themselves, so they are applied to the packages that are present.
   const present = await environment.listVersions();
@@ -125,18 +141,17 @@ async function choosePipArguments(path: string, { own, other }: SideManifest, en
   return names.length === 0 ? [] : ['--constraint', path, ...names];
 }
 
-function findWrongVersion(manifests: readonly SideManifest[], versions: ReadonlyMap<string, string>): string | undefined {
+function listWrongVersions(
+  manifests: readonly SideManifest[],
+  versions: ReadonlyMap<string, string>,
+): { readonly name: string; readonly allowed: readonly string[] }[] {
   // Versions such as 2.0, 2.0.0 and 2.0+cpu satisfy the same pin.
   const release = (version: string): string => version.replace(/(\.0+)*(\+.*)?$/, '').replaceAll(/\b0+(?=\d)/g, '');
-  for (const { own, other } of manifests)
-    for (const [name, allowed] of own.pins) {
+  return manifests.flatMap(({ own, other }) =>
+    [...own.pins].flatMap(([name, allowed]) => {
       const found = versions.get(name);
-      if (
-        found !== undefined &&
-        allowed.join() !== other.pins.get(name)?.join() &&
-        !allowed.map(release).includes(release(found))
-      )
-        return `${name} has version ${found} after the install, and not ${allowed.join(' or ')}`;
-    }
-  return undefined;
+      const isChanged = allowed.join() !== other.pins.get(name)?.join();
+      return found !== undefined && isChanged && !allowed.map(release).includes(release(found)) ? { name, allowed } : [];
+    }),
+  );
 }

@@ -1,0 +1,25 @@
+// Type checkers, linters and their like are no part of what a gate measures, so a new version of one needs no install.
+
+import { programPattern } from './ecosystems.ts';
+import { normaliseName, type PythonManifest } from './python-manifests.ts';
+
+const TOOL =
+  /^(mypy|(based)?pyright|pyrefly|pyre-check|pytype|ty|ruff|black|isort|yapf|autopep8|(flake8|pylint)(-.+)?|pycodestyle|pyflakes|bandit|codespell|pre-commit|tox|nox|twine|types-.+|.+-stubs)$/;
+
+/** Matches the package of a requirement, of a line of pyproject.toml, or of a lock file's entry. */
+const PACKAGE = /^(?:name = |\[)?["']?(\w[\w.-]*)/;
+/** A line of TOML that has a list, or several requirements. */
+const SEVERAL = /^[\w.-]+\s*=\s*\[|^["'].*["']\s*,\s*["']/;
+
+/** Returns a manifest without the tools that no measured command names. */
+export function withoutUnusedTools({ entries, pins }: PythonManifest, commands: string): PythonManifest {
+  const isUnused = (name: string): boolean => TOOL.test(name) && !programPattern(name).test(commands);
+  const namesUnused = (text: string): boolean => isUnused(normaliseName(PACKAGE.exec(text)?.[1] ?? ''));
+  return {
+    entries: entries.flatMap((entry) => {
+      if (SEVERAL.test(entry)) return entry.replaceAll(/"[^"]*"/g, (each) => (namesUnused(each) ? '""' : each));
+      return namesUnused(entry) ? [] : entry;
+    }),
+    pins: new Map([...pins].filter(([name]) => !isUnused(name))),
+  };
+}
