@@ -69,7 +69,7 @@ const hideInShellCommand: HidingRule = (command, onSecret) => {
 
 /** Placeholders of values that say what to do and where, and hold no credential. */
 const HARMLESS = `N D R DURATION SIZE BYTES SHARE PERCENT RATIO SEED I/N N[/s|/min] D:N[/s] D:USERS [KIND:]SHARE [METRIC:]EXPR
-  FILE FILE.ts DIR PATH GLOB NAME[=FILE] FILE|URL WHERE KIND=WHERE IMAGE OS/CPU REF COMMIT
+  SHARE|DURATION FILE FILE.ts DIR PATH GLOB NAME[=FILE] FILE|URL WHERE KIND=WHERE IMAGE OS/CPU REF COMMIT
   PORT HOST:PORT [HOST:]PORT HOST:PORT,... HOST:PORT:ADDRESS ID=HOST:PORT ID=HOST:PORT,...
   NAME NAMES ID KIND KINDS LIST METHOD MODEL M FORMAT PATTERN ROWS DEPENDENCY WEAKNESS LABEL=VALUE TAINT
   kubernetes[=CONTEXT] on|off true|false own|head absent|unknown windtunnel|etcd`.split(/\s+/);

@@ -23,6 +23,7 @@ import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag } from '../inputs/input
 import { findSizeOverrides, type Inputs } from '../../harness/inputs/inputs.ts';
 import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
+import { parseMinChange } from '../gate/min-change.ts';
 import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { patternsOf } from '../options/measure-options.ts';
@@ -51,6 +52,7 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
     'scenarios',
     'window',
     'counts-only',
+    'min-change',
     'grow',
     'budget',
     'format',
@@ -130,10 +132,14 @@ Examples:
       );
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
-    const minChange = readMinChange(invocation);
+    const { minChange, minChangeMs } = parseMinChange(text(invocation, 'min-change'));
     const growth = readGrowth(invocation);
     const shard = shardOf(invocation);
     const inputs = await readGateInputs(invocation);
+    if (minChangeMs !== undefined && !hasScenario(inputs))
+      throw new UsageError(
+        'a duration in --min-change requires a scenario or a compose file. For benchmarks, give a share such as 10%',
+      );
     const { patterns, commands } = subjectsOf(invocation, inputs);
     // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
     await using loaded = await loadInputs(inputs, { leavesOut: 'refused', repeatsLoad: true });
@@ -173,6 +179,7 @@ Examples:
         seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
         strict: flag(invocation, 'strict'),
         minChange,
+        minChangeMs,
         acceptedPath: text(invocation, 'accepted') ?? join(process.cwd(), 'results', 'accepted.json'),
         isAcceptedNamed: text(invocation, 'accepted') !== undefined,
         thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
@@ -256,15 +263,6 @@ function hasScenario(inputs: Inputs): boolean {
 function windowMs(invocation: GateInvocation): number | undefined {
   const window = text(invocation, 'window');
   return window === undefined ? undefined : parseDuration(window);
-}
-
-/** @throws UsageError */
-function readMinChange(invocation: GateInvocation): number | undefined {
-  const value = text(invocation, 'min-change');
-  if (value === undefined) return undefined;
-  const percent = Number(/^(\d{1,9}(?:\.\d+)?)%$/.exec(value)?.[1] ?? 0);
-  if (percent === 0) throw new UsageError(`--min-change takes a share above 0, such as 100% for a factor of 2, not '${value}'`);
-  return percent / 100;
 }
 
 /**

@@ -94,8 +94,9 @@ export const GATE_OPTIONS = {
   },
   strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
   'min-change': {
-    placeholder: 'SHARE',
-    description: 'ignore changes smaller than this, for example in git bisect; 100% is a factor of 2',
+    placeholder: 'SHARE|DURATION',
+    description:
+      'ignore smaller changes: a share (100% is a factor of 2), a duration for one request to a service (5ms), or both (20%,5ms)',
   },
   seed: {
     placeholder: 'N',

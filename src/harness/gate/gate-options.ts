@@ -52,6 +52,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly strict: boolean;
   /** Changes for the worse below this share count as the same. 1 is a factor of 2. */
   readonly minChange?: number | undefined;
+  /** A request to a service may take this much more time or CPU time, whatever share that is. */
+  readonly minChangeMs?: number | undefined;
   /** Paths of accepted.json and thresholds.json; the files may be missing. */
   readonly acceptedPath: string;
   readonly thresholdsPath: string;

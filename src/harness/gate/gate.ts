@@ -121,6 +121,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
     ...(options.injection && { injected: options.injection }),
     ...(shard && { shard }),
     ...ignoreSmallChanges(measured, options.minChange),
+    ...(options.minChangeMs !== undefined && { minChangeMs: options.minChangeMs }),
     ...trees.isolation,
     ...(warnings.length > 0 && { warnings }),
     added: listings.flatMap(({ added = [] }) => added),

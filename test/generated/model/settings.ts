@@ -7,6 +7,8 @@ import type { Trial } from './trial.ts';
 export const STRICT_LIMIT = [{ benchmark: '**/* queries', change: '0%' }];
 /** The value of --drain-timeout for `resilience`. */
 export const DRAIN_TIMEOUT_MS = 10_000;
+/** The value of --min-change in the guide's commands for services. */
+export const MIN_CHANGE_MS = 5;
 /** The think time at the end of each iteration of a flow or a script. */
 export const THINK_MS = 100;
 

@@ -6,7 +6,7 @@ import { runProgramSync } from '../../../src/runtime/program.ts';
 import { applyChanges } from '../model/changes.ts';
 import type { Statement } from '../model/interpreter.ts';
 import { compile } from '../model/program.ts';
-import { DRAIN_TIMEOUT_MS, STRICT_LIMIT } from '../model/settings.ts';
+import { DRAIN_TIMEOUT_MS, MIN_CHANGE_MS, STRICT_LIMIT } from '../model/settings.ts';
 import { type Application, type Command, isGate, listSteps, resolveName, type Trial } from '../model/trial.ts';
 import { POSTGRES_FLAGS, preparePostgresTemplate } from './postgres.ts';
 import { writeSetup } from './seed-data.ts';
@@ -54,7 +54,7 @@ function chooseArgs({ command, seed }: Trial): string[] {
     survey: [...run, '--passes=survey'],
     drain: run,
     counts: [...gate, '--counts-only'],
-    gate,
+    gate: [...gate, `--min-change=${MIN_CHANGE_MS}ms`],
     'worker-stop': ['resilience', scenario, '--only=worker-stop', `--drain-timeout=${DRAIN_TIMEOUT_MS}ms`],
   };
   return args[command];

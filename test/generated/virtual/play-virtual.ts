@@ -24,7 +24,7 @@ import { ExpectedError } from '../../../src/runtime/exit-code.ts';
 import { forgetSecrets } from '../../../src/runtime/secrets.ts';
 import type { Outcome, Player } from '../model/outcome.ts';
 import { compile } from '../model/program.ts';
-import { DRAIN_TIMEOUT_MS, planScenario, STRICT_LIMIT } from '../model/settings.ts';
+import { DRAIN_TIMEOUT_MS, MIN_CHANGE_MS, planScenario, STRICT_LIMIT } from '../model/settings.ts';
 import type { Command } from '../model/trial.ts';
 import { runInVirtualTime } from './virtual-time.ts';
 import { World } from './world.ts';
@@ -91,6 +91,7 @@ async function gate(world: World, countsOnly: boolean): Promise<Answer> {
     ...listOptions(world),
     scenarios: [validate(world)],
     countsOnly,
+    minChangeMs: countsOnly ? undefined : MIN_CHANGE_MS,
     lists: { acceptances: [], thresholds: trial.hasStrictLimit === true ? STRICT_LIMIT : [] },
     trees: { base: tree('base'), head: tree('head'), checkout },
     checkout,

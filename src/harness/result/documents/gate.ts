@@ -238,6 +238,7 @@ export const gateSchema = z.strictObject({
     .optional()
     .describe('Manifests and lock files that differ, although both sides may have run the same packages. The gate does not pass'),
   warnings: z.array(z.string()).optional().describe('Sentences on what both sides may share, such as a database'),
+  minChangeMs: z.number().positive().optional().describe('The duration of --min-change, by which a request may get slower'),
   minChange: z.number().positive().optional().describe('The share of --min-change. Smaller changes have the verdict `same`'),
   lapsed: z.array(acceptanceSchema).optional().describe('Acceptances whose commit is not part of HEAD, as after a rebase'),
   unused: z

@@ -55,6 +55,7 @@ import {
 } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
+import { allowDuration, allowDurationOverall } from './figures/min-duration.ts';
 import { checkSide } from './round-verdict.ts';
 import { compareRouteCpu, type ProfiledRoute, recordRouteCpu } from './route-cpu.ts';
 import type { RunningSide } from './running-side.ts';
@@ -78,6 +79,8 @@ export interface ScenarioExperimentOptions extends SideLauncherOptions {
   readonly gaps?: readonly AcceptedGap[];
   /** The share that --min-change gives. */
   readonly minChange?: number | undefined;
+  /** The duration that --min-change gives. */
+  readonly minChangeMs?: number | undefined;
   /** Whether no rounds follow the counts. */
   readonly countsOnly?: boolean | undefined;
   readonly growth?: GrowthOptions | undefined;
@@ -283,8 +286,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   /** Returns the routes whose CPU time has risen although `judged` does not show it. New systems confirm each rise. */
   async judgeRouteCpu(judged: readonly GateSubject[], given: Surroundings): Promise<GateSubject[]> {
-    const { thresholds = [], onStep } = this.#options;
-    const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds);
+    const { thresholds = [], minChangeMs = 0, onStep } = this.#options;
+    const isLarge = ({ base = 0, head = 0 }: Pick<GateSubject, 'base' | 'head'>): boolean => head - base >= minChangeMs;
+    const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds).filter(({ record }) =>
+      isLarge(record),
+    );
     const countable = toCountable(this.#scenario);
     if (!this.hasRounds || suspects.length === 0 || countable === undefined || given.signal.aborted) return [];
     const surroundings = withProgress(
@@ -302,7 +308,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       if (error instanceof ExperimentError) this.notes.add(`An error ended the comparison of CPU times: ${error.message}`);
       else if (!surroundings.signal.aborted) throw error;
     }
-    return judgeCpuSuspects(suspects, this.#latestRoutes ?? []);
+    return judgeCpuSuspects(suspects, this.#latestRoutes ?? []).filter(isLarge);
   }
 
   /** Records a request that was dropped from a generated load. */
@@ -472,7 +478,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const missing = overall.find(({ value }) => value === undefined || value <= 0);
     if (missing !== undefined) throw new DisturbedError(`${side.toUpperCase()} has no ${this.id} ${missing.name}`);
     const named = thresholdFigures(this.#scenario, this.#hasTurns, round);
-    return [...overall, ...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
+    const { minChangeMs = 0 } = this.#options;
+    const others = [...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
+    const played = this.#hasTurns ? this.#constant : this.#scenario;
+    return [
+      ...overall.map((each) => allowDurationOverall(each, minChangeMs, played, round)),
+      ...others.map((each) => allowDuration(each, minChangeMs)),
+    ];
   }
 
   #playPass(countable: ValidScenario, plan: PassPlan, surroundings: Surroundings): Promise<PassReadings> {

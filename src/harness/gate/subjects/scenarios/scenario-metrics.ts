@@ -1,7 +1,8 @@
 // The metrics of one scenario. A flow names its requests only while it runs, so the list grows with the rounds.
 
+import { medianOf } from '../../../../runtime/median.ts';
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
-import { HUGE, type Leap } from '../../../compare/rounds/gate-rule.ts';
+import { HUGE, type Leap, MIN_CHANGE } from '../../../compare/rounds/gate-rule.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import type { PlannedQuestion } from '../../../result/parts/questions.ts';
 import { idWithPath } from '../../../result/shown-names.ts';
@@ -38,6 +39,8 @@ interface Entry {
   tried: number;
   /** ln of how much worse HEAD was, in each round that had a pair. */
   readonly worsenings: number[];
+  /** The `ignoredShare` of BASE's first rounds. Later ones would move the limit after a verdict. */
+  ignoredShares?: readonly number[];
 }
 
 export class ScenarioMetrics {
@@ -141,6 +144,8 @@ export class ScenarioMetrics {
       entry.samples.base += countSamples(first);
       entry.samples.head += countSamples(second);
       entry.tried += Number(first !== undefined && second !== undefined);
+      if (first?.ignoredShare !== undefined)
+        entry.ignoredShares = [...(entry.ignoredShares ?? []), first.ignoredShare].slice(0, HUGE.rounds);
       const pair = entry.pool.add(first, second);
       // A script's own trend may be negative, and then has no ratio.
       if (pair === undefined || Math.min(pair.base, pair.head) < 0) return undefined;
@@ -189,6 +194,9 @@ export class ScenarioMetrics {
   #update(): void {
     this.#metrics = [...this.#entries.values()].map((entry) => ({
       ...entry.metric,
+      ...(entry.ignoredShares && {
+        leastChange: Math.max(entry.metric.leastChange ?? MIN_CHANGE, Math.log1p(medianOf(entry.ignoredShares))),
+      }),
       ...(entry.metric.measure === 'time' ? this.#describeSamples(entry) : this.#describeReadings(entry)),
     }));
   }

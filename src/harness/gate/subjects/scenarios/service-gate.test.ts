@@ -108,3 +108,12 @@ test('a restart names the change that it is to confirm', async () => {
   await simulateGate({ seed: 2, head: { slowdown: 1.2 }, onNote: (note) => notes.push(note) });
   expect(notes).toEqual(['Restarting BASE and HEAD to confirm on fresh systems that r0 p50 got worse.']);
 });
+
+test.for([
+  [{ slowdown: 1.5 }, undefined, 94],
+  [{ slowdown: 1.5, cpuFactor: 1.5 }, 5, 0],
+  [{ slowdown: 3 }, 5, 94],
+  [{ statements: 20 }, 5, 94],
+] as const)('a route of 5 ms with %o and a --min-change of %s ms ends with %d', async ([head, minChangeMs, code]) => {
+  expect((await simulateGate({ seed: 1, head, minChangeMs })).exit.code).toBe(code);
+});

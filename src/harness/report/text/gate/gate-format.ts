@@ -146,7 +146,11 @@ export function passedText(gate: Omit<Gate, 'exit'>): string {
     return `no ${gate.untimed ? 'timed ' : ''}benchmark is affected${lost}`;
   const hasGaps = gate.untimed !== undefined || gate.questions?.some(({ answer }) => answer === 'not answered') === true;
   const margin = Math.max(gate.minChange ?? 0, findMargin(gate.subjects));
-  const bound = margin > 0 ? ` by more than ${formatPercent(margin)}` : '';
+  const bounds = [
+    ...(margin > 0 ? [formatPercent(margin)] : []),
+    ...(gate.minChangeMs === undefined ? [] : [`${gate.minChangeMs}ms`]),
+  ];
+  const bound = bounds.length > 0 ? ` by more than ${bounds.join(' and ')}` : '';
   return `nothing ${hasGaps ? 'that was judged ' : ''}got slower${bound}${except}${lost}`;
 }
 

@@ -35,6 +35,8 @@ export interface Figure {
   readonly value: number | undefined;
   /** For a time: the samples that it rests on, and the number that makes it precise enough. */
   readonly samples?: { readonly count: number; readonly needed: number; readonly pooling?: Pooling };
+  /** The duration of --min-change as a share of this value. */
+  readonly ignoredShare?: number;
   /** Whether the figure is a threshold that k6 passes if it has no sample. */
   readonly mayBeEmpty?: boolean;
 }

@@ -35,7 +35,10 @@ export interface Behaviour {
   readonly requests?: number;
 }
 
-export interface Simulation extends Pick<ScenarioExperimentOptions, 'thresholds' | 'acceptances' | 'minChange' | 'onNote'> {
+export interface Simulation extends Pick<
+  ScenarioExperimentOptions,
+  'thresholds' | 'acceptances' | 'minChange' | 'minChangeMs' | 'onNote'
+> {
   readonly seed: number;
   readonly base?: Behaviour;
   /** A function gets the number of HEAD's start, from 0. */
