@@ -35,6 +35,8 @@ export interface GrowthOptions {
   readonly sizes?: readonly number[] | undefined;
   /** The `routeKey`s of routes that get further requests, because they have needed them in another experiment. */
   readonly unevenRoutes?: readonly string[] | undefined;
+  /** Called when the system runs. Resolves with the options that replace these, or with undefined to measure nothing. */
+  readonly awaitPlan?: () => Promise<GrowthOptions | undefined>;
 }
 
 /** The rounds at each size. They follow a warm-up, and each of them writes too. */
@@ -145,9 +147,11 @@ async function onGrowingSystem<Value>(
         { ...surveyed, backgroundWork: { drainTimeout: 0 } },
         { ...given, ...confinement, folder, onStep, onStart },
       );
-      const measuring = { turns, clock: given.clock, unevenRoutes: new Set(growth.unevenRoutes) };
+      const plan = await (growth.awaitPlan?.() ?? growth);
+      if (plan === undefined) throw new Error('the system was not needed');
+      const measuring = { turns, clock: given.clock, unevenRoutes: new Set(plan.unevenRoutes) };
       const system = command === undefined ? growByWrites(measuring, confinement) : growByCommand(measuring, command);
-      return await use(system, { ...growth, clock: given.clock, onStep });
+      return await use(system, { ...plan, clock: given.clock, onStep });
     });
     return { ...confined, deaths: findDeaths(events) };
   } catch (error) {

@@ -215,9 +215,31 @@ test('systems that cannot run at once get whole rounds', async () => {
     run: async () => (events.push('run'), resultOf('web', 5)),
   });
   await experiment.play('first', surroundings());
-  expect(events).toEqual(['shop-base-42', 'shop-head-42', 'stopped', 'run', 'run']);
+  expect(events).toEqual(['shop-base-42', 'shop-head-42', 'shop-head-42', 'stopped', 'run', 'run']);
   expect(experiment.summary.restartedBecause).toBe('both could not run at once (HEAD: api ended: address in use)');
   expect(readdirSync(folder)).toEqual([]);
+});
+
+test('both systems start at once, and one that fails then still takes turns after a second start', async () => {
+  const overlaps: number[] = [];
+  let starting = 0;
+  const experiment = new ScenarioExperiment(SHOP, {
+    sides: { base: SHOP, head: SHOP },
+    folder,
+    async start() {
+      const others = starting++;
+      overlaps.push(others);
+      await Promise.resolve();
+      starting--;
+      if (others > 0) throw new Error('out of memory');
+      const play = async () => ({ result: resultOf('web', 5), routes: [] });
+      return { play, beginPass: () => Promise.reject(new Error('no pass')), async [Symbol.asyncDispose]() {} };
+    },
+  });
+  await experiment.play('first', surroundings());
+  await experiment[Symbol.asyncDispose]();
+  expect(overlaps).toEqual([0, 1, 0]);
+  expect(experiment.summary.turnMs).toBe(1_600);
 });
 
 test('a cluster that cannot be started is out, and after Ctrl-C nothing is', async () => {

@@ -1,19 +1,10 @@
 // Adapts a scenario to the gate's `Experiment` interface. Both sides use the same harness and seed, so they see the same arrivals,
 // keys and faults.
 //
-// Where the scenario allows it, both systems start once, and a round gives each a short turn of load. The order stays the same, so
-// that both rest equally long between their turns. All these rounds share the luck of their processes, such as what the JIT
-// compiler did. So the rounds that confirm a slowdown get new systems, in the opposite order, unless luck cannot explain it.
-//
-// A busy machine changes its speed from second to second. If operations are short, both turns are therefore cut into slices that
-// alternate, so that both sides see nearly the same machine.
-//
-// Without turns, a round runs the whole scenario on a fresh system of each side. The order then alternates (ABBA), so that drift in the
-// machine's speed favours neither side.
+// All rounds on the same systems share the luck of their processes, such as what the JIT compiler did. So the rounds that confirm
+// a slowdown get new systems, unless luck cannot explain it.
 
-import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import { cleanUp, createCleanup } from '../../../../runtime/clean-up.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import { routeKey } from '../../../observe/calls/call.ts';
 import type { Acceptance, GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
@@ -36,7 +27,7 @@ import {
   type Surroundings,
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
-import { blaming } from './both-sides.ts';
+import { startGrowingSides } from './joint-growth.ts';
 import { costFigures } from './figures/cost-figures.ts';
 import { nameRoute } from './counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
@@ -44,15 +35,7 @@ import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
 import { planCounting } from './counts/count-plan.ts';
-import {
-  FULL_PASS,
-  type PassPlan,
-  planWhile,
-  playPassApart,
-  playPassTogether,
-  playProfiledPass,
-  withProgress,
-} from './counts/play-pass.ts';
+import { FULL_PASS, planWhile, playProfiledPass, withProgress } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { allowDuration, allowDurationOverall } from './figures/min-duration.ts';
@@ -61,7 +44,8 @@ import { compareRouteCpu, type ProfiledRoute, recordRouteCpu } from './route-cpu
 import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
 import { makeDefaultTraces, SideLauncher, type SideLauncherOptions } from './side-launcher.ts';
-import { playTogether, warmUp } from './joint-turns.ts';
+import { answerDeaths, answerOmitted } from './scenario-questions.ts';
+import { SideSessions } from './side-sessions.ts';
 import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts';
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { listNames } from '../../../report/text/comparison/change.ts';
@@ -72,6 +56,8 @@ import { areProfilesOff } from '../../../run/steps/with-profiler.ts';
 import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
 
 export interface ScenarioExperimentOptions extends SideLauncherOptions {
+  /** The load of BASE, if it is not that of HEAD. Such sides must get no rounds. */
+  readonly baseScenario?: ValidScenario | undefined;
   /** The entries of thresholds.json. */
   readonly thresholds?: readonly Threshold[];
   /** The entries of accepted.json that apply. */
@@ -95,15 +81,6 @@ const MIN_GROWTH = 1.1;
 /** Length of that round for a scenario that is gated in turns. */
 const TRACED_MS = 5_000;
 
-/** The systems of both sides while they keep running. */
-interface Session {
-  /** The sides in the order of their turns. */
-  readonly sides: ReadonlyMap<Side, RunningSide>;
-  readonly cleanup: AsyncDisposableStack;
-  /** Undefined until the systems have been warmed up. */
-  isSliced?: boolean;
-}
-
 /** Disposing stops the systems that still run. */
 export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly kind = 'scenario';
@@ -117,11 +94,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly #constant: ValidScenario;
   readonly #options: ScenarioExperimentOptions;
   readonly #launcher: SideLauncher;
+  readonly #sessions: SideSessions;
+  readonly #scenarios: Readonly<Record<Side, ValidScenario>>;
   readonly #turnMs: number;
   readonly #leftOut: Question[] = [];
   #metrics: ScenarioMetrics;
-  #restartedBecause: string | undefined;
-  #session: Session | undefined;
   #counts: JudgedCounts | undefined;
   #dataGrowth: JudgedGrowth | undefined;
   /** The single requests of a later pass than the counts. */
@@ -130,7 +107,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #failure: ExperimentError | undefined;
   #latestKind: RoundKind = 'first';
   #toConfirm: readonly Metric[] = [];
-  #starts = 0;
+  /** Whether the systems of the first rounds have been replaced. */
+  #hasRestarted = false;
   #slicedRounds = 0;
 
   constructor(scenario: ValidScenario, options: ScenarioExperimentOptions) {
@@ -142,7 +120,18 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.#launcher = new SideLauncher(this.id, options);
     this.#constant = withConstantLoads(scenario).scenario;
     this.#turnMs = turnMs ?? turnLengthMs(this.#constant);
-    this.#restartedBecause = restart === true ? '--restart was given' : findRestartReason(scenario, [sides.base, sides.head]);
+    this.#scenarios = { base: options.baseScenario ?? scenario, head: scenario };
+    const findReason = (side: Side) => findRestartReason(this.#scenarios[side], [sides.base, sides.head]);
+    this.#sessions = new SideSessions({
+      launcher: this.#launcher,
+      scenarios: this.#scenarios,
+      turnMs: this.#turnMs,
+      restartedBecause: restart === true ? '--restart was given' : (findReason('head') ?? findReason('base')),
+      onConflict: () => {
+        this.#metrics = this.#createMetrics();
+        this.#noteRestarts();
+      },
+    });
     this.#metrics = this.#createMetrics();
     if (restart !== true) this.#noteRestarts();
   }
@@ -162,33 +151,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (this.#options.countsOnly === true)
       return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
     if (!this.hasRounds) return answers;
-    const { omitted } = this.#metrics;
-    const reason = `${this.id} has ${plural(omitted, 'figure')} more than the gate can compare`;
-    const asked = { topic: 'scenario', name: this.id, figure: 'further figures' };
-    if (omitted > 0)
-      answers.push({
-        ...asked,
-        answer: 'not answered',
-        reason,
-        remedy: 'Give one name to requests that differ only in a value (`name`, or `tags.name` in k6).',
-      });
-    return [...answers, ...listUncompared(this.#scenario, this.#hasTurns)];
+    return [...answers, ...answerOmitted(this.id, this.#metrics.omitted), ...listUncompared(this.#scenario, this.#hasTurns)];
   }
 
-  /** A failed answer for each member that ended by itself. Single requests may all succeed without it. */
   get deaths(): Question[] {
-    const once = new Map(
-      this.#launcher.deaths.map((death) => [`survival of ${death.member} in ${death.side.toUpperCase()}`, death]),
-    );
-    return [...once].map(([figure, { side, reason }]) => ({
-      topic: 'scenario',
-      name: this.id,
-      figure,
-      answer: 'failed',
-      exitCode: EXIT.error,
-      summary: 'a service did not survive',
-      reason: `${this.id} in ${side.toUpperCase()}: ${reason}`,
-    }));
+    return answerDeaths(this.id, this.#launcher.deaths);
   }
 
   get isClearlyWorse(): boolean {
@@ -203,7 +170,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   get summary(): GatedScenario {
     const { measures, omitted } = this.#metrics;
-    const restartedBecause = this.#restartedBecause;
+    const { restartedBecause } = this.#sessions;
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.hasRounds;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
@@ -231,13 +198,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * @throws ExperimentError; the signal's reason
    */
   async count(given: Surroundings): Promise<JudgedCounts | undefined> {
-    const countable = toCountable(this.#scenario);
-    if (countable === undefined) return undefined;
+    if (SIDES.some((side) => toCountable(this.#scenarios[side]) === undefined)) return undefined;
     const surroundings = withProgress(given, `${this.id}, counting single requests`, this.#options.onStep);
     try {
-      await this.#sessionFor('first', surroundings);
+      await this.#sessions.start(surroundings);
       this.#options.onStep?.(`${this.id}, warming up`);
-      const readings = await this.#playPass(countable, planCounting(this.#judgeCounts, this.hasRounds), surroundings);
+      const readings = await this.#sessions.playPass(planCounting(this.#judgeCounts, this.hasRounds), surroundings);
       this.#counts = this.#judgeCounts(readings);
       if (this.#options.growth === undefined) for (const note of warnOfEmptyRoutes(readings.head)) this.notes.add(note);
       this.#expectRoutes(this.#counts.routes, readings);
@@ -254,12 +220,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   async compareDataGrowth(surroundings: Surroundings): Promise<readonly GateSubject[]> {
     const { growth, thresholds = [] } = this.#options;
     if (growth === undefined || this.#failure !== undefined) return [];
-    this.#dataGrowth = await compareGrowth(
-      this.id,
-      growth,
-      thresholds,
-      (side, plan) => this.#launcher.grow(side, this.#scenario, plan, surroundings),
-      (head) => this.#launcher.explainGrowth(this.#scenario, growth, head, surroundings),
+    if (!this.hasRounds) await this.#sessions.stop();
+    const grow = (side: Side, plan: GrowthOptions) => this.#launcher.grow(side, this.#scenarios[side], plan, surroundings);
+    await using started = this.#hasTurns ? await startGrowingSides(grow, growth) : undefined;
+    this.#dataGrowth = await compareGrowth(this.id, growth, thresholds, started?.grow ?? grow, (head) =>
+      this.#launcher.explainGrowth(this.#scenario, growth, head, surroundings),
     );
     for (const note of this.#dataGrowth.notes) this.notes.add(note);
     if (this.hasRounds && cannotPass(this.#dataGrowth, this.#options)) {
@@ -277,7 +242,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   ): Promise<readonly GateSubject[]> {
     if (this.#counts === undefined) return counted;
     const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
-    const counting = { scenario: this.id, sides: this.#session?.sides, judge: this.#judgeCounts, budgetMs };
+    const counting = { scenario: this.id, sides: this.#sessions.running, judge: this.#judgeCounts, budgetMs };
     const shown = withProgress(surroundings, `${this.id}, counting rare routes`, this.#options.onStep);
     const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, shown);
     this.#counts = { ...this.#counts, questions };
@@ -291,8 +256,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds).filter(({ record }) =>
       isLarge(record),
     );
-    const countable = toCountable(this.#scenario);
-    if (!this.hasRounds || suspects.length === 0 || countable === undefined || given.signal.aborted) return [];
+    if (!this.hasRounds || suspects.length === 0 || given.signal.aborted) return [];
     const surroundings = withProgress(
       given,
       `${this.id}, confirming the CPU time of ${plural(suspects.length, 'route')}`,
@@ -300,10 +264,9 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     );
     const needsMore = (soFar: PassReadings): boolean => suspects.some((each) => lacksRequests(each, pairRoutes(soFar)));
     try {
-      if (this.#starts === 1) await this[Symbol.asyncDispose]();
-      const session = await this.#sessionFor(this.#latestKind, surroundings);
-      if (session !== undefined) session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
-      this.#latestRoutes = pairRoutes(await this.#playPass(countable, planWhile(needsMore), surroundings));
+      if (!this.#hasRestarted) await this.#sessions.stop();
+      await this.#sessions.warmUp(surroundings);
+      this.#latestRoutes = pairRoutes(await this.#sessions.playPass(planWhile(needsMore), surroundings));
     } catch (error) {
       if (error instanceof ExperimentError) this.notes.add(`An error ended the comparison of CPU times: ${error.message}`);
       else if (!surroundings.signal.aborted) throw error;
@@ -332,8 +295,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   ): Promise<readonly CountedRoute[]> {
     const routes = this.#latestRoutes ?? this.#counts?.routes ?? [];
     const hasCalls = routes.some(({ head }) => head.requests.some(({ calls }) => calls.length > 0));
-    if (this.#session === undefined || !hasCalls || suffice(routes)) return routes;
-    return pairRoutes(await playPassTogether(this.#session.sides, { first: FULL_PASS }, surroundings));
+    if (this.#sessions.running === undefined || !hasCalls || suffice(routes)) return routes;
+    return pairRoutes(await this.#sessions.playPass({ first: FULL_PASS }, surroundings));
   }
 
   /**
@@ -341,8 +304,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * if a route's CPU time has grown. Rejects like `play`.
    */
   async profileRoutes(isSlower: (route: CountedRoute) => boolean, surroundings: Surroundings): Promise<readonly CountedRoute[]> {
-    const [countable, running] = [toCountable(this.#scenario), this.#session?.sides];
-    if (countable === undefined || this.#counts === undefined) return [];
+    const { running } = this.#sessions;
+    if (this.#counts === undefined) return [];
     const earlier = this.#latestRoutes ?? this.#counts.routes;
     const gains = compareRouteCpu(earlier).filter(({ record }) => record.grew);
     if (running === undefined && gains.length === 0) return [];
@@ -350,8 +313,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     await this[Symbol.asyncDispose]();
     const start = async (side: Side, cleanup: AsyncDisposableStack): Promise<RunningSide> => {
-      const scenario = running === undefined ? countable : shortened(this.#constant, this.#turnMs);
-      const started = await this.#launcher.start(side, scenario, surroundings, cleanup, 'explains');
+      const started = await this.#sessions.startSide(side, surroundings, cleanup, 'explains');
       // The slowdown may show only with the load's data.
       if (running !== undefined) await started.play();
       return started;
@@ -375,35 +337,22 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   async play(which: RoundKind, surroundings: Surroundings): Promise<readonly (Pair | undefined)[]> {
     if (this.#failure !== undefined) throw this.#failure;
-    const session = await this.#sessionFor(which, surroundings);
+    if (which === 'rerun' && this.#latestKind === 'first') await this.#prepareRerun();
     if (which !== this.#latestKind) this.#metrics.beginSession();
     this.#latestKind = which;
     const rounds = new Map<Side, SideRound>();
     const doubts: string[] = [];
-    const check = (side: Side, { result }: SideRound): void => {
+    for await (const [side, round] of this.#sessions.playRound(surroundings)) {
       surroundings.signal.throwIfAborted();
-      const doubt = checkSide(side, result, this.#acceptedFailures);
+      if (rounds.size === 0) this.#slicedRounds += Number(this.#sessions.isSliced);
+      const doubt = checkSide(side, round.result, this.#acceptedFailures);
       if (doubt !== undefined) doubts.push(doubt);
-    };
-    if (session === undefined)
-      for (const side of this.#nextOrder()) {
-        const round = await this.#launcher.runWhole(side, this.#scenario, surroundings);
-        check(side, round);
-        rounds.set(side, round);
-      }
-    else {
-      session.isSliced ??= await warmUp(session.sides, this.#constant, this.#turnMs, surroundings);
-      this.#slicedRounds += Number(session.isSliced);
-      // Both sides get their turn even if the first is disturbed, so that they keep drawing the same operations.
-      if (session.isSliced)
-        for (const [side, round] of await playTogether(session.sides, surroundings, 2 * this.#turnMs)) rounds.set(side, round);
-      else for (const [side, running] of session.sides) rounds.set(side, await blaming(side, surroundings, running.play()));
-      for (const [side, round] of rounds) check(side, round);
+      rounds.set(side, round);
     }
     const [base = [], head = []] = SIDES.map((side) => this.#figuresOf(side, rounds.get(side) as SideRound, doubts.length === 0));
     const pairs = this.#metrics.pair(base, head, doubts.at(-1));
     // The heaps of two processes can differ widely by chance, so the first processes cannot confirm their own difference.
-    const hasFirstProcesses = which === 'rerun' && session !== undefined && this.#starts === 1;
+    const hasFirstProcesses = which === 'rerun' && this.#hasTurns && !this.#hasRestarted;
     return pairs.map((pair, at) => (hasFirstProcesses && this.metrics[at]?.measure === 'resident' ? undefined : pair));
   }
 
@@ -412,23 +361,21 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    */
   async growth(surroundings: Surroundings): Promise<Growth[]> {
     // Turns have shown whether the service sends spans. Without any, the round would only repeat that it got slower.
-    if (this.#restartedBecause === undefined && !this.#metrics.measures.includes('calls')) return [];
+    if (this.#hasTurns && !this.#metrics.measures.includes('calls')) return [];
     const traces = makeDefaultTraces();
-    const base = await this.#launcher.runWhole('base', this.#explained, surroundings, { traces });
+    const base = await this.#launcher.runWhole('base', this.#toExplained('base'), surroundings, { traces });
     surroundings.signal.throwIfAborted();
-    const head = await this.#launcher.runWhole('head', this.#explained, surroundings, { traces });
+    const head = await this.#launcher.runWhole('head', this.#toExplained('head'), surroundings, { traces });
     return growthOf(base.result, head.result, MIN_GROWTH);
   }
 
   /** Runs one side once more, with CPU profiles. Their files are below `folder`. Rejects like `play`. */
   async profile(side: Side, folder: string, surroundings: Surroundings): Promise<ScenarioResult> {
-    return (await this.#launcher.runWhole(side, this.#explained, surroundings, { profiles: true, folder })).result;
+    return (await this.#launcher.runWhole(side, this.#toExplained(side), surroundings, { profiles: true, folder })).result;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const session = this.#session;
-    this.#session = undefined;
-    await cleanUp(() => session?.cleanup.disposeAsync());
+    await this.#sessions.stop();
   }
 
   /** The routes that fail in both commits, and that the team has accepted as gaps. */
@@ -438,12 +385,13 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   get #hasTurns(): boolean {
-    return this.#restartedBecause === undefined;
+    return this.#sessions.restartedBecause === undefined;
   }
 
   /** The scenario of a run that explains a slowdown. */
-  get #explained(): ValidScenario {
-    return this.#restartedBecause === undefined ? shortened(this.#constant, TRACED_MS) : this.#scenario;
+  #toExplained(side: Side): ValidScenario {
+    const scenario = this.#scenarios[side];
+    return this.#hasTurns ? shortened(withConstantLoads(scenario).scenario, TRACED_MS) : scenario;
   }
 
   readonly #judgeCounts = (readings: PassReadings): JudgedCounts =>
@@ -459,8 +407,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   #noteRestarts(): void {
-    if (this.#restartedBecause !== undefined && this.hasRounds)
-      this.#options.onNote?.(`${this.id} runs whole and on fresh systems in every round, because ${this.#restartedBecause}.`);
+    if (!this.#hasTurns && this.hasRounds)
+      this.#options.onNote?.(
+        `${this.id} runs whole and on fresh systems in every round, because ${this.#sessions.restartedBecause}.`,
+      );
   }
 
   #createMetrics(): ScenarioMetrics {
@@ -487,47 +437,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     ];
   }
 
-  #playPass(countable: ValidScenario, plan: PassPlan, surroundings: Surroundings): Promise<PassReadings> {
-    return this.#session === undefined
-      ? playPassApart((side, cleanup) => this.#launcher.start(side, countable, surroundings, cleanup), surroundings)
-      : playPassTogether(this.#session.sides, plan, surroundings);
-  }
-
-  #nextOrder(): readonly Side[] {
-    return this.#starts++ % 2 === 0 ? SIDES : SIDES.toReversed();
-  }
-
-  /** Returns the running systems for a round, or undefined if it must start its own. */
-  async #sessionFor(which: RoundKind, surroundings: Surroundings): Promise<Session | undefined> {
-    if (this.#restartedBecause !== undefined) return undefined;
-    if (which === 'rerun' && this.#latestKind === 'first' && !this.isClearlyWorse) {
-      const rows = this.#toConfirm.map((metric) => ({ ...metric, kind: 'scenario' as const }));
-      const names = listNames(rows.map(makeLabeller(rows)));
-      this.#options.onNote?.(`Restarting BASE and HEAD to confirm on fresh systems that ${names} got worse.`);
-      await this[Symbol.asyncDispose]();
-    }
-    this.#session ??= await this.#startSession(surroundings);
-    return this.#session;
-  }
-
-  /** Starts both systems. Resolves with undefined if the second does not start beside the first. */
-  async #startSession(surroundings: Surroundings): Promise<Session | undefined> {
-    await using cleanup = createCleanup();
-    const sides = new Map<Side, RunningSide>();
-    const isFirst = this.#starts === 0;
-    for (const side of this.#nextOrder()) {
-      try {
-        sides.set(side, await this.#launcher.start(side, shortened(this.#constant, this.#turnMs), surroundings, cleanup));
-      } catch (error) {
-        if (!isFirst || sides.size === 0 || !(error instanceof ExperimentError)) throw error;
-        // The programs may need a port or a file for themselves. If HEAD is broken instead, it fails alone too.
-        this.#restartedBecause = `both could not run at once (${error.message.split(/\n|\. /, 1)[0]})`;
-        this.#launcher.forgetDeaths();
-        this.#metrics = this.#createMetrics();
-        this.#noteRestarts();
-        return undefined;
-      }
-    }
-    return { sides, cleanup: cleanup.move() };
+  async #prepareRerun(): Promise<void> {
+    if (!this.#hasTurns || this.isClearlyWorse) return;
+    const rows = this.#toConfirm.map((metric) => ({ ...metric, kind: 'scenario' as const }));
+    const names = listNames(rows.map(makeLabeller(rows)));
+    this.#options.onNote?.(`Restarting BASE and HEAD to confirm on fresh systems that ${names} got worse.`);
+    await this.#sessions.stop();
+    this.#hasRestarted = true;
   }
 }

@@ -1,6 +1,6 @@
 // Starts the system of one side of a scenario, in a folder of its own.
 
-import { mkdtemp } from 'node:fs/promises';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { resourceFrom } from '../../../../telemetry/resource.ts';
@@ -35,10 +35,17 @@ export function makeDefaultTraces(): TraceOptions {
   return { destination: undefined, sample: 0, resource: resourceFrom(process.env, 'windtunnel') };
 }
 
+interface WatchedSystem {
+  readonly side: Side;
+  events: readonly SystemEvent[];
+}
+
 export class SideLauncher {
   readonly #name: string;
   readonly #options: SideLauncherOptions;
-  #watched: { readonly side: Side; readonly events: readonly SystemEvent[] }[] = [];
+  /** The sides whose latest `start` has failed. */
+  readonly failedSides = new Set<Side>();
+  #watched: WatchedSystem[] = [];
 
   constructor(scenarioName: string, options: SideLauncherOptions) {
     this.#name = scenarioName;
@@ -68,23 +75,30 @@ export class SideLauncher {
     purpose: 'decides' | 'explains' = 'decides',
   ): Promise<RunningSide> {
     const { start = startSide, sides } = this.#options;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
-    const more = purpose === 'explains' ? { isSurveyed: true } : this.#watch(side);
+    const options = { ...this.#optionsFor(side, surroundings, cleanup), ...this.#identify(side, surroundings) };
+    const watched: WatchedSystem = { side, events: [] };
+    const more = purpose === 'explains' ? { isSurveyed: true } : recordEvents(watched);
     options.onStep('starting');
-    return cleanup.use(
-      await blaming(side, surroundings, start({ ...scenario, system: sides[side].system }, { ...options, ...more })),
+    this.failedSides.add(side);
+    const running = await blaming(
+      side,
+      surroundings,
+      start({ ...scenario, system: sides[side].system }, { ...options, ...more }),
     );
+    this.failedSides.delete(side);
+    this.#watched.push(watched);
+    return cleanup.use(running);
   }
 
   /** Runs the growth experiment on a fresh system. */
   async grow(side: Side, scenario: ValidScenario, plan: GrowthOptions, surroundings: Surroundings): Promise<DataGrowth> {
     await using cleanup = createCleanup();
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...this.#identify(side, surroundings) };
-    const before = [...this.#watched];
+    const options = { ...this.#optionsFor(side, surroundings, cleanup), ...this.#identify(side, surroundings) };
+    const watched: WatchedSystem = { side, events: [] };
     const own = { ...scenario, system: this.#options.sides[side].system };
-    const measured = await measureGrowth(own, plan, { ...options, ...this.#watch(side) });
+    const measured = await measureGrowth(own, plan, { ...options, ...recordEvents(watched) });
     // The growth test does not blame a member that has ended for want of an outside server.
-    if (measured.failures === undefined) this.#watched = before;
+    if (measured.failures !== undefined) this.#watched.push(watched);
     return measured;
   }
 
@@ -96,7 +110,7 @@ export class SideLauncher {
     surroundings: Surroundings,
   ): Promise<ExplainedGrowth> {
     await using cleanup = createCleanup();
-    const options = { ...(await this.#optionsFor('head', surroundings, cleanup)), ...this.#identify('head', surroundings) };
+    const options = { ...this.#optionsFor('head', surroundings, cleanup), ...this.#identify('head', surroundings) };
     return await explainGrowth({ ...scenario, system: this.#options.sides.head.system }, plan, options, measured);
   }
 
@@ -113,15 +127,15 @@ export class SideLauncher {
     const counter = cleanup.use(new CallCounter());
     const memberTracing =
       factsOf(system).comesFrom === 'folder' && more.traces === undefined ? await counter.listen() : undefined;
-    const options = { ...(await this.#optionsFor(side, surroundings, cleanup)), ...more, memberTracing };
+    const options = { ...this.#optionsFor(side, surroundings, cleanup), ...more, memberTracing };
     const result = await blaming(side, surroundings, run({ ...scenario, system, backgroundWork: { drainTimeout: 0 } }, options));
     return { result, routes: counter.take() };
   }
 
-  async #optionsFor(side: Side, { clock, signal, random }: Surroundings, cleanup: AsyncDisposableStack): Promise<SideOptions> {
+  #optionsFor(side: Side, { clock, signal, random }: Surroundings, cleanup: AsyncDisposableStack): SideOptions {
     const { sides, headEnvironment } = this.#options;
     const { system: _, ...where } = sides[side];
-    const folder = await mkdtemp(join(this.#options.folder, `${this.#name}-${side}-`));
+    const folder = mkdtempSync(join(this.#options.folder, `${this.#name}-${side}-`));
     cleanup.defer(() => discardFolder(folder));
     return {
       folder,
@@ -139,14 +153,14 @@ export class SideLauncher {
     };
   }
 
-  #watch(side: Side): Pick<SideOptions, 'onStart'> {
-    return { onStart: ({ system: { events } }) => void this.#watched.push({ side, events }) };
-  }
-
   #identify(side: Side, { random }: Surroundings): { readonly systemId: string; readonly onStep: (step: string) => void } {
     return {
       systemId: `${this.#name}-${side}-${random.seed}`,
       onStep: (step) => this.#options.onStep?.(`${this.#name} in ${side.toUpperCase()}: ${step}`),
     };
   }
+}
+
+function recordEvents(watched: WatchedSystem): Pick<SideOptions, 'onStart'> {
+  return { onStart: ({ system }) => void (watched.events = system.events) };
 }

@@ -85,7 +85,7 @@ export function answerLinks(scenario: string, readings: PassReadings): Question[
   return [...ofLinks, ...ofGaps];
 }
 
-function askAboutRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'name'>): PlannedQuestion {
+export function askAboutRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'name'>): PlannedQuestion {
   return { topic: 'route', name: nameRoute(scenario, route), figure: 'counts' };
 }
 
