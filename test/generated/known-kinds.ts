@@ -60,24 +60,6 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: ({ detail }) => detail.includes('because a timer or a job makes the same calls'),
   },
   {
-    name: 'the full gate fails a quick route for one more query',
-    seed: 241,
-    explains: ({ check }, trial) => check === 'gate of nothing harmful' && hasChange(trial, 'one-more-query'),
-  },
-  {
-    name: 'a load that needs a new or renamed route stops early in BASE',
-    seed: 66,
-    explains: ({ check }, trial) =>
-      check !== NO_ROW &&
-      hasChange(trial, 'new-route', 'renamed-route') &&
-      (trial.application.load === 'flow' || trial.command === 'gate' || hasNeeds(trial)),
-  },
-  {
-    name: 'a load that needs the new shape of a response stops early in BASE',
-    seed: 1265,
-    explains: ({ check }, trial) => check !== NO_ROW && hasChange(trial, 'new-shape') && hasNeeds(trial),
-  },
-  {
     name: "the gate adds up a worker's calls, and divides them by the requests of the busiest route",
     seed: 19,
     explains: (mistake, trial) => mistake.detail.includes('shop jobs of ') || misses(mistake, trial, 'loop')?.place === 'job',

@@ -8,6 +8,7 @@ import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/compare/rounds/play-rounds.ts';
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
+import { findLoadOfBase } from '../../harness/gate/subjects/scenarios/loads/load-of-base.ts';
 import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
@@ -89,6 +90,7 @@ Deterministic counts (messages, bytes, fsyncs, frames per operation) are compare
 results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies while BASE's
 version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
 An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. It never expires.
+With the name "BASE", it lets a change pass that adds or repairs the system, and ends with its merge.
 
 results/thresholds.json raises the smallest change that counts, for the benchmarks that it lists: [{ "benchmark": "orders/*", "change": "10%" }].
 
@@ -172,6 +174,8 @@ Examples:
         countsOnly: flag(invocation, 'counts-only'),
         planWithout: async (requests) =>
           loaded.planWithout?.(requests).then((scenario) => scenario && withOverrides(scenario, overrides)),
+        findLoadOfBase: (scenario, trees) =>
+          findLoadOfBase(inputs, scenario, trees, cleanup).then((ofBase) => ofBase && withOverrides(ofBase, overrides)),
         commands,
         headEnvironment: canaryEnvironment,
         injection,

@@ -2,6 +2,7 @@
 
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import type { PlayOptions } from '../compare/rounds/play-rounds.ts';
+import type { Trees } from './trees/trees.ts';
 import type { Shard } from './shard.ts';
 import type { Injection } from './subjects/benchmarks/injection.ts';
 import type { GrowthOptions } from '../run/growth-pass.ts';
@@ -32,6 +33,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly growth?: GrowthOptions | undefined;
   /** For a generated load: returns its scenario without some requests, or undefined if it cannot do without them. */
   readonly planWithout?: ((requests: readonly FailingRequest[]) => Promise<ValidScenario | undefined>) | undefined;
+  /** Returns a scenario with BASE's version of its load. Undefined if BASE has none, or the same. @throws ExpectedError */
+  readonly findLoadOfBase?: (scenario: ValidScenario, trees: Trees) => Promise<ValidScenario | undefined>;
   /** Shell commands of other benchmark runners. */
   readonly commands?: readonly string[];
   /** Environment variables for HEAD's nodes in scenarios. Used to start nodes with known defects. */

@@ -35,3 +35,8 @@ export function planScenario(trial: Trial, { routes }: Program, flow: unknown): 
     ...(trial.command === 'drain' && { thresholds: { drain_time: ['max<20s'] } }),
   };
 }
+
+/** Returns the routes without their work, so that a load differs between the commits only if its requests or responses do. */
+export function listLoadRoutes({ routes }: Program): unknown[] {
+  return routes.map((route) => ({ ...route, work: undefined, job: undefined }));
+}

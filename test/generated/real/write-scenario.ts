@@ -1,7 +1,7 @@
 // Writes the source of a project's scenario and load.
 
 import type { Program } from '../model/program.ts';
-import { planScenario, planSchedule, THINK_MS } from '../model/settings.ts';
+import { listLoadRoutes, planScenario, planSchedule, THINK_MS } from '../model/settings.ts';
 import type { Trial } from '../model/trial.ts';
 
 export const SCENARIO_FILE = 'shop.scenario.ts';
@@ -25,8 +25,7 @@ ${header[load]}
 export default defineScenario(${JSON.stringify(options, undefined, 2).replaceAll(/"<(\w+)>"/g, '$1')});
 `;
   if (load === 'urls') return { [SCENARIO_FILE]: scenario };
-  // Without the routes' work, the load differs between the commits only if their requests or responses do.
-  const routes = program.routes.map((route) => `  ${JSON.stringify({ ...route, work: undefined, job: undefined })},\n`);
+  const routes = listLoadRoutes(program).map((route) => `  ${JSON.stringify(route)},\n`);
   const start = `import { iterate } from './traffic.ts';\n\nconst routes = [\n${routes.join('')}];\n`;
   return { [SCENARIO_FILE]: scenario, 'load.js': load === 'flow' ? writeFlow(start) : writeScript(start, trial, program) };
 }

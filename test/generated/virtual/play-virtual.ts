@@ -3,6 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_RECOVERY_MS } from '../../../src/harness/explore/resilience/command/target.ts';
 import { exitCodeOf } from '../../../src/harness/explore/resilience/questions.ts';
 import { testResilience } from '../../../src/harness/explore/resilience/resilience.ts';
@@ -24,7 +25,7 @@ import { ExpectedError } from '../../../src/runtime/exit-code.ts';
 import { forgetSecrets } from '../../../src/runtime/secrets.ts';
 import type { Outcome, Player } from '../model/outcome.ts';
 import { compile } from '../model/program.ts';
-import { DRAIN_TIMEOUT_MS, MIN_CHANGE_MS, planScenario, STRICT_LIMIT } from '../model/settings.ts';
+import { DRAIN_TIMEOUT_MS, listLoadRoutes, MIN_CHANGE_MS, planScenario, STRICT_LIMIT } from '../model/settings.ts';
 import type { Command } from '../model/trial.ts';
 import { runInVirtualTime } from './virtual-time.ts';
 import { World } from './world.ts';
@@ -55,13 +56,20 @@ export const playVirtual: Player = async (trial) => {
   }
 };
 
-function writeScenario({ trial, sides, system }: World): Scenario {
+function writeScenario({ trial, sides, system }: World, side: keyof World['sides'] = 'head'): Scenario {
   const flow = { kind: 'function', run: () => Promise.reject(new Error('the virtual generator has its own driver')) };
-  return { ...planScenario(trial, compile(sides.head), flow), system } as unknown as Scenario;
+  return { ...planScenario(trial, compile(sides[side]), flow), system } as unknown as Scenario;
 }
 
 function validate(world: World, written = writeScenario(world)): ValidScenario {
   return validateScenario(written, 'shop', join(world.folder, 'shop.scenario.ts'));
+}
+
+/** As in a real project, the load differs only if the requests or the responses do. The module's folder selects the routes. */
+function findLoadOfBase(world: World, tree: string): ValidScenario | undefined {
+  const { base, head } = world.sides;
+  if (isDeepStrictEqual(listLoadRoutes(compile(base)), listLoadRoutes(compile(head)))) return undefined;
+  return validateScenario(writeScenario(world, 'base'), 'shop', join(tree, 'shop.scenario.ts'));
 }
 
 function listOptions(world: World) {
@@ -90,6 +98,7 @@ async function gate(world: World, countsOnly: boolean): Promise<Answer> {
   const { gate: result } = await judgeTrees({
     ...listOptions(world),
     scenarios: [validate(world)],
+    findLoadOfBase: (_, { base }) => Promise.resolve(findLoadOfBase(world, base.folder)),
     countsOnly,
     minChangeMs: countsOnly ? undefined : MIN_CHANGE_MS,
     lists: { acceptances: [], thresholds: trial.hasStrictLimit === true ? STRICT_LIMIT : [] },

@@ -1,7 +1,7 @@
 // Schema of gate.json, from which text and markdown are made.
 
 import { z } from 'zod';
-import { cause, GATED_QUANTITIES } from './causes.ts';
+import { cause, COUNTED_QUANTITIES, GATED_QUANTITIES } from './causes.ts';
 import { countComparison } from './comparison.ts';
 import { growth } from './growth.ts';
 import { routeCpu } from './route-cpu.ts';
@@ -161,8 +161,23 @@ const brokenSuite = z.strictObject({
 });
 export type BrokenSuite = z.infer<typeof brokenSuite>;
 
+const addedRoute = z.strictObject({
+  name: z.string(),
+  counts: z
+    .array(z.strictObject({ quantity: z.enum(COUNTED_QUANTITIES), median: z.number().positive() }))
+    .describe('For one request. A quantity that was 0, or could not be read, is absent'),
+  findings: z.array(cause).describe('Statements and calls that are repeated, return many rows, or are slow'),
+});
+export type AddedRoute = z.infer<typeof addedRoute>;
+
 const gatedScenario = z.strictObject({
   name: z.string(),
+  notCompared: z
+    .enum(['unaffected', 'without BASE'])
+    .optional()
+    .describe('Present if both commits run the same, or if only HEAD runs'),
+  addedRoutes: z.array(addedRoute).optional().describe('Routes that only HEAD has. They do not fail the gate'),
+  removedRoutes: z.array(z.string()).optional().describe("Routes of BASE's load that HEAD's load does not send"),
   turnMs: z.number().positive().optional().describe('Length of a turn of load, if both systems kept running between rounds'),
   slicedRounds: z.int().min(1).optional().describe('Number of rounds whose turns alternated in slices of some 200 ms'),
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),
@@ -170,7 +185,10 @@ const gatedScenario = z.strictObject({
   countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
   dataGrowth: z.strictObject({ base: dataGrowth.optional(), head: dataGrowth }).optional().describe('Only with --grow'),
   routeCpu: z.array(routeCpu).optional().describe('The CPU time of each route in each service, the largest gain first'),
-  countsOnly: z.literal(true).optional().describe('No times were measured, because of --counts-only'),
+  countsOnly: z
+    .literal(true)
+    .optional()
+    .describe('No times were measured, as with --counts-only, or if no load works in both commits'),
   notes: z.array(z.string()).optional().describe('Sentences on what was not counted or profiled, and on changes to the load'),
   omitted: z.int().min(1).optional().describe('Number of figures that were not judged, because the scenario has too many'),
 });

@@ -1,5 +1,6 @@
 // Decides what the result of one side is good for. No failing reason of a run is dropped.
 
+import { known } from '../../../../runtime/assert.ts';
 import type { SentRequest } from '../../../observe/calls/call.ts';
 import { mostFrequentFailure } from '../../../report/text/figures/failures.ts';
 import { noSuccessWords } from '../../../report/text/figures/loads-table.ts';
@@ -13,6 +14,8 @@ import { findFailedSubject, isWarning, reasonsFor } from '../../../verdict/decid
 import { findSpoiled } from '../../../verdict/lateness.ts';
 import { DisturbedError, ExperimentError, ViolationError } from '../../../compare/rounds/experiment.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
+import type { SideRound } from './figures/figure.ts';
+import { failureShares } from './figures/request-figures.ts';
 
 type RouteId = Pick<SentRequest, 'load' | 'operation'>;
 
@@ -43,6 +46,41 @@ export function checkSide(side: Side, result: ScenarioResult, accepted: readonly
   const failed = reasonsFor(result).find((reason) => spoilsRound(reason, result) && !(isExcused && blamesSystem(reason)));
   if (failed !== undefined) throw new DisturbedError(`${name}: ${describeReason(failed, result) ?? failed.kind}`);
   return undefined;
+}
+
+/** The failures that would keep each side from being timed with a load. */
+export interface LoadTrial extends Partial<Record<Side, string | undefined>> {
+  /** Also true for failures that allow times, such as those of a check without a threshold. */
+  readonly failsMoreInHead?: boolean;
+}
+
+/** A smaller difference between the sides' shares of failures, in percentage points, may be chance. */
+const MIN_FAILURE_GAP = 10;
+
+export async function judgeTrial(round: AsyncIterable<[Side, SideRound]>, accepted: readonly RouteId[]): Promise<LoadTrial> {
+  let sides: Map<Side, SideRound>;
+  try {
+    sides = new Map(await Array.fromAsync(round));
+  } catch (error) {
+    if (!(error instanceof ExperimentError)) throw error;
+    return { base: error.message, head: error.message, failsMoreInHead: true };
+  }
+  const resultOf = (side: Side): ScenarioResult => known(sides.get(side), 'a round has both sides').result;
+  const findFailure = (side: Side): string | undefined => {
+    try {
+      return checkSide(side, resultOf(side), accepted);
+    } catch (error) {
+      if (error instanceof ExperimentError) return error.message;
+      if (error instanceof DisturbedError) return undefined;
+      throw error;
+    }
+  };
+  const inBase = new Map(failureShares(resultOf('base')).map(({ name, value }) => [name, value]));
+  const hasRisen = failureShares(resultOf('head')).some(
+    ({ name, value = 0 }) => value > (inBase.get(name) ?? 0) + MIN_FAILURE_GAP,
+  );
+  const head = findFailure('head');
+  return { base: findFailure('base'), head, failsMoreInHead: hasRisen || head !== undefined };
 }
 
 function failsOnlyIn(routes: readonly RouteId[], { requests = [] }: ScenarioResult): boolean {

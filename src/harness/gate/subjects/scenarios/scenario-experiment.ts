@@ -14,7 +14,6 @@ import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { executorOf } from '../../../workloads/executors/registry.ts';
 import { askAbout } from '../../../report/text/gate/gate-questions.ts';
-import type { FailingRequest } from '../../gate-options.ts';
 import { accept, type AcceptedGap } from '../../lists/accepted.ts';
 import { matchesThreshold, type Threshold } from '../../lists/thresholds.ts';
 import {
@@ -39,7 +38,7 @@ import { FULL_PASS, planWhile, playProfiledPass, withProgress } from './counts/p
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { allowDuration, allowDurationOverall } from './figures/min-duration.ts';
-import { checkSide } from './round-verdict.ts';
+import { checkSide, judgeTrial, type LoadTrial } from './round-verdict.ts';
 import { compareRouteCpu, type ProfiledRoute, recordRouteCpu } from './route-cpu.ts';
 import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
@@ -50,7 +49,6 @@ import { listUncompared, thresholdFigures } from './figures/threshold-figures.ts
 import { findRestartReason, shortened, turnLengthMs, toCountable, withConstantLoads } from './turn-plan.ts';
 import { listNames } from '../../../report/text/comparison/change.ts';
 import { makeLabeller } from '../../../report/text/gate/gate-changes.ts';
-import { makeId } from '../../lists/listed-ids.ts';
 import type { GrowthOptions } from '../../../run/growth-pass.ts';
 import { areProfilesOff } from '../../../run/steps/with-profiler.ts';
 import { cannotPass, compareGrowth, type JudgedGrowth, warnOfEmptyRoutes } from './counts/judge-growth.ts';
@@ -97,7 +95,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly #sessions: SideSessions;
   readonly #scenarios: Readonly<Record<Side, ValidScenario>>;
   readonly #turnMs: number;
-  readonly #leftOut: Question[] = [];
+  /** Single requests can be compared even if the sides have different loads. */
+  #comparesCpu: boolean;
   #metrics: ScenarioMetrics;
   #counts: JudgedCounts | undefined;
   #dataGrowth: JudgedGrowth | undefined;
@@ -115,6 +114,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const { sides, restart, turnMs } = options;
     this.id = scenario.name;
     this.hasRounds = options.countsOnly !== true;
+    this.#comparesCpu = this.hasRounds;
     this.#scenario = scenario;
     this.#options = options;
     this.#launcher = new SideLauncher(this.id, options);
@@ -144,7 +144,6 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   get answers(): Question[] {
     const answers = [
       ...(this.#counts?.questions ?? []),
-      ...this.#leftOut,
       ...this.deaths,
       ...(this.#dataGrowth ? [this.#dataGrowth.question] : []),
     ];
@@ -229,6 +228,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     for (const note of this.#dataGrowth.notes) this.notes.add(note);
     if (this.hasRounds && cannotPass(this.#dataGrowth, this.#options)) {
       this.hasRounds = false;
+      this.#comparesCpu = false;
       this.notes.add('The timed load was skipped, because the growth test already keeps the gate from passing.');
     }
     return this.#dataGrowth.changes;
@@ -256,7 +256,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds).filter(({ record }) =>
       isLarge(record),
     );
-    if (!this.hasRounds || suspects.length === 0 || given.signal.aborted) return [];
+    if (!this.#comparesCpu || suspects.length === 0 || given.signal.aborted) return [];
     const surroundings = withProgress(
       given,
       `${this.id}, confirming the CPU time of ${plural(suspects.length, 'route')}`,
@@ -274,15 +274,19 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return judgeCpuSuspects(suspects, this.#latestRoutes ?? []).filter(isLarge);
   }
 
-  /** Records a request that was dropped from a generated load. */
-  leaveOut({ operation, reason }: FailingRequest): void {
-    this.notes.add(`${operation} is left out: ${reason}.`);
-    this.#leftOut.push({
-      topic: 'route',
-      name: makeId(this.id, operation),
-      answer: 'outside the scope',
-      reason,
-    });
+  /** Whether a side has failed to start, or has lost a member. */
+  isBroken(side: Side): boolean {
+    return this.#launcher.failedSides.has(side) || this.#launcher.deaths.some((death) => death.side === side);
+  }
+
+  /** Takes over the answers that other loads have added to those of `count`. */
+  replaceCounts(merged: Pick<JudgedCounts, 'changes' | 'losses' | 'questions'>): void {
+    this.#counts &&= { ...this.#counts, ...merged };
+  }
+
+  /** Plays a round that no metric sees, to learn where the load fails. */
+  tryRound(surroundings: Surroundings): Promise<LoadTrial> {
+    return judgeTrial(this.#sessions.playRound(surroundings), this.#acceptedFailures);
   }
 
   /**

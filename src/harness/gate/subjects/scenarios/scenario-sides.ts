@@ -25,8 +25,8 @@ export interface ScenarioSide {
 }
 
 /**
- * Returns the system to start for BASE and for HEAD. Both use the checkout's load, faults and thresholds; only the system comes
- * from each commit. If BASE lacks the scenario, BASE starts the system that the checkout defines.
+ * Returns the system to start for BASE and for HEAD.
+ * If BASE lacks the scenario, BASE starts the system that the checkout defines.
  * @throws BenchmarkProcessError when the system does not come from the commits, so that both sides would be the same; ScenarioError when a
  * commit's scenario is invalid
  */
@@ -50,7 +50,7 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
   if (systemKind(scenario.system).relocate !== undefined) await copyIgnoredEnvFiles(trees);
   const path = relative(trees.checkout, module);
   if (path.startsWith('..'))
-    return { base: relocateSystem(scenario, module, trees, 'base'), head: relocateSystem(scenario, module, trees, 'head') };
+    return { head: relocateSystem(scenario, module, trees, 'head'), base: relocateSystem(scenario, module, trees, 'base') };
   const side = async (tree: Tree): Promise<ScenarioSide> => {
     const file = join(tree.folder, path);
     const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };
@@ -84,7 +84,7 @@ function relocateSystem({ name, system }: ValidScenario, module: string, trees: 
     if (path.startsWith('..')) throw refuse(`${original} is outside the repository. Move it inside, and commit it`);
     if (!existsSync(join(systemFolder, path)))
       throw refuse(
-        `each side starts its own ${path}, and ${side.toUpperCase()} has none. Commit the file first, and compare commits that both have it`,
+        `each side starts its own ${path}, and ${side.toUpperCase()} has none${side === 'head' ? '. Commit that file' : '.'}`,
       );
     return join(systemFolder, path);
   });

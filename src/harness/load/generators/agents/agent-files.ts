@@ -51,19 +51,9 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
     .flatMap((found) => ['package.json', ...publishedFiles(found)].map((path) => join(found.folder, path)));
   // Include the package.json files, because they tell ES modules from CommonJS, and define imports that begin with '#'.
   const manifests = modules.flatMap((path) => findPackageJSON(pathToFileURL(path)) ?? []);
-  const ofLoads = await Promise.all(
-    Object.values(scenario.loads).map(async ({ workload }) => workloadKind(workload.kind).files?.paths(workload) ?? []),
-  );
   const beside = (path: string) => resolve(folderOf(scenario.basedOn ?? scenario.module), path);
-  const ofData = Object.values(scenario.loads).flatMap(({ inputs }) => pathsOfLoad(inputs).map(beside));
-  const ofClients = await clientFiles.paths(scenario.clients ?? {});
-  const paths = [
-    ...new Set(
-      [...modules, ...ofScript, ...manifests, ...ofLinked, ...ofLoads.flat(), ...ofData, ...ofClients].map((path) =>
-        resolve(path),
-      ),
-    ),
-  ];
+  const ofLoads = await listLoadFiles(scenario);
+  const paths = [...new Set([...modules, ...ofScript, ...manifests, ...ofLinked, ...ofLoads].map((path) => resolve(path)))];
   checkSize(paths);
   const root = commonFolder([...entries, ...paths]);
   const below = (path: string) => relative(root, resolve(path)).split(sep).join('/');
@@ -92,6 +82,16 @@ export async function shipmentOf(scenario: ValidScenario): Promise<Shipment> {
       loads: Object.fromEntries(loads) as ValidScenario['loads'],
     },
   };
+}
+
+/** Returns the paths that a scenario's workloads, data and clients name. */
+export async function listLoadFiles({ loads, clients = {}, module, basedOn = module }: ValidScenario): Promise<string[]> {
+  const all = Object.values(loads);
+  const ofWorkloads = await Promise.all(
+    all.map(async ({ workload }) => workloadKind(workload.kind).files?.paths(workload) ?? []),
+  );
+  const ofData = all.flatMap(({ inputs }) => pathsOfLoad(inputs).map((path) => resolve(folderOf(basedOn), path)));
+  return [...ofWorkloads.flat(), ...ofData, ...(await clientFiles.paths(clients))];
 }
 
 function bundledName(module: string): string | undefined {

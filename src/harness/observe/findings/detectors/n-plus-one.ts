@@ -36,6 +36,11 @@ const FRAMING = /^(BEGIN|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|START TRANSACTION|SET
 const PAGING = /^(FETCH|[HSZ]?SCAN)\b/i;
 const MINOR = 'The loop will cost more with more data or a slower network.';
 
+/** Whether a statement or call that one request makes so many times may be an N+1, judging by its name. */
+export function mayBeNPlusOne(name: string, calls: number): boolean {
+  return calls >= MIN_CALLS && !FRAMING.test(name) && !PAGING.test(name);
+}
+
 interface Repetition extends Label {
   readonly lengthsMs: readonly number[];
   readonly loop: Interval;

@@ -47,6 +47,7 @@ import {
   type Table,
   textColumn,
 } from './block.ts';
+import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
 
@@ -130,6 +131,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
   const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
   return [
     paragraph(series(unaffectedTexts(gate).map(quote)), { label: 'not affected', tone: 'faint' }),
+    ...scenarios.flatMap(routeRemarks),
     ...unreadFiles(gate),
     paragraph(packagesPhrase(gate), { label: 'packages' }),
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),

@@ -139,7 +139,7 @@ export function causePhrase(cause: GateCause): Phrase {
 
 const MAX_CAUSE_LENGTH = 160;
 
-function nameCause({ kind, name, service, code }: GateCause): Phrase {
+export function nameCause({ kind, name, service, code }: GateCause): Phrase {
   if (code?.file !== undefined) {
     const library = code.library === undefined ? '' : phrase`, with ${quoteName(code.library)}`;
     return phrase`${quoteName(code.name)} (${quoteName(placeOf(code))}${library}) in ${quoteName(service)}`;

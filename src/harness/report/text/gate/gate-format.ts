@@ -127,6 +127,11 @@ export function findMargin(subjects: readonly GateSubject[]): number {
   return Math.max(0, ...margins);
 }
 
+const NOT_COMPARED = {
+  unaffected: 'both commits run the same images, files, settings and load; --all measures them anyway',
+  'without BASE': 'only HEAD was run, because BASE does not start',
+};
+
 /** Returns the headline of a gate that passes. */
 export function passedText(gate: Omit<Gate, 'exit'>): string {
   const hasAccepted = gate.subjects.some(({ verdict }) => verdict === 'accepted') || gate.counts.some(({ accepted }) => accepted);
@@ -138,6 +143,8 @@ export function passedText(gate: Omit<Gate, 'exit'>): string {
     const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
     return `the counts of ${plural(routes, 'route')} are within their limits${except}; times were not compared`;
   }
+  const uncompared = new Set(gate.scenarios?.flatMap(({ notCompared }) => (notCompared ? NOT_COMPARED[notCompared] : [])));
+  if (gate.subjects.length === 0 && uncompared.size > 0) return `nothing to compare: ${[...uncompared].join('; ')}`;
   const lost = gate.removed.length === 0 ? '' : `; ${plural(gate.removed.length, 'benchmark')} of BASE not compared`;
   if (gate.counts.length > 0 && gate.subjects.every(({ unaffected }) => unaffected)) return `no count rose${except}${lost}`;
   if (gate.subjects.length + gate.added.length === 0 && gate.shard !== undefined) return 'nothing to compare in this shard';
@@ -270,11 +277,12 @@ const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
 };
 
 function scenarioText(
-  { name, turnMs, slicedRounds, restartedBecause, measures, omitted, countedRoutes = 0, countsOnly }: GatedScenario,
+  { name, turnMs, slicedRounds, restartedBecause, measures, omitted, countedRoutes = 0, countsOnly, notCompared }: GatedScenario,
   isAlone: boolean,
 ): string {
   const introduce = (text: string): string =>
     isAlone ? text.charAt(0).toUpperCase() + text.slice(1) : `Scenario ${name}: ${text}`;
+  if (notCompared !== undefined) return `${introduce(NOT_COMPARED[notCompared])}.`;
   const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
   if (countsOnly === true) return `${introduce(counted)}. A route that none of them reached is not judged.`;
   const how =

@@ -24,8 +24,10 @@ export function answerRoute(scenario: string, route: CountedRoute, readings: Pas
         ? 'Log in with valid credentials, in the script or with -H or --user.'
         : 'Repair the request, or leave it out.',
     );
-  if (base.failed === base.sent && head.sent > head.failed && (base.sent > 0 || head.sent >= readings.head.rounds))
+  if (alwaysFails(base) && head.sent > head.failed)
     return exclude(asked, `${name} works only in HEAD, so its counts have nothing to be compared with`);
+  if (base.sent === 0 && head.sent >= readings.head.rounds)
+    return open('BASE never got it, so the load may have stopped early there', 'Make the load work in both commits.');
   const side = head.requests.length === 0 && base.sent > 0 ? 'head' : 'base';
   const [{ sent, failed }, commit] = [route[side], side.toUpperCase()];
   if (sent === 0)

@@ -1,0 +1,75 @@
+// Takes one scenario from two prepared trees to its judged counts.
+
+import { ExpectedError } from '../../../../runtime/exit-code.ts';
+import type { GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { isBlocking } from '../../../verdict/questions.ts';
+import type { GateLists } from '../../lists/listed-ids.ts';
+import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
+import type { GateContext } from '../subject-group.ts';
+import { withoutCounts } from './counts/judge-counts.ts';
+import { chooseLoad, type ChosenLoad, readLoadOfBase } from './loads/choose-load.ts';
+import type { LoadContext } from './loads/count-load.ts';
+import { describeNewRoute } from './loads/new-routes.ts';
+import type { ScenarioExperiment } from './scenario-experiment.ts';
+import { sidesOf } from './scenario-sides.ts';
+import { checkHeadAlone, mayLackBase, type UncomparedScenario, WITHOUT_BASE_ADVICE } from './without-base.ts';
+
+const NOT_COUNTABLE = 'checked workloads, private networks and the reference cluster are not counted: remove --counts-only';
+const NONE_SUCCEEDED = 'no request succeeded three times on both sides: try the load with `run --once`';
+
+export interface CountedScenario {
+  readonly experiment: ScenarioExperiment;
+  readonly changes?: readonly GateSubject[];
+  /** The rounds find these failures themselves, so the subjects are needed only without them. */
+  readonly losses: readonly GateSubject[];
+  routes?: Pick<GatedScenario, 'addedRoutes' | 'removedRoutes'>;
+}
+
+/** Rejects like `sidesOf`. */
+export async function countScenario(
+  scenario: ValidScenario,
+  given: GateContext & GateLists,
+): Promise<CountedScenario | UncomparedScenario> {
+  const { trees } = given;
+  let context: LoadContext;
+  try {
+    context = { ...given, sides: await sidesOf(scenario, trees) };
+  } catch (error) {
+    if (!(error instanceof ExpectedError)) throw error;
+    const sides = await sidesOf(scenario, { ...trees, base: trees.head });
+    if (mayLackBase(given)) return checkHeadAlone(scenario, error.message, { ...given, sides });
+    throw new BenchmarkProcessError(`${error.message}\n${WITHOUT_BASE_ADVICE}`, { cause: error });
+  }
+  const { ofBase, problem } = await readLoadOfBase(scenario, context);
+  const chosen = await chooseLoad(scenario, ofBase, context);
+  const { experiment, failure } = chosen;
+  if (problem !== undefined) experiment.notes.add(problem);
+  if (failure !== undefined && experiment.isBroken('base')) {
+    await experiment[Symbol.asyncDispose]();
+    if (mayLackBase(context)) return checkHeadAlone(scenario, failure, context);
+    if (!experiment.isBroken('head')) experiment.notes.add(`BASE does not run. ${WITHOUT_BASE_ADVICE}`);
+  }
+  return listSubjects(chosen, context);
+}
+
+function listSubjects({ experiment, counts, merged, failure }: ChosenLoad, { countsOnly }: GateContext): CountedScenario {
+  const { id } = experiment;
+  if (failure !== undefined) return { experiment, losses: [withoutCounts(id, 'failed', failure)] };
+  if (merged === undefined)
+    return { experiment, losses: countsOnly === true ? [withoutCounts(id, 'undecided', NOT_COUNTABLE)] : [] };
+  const { changes, losses, questions, added, removed } = merged;
+  experiment.replaceCounts({ changes, losses, questions });
+  const isEmpty =
+    losses.length === 0 && !questions.some((each) => isBlocking(each) || (each.topic === 'route' && each.answer === 'held'));
+  const { timed = [], untimed = [] } = Object.groupBy(losses, (each) => (counts?.losses.includes(each) ? 'timed' : 'untimed'));
+  return {
+    experiment,
+    changes: [...changes, ...untimed],
+    losses: isEmpty ? [withoutCounts(id, 'undecided', NONE_SUCCEEDED)] : timed,
+    routes: {
+      ...(added.length > 0 && { addedRoutes: added.map(describeNewRoute) }),
+      ...(removed.length > 0 && { removedRoutes: removed.map(({ name }) => name) }),
+    },
+  };
+}
