@@ -35,7 +35,7 @@ export const GATE_OPTIONS = {
     multiple: true,
     defaultText: 'all',
   },
-  all: { description: 'also measure the benchmarks that use no changed file, and so are not affected' },
+  all: { description: 'also measure the benchmarks and compose files that use no changed file, and so are not affected' },
   benchmarks: {
     ...BENCHMARKS_OPTION,
     description: `${BENCHMARKS_OPTION.description}; 'off': none`,

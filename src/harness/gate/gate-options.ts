@@ -33,7 +33,7 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly growth?: GrowthOptions | undefined;
   /** For a generated load: returns its scenario without some requests, or undefined if it cannot do without them. */
   readonly planWithout?: ((requests: readonly FailingRequest[]) => Promise<ValidScenario | undefined>) | undefined;
-  /** Returns a scenario with BASE's version of its load. Undefined if BASE has none, or the same. @throws ExpectedError */
+  /** Returns a scenario with BASE's version of its load. Undefined unless the commits differ in it. @throws ExpectedError */
   readonly findLoadOfBase?: (scenario: ValidScenario, trees: Trees) => Promise<ValidScenario | undefined>;
   /** Shell commands of other benchmark runners. */
   readonly commands?: readonly string[];

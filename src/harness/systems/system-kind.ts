@@ -239,6 +239,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   sharedBetweenRuns?(system: Valid, folder?: string): string | undefined;
   /** Tells the gate what the system runs, so that it knows which packages each commit needs. Undefined if that is unknown. */
   describePrograms?(system: Valid, folder: string): SystemPrograms | undefined;
+  /** Tells the gate all that the system takes from the repository at `root`. Undefined if its programs may read any file. */
+  describeInputs?(system: Valid, folder: string, root: string): SystemInputs | undefined;
   /** Says once what this machine cannot isolate. A launch does so too, so only commands that hide their runs' output need this. */
   noteExposure?(system: Valid, onNote: (note: string) => void): void;
   /**
@@ -250,6 +252,13 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
   shareBuilds?(): Promise<SharedBuilds>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
+}
+
+export interface SystemInputs {
+  /** Equal for two copies of a repository that configure the system alike. May have secrets. */
+  readonly settings: string;
+  /** Whether the system may use the file at this absolute path, or anything below it. */
+  readonly uses: (path: string) => boolean;
 }
 
 /** The beginning of the note that names a guessed front service. */

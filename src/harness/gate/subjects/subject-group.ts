@@ -68,3 +68,9 @@ export interface SubjectGroup {
   /** Returns this kind's own fields of gate.json. @param timed the experiments of all kinds that had rounds */
   describe?(timed: readonly Experiment[]): Partial<Pick<Gate, 'counting' | 'counts' | 'scenarios' | 'unread' | 'untimed'>>;
 }
+
+/** A gate of a commit against itself, or with an injected slowdown, is a test of the gate. Such a gate must measure. */
+export function measuresAll({ trees: { base, head }, ...options }: GateContext): boolean {
+  const isSelfTest = base.commit === head.commit && (options.base === 'HEAD' || !head.dirty);
+  return options.all === true || options.injection !== undefined || isSelfTest;
+}

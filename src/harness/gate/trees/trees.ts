@@ -11,6 +11,7 @@ import { findCommits } from './commits.ts';
 import { breakHardLinks } from './copy-packages.ts';
 import { provideDependencies } from './dependencies.ts';
 import { listMeasuredPrograms, type Measured } from './measured-programs.ts';
+import { needsNodePackages } from './needs-packages.ts';
 import { expandCommand } from './packages/expand-command.ts';
 import { adoptPreparedPython, providePackages } from './packages/provide-packages.ts';
 import { runInTree, TreeError } from './run-in-tree.ts';
@@ -33,6 +34,8 @@ export interface TreeOptions extends Measured {
   readonly head: string | undefined;
   /** Shell command that runs in both projects, such as a build. */
   readonly prepare: string | undefined;
+  /** Globs of benchmark files. Only an empty list selects none. */
+  readonly patterns?: readonly string[] | undefined;
   /** Runs when both commits are checked out, before anything is installed. May throw to stop there. */
   readonly beforeInstall?: (trees: Trees) => Promise<void>;
   readonly folder: string;
@@ -79,8 +82,9 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   if (exposure !== undefined) options.onNote?.(exposure);
   const isolation = await isolate(trees, options);
   if (commits.warning !== undefined) isolation.warnings = [commits.warning, ...(isolation.warnings ?? [])];
+  const installs = await needsNodePackages(options, trees);
   for (const side of ['base', 'head'] as const) {
-    await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
+    if (installs) await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
     if (options.prepare === undefined) continue;
     await build(options.prepare, side, trees[side], { ...options, checkout: root });
     await breakHardLinks(trees[side].folder, signal);

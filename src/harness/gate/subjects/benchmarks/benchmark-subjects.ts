@@ -10,7 +10,7 @@ import { leastChangeFor } from '../../lists/thresholds.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
 import { isInShard } from '../../shard.ts';
 import { findUnaffected } from '../../trees/affected.ts';
-import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
+import { measuresAll, type GateContext, type SubjectGroup, type SubjectListing } from '../subject-group.ts';
 import { compareBenchmarkCounts } from './benchmark-counts.ts';
 import { BenchmarkExperiment } from './benchmark-experiment.ts';
 import { type BenchmarkList, listBenchmarks } from './benchmarks.ts';
@@ -102,12 +102,6 @@ async function prepareBenchmarks(
 function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolean {
   const judged = ignoreSmallChanges({ subjects: [], counts }, minChange).counts;
   return judged.some(({ verdict, accepted }) => verdict === 'more' && accepted === undefined);
-}
-
-/** A gate of a commit against itself, or with an injected slowdown, is a test of the gate. Such a gate must measure. */
-function measuresAll({ trees: { base, head }, ...options }: GateContext): boolean {
-  const isSelfTest = base.commit === head.commit && (options.base === 'HEAD' || !head.dirty);
-  return options.all === true || options.injection !== undefined || isSelfTest;
 }
 
 /** The verdict is 'same', so that programs that read the verdicts of earlier versions need not know another one. */

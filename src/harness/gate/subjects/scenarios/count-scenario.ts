@@ -12,6 +12,7 @@ import { chooseLoad, type ChosenLoad, readLoadOfBase } from './loads/choose-load
 import type { LoadContext } from './loads/count-load.ts';
 import { describeNewRoute } from './loads/new-routes.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
+import { runsSameSystem } from './same-system.ts';
 import { sidesOf } from './scenario-sides.ts';
 import { checkHeadAlone, mayLackBase, type UncomparedScenario, WITHOUT_BASE_ADVICE } from './without-base.ts';
 
@@ -42,6 +43,10 @@ export async function countScenario(
     throw new BenchmarkProcessError(`${error.message}\n${WITHOUT_BASE_ADVICE}`, { cause: error });
   }
   const { ofBase, problem } = await readLoadOfBase(scenario, context);
+  if (ofBase === undefined && problem === undefined && (await runsSameSystem(context))) {
+    const { name } = scenario;
+    return { summary: { name, measures: [], notCompared: 'unaffected' }, answers: [{ topic: 'scenario', name, answer: 'held' }] };
+  }
   const chosen = await chooseLoad(scenario, ofBase, context);
   const { experiment, failure } = chosen;
   if (problem !== undefined) experiment.notes.add(problem);

@@ -15,6 +15,7 @@ import type { LaunchedCompose } from './launch.ts';
 import type { ComposeModel } from './model.ts';
 import { composeFileSchema, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort, withApp } from './outline.ts';
+import { describeProjectInputs } from './project-inputs.ts';
 import { type ReadProject, readProject } from './read-model.ts';
 import { relocateProject } from './relocation.ts';
 import { findKeptPort } from './seal/port-plan.ts';
@@ -85,6 +86,11 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     }
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
+  },
+  describeInputs(system, folder, root) {
+    const project = system.app === undefined ? attempt(() => readOnce(system, folder)) : undefined;
+    const inputs = project && describeProjectInputs(project, root);
+    return inputs && { ...inputs, settings: inputs.settings + JSON.stringify([system, system[definition]]).replaceAll(root, '') };
   },
   noteExposure: ({ app }, onNote) => noteExposure(app, onNote),
   shareBuilds,

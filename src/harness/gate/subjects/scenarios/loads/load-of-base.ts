@@ -7,6 +7,7 @@ import { isWithin, realPath } from '../../../../../runtime/real-path.ts';
 import type { Inputs } from '../../../../inputs/inputs.ts';
 import { loadInputs } from '../../../../inputs/load-inputs.ts';
 import { listLoadFiles } from '../../../../load/generators/agents/agent-files.ts';
+import { ScenarioError } from '../../../../options/options.ts';
 import { filesOfScript, loadScenarioFile } from '../../../../scenario/discover.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { userImports } from '../../../../systems/packaging/user-imports.ts';
@@ -23,7 +24,12 @@ export async function findLoadOfBase(
   if (traffic?.kind === 'url' || traffic?.kind === 'openapi') return undefined;
   const main = traffic?.path ?? scenario.module;
   const path = main && findInBase(main, trees);
-  if (main === undefined || path === undefined || !existsSync(path)) return undefined;
+  if (main === undefined || path === undefined) return undefined;
+  if (!existsSync(path)) {
+    const file = relative(trees.base.folder, path);
+    if (existsSync(join(trees.head.folder, file))) throw new ScenarioError([`BASE has no ${file}.`]);
+    return undefined;
+  }
   const modules = traffic === undefined ? userImports([realPath(main)]).modules : [];
   const files = [main, ...modules, ...(await filesOfScript(scenario)), ...(await listLoadFiles(scenario))];
   if (!files.some((file) => differsInBase(file, trees))) return undefined;

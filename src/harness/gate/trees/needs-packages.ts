@@ -1,0 +1,30 @@
+// Decides whether the trees need node_modules. Images that install their own packages do not.
+
+import { dirname, join, sep } from 'node:path';
+import { isWithin, realPath } from '../../../runtime/real-path.ts';
+import { filesOfScript } from '../../scenario/discover.ts';
+import { systemKind } from '../../systems/registry.ts';
+import { manifestsBelow } from './manifests.ts';
+import { compareTrackedFiles } from './tracked-files.ts';
+import type { TreeOptions, Trees } from './trees.ts';
+
+/** Asks the user's checkout, because only there can a wildcard of a Dockerfile match installed packages. */
+export async function needsNodePackages(
+  { patterns, commands = [], scenarios = [], prepare, head: headRef, signal }: TreeOptions,
+  { checkout, base, head }: Trees,
+): Promise<boolean> {
+  if (patterns?.length !== 0 || commands.length > 0 || prepare !== undefined || headRef !== undefined) return true;
+  // The checkout says nothing about a BASE that is built or mounted in another way.
+  const { changed } = await compareTrackedFiles(base.folder, head.folder, signal);
+  if (changed.some((path) => /docker|containerfile|compose/i.test(path))) return true;
+  const folders = (await manifestsBelow(head.folder, signal)).map((place) => join(checkout, place, 'node_modules'));
+  for (const scenario of scenarios) {
+    const { system, module } = scenario;
+    // Each tree's own scenario file is imported, with its packages.
+    if (module === undefined || isWithin(checkout, realPath(scenario.basedOn ?? module))) return true;
+    const inputs = systemKind(system).describeInputs?.(system, dirname(module), checkout);
+    if (inputs === undefined || folders.some(inputs.uses)) return true;
+    if ((await filesOfScript(scenario)).some((path) => path.split(sep).includes('node_modules'))) return true;
+  }
+  return false;
+}
