@@ -1,5 +1,6 @@
 // Marks the lines that have made a gate fail, with the workflow commands of GitHub Actions.
 
+import type { GateCause } from '../../result/documents/causes.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { plainText } from '../text/blocks/phrase.ts';
 import { changeSentence } from '../text/comparison/change.ts';
@@ -9,7 +10,7 @@ import type { CodePlace } from '../../result/parts/members.ts';
 /** GitHub shows no more errors for one step. */
 const MAX_ANNOTATIONS = 10;
 
-/** Returns a command for each line of the repository that has gained time in a slower subject. */
+/** Returns a command for each line of the repository that has gained time or calls in a slower subject. */
 export function renderAnnotations(gate: Gate): string {
   const byLine = new Map<string, string>();
   for (const change of gateChanges(gate).filter(({ subject }) => subject.verdict === 'slower'))
@@ -26,5 +27,9 @@ export function renderAnnotations(gate: Gate): string {
 function listPlaces(change: GateChange): (readonly [CodePlace | undefined, string])[] {
   const { causes = [], subject } = change;
   const describe = (shown: typeof causes): string => plainText(changeSentence({ ...change, causes: shown }));
-  return [...causes.map((cause) => [cause.code, describe([cause])] as const), [subject.withData?.place, describe([])]];
+  return [...causes.map((cause) => [findPlace(cause), describe([cause])] as const), [subject.withData?.place, describe([])]];
+}
+
+function findPlace({ name, code, issuedAt }: GateCause): CodePlace | undefined {
+  return issuedAt === undefined ? code : { name, file: issuedAt.file, line: issuedAt.line, inRepository: true };
 }

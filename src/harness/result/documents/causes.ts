@@ -15,6 +15,16 @@ export const GATED_QUANTITIES = [
   'link bytes',
 ] as const;
 
+const issuingLine = z.strictObject({
+  file: z.string().describe('A path from the root of the repository'),
+  line: z.int().min(1),
+  foundBy: z
+    .enum(['text', 'profile', 'diff'])
+    .describe('text: only this line has the statement. profile: the service waited here. diff: a guess among the new lines'),
+  caller: codePlace.optional().describe('The line that calls that function, from a profile'),
+});
+export type IssuingLine = z.infer<typeof issuingLine>;
+
 export const cause = z.strictObject({
   kind: z.enum(['statement', 'call', 'function']),
   name: z.string().describe('The statement or route without its values, or the function with its file'),
@@ -25,5 +35,6 @@ export const cause = z.strictObject({
   base: z.number().min(0),
   head: z.number().min(0),
   code: codePlace.optional().describe('The place of a function in HEAD'),
+  issuedAt: issuingLine.optional().describe('The line of HEAD that issues a statement or call. Only a gate looks for it'),
 });
 export type GateCause = z.infer<typeof cause>;

@@ -24,7 +24,7 @@ export interface CountedScenario {
   readonly changes?: readonly GateSubject[];
   /** The rounds find these failures themselves, so the subjects are needed only without them. */
   readonly losses: readonly GateSubject[];
-  routes?: Pick<GatedScenario, 'addedRoutes' | 'removedRoutes'>;
+  readonly routes?: Pick<GatedScenario, 'addedRoutes' | 'removedRoutes'>;
 }
 
 /** Rejects like `sidesOf`. */

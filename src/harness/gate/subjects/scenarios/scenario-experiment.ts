@@ -317,7 +317,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     await this[Symbol.asyncDispose]();
     const start = async (side: Side, cleanup: AsyncDisposableStack): Promise<RunningSide> => {
-      const started = await this.#sessions.startSide(side, surroundings, cleanup, 'explains');
+      const started = await this.startProfiled(side, surroundings, cleanup);
       // The slowdown may show only with the load's data.
       if (running !== undefined) await started.play();
       return started;
@@ -333,6 +333,11 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       unprofiled: earlier.find((each) => routeKey(each) === routeKey(route)),
     }));
     return this.#latestRoutes;
+  }
+
+  /** Starts a further system with profilers, which runs until `cleanup` is disposed. */
+  startProfiled(side: Side, surroundings: Surroundings, cleanup: AsyncDisposableStack): Promise<RunningSide> {
+    return this.#sessions.startSide(side, surroundings, cleanup, 'explains');
   }
 
   expectRerun(metrics: readonly Metric[]): void {

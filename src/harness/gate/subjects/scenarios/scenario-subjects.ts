@@ -9,6 +9,7 @@ import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group
 import { type CountedScenario, countScenario } from './count-scenario.ts';
 import { describeFailedCounts } from './counts/failure-notes.ts';
 import { explainSlower } from './explain-slower.ts';
+import { addLines } from './lines/add-lines.ts';
 import { makeSurroundings } from './loads/count-load.ts';
 import type { UncomparedScenario } from './without-base.ts';
 
@@ -75,6 +76,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       let subjects = judged;
       for (const experiment of experiments)
         subjects = await explainSlower(subjects, experiment, { ...context, ...makeSurroundings(context, 'growth') });
+      for (const each of compared) subjects = await addLines(subjects, each, context);
       return subjects;
     },
     answers: () => [...experiments, ...uncompared].flatMap(({ answers }) => answers),

@@ -247,15 +247,15 @@ function describeRegression(change: Change, above: readonly Change[]): Phrase {
   return phrase`${changeSentence({ ...change, causes: [] })}; the query named above ${effect}`;
 }
 
-/** Says how to find the line of a query, which the gate does not record, and explains the digest of a shortened query. */
+/** Says how to find the line of a query, if the gate has found none, and explains the digest of a shortened query. */
 function queryHints(changes: readonly GateChange[]): Paragraph[] {
   const queries = byImportance(changes).flatMap(({ direction, isFolded, causes = [] }) =>
-    causes.filter(({ kind }) => kind === 'statement' && !isFolded).map(({ name }) => ({ name, direction })),
+    causes.filter(({ kind }) => kind === 'statement' && !isFolded).map((cause) => ({ ...cause, direction })),
   );
   const [digest] = queries.flatMap(({ name }) => /#[\da-f]{8}$/.exec(shortenStatement(name))?.[0] ?? []);
   const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if it can profile the service.`;
   return [
-    paragraph(queries.some(({ direction }) => direction === 'worse') ? ofLine : ''),
+    paragraph(queries.some(({ direction, issuedAt }) => direction === 'worse' && issuedAt === undefined) ? ofLine : ''),
     paragraph(digest === undefined ? '' : phrase`A mark such as ${quote(digest)} is not SQL: it tells shortened queries apart.`, {
       tone: 'faint',
     }),

@@ -139,7 +139,14 @@ export function causePhrase(cause: GateCause): Phrase {
 
 const MAX_CAUSE_LENGTH = 160;
 
-export function nameCause({ kind, name, service, code }: GateCause): Phrase {
+export function nameCause(cause: GateCause): Phrase {
+  if (cause.issuedAt === undefined) return nameWithoutLine(cause);
+  const { file, line, foundBy, caller } = cause.issuedAt;
+  const from = caller === undefined ? '' : phrase`, called from ${quoteName(placeOf(caller))}`;
+  return phrase`${nameWithoutLine(cause)} (${foundBy === 'diff' ? 'probably ' : ''}${quoteName(`${file}:${line}`)}${from})`;
+}
+
+function nameWithoutLine({ kind, name, service, code }: GateCause): Phrase {
   if (code?.file !== undefined) {
     const library = code.library === undefined ? '' : phrase`, with ${quoteName(code.library)}`;
     return phrase`${quoteName(code.name)} (${quoteName(placeOf(code))}${library}) in ${quoteName(service)}`;

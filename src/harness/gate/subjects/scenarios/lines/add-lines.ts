@@ -1,0 +1,83 @@
+// Names the line that issues each query behind a regression: by its text, or else by a profile of HEAD, or else by the diff.
+
+import { existsSync } from 'node:fs';
+import { createCleanup } from '../../../../../runtime/clean-up.ts';
+import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
+import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
+import type { GateCause, IssuingLine } from '../../../../result/documents/causes.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { areProfilesOff } from '../../../../run/steps/with-profiler.ts';
+import { findCallSites } from '../../../../survey/call-sites.ts';
+import { followPlan } from '../../../../survey/round-plan.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
+import type { GateContext } from '../../subject-group.ts';
+import { blaming } from '../both-sides.ts';
+import type { CountedScenario } from '../count-scenario.ts';
+import { makeSurroundings } from '../loads/count-load.ts';
+import type { ScenarioExperiment } from '../scenario-experiment.ts';
+import { findChangedMention, findStatementText } from './search-source.ts';
+
+const PROFILED = { rounds: 12, ms: 10_000 };
+
+/** Returns the subjects with lines, and adds lines to the scenario's new routes. Its systems must have stopped. */
+export async function addLines(
+  subjects: readonly GateSubject[],
+  { experiment, routes }: CountedScenario,
+  context: GateContext,
+): Promise<readonly GateSubject[]> {
+  const { trees, clock, signal } = context;
+  if (!existsSync(trees.head.folder)) return subjects;
+  let profiled: readonly SingleRequest[] | undefined;
+  /** @param route given if the line is worth the start of a further system */
+  const findLine = async (cause: GateCause, route?: string): Promise<IssuingLine | undefined> => {
+    const isStatement = cause.kind === 'statement';
+    const ofText = isStatement ? await findStatementText(cause.name, trees, clock) : undefined;
+    if (ofText?.foundBy === 'text') return ofText;
+    if (route !== undefined) profiled ??= await profileHead(experiment, context);
+    const ofProfile = findInProfiles(cause, profiled?.filter(({ name }) => makeId(name) === makeId(route ?? '')) ?? []);
+    return ofProfile ?? ofText ?? (isStatement && route !== undefined ? findChangedMention(cause.name, trees, clock) : undefined);
+  };
+  const locate = async (causes: readonly GateCause[], route?: string): Promise<GateCause[]> => {
+    const located: GateCause[] = [];
+    for (const cause of causes) {
+      const issuedAt = cause.kind === 'function' || signal.aborted ? undefined : await findLine(cause, route);
+      located.push(issuedAt === undefined ? cause : { ...cause, issuedAt });
+    }
+    return located;
+  };
+  for (const route of routes?.addedRoutes ?? []) route.findings = await locate(route.findings);
+  const withLines: GateSubject[] = [];
+  for (const subject of subjects) {
+    const { id, verdict, causes, counted } = subject;
+    const isWanted = verdict === 'slower' && causes !== undefined && id.startsWith(`${experiment.id} `);
+    withLines.push(isWanted ? { ...subject, causes: await locate(causes, counted?.route) } : subject);
+  }
+  return withLines;
+}
+
+function findInProfiles({ name, service }: GateCause, requests: readonly SingleRequest[]): IssuingLine | undefined {
+  const { place, caller } =
+    findCallSites(requests).find((site) => site.to === service && makeId(site.name) === makeId(name)) ?? {};
+  if (place?.inRepository !== true || place.file === undefined || place.line === undefined) return undefined;
+  return { file: place.file, line: place.line, foundBy: 'profile', ...(caller?.inRepository && { caller }) };
+}
+
+/** A failure becomes a note, because the verdict does not depend on profiles. */
+async function profileHead(experiment: ScenarioExperiment, context: GateContext): Promise<readonly SingleRequest[]> {
+  if (areProfilesOff(context)) return [];
+  context.onNote?.('A count fails the gate. HEAD starts once more, with profilers, to find the line that makes the calls.');
+  const surroundings = makeSurroundings(context, 'lines');
+  const play = async (): Promise<readonly SingleRequest[]> => {
+    await using cleanup = createCleanup();
+    const running = await experiment.startProfiled('head', surroundings, cleanup);
+    const pass = await running.beginPass({ isProfiled: true });
+    await followPlan(context.clock, { first: PROFILED }, () => pass.playRound());
+    await pass.endProfiles();
+    return (await pass.read()).single;
+  };
+  return blaming('head', surroundings, play()).catch((error: unknown) => {
+    if (error instanceof ExperimentError) experiment.notes.add(`An error ended the search for source lines: ${error.message}`);
+    else if (!context.signal.aborted) throw error;
+    return [];
+  });
+}
