@@ -149,10 +149,6 @@ function hasChange({ changes }: Trial, ...kinds: Change['kind'][]): boolean {
   return changes.some(({ kind }) => kinds.includes(kind));
 }
 
-function hasNeeds({ application, changes }: Trial): boolean {
-  return application.routes.some(({ needs }) => changes.some(({ route }) => route === needs));
-}
-
 function hasAddress(address: Address): (route: Route) => boolean {
   return (route) => route.address === address;
 }

@@ -13,7 +13,8 @@ export function renderGateMarkdown(gate: Gate): string {
   return `<!-- windtunnel: ${hasNews(gate) ? 'changed' : 'unchanged'} -->\n\n${renderMarkdown(gateBlocks(gate), COMMENT)}`;
 }
 
-function hasNews({ exit, subjects, counts, broken, warnings = [] }: Gate): boolean {
+function hasNews({ exit, subjects, counts, broken, warnings = [], scenarios = [] }: Gate): boolean {
+  if (scenarios.some(({ addedRoutes, removedRoutes }) => addedRoutes ?? removedRoutes)) return true;
   const isUnchanged = subjects.every((each) => isQuiet(each) || each.verdict === 'undecided');
   return (
     exit.code !== 0 || !isUnchanged || counts.some(({ verdict }) => verdict !== 'same') || broken.length + warnings.length > 0

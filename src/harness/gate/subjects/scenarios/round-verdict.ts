@@ -58,9 +58,9 @@ export interface LoadTrial extends Partial<Record<Side, string | undefined>> {
 const MIN_FAILURE_GAP = 10;
 
 export async function judgeTrial(round: AsyncIterable<[Side, SideRound]>, accepted: readonly RouteId[]): Promise<LoadTrial> {
-  let sides: Map<Side, SideRound>;
+  const sides = new Map<Side, SideRound>();
   try {
-    sides = new Map(await Array.fromAsync(round));
+    for await (const [side, played] of round) sides.set(side, played);
   } catch (error) {
     if (!(error instanceof ExperimentError)) throw error;
     return { base: error.message, head: error.message, failsMoreInHead: true };
