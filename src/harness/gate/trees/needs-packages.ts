@@ -1,5 +1,6 @@
 // Decides whether the trees need node_modules. Images that install their own packages do not.
 
+import { existsSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { isWithin, realPath } from '../../../runtime/real-path.ts';
 import { filesOfScript } from '../../scenario/discover.ts';
@@ -17,7 +18,10 @@ export async function needsNodePackages(
   // The checkout says nothing about a BASE that is built or mounted in another way.
   const { changed } = await compareTrackedFiles(base.folder, head.folder, signal);
   if (changed.some((path) => /docker|containerfile|compose/i.test(path))) return true;
-  const folders = (await manifestsBelow(head.folder, signal)).map((place) => join(checkout, place, 'node_modules'));
+  const toInstalled = (place: string): string => join(checkout, place, 'node_modules');
+  const folders = (await manifestsBelow(head.folder, signal))
+    .filter((place) => isWithin(join(head.folder, place), head.project) || existsSync(toInstalled(place)))
+    .map(toInstalled);
   for (const scenario of scenarios) {
     const { system, module } = scenario;
     // Each tree's own scenario file is imported, with its packages.
