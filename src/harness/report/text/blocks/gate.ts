@@ -71,6 +71,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     ...passingRows(changes),
     GAP,
     ...gateRemarks(gate),
+    ...acceptanceLines(gate),
     GAP,
     paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
     ...verdict(gate, changes, path),
@@ -154,7 +155,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
     ...describeAcceptedGaps(gate).map((text) => remark('accepted gap', quote(text))),
-    paragraph(acceptancePhrase(gate), { label: 'if intended' }),
+    paragraph(acceptancePhrase(gate), { label: 'if intended', only: 'markdown' }),
     paragraph(gapPhrase(gate), { label: 'to accept a gap' }),
   ];
 }
@@ -170,17 +171,30 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
 
 const MAX_ENTRIES = 10;
 
-/** Shows the entries of accepted.json for the regressions, the largest first. */
-function acceptancePhrase(gate: Gate): Phrase {
+/** Returns the entries of accepted.json for the regressions, the largest first. */
+function suggestEntries(gate: Gate): string[] {
   const entries = byImportance(gateChanges(gate)).flatMap(({ subject, direction }) => {
     const ratio = suggestRatio(subject);
     if (direction !== 'worse' || ratio === undefined) return [];
     const name = subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id;
     return `{ "benchmark": ${JSON.stringify(name)}, "ratio": ${ratio}, "reason": "…" }`;
   });
-  if (entries.length === 0) return '';
-  const list = `[${entries.slice(0, MAX_ENTRIES).join(', ')}]`;
-  return phrase`list each regression in results/accepted.json, as in ${quoteName(list)}, and commit that with your change`;
+  return entries.slice(0, MAX_ENTRIES);
+}
+
+const HOW_TO_ACCEPT = 'list each regression in results/accepted.json, and commit that with your change:';
+
+function acceptancePhrase(gate: Gate): Phrase {
+  const entries = suggestEntries(gate);
+  return entries.length === 0 ? '' : phrase`${HOW_TO_ACCEPT} ${quoteName(`[${entries.join(', ')}]`)}`;
+}
+
+/** A terminal gets the entries on lines that are not wrapped, because a line break in a name would spoil the copy. */
+function acceptanceLines(gate: Gate): Block[] {
+  const entries = suggestEntries(gate);
+  if (entries.length === 0) return [];
+  const lines = `  [${entries.join(',\n   ')}]`.split('\n');
+  return [paragraph(HOW_TO_ACCEPT, { label: 'if intended', only: 'terminal' }), drawing(() => [fixedLines(lines)])];
 }
 
 function describeAcceptedGaps(gate: Gate): string[] {
