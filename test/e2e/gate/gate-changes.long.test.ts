@@ -1,0 +1,92 @@
+// Gates pull requests that change a load together with its API, or that repair a system.
+
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
+import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
+import { type Gate, gateSchema } from '../../../src/harness/result/documents/gate.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+/** @param responses by path */
+function makeShop(responses: Readonly<Record<string, unknown>>, iteration: string, setup = ''): Files {
+  return {
+    'shop.scenario.ts': `import { defineScenario, k6Script, processes } from '@windtunnel/harness/scenario';
+      export default defineScenario({ name: 'shop', description: 'A shop', warmup: '0s', operationTimeout: '10m',
+        loads: k6Script('./load.js'), system: processes({ api: { command: ['node', 'api.cjs'] } }) });`,
+    'api.cjs': `const responses = ${JSON.stringify(responses)};
+      require('node:http')
+        .createServer(({ url }, response) => response.writeHead(url in responses ? 200 : 404).end(JSON.stringify(responses[url])))
+        .listen(process.env.PORT, '127.0.0.1');`,
+    'load.js': `import http from 'k6/http';
+      import { sleep } from 'k6';
+      export const options = { vus: 1, duration: '30s' };
+      const get = (path) => http.get('http://localhost:3000' + path);
+      export function setup() { ${setup} }
+      export default function () { sleep(0.02); ${iteration} }`,
+  };
+}
+
+async function gateChange(base: Files, head: Files, exitCode: number, flags = ['--counts-only']): Promise<Gate> {
+  using repository = new GatedRepository();
+  mkdirSync(join(repository.folder, 'results'));
+  for (const files of [base, head]) {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(repository.folder, name), text);
+    repository.commit({ steps: 1, messages: 1 });
+  }
+  const { out, err } = await windtunnelIn(repository.folder, [
+    'gate',
+    './shop.scenario.ts',
+    '--base=HEAD~1',
+    '--format=json',
+    ...flags,
+  ]);
+  expect(out, err).not.toBe('');
+  const gate = gateSchema.parse(JSON.parse(out));
+  expect(gate.exit.code, gate.exit.reasons.join('\n')).toBe(exitCode);
+  return gate;
+}
+
+const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
+const LARGE = 'x'.repeat(9_000);
+const LIST = { '/items': [{ id: 7 }] };
+const WRAPPED = { '/items': { all: [{ id: 7 }] } };
+const READ_LIST = "get('/items').json()[0].id;";
+const READ_WRAPPED = "get('/items').json().all[0].id;";
+
+test('a response of a new shape hides no later route, and a renamed route is listed', { timeout: 120_000 }, async () => {
+  const base = makeShop({ ...LIST, '/stock': '', '/old': '' }, `${READ_LIST} get('/stock'); get('/old');`);
+  const head = makeShop({ ...WRAPPED, '/stock': LARGE, '/new': '' }, `${READ_WRAPPED} get('/stock'); get('/new');`);
+  expect(await gateChange(base, head, 94)).toMatchObject({
+    exit: { reasons: [expect.stringContaining('GET /stock response bytes')] },
+    scenarios: [{ countedRoutes: 2, addedRoutes: [{ name: 'GET /new' }], removedRoutes: ['GET /old'] }],
+  });
+});
+
+test('a setup that throws in the other commit does not end the gate', NIGHTLY, async () => {
+  const { scenarios } = await gateChange(
+    makeShop(LIST, "get('/items')", READ_LIST),
+    makeShop(WRAPPED, "get('/items')", READ_WRAPPED),
+    0,
+  );
+  expect(scenarios).toMatchObject([{ countedRoutes: 1 }]);
+});
+
+test('loads that throw after their last request are not timed against each other', NIGHTLY, async () => {
+  const { scenarios } = await gateChange(makeShop(LIST, READ_LIST), makeShop(WRAPPED, READ_WRAPPED), 0, ['--min-change=10s']);
+  expect(scenarios).toMatchObject([{ countsOnly: true, countedRoutes: 1 }]);
+});
+
+const WORKING = makeShop(LIST, "get('/items')");
+const BROKEN = { ...WORKING, 'api.cjs': 'process.exit(3)' };
+const ENTRY = { 'results/accepted.json': '[{ "benchmark": "BASE", "unanswered": true, "reason": "repairs the start" }]' };
+
+test.for<[string, Files, Files, number]>([
+  ['passes a repair', BROKEN, { ...WORKING, ...ENTRY }, 0],
+  ['ends with its merge', { ...BROKEN, ...ENTRY }, WORKING, 1],
+  ['does not excuse HEAD', BROKEN, ENTRY, 1],
+])('the entry for BASE %s', NIGHTLY, async ([, base, head, exitCode]) => {
+  const { questions } = await gateChange(base, head, exitCode);
+  expect(questions?.some(({ name, answer }) => name === 'HEAD' && answer === 'held')).toBe(exitCode === 0);
+});
