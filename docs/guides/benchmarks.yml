@@ -26,4 +26,5 @@ jobs:
           node-version: 24
       - uses: OWNER/windtunnel/.github/actions/gate@COMMIT
         with:
+          # For a service: compose.yaml --script load.js --min-change 5ms
           arguments: --cpu-profile --budget 40m

@@ -6,7 +6,7 @@ const EXAMPLES = [
   'windtunnel http http://localhost:3000/items --rate 200',
   'windtunnel run ./load.js',
   'windtunnel resilience compose.yaml --url /orders',
-  'windtunnel gate --base main',
+  'windtunnel gate --base main...',
 ];
 
 /** @param isWhole whether the commands for the reference cluster and for special set-ups get their summaries too */

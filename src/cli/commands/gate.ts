@@ -63,9 +63,9 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   notes: `${INPUT_NOTE}
 
 Examples:
-  windtunnel gate --base main
-  windtunnel gate compose.yaml --script load.js --base main
-  windtunnel gate --base main --command 'go test -bench . -run NONE' --format markdown`,
+  windtunnel gate --base main...
+  windtunnel gate compose.yaml --script load.js --base main... --min-change 5ms
+  windtunnel gate --base main... --command 'go test -bench . -run NONE' --format markdown`,
   moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process for each
 commit. Both run on the same core, and are measured alternately. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     more than 3% slower, significant (signed-rank test, 0.5% over all benchmarks and stages), and confirmed by a fresh rerun
@@ -104,14 +104,14 @@ Exit codes: 0 when nothing is slower; 94 when something is slower or a count ros
 than 20%, or a route or dependency could not be judged; 1 when something cannot be measured; 105 interrupted.
 
 Examples:
-  windtunnel gate --base main
+  windtunnel gate --base main...
   windtunnel gate --base HEAD~1 --head HEAD --filter raft/ --budget 2m
-  windtunnel gate --base origin/main --prepare 'npm run build' --benchmarks 'packages/*/bench'
-  windtunnel gate --base main --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
-  windtunnel gate --base main --command 'go test -run NONE -bench . -benchtime 100ms ./...'
-  windtunnel gate --base main --command 'pytest --benchmark-only --benchmark-json {output}'
-  windtunnel gate --base "$(git merge-base origin/main HEAD)" --format markdown
-  windtunnel gate --base main --instructions --shard 2/4
+  windtunnel gate --base origin/main... --prepare 'npm run build' --benchmarks 'packages/*/bench'
+  windtunnel gate --base main... --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
+  windtunnel gate --base main... --command 'go test -run NONE -bench . -benchtime 100ms ./...'
+  windtunnel gate --base main... --command 'pytest --benchmark-only --benchmark-json {output}'
+  windtunnel gate --base origin/main... --format markdown
+  windtunnel gate --base main... --instructions --shard 2/4
   windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
   async run(invocation) {
     if (flag(invocation, 'validate') && invocation.positionals.length > 0)
