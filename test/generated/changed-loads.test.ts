@@ -20,5 +20,5 @@ test.for<[string, Change[], boolean]>([
   expect(exitCode).toBe(0);
   expect(gate?.subjects.some(({ id }) => id === 'shop throughput')).toBe(isTimed);
   expect(addedRoutes.map(({ name }) => name)).toEqual(changes.includes(ADDED) ? ['GET /pens'] : []);
-  expect(removedRoutes).toEqual(changes.includes(REMOVED) ? ['GET /lamps'] : []);
+  expect(removedRoutes).toEqual(changes.includes(REMOVED) ? [{ name: 'GET /lamps' }] : []);
 });

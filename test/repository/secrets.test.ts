@@ -19,7 +19,7 @@ const CALLERS: Listing = {
   'exit: a child and its parent know different secrets': 'run/serve-order run/child-run',
   'only the request knows its own secrets': 'workloads/http/answer',
   'the text is cut or split before its exit': `runtime/plain-text check/output/stored-pictures observe/profiles/call-tree
-    gate/trees/packages/provide-packages inputs/openapi/trial/openapi-trial scenario/hooks systems/packaging/build-image
+    inputs/openapi/trial/openapi-trial scenario/hooks systems/packaging/build-image
     systems/kinds/compose/setup-commands workloads/clients/event-stream telemetry/statement-names`,
   'the text is an id, which is matched or grouped as it is shown': `gate/lists/listed-ids benchmarks/formats/figures
     run/observers/links/link-results inputs/coverage observe/findings/headline observe/ledger/call-account observe/ledger/ledger

@@ -60,7 +60,7 @@ test('a response of a new shape hides no later route, and a renamed route is lis
   const head = makeShop({ ...WRAPPED, '/stock': LARGE, '/new': '' }, `${READ_WRAPPED} get('/stock'); get('/new');`);
   expect(await gateChange(base, head, 94)).toMatchObject({
     exit: { reasons: [expect.stringContaining('GET /stock response bytes')] },
-    scenarios: [{ countedRoutes: 2, addedRoutes: [{ name: 'GET /new' }], removedRoutes: ['GET /old'] }],
+    scenarios: [{ countedRoutes: 2, addedRoutes: [{ name: 'GET /new' }], removedRoutes: [{ name: 'GET /old' }] }],
   });
 });
 

@@ -7,12 +7,25 @@ import { filesOfScript } from '../../scenario/discover.ts';
 import { systemKind } from '../../systems/registry.ts';
 import { manifestsBelow } from './manifests.ts';
 import { compareTrackedFiles } from './tracked-files.ts';
-import type { TreeOptions, Trees } from './trees.ts';
+import type { Measured } from './measured-programs.ts';
+
+interface PackageUsers extends Measured {
+  readonly patterns?: readonly string[] | undefined;
+  readonly prepare: string | undefined;
+  readonly head: string | undefined;
+  readonly signal: AbortSignal;
+}
+
+interface TreeFolders {
+  readonly checkout: string;
+  readonly base: { readonly folder: string };
+  readonly head: { readonly folder: string; readonly project: string };
+}
 
 /** Asks the user's checkout, because only there can a wildcard of a Dockerfile match installed packages. */
 export async function needsNodePackages(
-  { patterns, commands = [], scenarios = [], prepare, head: headRef, signal }: TreeOptions,
-  { checkout, base, head }: Trees,
+  { patterns, commands = [], scenarios = [], prepare, head: headRef, signal }: PackageUsers,
+  { checkout, base, head }: TreeFolders,
 ): Promise<boolean> {
   if (patterns?.length !== 0 || commands.length > 0 || prepare !== undefined || headRef !== undefined) return true;
   // The checkout says nothing about a BASE that is built or mounted in another way.

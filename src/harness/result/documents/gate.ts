@@ -177,7 +177,10 @@ const gatedScenario = z.strictObject({
     .optional()
     .describe('Present if both commits run the same, or if only HEAD runs'),
   addedRoutes: z.array(addedRoute).optional().describe('Routes that only HEAD has. They do not fail the gate'),
-  removedRoutes: z.array(z.string()).optional().describe("Routes of BASE's load that HEAD's load does not send"),
+  removedRoutes: z
+    .array(addedRoute.pick({ name: true }))
+    .optional()
+    .describe("Routes of BASE's load that HEAD's load does not send"),
   turnMs: z.number().positive().optional().describe('Length of a turn of load, if both systems kept running between rounds'),
   slicedRounds: z.int().min(1).optional().describe('Number of rounds whose turns alternated in slices of some 200 ms'),
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),

@@ -4,7 +4,7 @@ import { ExpectedError } from '../../../../runtime/exit-code.ts';
 import type { GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
-import type { GateLists } from '../../lists/listed-ids.ts';
+import { type GateLists, makeId } from '../../lists/listed-ids.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
 import type { GateContext } from '../subject-group.ts';
 import { withoutCounts } from './counts/judge-counts.ts';
@@ -74,7 +74,7 @@ function listSubjects({ experiment, counts, merged, failure }: ChosenLoad, { cou
     losses: isEmpty ? [withoutCounts(id, 'undecided', NONE_SUCCEEDED)] : timed,
     routes: {
       ...(added.length > 0 && { addedRoutes: added.map(describeNewRoute) }),
-      ...(removed.length > 0 && { removedRoutes: removed.map(({ name }) => name) }),
+      ...(removed.length > 0 && { removedRoutes: removed.map(({ name }) => ({ name: makeId(name) })) }),
     },
   };
 }

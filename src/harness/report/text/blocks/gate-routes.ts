@@ -15,7 +15,10 @@ const COUNT_TEXTS: Readonly<Record<AddedRoute['counts'][number]['quantity'], (co
 };
 
 export function routeRemarks({ addedRoutes = [], removedRoutes = [] }: GatedScenario): Paragraph[] {
-  return [...addedRoutes.flatMap(describeAdded), paragraph(series(removedRoutes.map(quote)), { label: 'removed routes' })];
+  return [
+    ...addedRoutes.flatMap(describeAdded),
+    paragraph(series(removedRoutes.map(({ name }) => quote(name))), { label: 'removed routes' }),
+  ];
 }
 
 function describeAdded({ name, counts, findings }: AddedRoute): Paragraph[] {

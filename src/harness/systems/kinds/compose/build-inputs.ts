@@ -50,7 +50,7 @@ function listSources(dockerfile: string): string[] | undefined {
   for (const line of lines) {
     const [instruction = '', ...rest] = line.trim().split(/\s+/);
     const args = rest.filter((each) => !each.startsWith('--'));
-    if (/--mount(?!=type=(cache|secret|tmpfs|ssh)\b)/.test(line)) return undefined;
+    if (rest.some(mayMountContext)) return undefined;
     if (/^FROM$/i.test(instruction)) {
       const [image = '', , stage] = args;
       if (!stages.has(image) && !PLAIN_IMAGE.test(image)) return undefined;
@@ -61,6 +61,11 @@ function listSources(dockerfile: string): string[] | undefined {
     sources.push(...args.slice(0, -1));
   }
   return sources;
+}
+
+/** A mount without a type is a bind mount. */
+function mayMountContext(flag: string): boolean {
+  return flag.startsWith('--mount') && !/^--mount=type=(?!bind)\w/i.test(flag);
 }
 
 /** Expands the first wildcard of a source, and keeps everything below its matches. Unlike a shell's, it matches dot files. */

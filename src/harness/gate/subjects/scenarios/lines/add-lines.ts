@@ -40,7 +40,8 @@ export async function addLines(
   const locate = async (causes: readonly GateCause[], route?: string): Promise<GateCause[]> => {
     const located: GateCause[] = [];
     for (const cause of causes) {
-      const issuedAt = cause.kind === 'function' || signal.aborted ? undefined : await findLine(cause, route);
+      const isIssued = cause.kind === 'statement' || cause.kind === 'call';
+      const issuedAt = isIssued && !signal.aborted ? await findLine(cause, route) : undefined;
       located.push(issuedAt === undefined ? cause : { ...cause, issuedAt });
     }
     return located;

@@ -11,6 +11,7 @@ import { mayBeNPlusOne } from '../../../../observe/findings/detectors/n-plus-one
 import { COUNTED_QUANTITIES, type GateCause } from '../../../../result/documents/causes.ts';
 import type { AddedRoute } from '../../../../result/documents/gate.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
 import type { CountedRoute } from '../counts/counted-routes.ts';
 
 const SLOW_CALL_MS = 100;
@@ -21,7 +22,7 @@ export function describeNewRoute({ name, head: { requests } }: CountedRoute): Ad
     const median = highMedianOf(requests.flatMap((request) => REQUEST_COUNTS[quantity](request) ?? []));
     return median === 0 ? [] : { quantity, median };
   });
-  return { name, counts, findings: findCostlyCalls(requests) };
+  return { name: makeId(name), counts, findings: findCostlyCalls(requests) };
 }
 
 function findCostlyCalls(requests: readonly SingleRequest[]): GateCause[] {
@@ -29,7 +30,7 @@ function findCostlyCalls(requests: readonly SingleRequest[]): GateCause[] {
   const examples = new Map(requests.flatMap(({ calls }) => calls.filter(isCounted)).map((call) => [callKey(call), call]));
   const found = [...examples].flatMap(([key, { kind, name, to }]): GateCause[] => {
     const byRequest = grouped.map((byKey) => byKey.get(key) ?? []);
-    const cause = { kind: kind === 'call' ? kind : 'statement', name, service: to, base: 0 } as const;
+    const cause = { kind: kind === 'call' ? kind : 'statement', name: makeId(name), service: to, base: 0 } as const;
     const repeats = Math.max(...byRequest.map(({ length }) => length));
     if (mayBeNPlusOne(name, repeats)) return [{ ...cause, unit: 'calls', head: repeats }];
     const rows = highMedianOf(byRequest.map((calls) => sum(calls, (call) => call.rows ?? 0)));
