@@ -78,6 +78,22 @@ test('loads that throw after their last request are not timed against each other
   expect(scenarios).toMatchObject([{ countsOnly: true, countedRoutes: 1 }]);
 });
 
+test('a new scenario is timed without the load that BASE cannot serve', NIGHTLY, async () => {
+  const load = (url: string) => ({
+    executor: 'constant-arrival-rate',
+    rate: 20,
+    preAllocatedVUs: 99,
+    duration: '9s',
+    workload: { kind: 'http', url },
+  });
+  const { 'shop.scenario.ts': source = '', ...base } = makeShop(LIST, '');
+  const scenario = source.replace("k6Script('./load.js')", JSON.stringify({ old: load('/items'), new: load('/new') }));
+  const head = { ...makeShop({ '/items': LARGE, '/new': '' }, ''), 'shop.scenario.ts': scenario };
+  const { scenarios, subjects } = await gateChange(base, head, 94, ['--window=300ms', '--budget=5s']);
+  expect(scenarios).toMatchObject([{ turnMs: 300, addedRoutes: [{ name: 'GET /new' }] }]);
+  expect(subjects.filter(({ id }) => id.startsWith('shop new:'))).toEqual([]);
+});
+
 const WORKING = makeShop(LIST, "get('/items')");
 const BROKEN = { ...WORKING, 'api.cjs': 'process.exit(3)' };
 const ENTRY = { 'results/accepted.json': '[{ "benchmark": "BASE", "unanswered": true, "reason": "repairs the start" }]' };
