@@ -17,6 +17,8 @@ export interface Tally {
 }
 
 const SHOWN_SEEDS = 4;
+/** A time limit or an overloaded service leaves some questions open, which is no wrong answer while it is rare. */
+const MAX_UNDECIDED_SHARE = 0.02;
 
 export function tally(examined: readonly Examined[]): Tally {
   const all = examined
@@ -37,8 +39,10 @@ export function tally(examined: readonly Examined[]): Tally {
       ...kinds.map(([name, some]) => `    ${count(some)}  ${name} (${listSeeds(some).slice(0, SHOWN_SEEDS).join(', ')})`),
     ];
   });
+  const undecided = listSeeds(all.filter(({ category }) => category === 'exit code 96'));
+  const isRare = undecided.length <= MAX_UNDECIDED_SHARE * examined.length;
   return {
     lines: [`${formatCount(examined.length).padStart(7)}  seeds`, ...lines],
-    unexplained: listSeeds(all.filter(({ kind }) => kind === undefined)),
+    unexplained: listSeeds(all.filter(({ kind, category }) => kind === undefined && !(isRare && category === 'exit code 96'))),
   };
 }

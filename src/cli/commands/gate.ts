@@ -8,6 +8,7 @@ import { type GateOutcome, runGate } from '../../harness/gate/gate.ts';
 import type { GateProgress } from '../../harness/compare/rounds/play-rounds.ts';
 import type { GateOptions } from '../../harness/gate/gate-options.ts';
 import { type Injection, INJECTION_KINDS } from '../../harness/gate/subjects/benchmarks/injection.ts';
+import { findLoadOfBase } from '../../harness/gate/subjects/scenarios/loads/load-of-base.ts';
 import type { Shard } from '../../harness/gate/shard.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { checkMachineFor } from '../../harness/scenario/namespace-needs.ts';
@@ -23,6 +24,7 @@ import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag } from '../inputs/input
 import { findSizeOverrides, type Inputs } from '../../harness/inputs/inputs.ts';
 import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
+import { parseMinChange } from '../gate/min-change.ts';
 import { runValidation } from '../gate/gate-validation.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import { patternsOf } from '../options/measure-options.ts';
@@ -51,6 +53,7 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
     'scenarios',
     'window',
     'counts-only',
+    'min-change',
     'grow',
     'budget',
     'format',
@@ -60,9 +63,9 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   notes: `${INPUT_NOTE}
 
 Examples:
-  windtunnel gate --base main
-  windtunnel gate compose.yaml --script load.js --base main
-  windtunnel gate --base main --command 'go test -bench . -run NONE' --format markdown`,
+  windtunnel gate --base main...
+  windtunnel gate compose.yaml --script load.js --base main... --min-change 5ms
+  windtunnel gate --base main... --command 'go test -bench . -run NONE' --format markdown`,
   moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process for each
 commit. Both run on the same core, and are measured alternately. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
   slower     more than 3% slower, significant (signed-rank test, 0.5% over all benchmarks and stages), and confirmed by a fresh rerun
@@ -84,9 +87,10 @@ a fresh system for each commit and runs the whole scenario. The gate judges the 
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
-results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason", "commit" }]. An entry applies while its commit is in
-HEAD and not in BASE. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies while BASE's
+version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
 An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. It never expires.
+With the name "BASE", it lets a change pass that adds or repairs the system, and ends with its merge.
 
 results/thresholds.json raises the smallest change that counts, for the benchmarks that it lists: [{ "benchmark": "orders/*", "change": "10%" }].
 
@@ -100,14 +104,14 @@ Exit codes: 0 when nothing is slower; 94 when something is slower or a count ros
 than 20%, or a route or dependency could not be judged; 1 when something cannot be measured; 105 interrupted.
 
 Examples:
-  windtunnel gate --base main
+  windtunnel gate --base main...
   windtunnel gate --base HEAD~1 --head HEAD --filter raft/ --budget 2m
-  windtunnel gate --base origin/main --prepare 'npm run build' --benchmarks 'packages/*/bench'
-  windtunnel gate --base main --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
-  windtunnel gate --base main --command 'go test -run NONE -bench . -benchtime 100ms ./...'
-  windtunnel gate --base main --command 'pytest --benchmark-only --benchmark-json {output}'
-  windtunnel gate --base "$(git merge-base origin/main HEAD)" --format markdown
-  windtunnel gate --base main --instructions --shard 2/4
+  windtunnel gate --base origin/main... --prepare 'npm run build' --benchmarks 'packages/*/bench'
+  windtunnel gate --base main... --benchmarks off --scenarios steady,closed-loop --window 6s --budget 20m
+  windtunnel gate --base main... --command 'go test -run NONE -bench . -benchtime 100ms ./...'
+  windtunnel gate --base main... --command 'pytest --benchmark-only --benchmark-json {output}'
+  windtunnel gate --base origin/main... --format markdown
+  windtunnel gate --base main... --instructions --shard 2/4
   windtunnel gate --validate --gates 20 --budget 2h --filter raft/`,
   async run(invocation) {
     if (flag(invocation, 'validate') && invocation.positionals.length > 0)
@@ -130,10 +134,14 @@ Examples:
       );
     if (instructions && flag(invocation, 'cpu-profile'))
       throw new UsageError('--cpu-profile compares times, so it cannot be used with --instructions');
-    const minChange = readMinChange(invocation);
+    const { minChange, minChangeMs } = parseMinChange(text(invocation, 'min-change'));
     const growth = readGrowth(invocation);
     const shard = shardOf(invocation);
     const inputs = await readGateInputs(invocation);
+    if (minChangeMs !== undefined && !hasScenario(inputs))
+      throw new UsageError(
+        'a duration in --min-change requires a scenario or a compose file. For benchmarks, give a share such as 10%',
+      );
     const { patterns, commands } = subjectsOf(invocation, inputs);
     // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
     await using loaded = await loadInputs(inputs, { leavesOut: 'refused', repeatsLoad: true });
@@ -166,6 +174,8 @@ Examples:
         countsOnly: flag(invocation, 'counts-only'),
         planWithout: async (requests) =>
           loaded.planWithout?.(requests).then((scenario) => scenario && withOverrides(scenario, overrides)),
+        findLoadOfBase: (scenario, trees) =>
+          findLoadOfBase(inputs, scenario, trees, cleanup).then((ofBase) => ofBase && withOverrides(ofBase, overrides)),
         commands,
         headEnvironment: canaryEnvironment,
         injection,
@@ -173,6 +183,7 @@ Examples:
         seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
         strict: flag(invocation, 'strict'),
         minChange,
+        minChangeMs,
         acceptedPath: text(invocation, 'accepted') ?? join(process.cwd(), 'results', 'accepted.json'),
         isAcceptedNamed: text(invocation, 'accepted') !== undefined,
         thresholdsPath: join(process.cwd(), 'results', 'thresholds.json'),
@@ -256,15 +267,6 @@ function hasScenario(inputs: Inputs): boolean {
 function windowMs(invocation: GateInvocation): number | undefined {
   const window = text(invocation, 'window');
   return window === undefined ? undefined : parseDuration(window);
-}
-
-/** @throws UsageError */
-function readMinChange(invocation: GateInvocation): number | undefined {
-  const value = text(invocation, 'min-change');
-  if (value === undefined) return undefined;
-  const percent = Number(/^(\d{1,9}(?:\.\d+)?)%$/.exec(value)?.[1] ?? 0);
-  if (percent === 0) throw new UsageError(`--min-change takes a share above 0, such as 100% for a factor of 2, not '${value}'`);
-  return percent / 100;
 }
 
 /**

@@ -19,7 +19,10 @@ export const DEFAULT_GATES = 10;
 export const DEFAULT_TURNS = 2;
 
 export const GATE_OPTIONS = {
-  base: { placeholder: 'REF', description: 'the commit, branch or tag to compare with' },
+  base: {
+    placeholder: 'REF',
+    description: "the commit, branch or tag to compare with; 'main...' is the commit at which your branch left main",
+  },
   head: {
     placeholder: 'REF',
     description: 'the commit, branch or tag to judge',
@@ -32,7 +35,7 @@ export const GATE_OPTIONS = {
     multiple: true,
     defaultText: 'all',
   },
-  all: { description: 'also measure the benchmarks that use no changed file, and so are not affected' },
+  all: { description: 'also measure the benchmarks and compose files that use no changed file, and so are not affected' },
   benchmarks: {
     ...BENCHMARKS_OPTION,
     description: `${BENCHMARKS_OPTION.description}; 'off': none`,
@@ -91,8 +94,9 @@ export const GATE_OPTIONS = {
   },
   strict: { description: 'exit with 96 if anything is undecided, even if it is at most 20% slower' },
   'min-change': {
-    placeholder: 'SHARE',
-    description: 'ignore changes smaller than this, for example in git bisect; 100% is a factor of 2',
+    placeholder: 'SHARE|DURATION',
+    description:
+      'ignore smaller changes: a share (100% is a factor of 2), a duration for one request to a service (5ms), or both (20%,5ms)',
   },
   seed: {
     placeholder: 'N',

@@ -46,6 +46,7 @@ import {
   type Table,
   textColumn,
 } from './block.ts';
+import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
 import { isNamedBy } from '../../../result/routes/gate-names.ts';
@@ -71,6 +72,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     ...passingRows(changes),
     GAP,
     ...gateRemarks(gate),
+    ...acceptanceLines(gate),
     GAP,
     paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
     ...verdict(gate, changes, path),
@@ -131,11 +133,15 @@ export function gateRemarks(gate: Gate): Paragraph[] {
   const whyTimed = phrase`Timed, because only synchronous functions can be counted: ${series(timed.map(quote))}`;
   return [
     paragraph(series(unaffectedTexts(gate).map(quote)), { label: 'not affected', tone: 'faint' }),
+    ...scenarios.flatMap(routeRemarks),
     ...unreadFiles(gate),
     paragraph(packagesPhrase(gate), { label: 'packages' }),
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
     ...unused.map(({ benchmark, commit }) =>
-      remark('unused acceptance', phrase`${quote(benchmark)} (${quote(commit.slice(0, 7))}) ${whyUnused(benchmark, gate)}`),
+      remark(
+        'unused acceptance',
+        phrase`${quote(benchmark)}${commit === undefined ? '' : phrase` (${quote(commit.slice(0, 7))})`} ${whyUnused(benchmark, gate)}`,
+      ),
     ),
     ...[...Map.groupBy(gate.unmatched ?? [], ({ file }) => file)].map(([file, entries]) =>
       remark(
@@ -144,7 +150,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
       ),
     ),
     ...(timed.length === 0 ? [] : [paragraph(whyTimed, { indent: 0, tone: 'doubtful' })]),
-    ...lapsed.map(({ benchmark, commit }) =>
+    ...lapsed.map(({ benchmark, commit = '' }) =>
       remark(
         'lapsed acceptance',
         phrase`${quote(benchmark)} names ${quote(commit.slice(0, 7))}, which is not part of HEAD: after a rebase, name the new commit`,
@@ -156,7 +162,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
     ...describeAcceptedGaps(gate).map((text) => remark('accepted gap', quote(text))),
-    paragraph(acceptancePhrase(gate), { label: 'if intended' }),
+    paragraph(acceptancePhrase(gate), { label: 'if intended', only: 'markdown' }),
     paragraph(gapPhrase(gate), { label: 'to accept a gap' }),
   ];
 }
@@ -170,14 +176,32 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
   return series([...shown, ...(packages.length > MAX_PACKAGES ? [`and ${packages.length - MAX_PACKAGES} more`] : [])]);
 }
 
-/** Shows the entry of accepted.json for the largest regression. CI often measures a merge commit, so the user names the commit. */
+const MAX_ENTRIES = 10;
+
+/** Returns the entries of accepted.json for the regressions, the largest first. */
+function suggestEntries(gate: Gate): string[] {
+  const entries = byImportance(gateChanges(gate)).flatMap(({ subject, direction }) => {
+    const ratio = suggestRatio(subject);
+    if (direction !== 'worse' || ratio === undefined) return [];
+    const name = subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id;
+    return `{ "benchmark": ${JSON.stringify(name)}, "ratio": ${ratio}, "reason": "…" }`;
+  });
+  return entries.slice(0, MAX_ENTRIES);
+}
+
+const HOW_TO_ACCEPT = 'list each regression in results/accepted.json, and commit that with your change:';
+
 function acceptancePhrase(gate: Gate): Phrase {
-  const { subject, direction } = findLargest(gateChanges(gate)) ?? {};
-  if (direction !== 'worse' || subject === undefined) return '';
-  const ratio = suggestRatio(subject);
-  if (ratio === undefined) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id)}, "ratio": ${ratio}, "reason": "…", "commit": "…" }]`;
-  return phrase`list each regression in results/accepted.json, as in ${quoteName(entry)}, with the hash of the commit that causes it`;
+  const entries = suggestEntries(gate);
+  return entries.length === 0 ? '' : phrase`${HOW_TO_ACCEPT} ${quoteName(`[${entries.join(', ')}]`)}`;
+}
+
+/** A terminal gets the entries on lines that are not wrapped, because a line break in a name would spoil the copy. */
+function acceptanceLines(gate: Gate): Block[] {
+  const entries = suggestEntries(gate);
+  if (entries.length === 0) return [];
+  const lines = `  [${entries.join(',\n   ')}]`.split('\n');
+  return [paragraph(HOW_TO_ACCEPT, { label: 'if intended', only: 'terminal' }), drawing(() => [fixedLines(lines)])];
 }
 
 function describeAcceptedGaps(gate: Gate): string[] {
@@ -244,15 +268,15 @@ function describeRegression(change: Change, above: readonly Change[]): Phrase {
   return phrase`${changeSentence({ ...change, causes: [] })}; the query named above ${effect}`;
 }
 
-/** Says how to find the line of a query, which the gate does not record, and explains the digest of a shortened query. */
+/** Says how to find the line of a query, if the gate has found none, and explains the digest of a shortened query. */
 function queryHints(changes: readonly GateChange[]): Paragraph[] {
   const queries = byImportance(changes).flatMap(({ direction, isFolded, causes = [] }) =>
-    causes.filter(({ kind }) => kind === 'statement' && !isFolded).map(({ name }) => ({ name, direction })),
+    causes.filter(({ kind }) => kind === 'statement' && !isFolded).map((cause) => ({ ...cause, direction })),
   );
   const [digest] = queries.flatMap(({ name }) => /#[\da-f]{8}$/.exec(shortenStatement(name))?.[0] ?? []);
   const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if it can profile the service.`;
   return [
-    paragraph(queries.some(({ direction }) => direction === 'worse') ? ofLine : ''),
+    paragraph(queries.some(({ direction, issuedAt }) => direction === 'worse' && issuedAt === undefined) ? ofLine : ''),
     paragraph(digest === undefined ? '' : phrase`A mark such as ${quote(digest)} is not SQL: it tells shortened queries apart.`, {
       tone: 'faint',
     }),
