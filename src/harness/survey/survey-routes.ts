@@ -15,7 +15,9 @@ import type { Survey, SurveyReading } from './survey.ts';
 
 /** Rounds are added while a route is open, up to the longest of these times: in all, for each route, and for slow routes. */
 const TIME_LIMIT = { ms: 4_500, perRouteMs: 375, timesResponses: 12 };
-/** Further time for a count that is only a range, because a timer shows its beat only after several periods, and for slugs. */
+/** Further time for paths that may hold slugs. If they are not learned now, the load gets a row for each. */
+const TIME_FOR_SLUGS_MS = 30_000;
+/** A count that is only a range gets further time, because a timer shows its beat only after several periods. */
 const TIME_FOR_RANGES_MS = 12_000;
 /** Among many routes, some are nearly always open. Further rounds must not hold back the table of the others beyond this time. */
 const MANY_ROUTES_LIMIT_MS = 90_000;
@@ -76,9 +78,9 @@ export async function surveyRoutes(
     // The ledger of background work cannot rename its requests, so it needs some under the new name.
     if (hasMergedRoutes === true && problem === undefined) return { rounds: 2, detail: 'routes with slugs' };
     const unsettled = states.filter(({ needsMore }) => needsMore);
-    const moreMs = survey.mayHaveSlugs || unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
+    const moreMs = unsettled.some(({ route }) => route.figures !== undefined) ? TIME_FOR_RANGES_MS : 0;
     // The pauses of the rounds repeat after three.
-    const isLate = elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + moreMs;
+    const isLate = elapsedMs() + (roundsMs.at(-3) ?? 0) >= limitMs + (survey.mayHaveSlugs ? TIME_FOR_SLUGS_MS : moreMs);
     if (unsettled.length === 0 || problem !== undefined || isLate) return undefined;
     return { rounds: 1, detail: `${unsettled.length} of ${plural(states.length, 'route')} still without an exact count` };
   };

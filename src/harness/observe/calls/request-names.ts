@@ -3,6 +3,7 @@
 import type { RouteTable } from '../../result/routes/route-table.ts';
 import { isCounted, type SentRequest, routeKey } from './call.ts';
 import { listSlugPatterns, type RoundRequest } from '../../result/routes/slugs.ts';
+import type { SingleRequest } from './attribution.ts';
 
 interface Requests {
   readonly sent?: readonly SentRequest[];
