@@ -10,7 +10,7 @@ test('equal values are counted', () => {
 });
 
 test('many values keep their extremes and their shares', () => {
-  const values = [0, 999, ...Array.from({ length: 50_000 }, (_, at) => (at % 4 === 0 ? 41 : 1))];
+  const values = [999, 0, ...Array.from({ length: 50_000 }, (_, at) => (at % 4 === 0 ? 41 : 1))];
   expect(packSamples(values)).toEqual([
     [0, 1],
     [1, 149],

@@ -26,7 +26,7 @@ import {
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
 import { startGrowingSides } from './joint-growth.ts';
-import { costFigures } from './figures/cost-figures.ts';
+import { costFigures, describeCallCounters } from './figures/cost-figures.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
 import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
@@ -442,6 +442,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (missing !== undefined) throw new DisturbedError(`${side.toUpperCase()} has no ${this.id} ${missing.name}`);
     const named = thresholdFigures(this.#scenario, this.#hasTurns, round);
     const { minChangeMs = 0 } = this.#options;
+    if (side === 'head') for (const note of describeCallCounters(result)) this.notes.add(note);
     const others = [...named, ...requestTimes(result), ...failureShares(result), ...costFigures(round, this.#counts?.routes)];
     const played = this.#hasTurns ? this.#constant : this.#scenario;
     return [

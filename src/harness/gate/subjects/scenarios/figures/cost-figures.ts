@@ -1,5 +1,6 @@
 // Computes what a request costs each service: CPU time, memory, statements and calls.
 
+import { namesInShort } from '../../../../../runtime/numbers.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import { GROWN } from '../../../../compare/rounds/gate-rule.ts';
@@ -90,14 +91,27 @@ function resourceFigures(service: string, members: readonly MemberResources[], r
   ].map((figure) => (Number.isFinite(figure.value) ? figure : { ...figure, value: undefined }));
 }
 
+function listCallCounters({ memberMetrics = [] }: ScenarioResult): NonNullable<ScenarioResult['memberMetrics']> {
+  return memberMetrics.filter(
+    ({ name, kind }) => kind === 'per second' && CALL_COUNTER.test(name) && !NO_COUNT.test(name) && !isOfRuntime(name),
+  );
+}
+
+/** Only its name tells what a service's own counter counts, so the result says which ones the gate has taken. */
+export function describeCallCounters(result: ScenarioResult): string[] {
+  const names = listCallCounters(result).map(({ name }) => name);
+  if (names.length === 0) return [];
+  return [
+    `These metrics are compared because their names suggest queries or calls: ${namesInShort(names)}. If one may rise, give its figure a larger change in results/thresholds.json.`,
+  ];
+}
+
 function counterFigures(result: ScenarioResult, perSecond: number): Figure[] {
-  return (result.memberMetrics ?? [])
-    .filter(({ name, kind }) => kind === 'per second' && CALL_COUNTER.test(name) && !NO_COUNT.test(name) && !isOfRuntime(name))
-    .map(({ name, at, series }) => {
-      const value = sum(series, ({ values }) => meanOf(afterWarmUp(result, at, values)) || 0) / perSecond;
-      // One more query is no regression, and a counter's rate does not cover exactly the same time as that of the requests.
-      return callFigure(`${name} per request`, value, (value + 1) * Math.exp(MIN_SERVICE_CHANGE));
-    });
+  return listCallCounters(result).map(({ name, at, series }) => {
+    const value = sum(series, ({ values }) => meanOf(afterWarmUp(result, at, values)) || 0) / perSecond;
+    // One more query is no regression, and a counter's rate does not cover exactly the same time as that of the requests.
+    return callFigure(`${name} per request`, value, (value + 1) * Math.exp(MIN_SERVICE_CHANGE));
+  });
 }
 
 /** A metric keeps the rule of its first figure, so the limit is that of BASE's first round. */
