@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../../result/schema.ts';
-import { costFigures } from './cost-figures.ts';
+import { costFigures, describeCallCounters } from './cost-figures.ts';
 import { MAX_METRICS, ScenarioMetrics } from '../scenario-metrics.ts';
 
 const at = [1_000, 2_000, 3_000];
@@ -34,4 +34,9 @@ test('figures beyond the limit are counted, and not judged', () => {
   const figures = Array.from({ length: MAX_METRICS + 3 }, (_, id) => ({ name: `GET /${id}`, rule, value: 1 }));
   const metrics = new ScenarioMetrics('shop', [], []);
   expect([metrics.pair(figures, figures).length, metrics.omitted]).toEqual([MAX_METRICS, 3]);
+});
+
+test('the counters that were chosen by their names are listed', () => {
+  expect(describeCallCounters(result)).toEqual([expect.stringContaining('queries or calls: db_queries_total.')]);
+  expect(describeCallCounters({ ...result, memberMetrics: [counter('orders_total')] })).toEqual([]);
 });
