@@ -73,8 +73,8 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
     explains: ({ check }, trial) => check !== NO_ROW && hasChange(trial, 'new-shape') && hasNeeds(trial),
   },
   {
-    name: 'a slow survey ends before it has learned a slug that is rare, or whose route makes no query',
-    seed: 772,
+    name: 'the survey ends before it has learned a slug that is rare, or whose route makes no query',
+    seed: 2815,
     explains: (mistake, trial) =>
       mistake.check === 'the route has several rows' &&
       listRoutes(mistake, trial).some(
