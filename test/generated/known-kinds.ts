@@ -15,7 +15,7 @@ export interface KnownKind {
 export const KNOWN_KINDS: readonly KnownKind[] = [
   {
     name: 'a slow survey ends before it has learned a slug that is rare, or whose route makes no query',
-    seed: 772,
+    seed: 2815,
     explains: (mistake, trial) =>
       mistake.check === 'the route has several rows' &&
       listRoutes(mistake, trial).some(
@@ -24,7 +24,7 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
   },
   {
     name: 'without a survey before the load, each slug is a route, and too rare to be tied to its job',
-    seed: 734,
+    seed: 20_603,
     explains: ({ category }, { command, application: { load, routes } }) =>
       category !== 'false pass' &&
       (command === 'drain' || command === 'worker-stop') &&

@@ -22,6 +22,7 @@ import { countWorkerCalls, listWorkerCalls, type WorkerCalls } from './worker-ca
 const POLL_INTERVAL_MS = 100;
 /** Limits for the silence after which a job is taken to have ended. */
 const SILENCE_MS = { min: 200, max: 5_000 };
+const TIMER_WATCH_MS = SILENCE_MS.max + 500;
 /** The first requests of each route show whether it has jobs, and how long they pause. */
 const FIRST_REQUESTS = 2;
 /** If one round of first requests would take longer, only the routes that write are awaited. */
@@ -41,6 +42,7 @@ export class JobSurvey {
   readonly #log: TrafficLog;
   /** For each request of a route, the longest silence before a call of its jobs. It is 0 without a job. */
   readonly #silencesMs = new Map<string, number[]>();
+  #totals: WorkerCalls | undefined;
   #firstSilenceMs = SILENCE_MS.max;
 
   constructor(options: JobSurveyOptions) {
@@ -60,6 +62,7 @@ export class JobSurvey {
   async countTotals(): Promise<WorkerCalls | undefined> {
     const { watch, limitMs } = this.#options;
     const totals = await countWorkerCalls(watch, limitMs);
+    this.#totals = totals;
     const polls = new Set(totals?.ongoing.map(callKey));
     const startMs = Math.min(...watch.ledger.routes.map(({ accepted }) => accepted.firstMs));
     // A job may have to wait for a whole period of a poll.
@@ -68,6 +71,27 @@ export class JobSurvey {
     );
     this.#firstSilenceMs = allowFor(largestOf(delaysMs));
     return totals;
+  }
+
+  /** Sends nothing for a while, and returns the totals without the calls that still recur. Such a timer would prolong every job. */
+  async separateTimers(): Promise<WorkerCalls | undefined> {
+    const totals = this.#totals;
+    if (totals === undefined) return undefined;
+    const { watch } = this.#options;
+    let recurring = listWorkerCalls(watch.ledger).filter(({ call }) =>
+      totals.calls.some((each) => callKey(each) === callKey(call)),
+    );
+    // A delayed job may fall into the first wait.
+    for (let wait = 0; wait < 2 && recurring.length > 0; wait++) {
+      const fromMs = watch.options.clock.wallTime();
+      await watch.waitWhile(TIMER_WATCH_MS, () => 'a worker may have timers');
+      recurring = recurring.filter(({ sent }) => sent.lastMs > fromMs);
+    }
+    const timers = new Set(recurring.map(({ call }) => callKey(call)));
+    return {
+      calls: totals.calls.filter((call) => !timers.has(callKey(call))),
+      ongoing: [...totals.ongoing, ...recurring.map(({ call, write }) => ({ ...call, isWrite: write !== undefined }))],
+    };
   }
 
   /** @param polls the `callKey`s of the calls that are no job's. @throws GeneratorError, or the signal's reason */

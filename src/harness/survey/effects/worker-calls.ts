@@ -36,6 +36,8 @@ export async function countWorkerCalls(watch: WorkWatch, limitMs: number): Promi
     const isEarly = Math.min(waitedMs, nowMs - lastWriteMs) < POLL_WATCH_MS;
     const open =
       listWork().find((each) => mayStillBalance(each, ledger, state)) ??
+      // The jobs of a slow load have long pauses too. Only a further call shows that one goes on without requests.
+      listWork().find(({ sent }) => isActive(sent, nowMs) && sent.lastMs < nowMs - waitedMs + RECENT_MS) ??
       listWorkerCalls(ledger).find(({ sent }) => isEarly && sent.total >= MIN_CALLS && isActive(sent, nowMs));
     return open && `${open.call.from} has made ${plural(open.sent.total, 'call')} for ${plural(accepted, 'request')}`;
   });

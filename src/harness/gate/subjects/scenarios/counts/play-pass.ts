@@ -99,13 +99,14 @@ async function addJobs(
   needsJobs: (readings: PassReadings) => boolean,
   surroundings: PassSurroundings,
 ): Promise<PassReadings> {
-  const totals = await onBothSides(passes, surroundings, async ({ jobs }) => jobs?.countTotals());
+  let totals = await onBothSides(passes, surroundings, async ({ jobs }) => jobs?.countTotals());
   const readSide = (side: Side): PassReading => ({
     ...ofRequests[side],
     workers: totals.get(side),
     jobs: passes.get(side)?.jobs?.read() ?? [],
   });
   const read = (): PassReadings => shareNames(readSide('base'), readSide('head'), listNames(passes));
+  if (needsJobs(read())) totals = await onBothSides(passes, surroundings, async ({ jobs }) => jobs?.separateTimers());
   const first = read();
   if (!needsJobs(first)) return first;
   const polls = listPolls(first);
@@ -196,7 +197,8 @@ async function sampleJobs(
   { jobs }: CountingPass,
   surroundings: PassSurroundings,
 ): Promise<Pick<PassReading, 'workers' | 'jobs'>> {
-  const workers = await jobs?.countTotals();
+  await jobs?.countTotals();
+  const workers = await jobs?.separateTimers();
   if (jobs === undefined || workers === undefined || workers.calls.length === 0) return { workers };
   const polls = new Set(workers.ongoing.map(callKey));
   await repeat(() => jobs.playRound(polls), { ...FURTHER, rounds: FULL_PASS.rounds }, surroundings);
