@@ -31,6 +31,26 @@ export const KNOWN_KINDS: readonly KnownKind[] = [
       load !== 'urls' &&
       routes.some(({ address, job }) => address === 'slug' && job !== undefined),
   },
+  {
+    name: 'the gate judges the CPU time of a route by its median, so a slow load hides computing in some of its requests',
+    seed: 20_912,
+    explains: ({ category }, { changes }) =>
+      category !== 'false alarm' && changes.some((each) => each.kind === 'computing' && each.step.when !== undefined),
+  },
+  {
+    name: 'a rare loop that was proven just in time is undecided in a slower variant',
+    seed: 20_681,
+    explains: ({ category, detail }, { changes }) =>
+      category === 'broken rule' &&
+      /94 became 96|96 became 94|gives exit code 96/.test(detail) &&
+      changes.some((each) => each.kind === 'loop' && each.step.when !== undefined),
+  },
+  {
+    name: 'a rare route of a slow load is not counted in time, and gets no finding',
+    seed: 2693,
+    explains: (mistake, trial) =>
+      mistake.check.startsWith('no finding') && listRoutes(mistake, trial).some(({ every }) => every !== undefined),
+  },
 ];
 
 /** Returns the route that a mistake is about, or all routes. */

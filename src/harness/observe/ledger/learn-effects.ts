@@ -55,7 +55,14 @@ function findRatioOfAttempts(account: CallAccount, ledger: Ledger): Ratio | unde
   const { attempts, calls } = account;
   if (attempts.total === calls.total) return undefined;
   const possible = listPossibleCauses(account, ledger);
-  const fitting = [...possible.map((route) => [route]), preferWriting(possible)].filter((group) => {
+  const writing = preferWriting(possible);
+  // The jobs of two routes may share a write. Only unequal numbers of requests tell that from a job that always tries twice.
+  const pairs = writing.flatMap((one) =>
+    writing
+      .filter(({ accepted: { total } }) => total > one.accepted.total && total + one.accepted.total === attempts.total)
+      .map((other) => [one, other]),
+  );
+  const fitting = [...possible.map((route) => [route]), ...pairs, writing].filter((group) => {
     const causes = group.map((route) => toCause(route, 1));
     const expected = traceExpected(causes, ledger);
     return expected.total === attempts.total && followsRequests(expected, attempts);

@@ -25,6 +25,8 @@ const SILENCE_MS = { min: 200, max: 5_000 };
 const TIMER_WATCH_MS = SILENCE_MS.max + 500;
 /** The first requests of each route show whether it has jobs, and how long they pause. */
 const FIRST_REQUESTS = 2;
+/** A quick job hides the delay of a slower one that makes the same calls, so the first requests allow for this delay at least. */
+const MIN_FIRST_DELAY_MS = 800;
 /** If one round of first requests would take longer, only the routes that write are awaited. */
 const MAX_FIRST_ROUND_MS = 15_000;
 
@@ -69,7 +71,7 @@ export class JobSurvey {
     const delaysMs = listWorkerCalls(watch.ledger).map(({ call, sent }) =>
       polls.has(callKey(call)) ? largestOf(sent.gapsMs) : sent.firstMs - startMs,
     );
-    this.#firstSilenceMs = allowFor(largestOf(delaysMs));
+    this.#firstSilenceMs = allowFor(largestOf([MIN_FIRST_DELAY_MS, ...delaysMs]));
     return totals;
   }
 
