@@ -36,7 +36,7 @@ export function answerGate(
     ...answers,
     ...answerCounts(gate, summary),
     ...answerBrokenFiles(gate),
-    ...askForAnyBenchmark(gate, isUnpaired),
+    ...(answers.some(({ topic }) => topic === COUNT_TOPIC) ? [] : askForAnyBenchmark(gate, isUnpaired)),
     ...listOutsideScope(gate),
   ];
   return completeAnswers(planned, all, (open) => ({

@@ -66,6 +66,7 @@ async function prepareBenchmarks(
   const timeable = pairs.filter(({ id, isCountOnly }) => !isCountOnly && !counted.failures.some((each) => each.id === id));
   // --timed asks for a quick answer, and no time can undo the rise of a count.
   const isDecided = context.timed !== undefined && hasRisen(counts, context.minChange);
+  if (isDecided) context.onNote?.('A count has risen, so the benchmarks of --timed are not timed.');
   const chosen = isDecided ? [] : timeable.filter((each) => isTimedBy(context.timed, each));
   const untimed = timeable.filter((each) => !chosen.includes(each)).map(({ id }) => id);
   const unread: string[] = [];
