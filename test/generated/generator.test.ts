@@ -58,6 +58,8 @@ describe('the oracle', () => {
     ['false alarm: counts of nothing harmful', TRIALS.same, (outcome) => (outcome.exitCode = 94)],
     ['false pass: a service crashed', TRIALS.survey, ({ journals }) => (journals[0].hasCrashed = true)],
     ['wrong figure: count', TRIALS.survey, ({ run }) => run.survey.routes[0].figures.statements.max++],
+    ['wrong figure: stored count', TRIALS.survey, ({ run }) => run.calls.routes[0].calls.max++],
+    ['wrong figure: no row has the queries of the loop', TRIALS.loop, ({ gate }) => (gate.subjects[0].counted.quantity = 'rows')],
     ['wrong figure: CPU time', TRIALS.survey, ({ run }) => (run.survey.routes[0].figures.cpuMs.api = 1)],
     ['wrong figure: no row names the route', TRIALS.survey, ({ run }) => run.survey.routes.pop()],
     ['wrong figure: no finding names a long loop', TRIALS.survey, ({ run }) => (run.diagnosis.findings = [])],

@@ -13,13 +13,15 @@ import type { Player } from './model/outcome.ts';
 import type { Trial } from './model/trial.ts';
 import type { Mistake } from './oracle/mistake.ts';
 import { playSeeds } from './play-seeds.ts';
-import { playReal } from './real/play-real.ts';
+import { playReal, requireDrivers } from './real/play-real.ts';
 import { writeProject } from './real/write-project.ts';
 import { shrink } from './shrink.ts';
 import { type Examined, tally } from './tally.ts';
 
 const USAGE = `Usage: npm run test:generated -- [--seeds 10000] [--from SEED] [--real] [--processes COUNT] [--log FILE]
-       npm run test:generated -- --seed SEED [--real] [--shrink] [--write FOLDER]`;
+       npm run test:generated -- --seed SEED [--real] [--shrink] [--write FOLDER]
+test/generated/README.md explains these flags.`;
+const PROGRAM = resolve(import.meta.dirname, '../../bin/windtunnel.js');
 const MAX_SEED = 2 ** 31;
 
 function print(...lines: string[]): void {
@@ -60,7 +62,7 @@ async function replay(seed: number, player: Player | undefined, shrinks: boolean
     ...mistakes.map((each) => describeMistake(each, trial)),
   );
   if (chosen === undefined) print('The product made no mistake.');
-  if (folder !== undefined) print(`In ${folder}, run: windtunnel ${writeProject(trial, folder).join(' ')}`);
+  if (folder !== undefined) print(`In ${folder}, run: ${process.execPath} ${PROGRAM} ${writeProject(trial, folder).join(' ')}`);
   return chosen === undefined;
 }
 
@@ -111,6 +113,7 @@ function main(): Promise<boolean> | boolean {
   );
   if (misplaced !== undefined)
     throw new Error(`--${misplaced} ${values.seed === undefined ? 'requires' : 'cannot be combined with'} --seed.`);
+  if (values.real === true || values.write !== undefined) requireDrivers();
   const player = values.real === true ? playReal : undefined;
   if (values.seed !== undefined)
     return replay(parseCount('seed', values.seed), player, values.shrink === true, values.write && resolve(values.write));

@@ -10,6 +10,13 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
   const { application } = trial;
   const harmful = listHarmful(trial);
   if (harmful.length === 0) return [];
+  // A drawn loop more than doubles the queries of its request. Another count, such as the rows, must not stand in for them.
+  const loop = harmful.find((each) => each.kind === 'loop' && each.step.when === undefined);
+  const failing = subjects.flatMap(({ verdict, counted }) => (verdict === 'slower' ? (counted?.quantity ?? []) : []));
+  if (loop !== undefined && failing.length > 0 && !failing.includes('statements'))
+    return [
+      { category: 'wrong figure', check: 'no row has the queries of the loop', detail: failing.join(', '), route: loop.route },
+    ];
   return subjects.flatMap(({ id, verdict, counted: count, causes = [], ...values }): Mistake[] => {
     if (verdict !== 'slower' || count === undefined) return [];
     const isOfJobs = id.includes(' jobs of ');

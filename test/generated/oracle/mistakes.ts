@@ -7,7 +7,7 @@ import { checkFindings } from './findings.ts';
 import { checkGateRows } from './gate-rows.ts';
 import { checkLedger, checkWeaknesses } from './jobs.ts';
 import type { Mistake } from './mistake.ts';
-import { checkRoutes } from './routes.ts';
+import { checkRoutes, checkStoredCounts } from './routes.ts';
 import { checkVerdict } from './verdict.ts';
 
 export function findMistakes(trial: Trial, outcome: Outcome): Mistake[] {
@@ -24,6 +24,7 @@ function checkFigures(trial: Trial, { journals, run, gate, weaknesses = [] }: Ou
     case 'survey':
       return [
         ...checkRoutes(head, run?.survey?.routes ?? [], journal),
+        ...checkStoredCounts(head, run?.calls?.routes ?? [], journal),
         ...checkFindings(head, run?.diagnosis?.findings ?? [], journal),
       ];
     case 'drain':

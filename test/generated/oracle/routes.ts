@@ -1,5 +1,6 @@
 // Compares the survey's table of routes with the journal.
 
+import type { RouteCalls } from '../../../src/harness/result/parts/calls.ts';
 import type { SurveyedRoute } from '../../../src/harness/result/parts/survey.ts';
 import type { Journal, JournalEntry } from '../model/outcome.ts';
 import { type Application, flattenSteps, resolveName } from '../model/trial.ts';
@@ -24,6 +25,20 @@ export function checkRoutes(application: Application, rows: readonly SurveyedRou
   });
 }
 
+/** Checks `calls.routes` of run.json, which `compare` and `history` read. */
+export function checkStoredCounts(application: Application, rows: readonly RouteCalls[], { requests }: Journal): Mistake[] {
+  return [...Map.groupBy(requests, ({ route }) => route)].flatMap(([route, served]): Mistake[] => {
+    const row = rows.find(({ name, open }) => open === undefined && namesRoute(name, application, route));
+    if (row === undefined) return [];
+    const statements = row.samples?.statements.map(([value]) => value) ?? [NaN];
+    const isRight =
+      [row.calls.min, row.calls.max].every((total) => served.some((each) => each.statements + each.calls === total)) &&
+      statements.every((value) => served.some((each) => each.statements === value));
+    const detail = `run.json gives ${row.name} up to ${row.calls.max} calls and ${statements.join(' or ')} statements, which no request made`;
+    return isRight ? [] : [{ category: 'wrong figure', check: 'stored count', detail, route }];
+  });
+}
+
 /** Redis answers a write with a number, which one may count as a row or not. */
 function writesToRedis({ routes, database }: Application, key: string): boolean {
   const { job, work = [] } = routes.find((route) => route.key === key) ?? {};
@@ -39,7 +54,7 @@ function checkCounts({ name, figures, open }: SurveyedRoute, served: readonly Jo
     const { min, max } = figures[quantity];
     const isRight =
       open === undefined ? truths.includes(min) && truths.includes(max) : truths.some((each) => min <= each && each <= max);
-    const detail = `${name} has ${min} to ${max} ${quantity} (${open ?? 'exact'}), but made ${truths.join(' or ')}`;
+    const detail = `Windtunnel counted ${min} to ${max} ${quantity} for ${name} (${open ?? 'exact'}), but the application made ${truths.join(' or ')}`;
     if (!isRight) return [{ category: 'wrong figure', check: 'count', detail }];
   }
   return open === undefined ? [] : [{ category: 'open figure', check: 'only a range', detail: `${name}: ${open}` }];

@@ -26,9 +26,13 @@ export function hasDrivers(): boolean {
   return existsSync(PYTHON) && existsSync(join(DRIVERS, 'node_modules'));
 }
 
+export function requireDrivers(): void {
+  if (!hasDrivers()) throw new Error('The database drivers are missing. Run test/drivers/install.');
+}
+
 /** Rejects if the command leaves no result, or if a database contradicts the journal. */
 export const playReal: Player = async (trial) => {
-  if (!hasDrivers()) throw new Error('The database drivers are missing. Run test/drivers/install.');
+  requireDrivers();
   const folder = makeTemporaryFolder('generated');
   const project = join(folder, 'shop');
   const records = join(folder, 'records');
