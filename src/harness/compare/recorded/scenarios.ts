@@ -37,7 +37,8 @@ export function compareScenario(
   clearly: number | undefined,
 ): ScenarioComparison {
   const why = obstacleOf(base, head);
-  const [before, after] = [byId(alignRoutes(base, head)), byId(alignRoutes(head, base))];
+  const before = byId(alignRoutes(base, head));
+  const after = byId(alignRoutes(head, base));
   const rows = [...before].flatMap(([id, row]) => {
     const other = after.get(id);
     if (other === undefined) return [];

@@ -69,7 +69,8 @@ export function growsThroughout(waitsMs: readonly number[]): boolean {
 
 /** @param requests the number of accepted requests behind `expected` */
 export function findGrowingBacklog(expected: Course, done: Course, requests: number): LedgerEntry['backlog'] {
-  const [waitsMs, perRequest] = [sampleWaitsMs(expected, done), expected.total / requests];
+  const waitsMs = sampleWaitsMs(expected, done);
+  const perRequest = expected.total / requests;
   if (Math.min(waitsMs.length, done.total / perRequest) < BACKLOG.minJobs) return undefined;
   if (!growsThroughout(waitsMs)) return undefined;
   const rateOf = ({ total, firstMs, lastMs }: Course): number =>

@@ -8,7 +8,7 @@ import { findSlugPlaces, listSlugPatterns, type RoundRequest, type SlugPlace } f
 export const MAX_OPERATIONS_OF_PATH = 200;
 const MAX_ROUTES = 20_000;
 
-/** What a table has learned, as plain data for another process. */
+/** The slugs and mentions that a table has learned, as plain data for another process. */
 export interface LearnedRoutes {
   /** The places with slugs, by `keyOf` their load and name. */
   readonly slugs: Record<string, SlugPlace>;

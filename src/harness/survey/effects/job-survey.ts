@@ -31,7 +31,7 @@ const MIN_FIRST_DELAY_MS = 800;
 const MAX_FIRST_ROUND_MS = 15_000;
 
 export interface JobSurveyOptions {
-  /** Its ledger has the requests and jobs of an earlier survey. */
+  /** The watch's ledger has the requests and jobs of an earlier survey. */
   readonly watch: WorkWatch;
   readonly links: SurveyLinks;
   readonly sender: SurveySender;

@@ -185,7 +185,7 @@ test('the last lines say how to get more samples, and why scenarios were left ou
   expect(text).not.toMatch(/timed benchmark|checked scenario/);
 });
 
-/** Of 21 requests, `costly` make 41 queries, and the others one. */
+/** The run has 21 requests: `costly` of them make 41 queries, and the others one. */
 function runWithLoops(costly, day = 10) {
   const run = runWith({ day, queries: costly > 10 ? 41 : 1 });
   const [route] = run.scenarios[0].calls.routes;

@@ -33,7 +33,7 @@ export interface JudgedCounts {
   readonly notes: readonly string[];
 }
 
-/** What further requests could decide. Routes are given by their `routeKey`. */
+/** The counts that further requests could decide. Routes are given by their `routeKey`. */
 export interface CountNeeds {
   /** The routes with a count that may have risen. */
   readonly doubtful: readonly string[];

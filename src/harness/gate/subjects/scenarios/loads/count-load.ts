@@ -10,7 +10,7 @@ import { ScenarioExperiment, type ScenarioExperimentOptions } from '../scenario-
 export type LoadContext = GateContext & GateLists & Pick<ScenarioExperimentOptions, 'sides' | 'baseScenario' | 'learnedRoutes'>;
 
 export interface CountedLoad {
-  /** Its systems may still run. */
+  /** The experiment's systems may still run. */
   readonly experiment: ScenarioExperiment;
   /** Undefined after a failure, and for a scenario that cannot be counted. */
   readonly counts?: JudgedCounts | undefined;
