@@ -13,7 +13,7 @@ const ROOT = resolve(HERE, '../..');
 const PACKAGES = join(HERE, '.stryker/node_modules/@stryker-mutator');
 const STRYKER = join(PACKAGES, 'core/bin/stryker.js');
 const OUTPUT = '.windtunnel/mutation';
-const USAGE = `Usage: npm run test:mutation -- AREA... [--sample MUTANTS] [--seed 1] [--file NAME] [--concurrency 1]
+const USAGE = `Usage: npm run test:mutation -- AREA... [--sample MUTANTS] [--seed 1] [--file NAME] [--concurrency 1] [--max-generated SEEDS]
 The areas are ${Object.keys(AREAS).join(', ')}.`;
 
 function fail(message: string): never {
@@ -41,7 +41,7 @@ function runStryker(name: string, area: Area, sample: readonly Mutant[], concurr
     // Only the sample is instrumented, because instrumented code is several times slower.
     mutate: [...new Set(sample.map(formatRange))],
     mutator: { excludedMutations: EXCLUDED_MUTATORS },
-    sample: { root: ROOT, keys: sample.map(mutantKey) },
+    sample: { root: ROOT, keys: sample.map(mutantKey), maxGenerated },
     // Stryker would rewrite tsconfig.json with the compiler's JavaScript API, which TypeScript 7 does not have.
     tsconfigFile: 'none',
     disableTypeChecks: false,
@@ -71,12 +71,14 @@ const { values, positionals } = parseArgs({
     sample: { type: 'string' },
     seed: { type: 'string', default: '1' },
     file: { type: 'string', multiple: true },
+    'max-generated': { type: 'string' },
     concurrency: { type: 'string', default: '1' },
   },
 });
 const size = values.sample === undefined ? Infinity : parseCount('sample', values.sample);
 const seed = parseCount('seed', values.seed);
 const concurrency = parseCount('concurrency', values.concurrency);
+const maxGenerated = values['max-generated'] === undefined ? undefined : parseCount('max-generated', values['max-generated']);
 const areas = positionals.map((name) => ({ name, area: AREAS[name] ?? fail(`There is no area '${name}'.\n${USAGE}`) }));
 if (areas.length === 0) fail(USAGE);
 if (!existsSync(STRYKER)) fail('Stryker is not installed. Run: npm ci --prefix tools/mutation/.stryker');
