@@ -1,7 +1,8 @@
 // `npm run bench:gate -- [--busy] [--counts-only] [CHANGE...]`: measures how long the gate needs to name a regression of a compose project.
+// `npm run bench:gate -- --beside PROGRAM [FORM...]`: compares the time for a harmless change with that of another bin/windtunnel.js.
 // The shop takes its PostgreSQL client from the examples, so run `npm ci --prefix examples` first.
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -11,11 +12,13 @@ import { systemClock } from '../../src/runtime/clock.ts';
 import { formatDuration } from '../../src/runtime/duration.ts';
 import { EXIT } from '../../src/runtime/exit-code.ts';
 import { windtunnelProgram } from '../../src/runtime/package-files.ts';
-import { runProgram, startProgram } from '../../src/runtime/program.ts';
+import { startProgram } from '../../src/runtime/program.ts';
+import { measureBeside } from './beside.ts';
 import { copyShop, POSTGRES_CLIENT } from './copy-shop.ts';
+import { buildAndEdit, commitShop, type Edit } from './shop-repository.ts';
 
 interface Change {
-  readonly edit?: readonly [file: string, from: string, to: string];
+  readonly edit?: Edit;
   /** Matches the id of the expected finding, followed by its first cause. */
   readonly finding?: RegExp;
   /** Whether the change is made to the shop with ten orders, and gated with --grow. */
@@ -49,41 +52,17 @@ const CHANGES: Readonly<Record<string, Change>> = {
   'grown-none': { needsData: true },
 };
 
-/** Returns a git repository with the unchanged shop. */
-async function createShop({ needsData }: Change): Promise<string> {
-  const cwd = copyShop(join(import.meta.dirname, needsData === true ? 'small-shop' : 'shop'), [POSTGRES_CLIENT]);
-  for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '-m', 'Add the shop']])
-    await runProgram(['git', '-c', 'user.name=bench', '-c', 'user.email=bench@example.com', ...args], { cwd });
-  return cwd;
-}
-
-/** Builds the shop before and after the change, so that the gate's own builds find the engine's cache filled. */
-async function buildAndEdit(cwd: string, { edit }: Change, cleanup: AsyncDisposableStack): Promise<void> {
-  const build = async (side: string): Promise<void> => {
-    const tag = `windtunnel-bench-gate:${process.pid}-${side}`;
-    await runProgram(['docker', 'build', '--quiet', '--tag', tag, '.'], { cwd });
-    cleanup.defer(async () => void (await runProgram(['docker', 'rmi', tag])));
-  };
-  await build('base');
-  if (edit === undefined) return;
-  const [file, from, to] = edit;
-  writeFileSync(
-    join(cwd, file),
-    readFileSync(join(cwd, file), 'utf8').replace(from, () => to),
-  );
-  await build('head');
-}
-
 /** Returns a line with the figures. The repository of a wrong gate is kept. */
 async function measure(name: string, change: Change, flags: readonly string[]): Promise<string> {
   const { finding, goalMs } = change;
-  const cwd = await createShop(change);
+  const cwd = copyShop(join(import.meta.dirname, change.needsData === true ? 'small-shop' : 'shop'), [POSTGRES_CLIENT]);
+  await commitShop(cwd);
   const results = join(cwd, 'results');
-  const args = ['gate', 'compose.yaml', '--script', 'load.js', '--base', 'HEAD', '--results', results, ...flags];
+  const args = ['gate', 'compose.yaml', '--script', 'load.js', '--base', 'HEAD', '--all', '--results', results, ...flags];
   if (change.needsData === true) args.push('--grow');
   const buildStartMs = systemClock.now();
   await using cleanup = new AsyncDisposableStack();
-  await buildAndEdit(cwd, change, cleanup);
+  await buildAndEdit(cwd, change.edit, cleanup);
   const startMs = systemClock.now();
   const { code } = await startProgram([process.execPath, windtunnelProgram(), ...args], {
     cwd,
@@ -107,15 +86,17 @@ async function measure(name: string, change: Change, flags: readonly string[]): 
 
 const { positionals, values } = parseArgs({
   allowPositionals: true,
-  options: { busy: { type: 'boolean' }, 'counts-only': { type: 'boolean' } },
+  options: { beside: { type: 'string' }, busy: { type: 'boolean' }, 'counts-only': { type: 'boolean' } },
 });
 if (values.busy === true)
   for (let core = 0; core < availableParallelism(); core++) new Worker('for (;;);', { eval: true }).unref();
 const flags = values['counts-only'] === true ? ['--counts-only'] : [];
 // Counts cannot show a dropped index.
 const usual = Object.keys(CHANGES).filter((name) => name !== 'index' || flags.length === 0);
-for (const name of positionals.length > 0 ? positionals : usual) {
-  const change = CHANGES[name];
-  if (change === undefined) throw new Error(`the change must be one of ${Object.keys(CHANGES).join(', ')}, not '${name}'`);
-  process.stdout.write(`${await measure(name, change, flags)}\n`);
-}
+if (values.beside !== undefined) await measureBeside(values.beside, positionals);
+else
+  for (const name of positionals.length > 0 ? positionals : usual) {
+    const change = CHANGES[name];
+    if (change === undefined) throw new Error(`the change must be one of ${Object.keys(CHANGES).join(', ')}, not '${name}'`);
+    process.stdout.write(`${await measure(name, change, flags)}\n`);
+  }

@@ -14,14 +14,15 @@ interface Size {
   /** Requests a second for each route in the short load. */
   readonly rate: number;
   /** The goal on two cores. */
-  readonly goalMs: number;
+  readonly goalMs?: number;
 }
 
-/** The second size has ten times the load of the first, and the third has twenty times its single requests. */
+/** The second size has ten times the load of the first, and the third has twenty times its single requests. The last shows costs that grow faster than the routes. */
 const SIZES: readonly Size[] = [
   { routes: 10, rate: 3, goalMs: 10_000 },
   { routes: 10, rate: 30, goalMs: 10_000 },
   { routes: 200, rate: 1, goalMs: 90_000 },
+  { routes: 2_000, rate: 0.1 },
 ];
 export const MAX_SECONDS = 600;
 /** A slow machine may not carry the short load. The survey's record is complete nevertheless. */
@@ -63,7 +64,7 @@ export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'p
     rows.push([
       ...[routes, exact.length, sum(survey.routes, ({ sent }) => sent), totals.started].map((count) => formatCount(count)),
       formatDuration(survey.durationMs + loadMs),
-      formatDuration(goalMs),
+      goalMs === undefined ? '' : formatDuration(goalMs),
       formatBytes(memoryBytes),
     ]);
   }
