@@ -274,7 +274,7 @@ export class Survey {
     if (matching !== undefined) await matching.matchClosed();
     const idleCores = this.#isPaced ? this.#readIdleCores?.() : undefined;
     const endGoProfiles = goProfiler && (await goProfiler.begin());
-    const readCpu = this.#log !== undefined && this.#isPaced ? startCpuMeter?.() : undefined;
+    const readCpu = this.#log === undefined ? undefined : startCpuMeter?.();
     const step = await sender.step({ originMs: this.#originMs, keepsThinkTime });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
     const profiles = endGoProfiles && (await endGoProfiles());

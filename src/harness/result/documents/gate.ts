@@ -144,7 +144,9 @@ const subject = z.strictObject({
     .int()
     .min(0)
     .optional()
-    .describe("The number of requests behind a route's CPU time, which has no rounds and is listed only if it rose"),
+    .describe(
+      "The number of requests behind a route's CPU time or a count from spans. These have no rounds, and are listed only if they changed",
+    ),
   causes: z.array(cause).optional().describe('The statements, calls or functions that account for the change, the largest first'),
   acceptance: acceptanceSchema.optional().describe('The entry of results/accepted.json that accepts the slowdown'),
 });

@@ -35,7 +35,7 @@ export async function explainSlower(
   const isOwn = ({ id, question, singleRequests }: GateSubject): boolean =>
     singleRequests === undefined
       ? scenario.metrics.some((metric) => metric.id === id)
-      : question?.route?.scenario === makeId(scenario.id);
+      : question?.route?.scenario === makeId(scenario.id) || question?.name === scenario.id;
   const slower = subjects.filter((each) => each.verdict === 'slower' && !NOT_TIMES.has(each.measure) && isOwn(each));
   const found = new Map<GateSubject | undefined, Pick<GateSubject, 'causes' | 'growth'>>();
   const search = async <T>(step: string, find: (surroundings: PassSurroundings) => Promise<readonly T[]>): Promise<T[]> => {

@@ -29,10 +29,11 @@ import { startGrowingSides } from './joint-growth.ts';
 import { costFigures, describeCallCounters } from './figures/cost-figures.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
 import { judgeCounts, type JudgedCounts } from './counts/judge-counts.ts';
-import { findCpuSuspects, judgeCpuSuspects, lacksRequests } from './counts/judge-cpu.ts';
+import { findCpuSuspects, judgeCpuSuspects, planConfirmation } from './counts/judge-cpu.ts';
 import { completeCounts, listUnreached } from './counts/late-routes.ts';
+import { SpanCounts } from './counts/span-counts.ts';
 import { planCounting } from './counts/count-plan.ts';
-import { FULL_PASS, planWhile, playProfiledPass, withProgress } from './counts/play-pass.ts';
+import { FULL_PASS, playProfiledPass, withProgress } from './counts/play-pass.ts';
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { allowDuration, allowDurationOverall } from './figures/min-duration.ts';
@@ -95,6 +96,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   readonly #sessions: SideSessions;
   readonly #scenarios: Readonly<Record<Side, ValidScenario>>;
   readonly #turnMs: number;
+  readonly #spans = new SpanCounts();
   /** Single requests can be compared even if the sides have different loads. */
   #comparesCpu: boolean;
   #metrics: ScenarioMetrics;
@@ -172,7 +174,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   get summary(): GatedScenario {
-    const { measures, omitted } = this.#metrics;
+    const { omitted } = this.#metrics;
+    const measures = [...new Set([...this.#metrics.measures, ...(this.#spans.isEmpty ? [] : ['calls' as const])])];
     const { restartedBecause } = this.#sessions;
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.hasRounds;
@@ -253,24 +256,27 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     return changes;
   }
 
+  /** Returns the counts that have changed by the spans of all rounds. */
+  judgeSpans(): GateSubject[] {
+    return this.#spans.judge(this.id, this.#options.thresholds ?? []);
+  }
+
   /** Returns the routes whose CPU time has risen although `judged` does not show it. New systems confirm each rise. */
   async judgeRouteCpu(judged: readonly GateSubject[], given: Surroundings): Promise<GateSubject[]> {
     const { thresholds = [], minChangeMs = 0, onStep } = this.#options;
     const isLarge = ({ base = 0, head = 0 }: Pick<GateSubject, 'base' | 'head'>): boolean => head - base >= minChangeMs;
-    const suspects = findCpuSuspects(this.id, this.#counts?.routes ?? [], judged, thresholds).filter(({ record }) =>
-      isLarge(record),
-    );
+    const { routes = [], roughRoutes } = this.#counts ?? {};
+    const suspects = findCpuSuspects(this.id, routes, judged, thresholds, roughRoutes).filter(({ record }) => isLarge(record));
     if (!this.#comparesCpu || suspects.length === 0 || given.signal.aborted) return [];
     const surroundings = withProgress(
       given,
       `${this.id}, confirming the CPU time of ${plural(suspects.length, 'route')}`,
       onStep,
     );
-    const needsMore = (soFar: PassReadings): boolean => suspects.some((each) => lacksRequests(each, pairRoutes(soFar)));
     try {
       if (!this.#hasRestarted) await this.#sessions.stop();
       await this.#sessions.warmUp(surroundings);
-      this.#latestRoutes = pairRoutes(await this.#sessions.playPass(planWhile(needsMore), surroundings));
+      this.#latestRoutes = pairRoutes(await this.#sessions.playPass(planConfirmation(suspects), surroundings));
     } catch (error) {
       if (error instanceof ExperimentError) this.notes.add(`An error ended the comparison of CPU times: ${error.message}`);
       else if (!surroundings.signal.aborted) throw error;
@@ -363,6 +369,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       rounds.set(side, round);
     }
     const [base = [], head = []] = SIDES.map((side) => this.#figuresOf(side, rounds.get(side) as SideRound, doubts.length === 0));
+    if (doubts.length === 0) for (const [side, { routes }] of rounds) this.#spans.add(side, routes);
     const pairs = this.#metrics.pair(base, head, doubts.at(-1));
     // The heaps of two processes can differ widely by chance, so the first processes cannot confirm their own difference.
     const hasFirstProcesses = which === 'rerun' && this.#hasTurns && !this.#hasRestarted;
@@ -374,7 +381,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    */
   async growth(surroundings: Surroundings): Promise<Growth[]> {
     // Turns have shown whether the service sends spans. Without any, the round would only repeat that it got slower.
-    if (this.#hasTurns && !this.#metrics.measures.includes('calls')) return [];
+    if (this.#hasTurns && this.#spans.isEmpty) return [];
     const traces = makeDefaultTraces();
     const base = await this.#launcher.runWhole('base', this.#toExplained('base'), surroundings, { traces });
     surroundings.signal.throwIfAborted();

@@ -67,7 +67,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       return subjects;
     },
     async confirm(judged) {
-      const confirmed: GateSubject[] = [];
+      const confirmed = experiments.flatMap((each) => each.judgeSpans());
       const surroundings = makeSurroundings(context, 'cpu');
       for (const each of experiments) confirmed.push(...(await each.judgeRouteCpu(judged, surroundings)));
       return confirmed;

@@ -3,6 +3,7 @@
 // A few rounds with pauses give each route's usual counts. Many more are needed to meet a rare branch, so those go without pauses,
 // and a route gets its pauses back if HEAD's requests look more costly.
 
+import type { GateSubject } from '../../../../result/documents/gate.ts';
 import type { PassReadings } from './counted-routes.ts';
 import type { JudgedCounts } from './judge-counts.ts';
 import { FULL_PASS, type PassPlan } from './play-pass.ts';
@@ -21,6 +22,8 @@ const WANTED = [
 const MAX_ROUNDS = 150;
 /** The time for a count that may have risen. */
 const DOUBT_MS = 150_000;
+/** The time for a rise that several requests have shown already. A rare branch needs about ten for a proof. */
+const PROOF_MS = 600_000;
 const MAX_BATCH_MS = 15_000;
 const MIN_BATCH_ROUNDS = 5;
 
@@ -28,10 +31,11 @@ export function planCounting(judge: (readings: PassReadings) => JudgedCounts, ne
   return {
     first: needsTimes ? FULL_PASS : SHORT_PASS,
     planMore(readings, { rounds, elapsedMs }) {
-      const { doubtful, rare, fewestRequests } = judge(readings).needs;
+      const { needs, changes } = judge(readings);
+      const { doubtful, rare, fewestRequests } = needs;
       const focus = new Set([...doubtful, ...rare]);
       const further = Math.max(MIN_BATCH_ROUNDS, Math.floor(rounds / 2));
-      if (elapsedMs >= DOUBT_MS) return undefined;
+      if (elapsedMs >= (changes.some(isNearProof) ? PROOF_MS : DOUBT_MS)) return undefined;
       if (doubtful.length > 0 || (rare.length > 0 && rounds < MAX_ROUNDS)) return { rounds: further, ms: MAX_BATCH_MS, focus };
       // Each iteration is also a chance for a branch of the load, however many requests its routes have.
       const fewest = Math.min(rounds, fewestRequests);
@@ -42,4 +46,8 @@ export function planCounting(judge: (readings: PassReadings) => JudgedCounts, ne
     },
     needsJobs: (readings) => judge(readings).needs.jobs,
   };
+}
+
+function isNearProof({ verdict, counted }: GateSubject): boolean {
+  return verdict === 'undecided' && counted?.risen !== undefined;
 }

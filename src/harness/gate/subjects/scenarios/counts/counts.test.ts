@@ -475,7 +475,7 @@ test.for([
   ['end despite a rare route', { rare: ['a'], fewestRequests: 1 }, 150, 9_000, undefined],
 ])('the iterations %s', ([, given, rounds, elapsedMs, further]) => {
   const needs = { doubtful: [], rare: [], fewestRequests: rounds, ...given };
-  expect(planCounting(() => ({ needs }), false).planMore({}, { rounds, elapsedMs })?.rounds).toBe(further);
+  expect(planCounting(() => ({ needs, changes: [] }), false).planMore({}, { rounds, elapsedMs })?.rounds).toBe(further);
 });
 
 test.for([
@@ -492,4 +492,14 @@ test.for([
   };
   await playPassTogether(new Map(Object.entries({ base: side, head: side })), plan, { clock: new VirtualClock() });
   expect(kept.slice(2)).toEqual(expected.flatMap((each) => [each, each]));
+});
+
+test.for([
+  ['undecided', 4, 599_000, 50],
+  ['undecided', 4, 600_000, undefined],
+  ['undecided', undefined, 150_000, undefined],
+  ['slower', 4, 150_000, undefined],
+])('a count that is %s with %s costly requests after %d ms gets %s more iterations', ([verdict, risen, elapsedMs, further]) => {
+  const judged = { needs: { doubtful: ['cart'], rare: [] }, changes: [{ verdict, counted: { risen } }] };
+  expect(planCounting(() => judged, false).planMore({}, { rounds: 100, elapsedMs })?.rounds).toBe(further);
 });

@@ -23,6 +23,8 @@ import { askRoute } from '../../../lists/listed-ids.ts';
 
 export interface JudgedCounts {
   readonly routes: readonly CountedRoute[];
+  /** The same routes with the requests that had no pauses, too. */
+  readonly roughRoutes: readonly CountedRoute[];
   /** The counts that changed. */
   readonly changes: readonly GateSubject[];
   /** The routes that always fail in HEAD, and never in BASE. The rounds judge those, if there are any. */
@@ -72,6 +74,7 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
   const { lost = [], kept = [] } = Object.groupBy(routes, (route) => (isLost(route) ? 'lost' : 'kept'));
   return {
     routes,
+    roughRoutes: [...rough.values()],
     changes,
     losses: lost.map((route) => ({
       ...COUNT,

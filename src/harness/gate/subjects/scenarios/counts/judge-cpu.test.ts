@@ -48,3 +48,33 @@ test('processes whose speeds differ by up to a half raise an alarm in less than 
   const start = () => measure({ api: 10 + 5 * random.float() }, { api: 10 + 5 * random.float() }, { random });
   expect(Array.from({ length: 300 }, () => judge(start(), start())).flat().length).toBeLessThan(3);
 });
+
+/** Every `every`th request of each named side takes `ms` instead of 2 ms. */
+function withCostly({ sides = ['head'], every = 5, ms = 90, length = 30 } = {}) {
+  const side = (name) => ({
+    sent: length,
+    failed: 0,
+    requests: Array.from({ length }, (_, at) => ({
+      ...REQUEST,
+      cpuMs: new Map([['api', sides.includes(name) && at % every === 0 ? ms : 2]]),
+    })),
+  });
+  return [{ ...REQUEST, operation: REQUEST.name, base: side('base'), head: side('head') }];
+}
+
+test('computing in some requests fails if new systems show it too', () => {
+  expect(judge(withCostly())).toMatchObject([{ verdict: 'slower', base: 2, head: 90, reason: 'in 12 of 60 requests' }]);
+  expect(judge(withCostly(), withCostly({ length: 100 }))).toMatchObject([{ reason: 'in 20 of 100 requests' }]);
+  expect(judge(withCostly(), withCostly({ sides: [] }))).toEqual([]);
+  for (const second of [[], withCostly({ length: 10 }), withCostly({ sides: [], length: 29 })])
+    expect(judge(withCostly(), second)).toMatchObject([{ verdict: 'undecided', suspected: true }]);
+});
+
+test.for([
+  ['a branch of both commits', { sides: ['base', 'head'] }, 0],
+  ['short garbage collections', { ms: 32 }, 0],
+  ['one long garbage collection', { every: 30, ms: 201 }, 0],
+  ['one very costly request', { every: 30, ms: 202 }, 1],
+])('the suspects for %s', ([, options, suspects]) => {
+  expect(findCpuSuspects('shop', withCostly(options), [], [])).toHaveLength(suspects);
+});

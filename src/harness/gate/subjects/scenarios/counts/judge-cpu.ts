@@ -5,63 +5,110 @@
 
 import { quantileOf } from '../../../../../runtime/intervals.ts';
 import { sum } from '../../../../../runtime/sum.ts';
+import { describeRisen } from '../../../../compare/figures/compare-samples.ts';
 import { mannWhitney } from '../../../../compare/statistics/mann-whitney.ts';
 import { routeKey } from '../../../../observe/calls/call.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
-import { listOwnCpuMs } from '../../../../survey/route-code.ts';
+import { listMeasured, listOwnCpuMs } from '../../../../survey/route-code.ts';
 import { makeId, askRoute } from '../../../lists/listed-ids.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
 import { type ComparedCpu, compareRouteCpu } from '../route-cpu.ts';
 import { nameRoute } from './count-questions.ts';
-import { type CountedRoute, countRequests } from './counted-routes.ts';
+import { type CountedRoute, countRequests, pairRoutes } from './counted-routes.ts';
+import { confirmOutliers, type CpuOutliers, suspectOutliers } from './cpu-outliers.ts';
+import { FULL_PASS, type PassPlan } from './play-pass.ts';
 
 /** Two processes of the same code differ by less. Smaller rises are left to the timed rounds. */
 const MIN_RISE = { factor: 1.5, ms: 1 };
 /** Two-sided significance level of the confirmation, and a number of requests that can reach it despite an outlier. */
 const CONFIRMATION = { level: 0.01, requests: 10 };
+/** Rounds that are added while a suspect is open, and the limits for all of them. */
+const FURTHER = { rounds: 20, ms: 30_000 };
+const LIMIT = { rounds: 400, ms: 600_000 };
+const UNCONFIRMED = {
+  verdict: 'undecided',
+  suspected: true,
+  reason: 'too few single requests could confirm the rise. Send the route in every iteration',
+} as const;
 
 export interface CpuSuspect extends ComparedCpu {
   readonly identity: Pick<GateSubject, 'id' | 'question'>;
   /** The smallest rise that fails. */
   readonly factor: number;
+  /** Present if only some requests look more costly. */
+  readonly outliers?: CpuOutliers;
 }
 
-/** @param judged the rows so far. A route that is worse in one of them gets no second row, which would need its own acceptance */
+/**
+ * @param judged the rows so far. A route that is worse in one of them gets no second row, which would need its own acceptance
+ * @param roughRoutes the routes with all their requests, also those without pauses
+ */
 export function findCpuSuspects(
   scenario: string,
   routes: readonly CountedRoute[],
   judged: readonly GateSubject[],
   thresholds: readonly Threshold[],
+  roughRoutes = routes,
 ): CpuSuspect[] {
   const worse = judged.filter(({ verdict }) => verdict === 'slower' || verdict === 'accepted');
   const all = compareRouteCpu(routes);
-  return all.flatMap((compared) => {
-    const { route, record } = compared;
-    const [name, figure] = [nameRoute(scenario, route), `CPU time of ${record.service}`];
-    const ofTime = makeId(scenario, `${route.load}:`, route.operation, 'p50');
-    const ofService = makeId(scenario, `${record.service}: CPU time per request`);
-    if (
-      worse.some(
-        ({ id, question, verdict }) => question?.name === name || id === ofTime || (id === ofService && verdict === 'accepted'),
-      )
-    )
-      return [];
-    const identity = { id: `${name} ${figure}`, question: { ...askRoute(scenario, route), figure } };
-    const [listed = 0] = [
-      identity.question,
-      ...(route.operation === route.name ? [] : [ofTime]),
-      { ...identity.question, figure: 'p50' },
-      ofService,
-      scenario,
-    ].flatMap((id) => leastChangeFor(id, thresholds) ?? []);
-    const factor = Math.max(MIN_RISE.factor, Math.exp(listed));
-    return hasRisen(compared, all, factor) ? { ...compared, identity, factor } : [];
-  });
+  const comparedOf = Map.groupBy(all, ({ route }) => routeKey(route));
+  return roughRoutes.flatMap((route) =>
+    listMeasured(route.head.requests).flatMap((service): CpuSuspect[] => {
+      const rule = findRule({ scenario, route, service }, worse, thresholds);
+      if (rule === undefined) return [];
+      const compared = comparedOf.get(routeKey(route))?.find(({ record }) => record.service === service);
+      if (compared !== undefined && hasRisen(compared, all, rule.factor)) return [{ ...compared, ...rule }];
+      const outliers = { route, service, factor: rule.factor };
+      const change = suspectOutliers(outliers);
+      if (change === undefined) return [];
+      const record = { load: route.load, route: makeId(route.name), service, base: change.base, head: change.head };
+      return [{ route, record, causes: [], outliers, ...rule }];
+    }),
+  );
 }
 
-/** Whether a suspect's route has too few requests among `routes` for a verdict. */
-export function lacksRequests({ route }: CpuSuspect, routes: readonly CountedRoute[]): boolean {
-  return !routes.some((each) => routeKey(each) === routeKey(route) && countRequests(each) >= CONFIRMATION.requests);
+/** Returns undefined if one of the `worse` rows covers this CPU time. */
+function findRule(
+  { scenario, route, service }: { readonly scenario: string; readonly route: CountedRoute; readonly service: string },
+  worse: readonly GateSubject[],
+  thresholds: readonly Threshold[],
+): Pick<CpuSuspect, 'identity' | 'factor'> | undefined {
+  const name = nameRoute(scenario, route);
+  const figure = `CPU time of ${service}`;
+  const ofTime = makeId(scenario, `${route.load}:`, route.operation, 'p50');
+  const ofService = makeId(scenario, `${service}: CPU time per request`);
+  const covers = ({ id, question, verdict }: GateSubject): boolean =>
+    question?.name === name || id === ofTime || (id === ofService && verdict === 'accepted');
+  if (worse.some(covers)) return undefined;
+  const identity = { id: `${name} ${figure}`, question: { ...askRoute(scenario, route), figure } };
+  const [listed = 0] = [
+    identity.question,
+    ...(route.operation === route.name ? [] : [ofTime]),
+    { ...identity.question, figure: 'p50' },
+    ofService,
+    scenario,
+  ].flatMap((id) => leastChangeFor(id, thresholds) ?? []);
+  return { identity, factor: Math.max(MIN_RISE.factor, Math.exp(listed)) };
+}
+
+/** Plans the single requests of new systems, until each suspect has enough for a verdict. */
+export function planConfirmation(suspects: readonly CpuSuspect[]): PassPlan {
+  return {
+    first: FULL_PASS,
+    planMore(readings, { rounds, elapsedMs }) {
+      const routes = pairRoutes(readings);
+      const open = suspects.filter((each) => lacksRequests(each, routes));
+      if (open.length === 0 || rounds >= LIMIT.rounds || elapsedMs >= LIMIT.ms) return undefined;
+      return { ...FURTHER, focus: new Set(open.map(({ route }) => routeKey(route))) };
+    },
+  };
+}
+
+function lacksRequests({ route, outliers }: CpuSuspect, routes: readonly CountedRoute[]): boolean {
+  const again = routes.find((each) => routeKey(each) === routeKey(route));
+  if (outliers !== undefined) return confirmOutliers(outliers, again) === 'open';
+  return again === undefined || countRequests(again) < CONFIRMATION.requests;
 }
 
 /** Returns a row for each suspect that `routes` do not clear. */
@@ -70,15 +117,24 @@ export function judgeCpuSuspects(suspects: readonly CpuSuspect[], routes: readon
   return suspects.flatMap((suspect): GateSubject[] => {
     const { service } = suspect.record;
     const route = routes.find((each) => routeKey(each) === routeKey(suspect.route));
+    if (suspect.outliers !== undefined) return judgeOutliers(suspect, suspect.outliers, route);
     const [before = [], after = []] = [route?.base, route?.head].map((side) => listOwnCpuMs(side?.requests ?? [], service));
     const again = all.find((each) => each.route === route && each.record.service === service);
     const isHigher = again !== undefined && hasRisen(again, all, suspect.factor);
     if (isHigher && mannWhitney(before, after) < CONFIRMATION.level) return [{ ...describe(suspect, again), verdict: 'slower' }];
     const hasEnough = Math.min(before.length, after.length) >= CONFIRMATION.requests;
     if (hasEnough || (again !== undefined && !isHigher)) return [];
-    const reason = 'too few single requests could confirm the rise. Send the route in every iteration';
-    return [{ ...describe(suspect, suspect), verdict: 'undecided', suspected: true, reason }];
+    return [{ ...describe(suspect, suspect), ...UNCONFIRMED }];
   });
+}
+
+function judgeOutliers(suspect: CpuSuspect, outliers: CpuOutliers, again: CountedRoute | undefined): GateSubject[] {
+  const outcome = confirmOutliers(outliers, again);
+  if (outcome === 'cleared') return [];
+  if (outcome === 'open') return [{ ...describe(suspect, suspect), ...UNCONFIRMED }];
+  const { base, head, risen, requests } = outcome;
+  const row = describe(suspect, { ...suspect, record: { ...suspect.record, base, head } });
+  return [{ ...row, verdict: 'slower', singleRequests: requests, ...(risen && { reason: describeRisen(risen, requests) }) }];
 }
 
 function hasRisen({ route, record }: ComparedCpu, all: readonly ComparedCpu[], factor: number): boolean {

@@ -45,7 +45,7 @@ export interface RouteJudging {
   readonly compare?: typeof compareSamples;
 }
 
-const VERDICTS = { more: 'slower', fewer: 'faster', same: 'same' } as const;
+export const VERDICTS = { more: 'slower', fewer: 'faster', same: 'same' } as const;
 const WORST_FIRST: readonly GateSubject['verdict'][] = ['slower', 'undecided', 'faster', 'same'];
 const LOOP_REMEDY =
   'Let the gate read these calls, for example by turning TLS off for the test, or list the rise in results/accepted.json.';

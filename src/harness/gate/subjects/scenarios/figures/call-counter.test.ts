@@ -21,8 +21,8 @@ test('statements and calls count for the nearest request, also if its span comes
     span('cycle', 'cycle', 'client', SELECT),
   ]);
   expect(counter.take()).toEqual([
-    { service: 'api', route: 'GET /cart', requests: 1, statements: 2, calls: 1 },
-    { service: 'stock', route: 'GET /items', requests: 1, statements: 1, calls: 0 },
+    { service: 'api', route: 'GET /cart', statements: 2, calls: 1 },
+    { service: 'stock', route: 'GET /items', statements: 1, calls: 0 },
   ]);
   expect(counter.take()).toEqual([]);
 });

@@ -1,14 +1,13 @@
-// Counts the statements and calls that a service makes for each of its routes, from the spans that it sends.
+// Counts the statements and calls that a service makes for each request, from the spans that it sends.
 
 import { describeSpan, isBookkeeping, isForeign } from '../../../../observe/traces/span-names.ts';
 import type { ReceivedSpan } from '../../../../observe/traces/received-span.ts';
 import { startTraceReceiver, type TraceReceiver } from '../../../../observe/traces/receiver.ts';
 import type { LaunchContext } from '../../../../systems/system-kind.ts';
 
-export interface RouteCalls {
+export interface TracedRequest {
   readonly service: string;
   readonly route: string;
-  requests: number;
   statements: number;
   calls: number;
 }
@@ -17,7 +16,7 @@ interface KeptSpan {
   readonly parent: string;
   readonly counts: 'statements' | 'calls' | undefined;
   /** Present for a server span. */
-  readonly served: Pick<RouteCalls, 'service' | 'route'> | undefined;
+  readonly served: TracedRequest | undefined;
   /** Whether the span was kept by a `take` already, because its request had not ended. */
   isOld: boolean;
 }
@@ -48,15 +47,15 @@ export class CallCounter implements AsyncDisposable {
       this.#spans.set(`${span.traceId}${span.spanId}`, {
         parent: `${span.traceId}${span.parentSpanId ?? ''}`,
         counts: kind === 'call' ? 'calls' : kind === 'statement' && !isBookkeeping(span) ? 'statements' : undefined,
-        served: span.kind === 'server' ? { service: span.service, route: name } : undefined,
+        served: span.kind === 'server' ? { service: span.service, route: name, statements: 0, calls: 0 } : undefined,
         isOld: false,
       });
     }
   }
 
-  /** Returns the totals of the requests whose server span has arrived since the last call. */
-  take(): RouteCalls[] {
-    const routes = new Map<string, RouteCalls>();
+  /** Returns the requests whose server span has arrived since the last call. */
+  take(): TracedRequest[] {
+    const requests: TracedRequest[] = [];
     const done: string[] = [];
     for (const [id, span] of this.#spans) {
       const served = this.#requestOf(span);
@@ -64,14 +63,11 @@ export class CallCounter implements AsyncDisposable {
       if (served !== undefined || span.isOld) done.push(id);
       span.isOld = true;
       if (served === undefined) continue;
-      const key = `${served.service}\n${served.route}`;
-      const totals = routes.get(key) ?? { ...served, requests: 0, statements: 0, calls: 0 };
-      routes.set(key, totals);
-      if (span.served !== undefined) totals.requests++;
-      else if (span.counts !== undefined) totals[span.counts]++;
+      if (span.served !== undefined) requests.push(served);
+      else if (span.counts !== undefined) served[span.counts]++;
     }
     for (const id of done) this.#spans.delete(id);
-    return [...routes.values()];
+    return requests;
   }
 
   #requestOf(start: KeptSpan): KeptSpan['served'] {

@@ -1,8 +1,7 @@
-// Computes what a request costs each service: CPU time, memory, statements and calls.
+// Computes what a request costs each service: CPU time, memory, traffic, and the calls that its own metrics count.
 
 import { namesInShort } from '../../../../../runtime/numbers.ts';
 import { sum } from '../../../../../runtime/sum.ts';
-import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import { GROWN } from '../../../../compare/rounds/gate-rule.ts';
 import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../../result/schema.ts';
@@ -44,7 +43,7 @@ const NO_COUNT = /(seconds|bytes|time|duration|rows)_total$/;
 
 /** @param counted the single requests, if they were counted */
 export function costFigures(round: SideRound, counted: readonly CountedRoute[] = []): Figure[] {
-  const { result, routes, traffic = [] } = round;
+  const { result, traffic = [] } = round;
   const [total] = result.requests ?? [];
   if (total === undefined || total.perSecond === 0) return [];
   const serviceOf = (id: string): string => result.memberResources?.find(({ member }) => member === id)?.service ?? id;
@@ -54,13 +53,6 @@ export function costFigures(round: SideRound, counted: readonly CountedRoute[] =
     calls.some((call) => [call.from, call.to].toSorted().join() === [serviceOf(from), serviceOf(to)].toSorted().join());
   return [
     ...[...services].flatMap(([service, members]) => resourceFigures(service, members, round, total.perSecond)),
-    ...routes.flatMap((spans) =>
-      (['statements', 'calls'] as const).map((quantity) => {
-        const value = spans[quantity] / spans.requests;
-        // Half a call more keeps a count that is just at its limit from staying undecided.
-        return callFigure(`${spans.service}: ${spans.route} ${quantity}`, value, countLimit(quantity, value) + 0.5);
-      }),
-    ),
     ...counterFigures(result, total.perSecond),
     ...traffic.map(({ from, to, bytes }) => ({
       name: `${from}: bytes to ${to} per request`,

@@ -6,7 +6,7 @@ import type { ScenarioResult } from '../../../../result/schema.ts';
 import type { PlayedTurn } from '../../../../run/turns.ts';
 import type { Aggregation } from '../../../../options/threshold-expression.ts';
 import type { Metric } from '../../../../compare/rounds/experiment.ts';
-import type { RouteCalls } from './call-counter.ts';
+import type { TracedRequest } from './call-counter.ts';
 import type { GatedRoute } from '../../../../result/parts/routes.ts';
 
 /** The measurements of one side in one round. */
@@ -16,7 +16,7 @@ export interface SideRound extends Partial<Pick<PlayedTurn, 'selectSamples'>> {
   readonly previous?: ScenarioResult | undefined;
   /** Share of the result's duration in which this side had the load. Default 1. */
   readonly timeShare?: number;
-  readonly routes: readonly RouteCalls[];
+  readonly routes: readonly TracedRequest[];
   /** Bytes that members sent to each other. Known only in turns. */
   readonly traffic?: readonly { readonly from: string; readonly to: string; readonly bytes: number }[];
 }

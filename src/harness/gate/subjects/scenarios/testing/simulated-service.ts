@@ -103,7 +103,7 @@ export async function simulateGate({ seed, base = {}, head = {}, noise = QUIET, 
     onProgress: () => {},
     findOpen: (soFar) => findOpenFigures(subjectsOf(soFar, 'the budget'), rules),
   });
-  const subjects = subjectsOf(series, 'the budget');
+  const subjects = [...subjectsOf(series, 'the budget'), ...experiment.judgeSpans()];
   await experiment[Symbol.asyncDispose]();
   rmSync(folder, { recursive: true });
   const gate = concludeGate({ ...sampleServiceGate(), subjects }, { ...rules, answers: experiment.answers });
@@ -190,7 +190,7 @@ function simulatedSide(
         ],
         memberResources: [{ member: 'api', service: 'api', source: 'proc', at: [TURN_MS], figures }],
       };
-      const routes = [{ service: 'api', route: 'GET /r0', requests: 10, statements: 10 * statements, calls: 0 }];
+      const routes = Array.from({ length: 10 }, () => ({ service: 'api', route: 'GET /r0', statements, calls: 0 }));
       return Promise.resolve({
         result: last,
         previous,

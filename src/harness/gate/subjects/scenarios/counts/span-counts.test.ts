@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { SpanCounts } from './span-counts.ts';
+
+/** Returns 100 requests with one statement, of which `costly` have 31. */
+const send = (costly, usual = 1) =>
+  Array.from({ length: 100 }, (_, at) => ({
+    service: 'api',
+    route: 'GET /cart',
+    statements: at < costly ? 31 : usual,
+    calls: 0,
+  }));
+
+function judge(base, head, { rounds = 7, thresholds = [] } = {}) {
+  const counts = new SpanCounts();
+  for (let round = 0; round < rounds; round++) {
+    counts.add('base', base);
+    counts.add('head', head);
+  }
+  return counts.judge('shop', thresholds);
+}
+
+test('a loop in a few requests fails, although the mean is within its limit', () => {
+  expect(judge(send(0), send(2))).toMatchObject([
+    {
+      id: 'shop api: GET /cart statements',
+      verdict: 'slower',
+      base: 1,
+      head: 31,
+      reason: 'in 14 of 700 requests',
+      first: { ratio: 31 },
+    },
+  ]);
+  expect(judge(send(0), send(6), { rounds: 1 })).toMatchObject([{ verdict: 'undecided', suspected: true }]);
+});
+
+test('a cache that misses more often fails only if the mean exceeds its limit', () => {
+  expect(judge(send(2), send(8))).toEqual([]);
+  expect(judge(send(2), send(30))).toMatchObject([{ verdict: 'slower' }]);
+});
+
+test.for([
+  ['shop api: GET /cart statements', '0%', 2, 'slower'],
+  ['shop api: GET /cart queries', '2000%', 20, 'same'],
+  ['shop', '2000%', 20, 'same'],
+  ['shop api: GET /other statements', '2000%', 20, 'slower'],
+])('the entry %s with %s calls %d statements %s', ([benchmark, change, statements, verdict]) => {
+  expect(judge(send(0), send(0, statements), { thresholds: [{ benchmark, change }] })).toMatchObject([{ verdict }]);
+});
+
+test('spans that only BASE sends leave the counts open', () => {
+  expect(judge(send(0), []).map(({ verdict }) => verdict)).toEqual(['undecided', 'undecided']);
+  expect(judge([], send(0))).toEqual([]);
+});
+
+test('memory is bounded', () => {
+  expect(judge(send(0), send(0, 9), { rounds: 50 })).toMatchObject([{ singleRequests: 2_000 }]);
+});

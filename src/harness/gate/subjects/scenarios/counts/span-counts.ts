@@ -1,0 +1,89 @@
+// Compares the statements and calls that the services' own spans show for each request of the timed rounds.
+
+import { largestOf } from '../../../../../runtime/intervals.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import {
+  compareSamples,
+  describeRisen,
+  findDirection,
+  type LimitRule,
+  type Samples,
+} from '../../../../compare/figures/compare-samples.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { packSamples, unpackSamples } from '../../../../result/parts/samples.ts';
+import { findLimit } from '../../../lists/count-limits.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
+import type { Threshold } from '../../../lists/thresholds.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+import type { TracedRequest } from '../figures/call-counter.ts';
+import { COUNT, VERDICTS } from './judge-route.ts';
+
+const QUANTITIES = ['statements', 'calls'] as const;
+type Quantity = (typeof QUANTITIES)[number];
+
+/** A service that puts ids into the names of its spans has no end of routes. */
+const MAX_ROUTES = 2_000;
+/** The samples of each count and side. Later rounds replace earlier ones. */
+const MAX_SAMPLES = 2_000;
+/** If BASE has spans of so many requests, chance does not explain that HEAD has none. */
+const MIN_MISSED_REQUESTS = 10;
+/** The ratio to a count of 0 is that to this value. Entries of accepted.json depend on it. */
+const MIN_COUNT = 0.1;
+
+export class SpanCounts {
+  readonly #routes = new Map<string, Record<Quantity, Record<Side, number[]>>>();
+
+  get isEmpty(): boolean {
+    return this.#routes.size === 0;
+  }
+
+  add(side: Side, requests: readonly TracedRequest[]): void {
+    for (const [name, own] of Map.groupBy(requests, ({ service, route }) => `${service}: ${route}`)) {
+      const counts = this.#routes.get(name) ?? { statements: { base: [], head: [] }, calls: { base: [], head: [] } };
+      if (this.#routes.size < MAX_ROUTES) this.#routes.set(name, counts);
+      for (const quantity of QUANTITIES) {
+        const values = unpackSamples(packSamples(own.map((request) => request[quantity])));
+        counts[quantity][side] = [...counts[quantity][side], ...values].slice(-MAX_SAMPLES);
+      }
+    }
+  }
+
+  /** Returns a row for each count that has changed. */
+  judge(scenario: string, thresholds: readonly Threshold[]): GateSubject[] {
+    return [...this.#routes].flatMap(([name, counts]) =>
+      QUANTITIES.flatMap((quantity) => {
+        const limitFor = findLimit({ topic: 'scenario', name: makeId(scenario, name) }, { quantity }, { scenario, thresholds });
+        const question = { topic: 'scenario', name: scenario, figure: makeId(name, quantity) };
+        const row = judgeSamples({ before: counts[quantity].base, after: counts[quantity].head }, limitFor);
+        return row === undefined ? [] : { ...row, id: makeId(scenario, name, quantity), question };
+      }),
+    );
+  }
+}
+
+function judgeSamples(samples: Samples, limitFor: LimitRule): Omit<GateSubject, 'id'> | undefined {
+  const { before, after } = samples;
+  if (after.length === 0 && before.length >= MIN_MISSED_REQUESTS)
+    return {
+      ...COUNT,
+      verdict: 'undecided',
+      singleRequests: 0,
+      reason: 'it could not be read in HEAD, although BASE has values for it',
+    };
+  const { change } = compareSamples(samples, limitFor);
+  if (change === undefined) return undefined;
+  const { base, head, isCertain, risen } = change;
+  // Under load, the slower side has more misses of a cache that expires. Such a branch of both commits must raise the mean.
+  const isOfBoth = risen !== undefined && head <= limitFor(largestOf(before));
+  if (isOfBoth && sum(after) / after.length <= limitFor(sum(before) / before.length)) return undefined;
+  return {
+    ...COUNT,
+    verdict: isCertain ? VERDICTS[findDirection(change, limitFor)] : 'undecided',
+    ...(!isCertain && { fewSamples: true, suspected: true, remedy: 'Let the load send more of these requests.' }),
+    ...(risen && { reason: describeRisen(risen, after.length) }),
+    base,
+    head,
+    first: { ...COUNT.first, ratio: Math.max(MIN_COUNT, head) / Math.max(MIN_COUNT, base) },
+    singleRequests: Math.min(before.length, after.length),
+  };
+}
