@@ -131,8 +131,12 @@ export interface SurveyPass {
 }
 
 /** Returns options with a table of routes that knows which routes the scenario's thresholds name. */
-export function withRouteTable<Options extends RunScenarioOptions>({ thresholds }: ValidScenario, options: Options): Options {
+export function withRouteTable<Options extends RunScenarioOptions>(
+  { thresholds, slugs = [] }: ValidScenario,
+  options: Options,
+): Options {
   const { routeTable = new RouteTable() } = options;
   routeTable.keepMentioned(thresholds.flatMap(({ selector }) => selector.tags.operation ?? []));
+  routeTable.addSlugs(slugs);
   return { ...options, routeTable };
 }

@@ -211,6 +211,11 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    */
   readonly preferLinks?: boolean;
   /**
+   * The routes that stand for several paths, from `survey.slugs` in a run.json. `windtunnel resilience` sets them for its runs.
+   * Default: a survey learns them.
+   */
+  readonly slugs?: readonly unknown[];
+  /**
    * Whether links read the queries and requests that services send to each other. With false, services and the load
    * connect directly, unless a fault, `recordDetails` or `network: 'links'` needs links. Default true.
    */

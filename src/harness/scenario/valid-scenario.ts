@@ -11,6 +11,7 @@ import type { ValidResilience } from './resilience-options.ts';
 import type { Threshold } from './thresholds.ts';
 import { type ValidWorkload, workloadKind } from '../workloads/registry.ts';
 import type { ValidScript } from '../k6/valid-script.ts';
+import type { SlugRoute } from '../result/parts/routes.ts';
 import type { ValidBackground } from './background-options.ts';
 
 declare const checked: unique symbol;
@@ -133,6 +134,7 @@ export interface ScenarioData {
   readonly backgroundWork?: ValidBackground | undefined;
   readonly recordDetails?: boolean | undefined;
   readonly readCalls?: boolean | undefined;
+  readonly slugs?: readonly SlugRoute[] | undefined;
   readonly preferLinks?: boolean | undefined;
   /** Latest end of the last load, without its graceful stop. */
   readonly totalDurationMs: number;

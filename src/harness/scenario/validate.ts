@@ -44,6 +44,7 @@ import { clientsOptions } from '../workloads/clients/options.ts';
 import { loadFileOptions } from '../workloads/users/options.ts';
 import { latestWarmupEndMs, middleMs } from './warm-up-length.ts';
 import { CONVERGE_WITHIN_MS } from '../workloads/checked/promise-options.ts';
+import { slugOptions } from './slug-options.ts';
 import { backgroundOptions } from './background-options.ts';
 
 export const MAX_GENERATORS = 16;
@@ -132,6 +133,7 @@ export const scenario = options(
     countCalls: trueOrFalse().optional(),
     recordDetails: trueOrFalse().optional(),
     readCalls: trueOrFalse().optional(),
+    slugs: slugOptions.optional(),
     preferLinks: trueOrFalse().optional(),
   },
   'a scenario, made with defineScenario',

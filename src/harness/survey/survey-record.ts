@@ -8,6 +8,7 @@ import { shortenStatement } from '../../telemetry/statement-names.ts';
 import type { Edge } from '../links/call-report.ts';
 import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
 import { type Call, isCounted, routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { renameRequests } from '../observe/calls/request-names.ts';
 import { rangeOf, rangeWithDoubt } from '../observe/calls/route-calls.ts';
 import { callKey, linkName } from '../result/parts/calls.ts';
 import type { RouteFigures, SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
@@ -24,8 +25,9 @@ export interface RouteState {
 
 const NEVER_SENT = 'the survey never sent it, although the load did';
 
-/** @param expected routes that are listed even if the survey has not sent them */
-export function recordRoutes(reading: SurveyReading, expected: readonly SentRequest[] = []): RouteState[] {
+/** @param ofLoad routes that are listed even if the survey has not sent them */
+export function recordRoutes(reading: SurveyReading, ofLoad: readonly SentRequest[] = []): RouteState[] {
+  const expected = renameRequests(ofLoad, reading.routeTable);
   const [sentOf, singleOf] = [Map.groupBy(reading.sent, routeKey), Map.groupBy(reading.single, routeKey)];
   const [inWarmUp, inLoad] = [Map.groupBy(reading.warmUp, routeKey), new Set(expected.map(routeKey))];
   const all = new Map([...reading.warmUp, ...reading.sent, ...expected].map((request) => [routeKey(request), request]));

@@ -6,6 +6,7 @@ import { formatCount, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { renameRequests } from '../observe/calls/request-names.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import { describeSurveyFailures } from '../result/survey-failures.ts';
 import { MANY_ROUTES } from './pacer.ts';
@@ -21,8 +22,11 @@ const TIME_FOR_SLUGS_MS = 30_000;
 const TIME_FOR_RANGES_MS = 12_000;
 /** Among many routes, some are nearly always open. Further rounds must not hold back the table of the others beyond this time. */
 const MANY_ROUTES_LIMIT_MS = 90_000;
-/** Limit for the rounds that wait for rare routes. */
-const RARE_ROUTES = { rounds: 60, ms: 45_000 };
+/** Rounds wait for rare routes while either limit allows it. The second gives a slow load enough iterations. */
+const RARE_ROUTE_LIMITS = [
+  { rounds: 60, ms: 45_000 },
+  { rounds: 20, ms: 150_000 },
+];
 const PROGRESS_MS = 3_000;
 
 export interface SurveyRoutesOptions {
@@ -124,9 +128,10 @@ export async function surveyRareRoutes(
 ): Promise<SurveyResult> {
   // A route that only the warm-up has sent, such as a login, does not come again.
   const firstOnly = new Set(record.routes.filter(({ sent }) => sent === 0).map(routeKey));
+  let ofLoad = expected;
   const listLacking = (): string[] => {
     const sent = Map.groupBy(survey.traffic().requests, routeKey);
-    const wanted = new Set([...sent.keys(), ...expected.map(routeKey)]);
+    const wanted = new Set([...sent.keys(), ...ofLoad.map(routeKey)]);
     return [...wanted].filter((key) => (sent.get(key)?.length ?? 0) < MIN_REQUESTS && (sent.has(key) || !firstOnly.has(key)));
   };
   const routes = new Set(listLacking());
@@ -134,8 +139,15 @@ export async function surveyRareRoutes(
   onProgress(`surveying ${plural(routes.size, 'route')} that only some iterations send`);
   const startMs = clock.now();
   const first = { rounds: 1 };
-  const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> =>
-    rounds < RARE_ROUTES.rounds && elapsedMs < RARE_ROUTES.ms && listLacking().some((key) => routes.has(key)) ? first : undefined;
+  const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> => {
+    const reading = survey.mayHaveSlugs ? await survey.read() : undefined;
+    if (reading?.hasMergedRoutes === true) {
+      ofLoad = renameRequests(ofLoad, reading.routeTable);
+      for (const key of listLacking()) routes.add(key);
+    }
+    const hasTime = RARE_ROUTE_LIMITS.some((limit) => rounds < limit.rounds && elapsedMs < limit.ms);
+    return hasTime && listLacking().some((key) => routes.has(key)) ? first : undefined;
+  };
   await survey.resume();
   // The run reports an interrupt or a failed generator itself.
   await followPlan(clock, { first, planMore }, () => survey.playRound({ routes })).catch(() => {});

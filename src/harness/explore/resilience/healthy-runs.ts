@@ -1,6 +1,7 @@
 // Plays the runs without faults: the survey, and longer ones if the system is slow to start.
 
 import { formatDuration } from '../../../runtime/duration.ts';
+import { namesInShort } from '../../../runtime/numbers.ts';
 import { INVALID_URL } from '../../k6/modules/http/invalid-url.ts';
 import { NO_LINKS } from '../../observe/calls/call-threshold.ts';
 import { MIN_REQUESTS } from '../../observe/ledger/learn-effects.ts';
@@ -43,6 +44,21 @@ export function playHealthy(
 ): Promise<PlayOutcome> {
   const variant = surveyVariant(session.target, window);
   return session.play({ ...variant, backgroundWork: { ...variant.backgroundWork, effects } }, folder, window.durationMs);
+}
+
+/** The single requests follow the load, which thus has a route for each slug. If they find slugs, the survey is taken again. */
+export async function takeFirstSurvey(
+  given: ResilienceSession,
+  members: readonly Member[],
+): Promise<{ readonly session: ResilienceSession; readonly surveyed: Surveyed }> {
+  const { target, signal } = given;
+  const first = await takeSurvey(given, members);
+  const slugs = first.problem === undefined ? first.run.result.survey?.slugs : undefined;
+  if (slugs === undefined || slugs.length === target.valid.slugs?.length || signal.aborted)
+    return { session: given, surveyed: first };
+  given.onProgress(`repeating the healthy run, to count all paths of ${namesInShort(slugs.map(({ name }) => name))} together`);
+  const session = { ...given, target: { ...target, valid: { ...target.valid, slugs } } };
+  return { session, surveyed: await takeSurvey(session, members, first) };
 }
 
 /**

@@ -6,7 +6,7 @@ import { ScenarioError } from '../../options/options.ts';
 import type { MatrixRow } from '../../result/documents/resilience.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { describeHealthyWork } from './background-work.ts';
-import { type Surveyed, takeSurvey } from './healthy-runs.ts';
+import { type Surveyed, takeFirstSurvey, takeSurvey } from './healthy-runs.ts';
 import { Knowledge } from './knowledge.ts';
 import { explainLeftOut, leaveOut, type LeftOut } from './left-out.ts';
 import type { OperationId } from './operations.ts';
@@ -26,9 +26,9 @@ const NO_DEPENDENCY =
   "no connection between services was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
-export async function testResilience(session: ResilienceSession): Promise<Matrix> {
-  const { members } = factsOf(session.target.valid.system);
-  const surveyed = await takeSurvey(session, members);
+export async function testResilience(given: ResilienceSession): Promise<Matrix> {
+  const { members } = factsOf(given.target.valid.system);
+  const { session, surveyed } = await takeFirstSurvey(given, members);
   if (surveyed.problem === undefined || surveyed.leftOut === undefined || session.signal.aborted)
     return testRows(session, surveyed);
   const leftOut = explainLeftOut(surveyed.leftOut);

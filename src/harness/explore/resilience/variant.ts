@@ -89,6 +89,7 @@ function commonOptions({ valid, timeoutMs, recoveryMs }: ResilienceTarget, purpo
     operationTimeout: durationText(timeoutMs),
     recovery: durationText(recoveryMs),
     warmupLimit: '0s',
+    ...(valid.slugs !== undefined && { slugs: valid.slugs }),
     ...(valid.countCalls === true && { countCalls: false }),
     ...(valid.passes !== undefined && { passes: 'combined' as const }),
     ...(valid.system.kind !== 'processes' && { preferLinks: true }),

@@ -29,8 +29,8 @@ export function learnRoutes({ routeTable, warmUp = [], sent = [], single, unpace
   const counted = [...single, ...(unpaced?.single ?? [])];
   const callsByStart = new Map(counted.map(({ fromMs, calls }) => [fromMs, calls.filter(isCounted).map(({ name }) => name)]));
   const all = [...warmUp, ...sent, ...(unpaced?.sent ?? [])].sort((a, b) => a.fromMs - b.fromMs);
-  const toRoundRequest = ({ route, round, fromMs }: SentRequest): RoundRequest[] =>
-    route === undefined || round === undefined ? [] : [{ route, round, calls: callsByStart.get(fromMs) }];
+  const toRoundRequest = ({ route, round, fromMs, responseBytes }: SentRequest): RoundRequest[] =>
+    route === undefined || round === undefined ? [] : [{ route, round, responseBytes, calls: callsByStart.get(fromMs) }];
   return [...Map.groupBy(all, ({ load }) => load)]
     .map(([load, requests]) => routeTable?.learn(load, requests.flatMap(toRoundRequest)))
     .includes(true);

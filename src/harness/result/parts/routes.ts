@@ -20,6 +20,13 @@ export const loadRoute = route.extend({
 });
 export type LoadRoute = z.infer<typeof loadRoute>;
 
+export const slugRoute = z.strictObject({
+  load: z.string(),
+  name: z.string().describe("Such as 'GET /items/:slug'"),
+  except: z.array(z.string()).describe('The routes that fit this name, but are pages of their own'),
+});
+export type SlugRoute = z.infer<typeof slugRoute>;
+
 export const gatedRoute = loadRoute.pick({ load: true, name: true, formerName: true }).extend({ scenario: z.string() });
 export type GatedRoute = z.infer<typeof gatedRoute>;
 

@@ -1,6 +1,7 @@
 // The survey in run.json: what one request of each route costs when it is alone in the system.
 
 import { z } from 'zod';
+import { slugRoute } from './routes.ts';
 import { count, ms } from '../fields.ts';
 import { perRequest } from './calls.ts';
 import { codePlace, ownFunction } from './members.ts';
@@ -76,6 +77,7 @@ export const surveyResult = z.strictObject({
   durationMs: ms.describe('Time for the single requests'),
   rounds: count.describe('Iterations of each load after the warm-up'),
   routes: z.array(surveyedRoute),
+  slugs: z.array(slugRoute).optional().describe('The routes that stand for several paths with slugs'),
   profiled: z.array(z.string()).optional().describe('The services that were profiled. Absent if there were none'),
   problem: z.string().optional().describe('Why the single requests did not end as planned. Every route is then open'),
   ownSystem: z

@@ -63,3 +63,32 @@ test('the operations of a path are limited', () => {
     { load: 'users', name: 'POST /rpc', method: 'POST', path: '/rpc' },
   ]);
 });
+
+test.for([
+  ['GET', [900, 950, 920, 990], 1],
+  ['GET', [900, 950, 920, 1_000], 4],
+  ['GET', [0, 0, 0, 0], 4],
+  ['POST', [2, 2, 2, 2], 4],
+] as const)('four %s requests without calls and with %j bytes leave %d routes', ([method, sizes, routes]) => {
+  const table = new RouteTable();
+  const send = (round) => table.resolve('users', makeRoute(method, `/items/${SLUGS[round]}`, undefined));
+  table.learn(
+    'users',
+    sizes.map((responseBytes, round) => ({ route: send(round), round, responseBytes, calls: [] })),
+  );
+  expect(table.list()).toHaveLength(routes);
+});
+
+test('slugs that are learned after a load can be given to the next run', () => {
+  const table = new RouteTable();
+  table.endLearning();
+  table.resumeLearning();
+  learn(
+    ITEMS.map((path) => ['/items/top-sellers', path]),
+    undefined,
+    table,
+  );
+  const next = new RouteTable();
+  next.addSlugs(Object.values(table.learned.slugs));
+  expect(learn([['/items/top-sellers', '/items/tea-pot']], undefined, next)).toEqual(['/items/top-sellers', '/items/:slug']);
+});

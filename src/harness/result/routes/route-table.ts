@@ -1,8 +1,8 @@
 // Holds the routes that a scenario's flows and scripts have sent, and what was learned by comparing them.
 
-import { type LoadRoute, printRoute, type Route } from '../parts/routes.ts';
+import { type LoadRoute, printRoute, type Route, type SlugRoute } from '../parts/routes.ts';
 import { withNames } from './identify-route.ts';
-import { findSlugPlaces, listSlugPatterns, type RoundRequest, type SlugPlace } from './slugs.ts';
+import { findSlugPlaces, listSlugPatterns, type RoundRequest } from './slugs.ts';
 
 /** Further operations of one path are counted under the path alone, so that they cannot use up the names of a load. */
 export const MAX_OPERATIONS_OF_PATH = 200;
@@ -11,13 +11,13 @@ const MAX_ROUTES = 20_000;
 /** The slugs and mentions that a table has learned, as plain data for another process. */
 export interface LearnedRoutes {
   /** The places with slugs, by `keyOf` their load and name. */
-  readonly slugs: Record<string, SlugPlace>;
+  readonly slugs: Record<string, SlugRoute>;
   readonly mentions: string[];
 }
 
 /**
  * 1. Generators learn nothing. All generators, passes and sides of a scenario report to one table, and so agree on names.
- * 2. Nothing is learned after a load has begun, because its histograms cannot be renamed.
+ * 2. Nothing is learned from the start of a load until a survey follows it, because its histograms cannot be renamed.
  */
 export class RouteTable {
   readonly learned: LearnedRoutes;
@@ -62,11 +62,14 @@ export class RouteTable {
   learn(load: string, requests: readonly RoundRequest[]): boolean {
     const { slugs } = this.learned;
     const found = this.#isLearning ? findSlugPlaces(requests).filter(({ name }) => !(keyOf(load, name) in slugs)) : [];
-    if (found.length === 0) return false;
-    for (const place of found) slugs[keyOf(load, place.name)] = place;
+    if (found.length > 0) this.addSlugs(found.map((place) => ({ load, ...place })));
+    return found.length > 0;
+  }
+
+  addSlugs(places: readonly SlugRoute[]): void {
+    for (const place of places) this.learned.slugs[keyOf(place.load, place.name)] = place;
     for (const [key, route] of this.#routes)
-      if (route.load === load && !this.#isMentioned(route)) this.#routes.set(key, { ...this.#replaceSlugs(load, route), load });
-    return true;
+      if (!this.#isMentioned(route)) this.#routes.set(key, { ...this.#replaceSlugs(route.load, route), load: route.load });
   }
 
   get isLearning(): boolean {
@@ -75,6 +78,11 @@ export class RouteTable {
 
   endLearning(): void {
     this.#isLearning = false;
+  }
+
+  /** The load that has ended keeps its rows. Surveys and later loads get the new names. */
+  resumeLearning(): void {
+    this.#isLearning = true;
   }
 
   #isMentioned({ name }: Route): boolean {

@@ -1,27 +1,26 @@
 // Learns which places in a path hold slugs. The form cannot tell /items/red-mug from /account/sign-in. But a flow sends the same
 // pages in every round, whereas a value is another one each time, and the service does the same work for all of them.
 
+import { quantileOf } from '../../../runtime/intervals.ts';
 import { isSlug, mayPrecedeSlugs } from '../../../telemetry/path-values.ts';
-import { printRoute, type Route } from '../parts/routes.ts';
+import { printRoute, type Route, type SlugRoute } from '../parts/routes.ts';
 
 /** A place holds slugs if this many rounds have each brought a new one. */
 const MIN_ROUNDS = 8;
-/** Fewer rounds suffice if no round has failed to bring a new slug, and the requests made calls that can be compared. */
+/** Fewer rounds suffice if no round has failed to bring a new slug, and the requests have calls or pages that can be compared. */
 const MIN_UNBROKEN_ROUNDS = 4;
+/** The pages of one template differ in size by up to this factor. */
+const MAX_SIZE_RATIO = 1.1;
 
 export interface RoundRequest {
   readonly route: Route;
   readonly round: number;
   /** The names of its queries and calls. Undefined if they are not known. */
   readonly calls?: readonly string[] | undefined;
+  readonly responseBytes?: number | undefined;
 }
 
-export interface SlugPlace {
-  /** The name of the route, such as 'GET /items/:slug'. */
-  readonly name: string;
-  /** The routes that fit the pattern, but are pages of their own. */
-  readonly except: readonly string[];
-}
+export type SlugPlace = Omit<SlugRoute, 'load'>;
 
 /** Returns the routes that this one may be an instance of: with one of its slugs replaced, or with all. */
 export function listSlugPatterns(route: Route): Route[] {
@@ -76,7 +75,13 @@ function keepsChanging(requests: readonly RoundRequest[]): boolean {
   const withNewSlug = new Set([...byName.values()].map(([first]) => first?.round)).size;
   const isUnbroken = withNewSlug === new Set(requests.map(({ round }) => round)).size;
   const hasCalls = requests.some(({ calls = [] }) => calls.length > 0);
-  return withNewSlug >= (isUnbroken && hasCalls ? MIN_UNBROKEN_ROUNDS : MIN_ROUNDS);
+  return withNewSlug >= (isUnbroken && (hasCalls || haveSimilarPages(requests)) ? MIN_UNBROKEN_ROUNDS : MIN_ROUNDS);
+}
+
+/** Different actions often have the same short response, so only reads count. */
+function haveSimilarPages(requests: readonly RoundRequest[]): boolean {
+  const sizes = requests.flatMap(({ route, responseBytes }) => (route.method === 'GET' && responseBytes ? responseBytes : []));
+  return sizes.length === requests.length && quantileOf(sizes, 1) <= MAX_SIZE_RATIO * quantileOf(sizes, 0);
 }
 
 /** One handler may have a few branches, as for a miss of its cache. Different pages have about as many as there are pages. */

@@ -10,6 +10,7 @@ import { listPossibleCauses } from '../../observe/ledger/learn-effects.ts';
 import { learnFromSingles, type SingleRequest, SINGLES_PER_ROUTE } from '../../observe/ledger/learn-from-singles.ts';
 import { type Ledger, preferWriting, type RouteAccount } from '../../observe/ledger/ledger.ts';
 import type { Effect } from '../../result/parts/ledger.ts';
+import { followPlan, type RoundBatch, type RoundProgress } from '../round-plan.ts';
 import type { SurveySender } from '../survey.ts';
 import type { WorkWatch } from './work-watch.ts';
 
@@ -77,24 +78,28 @@ export async function learnSingleEffects(watch: WorkWatch, sender: SurveySender,
   const isOpen = (id: string): boolean =>
     clock.now() < endMs && plan.routes.includes(id) && singles.filter(({ route }) => route.id === id).length < SINGLES_PER_ROUTE;
   let lastRound = MAX_FRUITLESS_ROUNDS;
+  const playRound = async (round: number): Promise<void> => {
+    onProgress(`learning the background work of each route, round ${round}`);
+    for (let isOver = false; !isOver;) {
+      const step = await abortable(sender.step({ originMs: -wallOffsetMs(clock), keepsThinkTime: false }), signal);
+      isOver = step.isRoundOver;
+      // The links pass each request on to the watch.
+      for (const request of step.requests) watch.options.links.describeRequest(request);
+      const [route, ...others] = watch.ledger.routes.filter(({ id }) => isOpen(id));
+      if (route === undefined) continue;
+      await awaitJobs(watch, plan);
+      const ledger = watch.restart();
+      if (others.length > 0 || route.accepted.total !== 1) continue;
+      singles.push({ route, ledger });
+      lastRound = round + MAX_FRUITLESS_ROUNDS;
+    }
+  };
+  const first = { rounds: 1 };
+  const planMore = async ({ rounds }: RoundProgress): Promise<RoundBatch | undefined> =>
+    rounds < lastRound && plan.routes.some(isOpen) ? first : undefined;
   watch.restart();
   try {
-    for (let round = 1; round <= lastRound && plan.routes.some(isOpen); round++) {
-      onProgress(`learning the background work of each route, round ${round}`);
-      for (let isOver = false; !isOver;) {
-        const step = await abortable(sender.step({ originMs: -wallOffsetMs(clock), keepsThinkTime: false }), signal);
-        isOver = step.isRoundOver;
-        // The links pass each request on to the watch.
-        for (const request of step.requests) watch.options.links.describeRequest(request);
-        const [route, ...others] = watch.ledger.routes.filter(({ id }) => isOpen(id));
-        if (route === undefined) continue;
-        await awaitJobs(watch, plan);
-        const ledger = watch.restart();
-        if (others.length > 0 || route.accepted.total !== 1) continue;
-        singles.push({ route, ledger });
-        lastRound = round + MAX_FRUITLESS_ROUNDS;
-      }
-    }
+    if (plan.routes.some(isOpen)) await followPlan(clock, { first, planMore }, playRound);
   } catch {
     // The run reports an interrupt or a failed generator itself.
     sender.cancel();

@@ -79,6 +79,7 @@ export class RunLinks implements Observer {
 
   async probe(run: MeasuredRun): Promise<void> {
     const { countCalls } = run.scenario;
+    if (countCalls || this.#surveyed !== undefined) run.options.routeTable?.resumeLearning();
     if (countCalls && this.#calls === undefined) this.#notes.push(`the calls were not counted, because ${NO_LINKS}`);
     if (countCalls && isWhole(run) && this.#surveyed === undefined) await this.#survey(run);
     if (!isWhole(run) || this.#surveyed === undefined) return;
@@ -86,14 +87,16 @@ export class RunLinks implements Observer {
     this.#surveyed = { survey, record: await surveyRareRoutes(survey, record, listSurveyOptions(run, this.#calls)) };
   }
 
-  finish({ scenario, system }: LaunchedRun): Observation {
+  finish({ scenario, system, options }: LaunchedRun): Observation {
+    const slugs = Object.values(options.routeTable?.learned.slugs ?? {});
+    const record = this.#surveyed && { ...this.#surveyed.record, ...(slugs.length > 0 && { slugs }) };
     const calls = this.#calls?.analyse(this.#surveyed?.survey.traffic());
     return {
       evidence: { calls },
       describe: () => ({
         ...(this.#links.length > 0 && { links: this.#links }),
         ...(calls?.result && { calls: calls.result }),
-        ...(this.#surveyed && { survey: addMissedRoutes(this.#surveyed.record, listRoutes({ scenario }, this.#calls)) }),
+        ...(record && { survey: addMissedRoutes(record, listRoutes({ scenario }, this.#calls)) }),
         linkUse: recordLinkUse(scenario, system, calls?.result, this.#cost),
       }),
       notes: [...this.#notes, ...(this.#calls?.notes ?? [])],
