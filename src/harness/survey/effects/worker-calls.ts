@@ -2,17 +2,18 @@
 
 import { largestOf } from '../../../runtime/intervals.ts';
 import { plural } from '../../../runtime/numbers.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { CallName } from '../../links/call-report.ts';
-import { isActive, mayStillBalance, MIN_CALLS } from '../../observe/ledger/activity.ts';
+import { findBacklogProofMs, isActive, mayStillBalance, MIN_CALLS } from '../../observe/ledger/activity.ts';
 import type { CallAccount } from '../../observe/ledger/call-account.ts';
-import type { Ledger } from '../../observe/ledger/ledger.ts';
+import { type Ledger, preferWriting } from '../../observe/ledger/ledger.ts';
 import type { WorkWatch } from './work-watch.ts';
 
 export interface WorkerCalls {
   /** The calls that stopped when the requests had. `from` and `to` are services. */
   readonly calls: readonly (CallName & { readonly total: number; readonly bytes: number })[];
   /** The calls that went on: polls, heartbeats, or those of a backlog. */
-  readonly ongoing: readonly (CallName & { readonly isWrite: boolean })[];
+  readonly ongoing: readonly (CallName & { readonly isWrite: boolean; readonly isBacklog?: true })[];
 }
 
 /** Time in which the calls of the last job stop, while those of a poll do not. */
@@ -35,7 +36,7 @@ export async function countWorkerCalls(watch: WorkWatch, limitMs: number): Promi
     const lastWriteMs = largestOf(listWork().map(({ write, calls }) => (write === undefined ? 0 : calls.lastMs)));
     const isEarly = Math.min(waitedMs, nowMs - lastWriteMs) < POLL_WATCH_MS;
     const open =
-      listWork().find((each) => mayStillBalance(each, ledger, state)) ??
+      listWork().find((each) => mayStillBalance(each, ledger, state) || isBacklog(each, ledger, nowMs)) ??
       // The jobs of a slow load have long pauses too. Only a further call shows that one goes on without requests.
       listWork().find(({ sent }) => isActive(sent, nowMs) && sent.lastMs < nowMs - waitedMs + RECENT_MS) ??
       listWorkerCalls(ledger).find(({ sent }) => isEarly && sent.total >= MIN_CALLS && isActive(sent, nowMs));
@@ -48,6 +49,18 @@ export async function countWorkerCalls(watch: WorkWatch, limitMs: number): Promi
   const { ongoing = [], ended = [] } = Object.groupBy(listWorkerCalls(ledger), (each) => (goesOn(each) ? 'ongoing' : 'ended'));
   return {
     calls: ended.map(({ call, sent, responseBytes }) => ({ ...call, total: sent.total, bytes: responseBytes })),
-    ongoing: ongoing.map(({ call, write, calls }) => ({ ...call, isWrite: write !== undefined && isActive(calls, nowMs) })),
+    ongoing: ongoing.map((each) => ({
+      ...each.call,
+      isWrite: each.write !== undefined && isActive(each.calls, nowMs),
+      ...(isBacklog(each, ledger, nowMs) && { isBacklog: true as const }),
+    })),
   };
+}
+
+/** Whether a write has begun with the requests, and goes on because it has not caught up with them. */
+function isBacklog(account: CallAccount, ledger: Ledger, nowMs: number): boolean {
+  const { id, write, calls } = account;
+  if (write === undefined || ledger.roles.timers.has(id) || !isActive(calls, nowMs)) return false;
+  const requests = sum(preferWriting(ledger.routes), ({ accepted }) => accepted.total);
+  return calls.total < requests && findBacklogProofMs(account, ledger) !== undefined;
 }

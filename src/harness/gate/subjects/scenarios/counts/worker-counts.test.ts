@@ -62,3 +62,11 @@ test.for([
   const { needs, questions } = judgeCounts('shop', { base: play({ GET: 1 }, { sampled }), head: play(counts, { sampled }) }, []);
   expect([needs.jobs, questions.at(-1).answer]).toEqual([needsMore, answer]);
 });
+
+test.for([
+  [true, 'not answered'],
+  [undefined, 'outside the scope'],
+])('a write that goes on in both commits, with isBacklog %s, is %s', ([isBacklog, answer]) => {
+  const side = { ...play({}), workers: { calls: [], ongoing: [{ ...CALL, name: 'SET', isWrite: true, isBacklog }] } };
+  expect(judgeCounts('shop', { base: side, head: side }, []).questions.at(-1).answer).toBe(answer);
+});

@@ -49,8 +49,11 @@ export function judgeWorkers(context: CountContext): JudgedWorker[] {
     const select = ({ calls }: WorkerCalls): WorkerCalls['calls'] =>
       calls.filter((each) => each.from === service && !polls.has(callKey(each)));
     const totals = { base: select(base), head: select(head) };
-    if (head.ongoing.some((each) => each.from === service && each.isWrite && ofBase.has(callKey(each)))) {
-      const reason = `${service} finished its jobs in BASE, but was still working in HEAD`;
+    const isLate = head.ongoing.some((each) => each.from === service && each.isWrite && ofBase.has(callKey(each)));
+    if (isLate || head.ongoing.some(({ from, isBacklog }) => from === service && isBacklog)) {
+      const reason = isLate
+        ? `${service} finished its jobs in BASE, but was still working in HEAD`
+        : `${service} did not finish its jobs in time, so they could not be counted`;
       const remedy = 'Raise `backgroundWork.drainTimeout` in the scenario, if its jobs are meant to take longer.';
       return answer({ ...asked, answer: 'not answered', reason, remedy });
     }
