@@ -10,6 +10,7 @@ test.each([
   ['SELECT (replace(a, 1, 2)) FROM (SELECT a, b FROM t) s, unnest($1) WHERE a IS DISTINCT FROM b', undefined, 't'],
   ['SELECT id FROM pulls WHERE (merge = 1) OR (truncate IS NULL)', undefined, 'pulls'],
   ['SELECT * FROM (a JOIN b ON x = y), pg_catalog.pg_type', undefined, 'a b'],
+  ['SELECT * FROM pg_search_documents, pg_type, pg_stat_activity', undefined, 'pg_search_documents'],
   ['INSERT INTO orders (a, b) VALUES (1, 2), (3, 4)', 'cumulative', 'orders'],
   ['WITH made AS (INSERT INTO orders VALUES ($1) RETURNING id) SELECT id FROM made', 'cumulative', 'orders'],
   ['BEGIN; insert into t values (1) on conflict do nothing; COMMIT', 'cumulative', 't'],

@@ -7,7 +7,9 @@ import type { CallLabel } from './wire-protocol.ts';
 const NAME = String.raw`(?:"[^"]+"|\x60[^\x60]+\x60|[\w$\x80-\uffff]+)`;
 const TOKEN = new RegExp(String.raw`${NAME}(?:\.${NAME})*|[(),;]`, 'g');
 const LAST_NAME = new RegExp(`${NAME}$`);
-const SYSTEM_TABLE = /^(?:pg_|information_schema\.|performance_schema\.|mysql\.|dual$)/;
+/** A user's table may begin with pg_ too, as pg_search_documents does. So these are the catalogs that drivers and ORMs read. */
+const SYSTEM_TABLE =
+  /^(?:pg_(?:catalog\.|stat|auth|repl|prepared|timezone|(?:am|attrdef|attribute|class|collation|constraint|database|depend|description|enum|extension|index(?:es)?|inherits|locks|namespace|proc|range|roles|sequences?|settings|tables|trigger|type|user|(?:mat)?views)$)|information_schema\.|performance_schema\.|mysql\.|dual$)/;
 const STATEMENT_START = /^(?:select|insert|replace|update|delete|merge)$/;
 const MODIFIER = /^(?:only|lateral|ignore|low_priority|table)$/;
 const END_OF_TABLES = /^(?:where|set|group|order|having|limit|window|returning|for|union|values|select|with|stdin|;)$/;

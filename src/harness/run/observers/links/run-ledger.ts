@@ -2,6 +2,7 @@
 
 import { largestOf } from '../../../../runtime/intervals.ts';
 import { MIN_CALLS, type WaitState } from '../../../observe/ledger/activity.ts';
+import { describeAssumedReads } from '../../../observe/ledger/assumed-reads.ts';
 import { balanceEffects } from '../../../observe/ledger/balance.ts';
 import { traceExpected } from '../../../observe/ledger/job-waits.ts';
 import { learnFromTotals, listPossibleCauses } from '../../../observe/ledger/learn-effects.ts';
@@ -35,6 +36,7 @@ export class RunLedger implements Observer {
   #watch: WorkWatch | undefined;
   #effects: readonly Effect[] = [];
   #closed: ClosedLedger | undefined;
+  #assumptions: readonly string[] = [];
   #stage: RunStage = 'setting-up';
 
   constructor(links: Pick<RunLinks, 'calls' | 'routeNames'>) {
@@ -101,6 +103,9 @@ export class RunLedger implements Observer {
       scenario.backgroundWork?.drainTimeout ?? Math.max(usualMs, plan.minWaitMs),
       (state) => describeOpenEffects(ledger, plan, state) ?? (learns ? describeLearned(state) : undefined),
     );
+    // `resilience` records details, and states its assumptions itself.
+    if (scenario.recordDetails !== true)
+      this.#assumptions = describeAssumedReads(ledger, (to, name) => this.#links.routeNames.name(to, name));
     const closedMs = options.clock.wallTime();
     watch.restart();
     if (watch.isSpoiled || this.#effects.length + ledger.listBackgroundWrites().length === 0) return;
@@ -143,9 +148,9 @@ export class RunLedger implements Observer {
     const closed = this.#closed;
     const summary =
       closed && summariseLedger(closed.ledger, balanceEffects(this.#effects, closed.ledger, closed.findRecorded), closed.load);
-    if (summary === undefined) return {};
+    if (summary === undefined) return { notes: this.#assumptions };
     const ledger = this.#hideValues(summary);
-    const notes: string[] = [];
+    const notes = [...this.#assumptions];
     return {
       evidence: { ledger },
       describe(result) {

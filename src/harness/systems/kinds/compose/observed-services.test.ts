@@ -77,3 +77,7 @@ test.for([
 test("the option network: 'links' overrules a guess", () => {
   expect(choose({ feed: { image: 'acme/orders-kafka' } }, 'links')).toEqual({ links: ['api: feed'], notes: [] });
 });
+
+test('a note says which services were taken for peers', () => {
+  expect(choose({ n1: peer, n2: peer }).notes).toEqual([expect.stringMatching(/among n1, n2 were not read.*'links'/)]);
+});

@@ -78,10 +78,12 @@ export function chooseObservedServices(
   const reasons = gaps.map(({ reason }) => reason);
   const isGuessed = [...obstacles].some(([service, obstacle]) => obstacle !== undefined && obstacle === guessObstacle(service));
   const note = `the calls to and from some services were not read: ${reasons.join('; ')}${isGuessed ? `. ${OVERRULE}` : ''}`;
+  const peers = callers.filter((one) => linkable.some((other) => one !== other && arePeers(one, other))).map(({ name }) => name);
+  const ofPeers = `the calls among ${peers.join(', ')} were not read: their names and settings suggest one cluster. ${OVERRULE}`;
   return {
     targets: new Map(targets),
     gaps,
-    notes: gaps.length > 0 ? [note] : [],
+    notes: [...(gaps.length > 0 ? [note] : []), ...(peers.length > 1 ? [ofPeers] : [])],
   };
 }
 
