@@ -37,11 +37,21 @@ class MountingContainer extends GenericContainer {
   }
 }
 
+/** The image that a system of this process is making for all systems of its command. */
+let underWay: Promise<unknown> | undefined;
+
 /**
  * Makes the image if it is missing. The cleanup for `owner` removes it, unless it is shared with other runs.
  * @throws LaunchError, or the engine's error
  */
 export async function makeLinkImage(engine: ContainerRuntimeClient, owner: string): Promise<LinkImage> {
+  if (sharedImages() === undefined) return makeIfMissing(engine, owner);
+  const made = Promise.allSettled([underWay]).then(() => makeIfMissing(engine, owner));
+  underWay = made;
+  return made;
+}
+
+async function makeIfMissing(engine: ContainerRuntimeClient, owner: string): Promise<LinkImage> {
   const node =
     givenImage() === undefined ? await toolFiles((await engine.container.dockerode.version()).Arch, ['node']) : undefined;
   const withCopies = (): Promise<LinkImage> => buildImage(engine, owner, node, []);

@@ -12,6 +12,7 @@ import { dockerEngine, isPodman, labelsOf, thisHarness } from '../../docker/dock
 import { uniqueName } from '../../docker/docker-network.ts';
 import { engineFiles } from '../../docker/engine-files.ts';
 import { enginePlace } from '../../docker/engine-place.ts';
+import { makeLinkImage } from '../../docker/links/link-image.ts';
 import { MountCopies } from '../../docker/mount-copies.ts';
 import { chooseNetwork, type NetworkChoice } from '../../docker/network-choice.ts';
 import { sharedImages, timeBuild } from '../../docker/shared-images.ts';
@@ -192,6 +193,12 @@ interface Attempt extends ComposeFileOptions {
   readonly outline: readonly ServiceOutline[];
 }
 
+/** Whether the image of the links is worth making beside the project's own builds. */
+function expectsLinkContainers({ system, outline, network, observesCalls, whyNoLinks }: Attempt): boolean {
+  const hasLinks = network === 'links' || (network === 'direct' && observesCalls === true && whyNoLinks === undefined);
+  return hasLinks && system.app === undefined && longRunning(outline).length > 1;
+}
+
 async function launchOn(freePorts: number[], attempt: Attempt): Promise<LaunchedCompose> {
   const { system, engine, name, read, onNote, onStep = () => {}, clock, signal } = attempt;
   const { model } = read;
@@ -204,10 +211,12 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
   const created: Created[] = [];
   let appFiles: AppFiles | undefined;
   const standIns = createCleanup();
+  let linkImage: Promise<unknown> = Promise.resolve();
   let removal: Promise<void> | undefined;
   const remove = (): Promise<void> => {
     for (const { container } of created) container.leave();
-    return (removal ??= removeMadeFor(engine, name, copies)
+    return (removal ??= linkImage
+      .then(() => removeMadeFor(engine, name, copies))
       .then(() => appFiles?.[Symbol.asyncDispose]())
       .then(() => images.remove())
       .then(() => standIns.disposeAsync())
@@ -224,6 +233,8 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     signal?.throwIfAborted();
     await guard.watchMark(name);
     await guard.watchEngine(thisHarness());
+    // The start of the links tries again, and reports a failure.
+    if (shared !== undefined && expectsLinkContainers(attempt)) linkImage = makeLinkImage(engine, name).catch(() => {});
     if (attempt.movesPorts) dropFixedPorts(model, attempt.sealPlan.kept);
     const fixedPorts = listFixedPorts(model);
     const builders = await isolate(model, { project: name, labels, copies, onNote, shared });
