@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
+import { abortable } from '../../../runtime/wait.ts';
 import type { CallSource } from '../../links/call-report.ts';
 import type { ObservationPlan } from '../../links/recorder/tap/call-observer.ts';
 import type { LinkPlan, SocksPlan } from '../../links/link-table.ts';
 import type { MemberChange } from '../../links/member-port.ts';
 import type { CallReading } from '../../links/recorder/records.ts';
 import type { CallWitness, NetworkControl, PauseControl, ProcessControl, Sockets } from '../parts.ts';
-import { isPortTaken, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
+import { isPortTaken, LaunchError, type RunningMember, type RunningSystem, type SystemEvent } from '../running-system.ts';
 import type { LinkPort } from '../sockets/bypasses.ts';
 import { OwnSockets } from '../sockets/own-sockets.ts';
 import { watchSockets } from '../sockets/socket-watch.ts';
@@ -30,6 +31,8 @@ export interface LocalSystemOptions {
   readonly random: Random;
   /** Receives what the launch is waiting for. */
   readonly onStep?: ((step: string) => void) | undefined;
+  /** Ends the wait for members that are not ready yet. */
+  readonly signal?: AbortSignal | undefined;
   /** If set, all traffic passes through links (user-space proxies). The seed drives their jitter and loss. */
   readonly links?: { readonly seed: number } | undefined;
   /** Present if the links must read HTTP and gRPC calls. */
@@ -52,6 +55,19 @@ export async function startedOrStopped<Started extends RunningSystem>(
   } catch (error) {
     await system.stop();
     throw error;
+  }
+}
+
+export const INTERRUPTED_LAUNCH = 'the run was interrupted before its load began';
+
+/** Runs a step of a launch. @throws LaunchError as soon as `signal` is aborted; the step goes on until the system is stopped */
+export async function unlessInterrupted(step: () => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+  if (signal === undefined) return step();
+  try {
+    signal.throwIfAborted();
+    await abortable(step(), signal);
+  } catch (error) {
+    throw signal.aborted ? new LaunchError(INTERRUPTED_LAUNCH) : error;
   }
 }
 

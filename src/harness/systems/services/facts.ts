@@ -42,12 +42,13 @@ export function withoutLinks<System extends ValidSystem>(system: System): System
 }
 
 export function commonOptions({ links }: ValidSystem, context: LaunchContext) {
-  const { systemId, seed, logFolder, clock, onStep, callReading, observesCalls } = context;
+  const { systemId, seed, logFolder, clock, signal, onStep, callReading, observesCalls } = context;
   // Choose ports without the run's seed. Otherwise two runs with the same seed would compete for the same ports.
   return {
     systemId,
     logFolder,
     clock,
+    signal,
     onStep,
     callReading,
     observesCalls: observesCalls === true && links !== false,

@@ -9,7 +9,7 @@ import { command, type CommonDefinition, environment, type ForMember, type Membe
 import type { DataControl, Roles } from '../parts.ts';
 import { LaunchError, memberAt } from '../running-system.ts';
 import { Guard } from '../members/guard.ts';
-import { LINKS_LISTEN, LocalSystem, type LocalSystemOptions, pausingOf } from '../members/launched-system.ts';
+import { LINKS_LISTEN, LocalSystem, type LocalSystemOptions, pausingOf, unlessInterrupted } from '../members/launched-system.ts';
 import { reportedRoles } from '../members/reported-roles.ts';
 import { Cleanups } from './cleanups.ts';
 import { valueFor } from './member-values.ts';
@@ -139,7 +139,7 @@ export abstract class ServiceSystem<
     };
     const cancel = this.clock.scheduleBackground(SLOW_START_MS, () => (this.#awaited.add(member.id), tell()));
     try {
-      await member.start();
+      await unlessInterrupted(() => member.start(), this.#options.signal);
       await this.tellLinks(member.id, 'started');
     } finally {
       cancel();
