@@ -147,8 +147,8 @@ Examples:
     await using loaded = await loadInputs(inputs, { leavesOut: 'refused', repeatsLoad: true });
     await checkGrowth(growth, loaded.scenarios);
     for (const scenario of loaded.scenarios) await checkMachineFor(scenario);
-    const builder = loaded.scenarios.map(({ system }) => systemKind(system)).find((kind) => kind.shareBuilds !== undefined);
-    await using _builds = loaded.builds === undefined ? await builder?.shareBuilds?.() : undefined;
+    await using builds = createCleanup();
+    for (const { system } of loaded.scenarios) builds.use(await systemKind(system).shareBuilds?.(system));
     const size = findSizeOverrides(inputs);
     const overrides = { ...size, durationMs: windowMs(invocation) ?? size.durationMs };
     const scenarios = loaded.scenarios.map((scenario) => withOverrides(scenario, overrides));

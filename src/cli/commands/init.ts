@@ -11,7 +11,7 @@ import type { PlainScenario } from '../../harness/inputs/source/scenario-source.
 import { referenceTemplate, serviceTemplate } from '../../harness/inputs/source/scenario-template.ts';
 import { classifyArgument } from '../../harness/inputs/argument-kind.ts';
 import { EVERYDAY_INPUTS, TRAFFIC_OPTIONS } from '../inputs/input-options.ts';
-import { readInputs } from '../inputs/read-inputs.ts';
+import { readInputs, startsOnHost } from '../inputs/read-inputs.ts';
 import { loadEnvFiles } from '../options/env-file.ts';
 import { setVariables } from '../options/script-options.ts';
 
@@ -47,12 +47,14 @@ Examples:
     const { scenario: files = [], running = [], script = [], openapi = [], har = [] } = args;
     const projects = [...list(invocation, 'compose'), ...(args.compose ?? [])];
     const positionals = [...projects, ...running, ...script, ...openapi, ...har];
-    if (positionals.length > projects.length || (projects.length > 0 && (hasLoadFlag || text(invocation, 'app') !== undefined))) {
+    if (positionals.length > projects.length || (projects.length > 0 && hasLoadFlag) || startsOnHost(invocation)) {
       const other = firstGiven(invocation, ['http', 'grpc', 'reference', 'proto']);
       if (other !== undefined) throw new UsageError(`init takes a system with its load, or --${other}, not both`);
       const inputs = await readInputs({ ...invocation, positionals });
       if (inputs.kind === 'scenarios')
-        throw new UsageError(`${script[0]} is a k6 script, which runs as it is. To give it a system, name a compose file too`);
+        throw new UsageError(
+          `${script[0]} is a k6 script, which runs as it is. To give it a system, name a compose file too, or add --app`,
+        );
       return (await import('../init/init-inputs.ts')).initFromInputs(inputs, files);
     }
     setVariables(invocation);

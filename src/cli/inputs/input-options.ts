@@ -105,7 +105,7 @@ export type SizeInvocation = {
 export const EVERYDAY_INPUTS: readonly string[] = [...Object.keys(TRAFFIC_OPTIONS), 'app', 'setup', 'without', 'header'];
 
 export const INPUT_NOTE =
-  'SYSTEM is compose files or their folder. For run and init, it may be a URL. Give the load with --url, --script, --openapi or --har. SYSTEM may also be a scenario file, which describes both the system and the load. --openapi logs in with API_USER and API_PASSWORD.';
+  'SYSTEM is compose files or their folder. For run and init, it may be a URL. With --app, it is optional. Give the load with --url, --script, --openapi or --har. SYSTEM may also be a scenario file, which describes both the system and the load. --openapi logs in with API_USER and API_PASSWORD.';
 
 /** For commands in which --profile has no other meaning. */
 export const PROFILE_OPTION = { ...COMPOSE_OPTIONS['compose-profile'], aliases: ['profile'] };

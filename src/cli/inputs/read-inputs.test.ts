@@ -71,6 +71,7 @@ describe.for([
     'shop --profile jobs --without mail,cdn',
     "compose('shop', {}, { profiles: ['jobs'], without: ['mail', 'cdn'], ports: 'free' })",
   ],
+  ["--app 'flask run'", "compose([], {}, { app: { command: 'flask run', cwd: '.' }, requestsTo: 'app' })"],
   [RUNNING, '127.0.0.1:1'],
 ] as const)('the system %s', ([system, ofSystem]) => {
   test.for([
@@ -150,6 +151,11 @@ test.for([
   ['shop --url /a --setup migrate', NAMES, '--setup takes a service, a colon and a command'],
   [`shop ${RUNNING} --url /a`, NAMES, 'name one system'],
   [`${RUNNING} --without db`, NAMES, '--without requires a compose file'],
+  ['--app serve', NAMES, '--app requires --url'],
+  ['--app serve --url /a --without db', NAMES, '--without requires a compose file'],
+  [`${RUNNING} --app serve`, NAMES, 'Leave out --app'],
+  ['--app flask run --url /a', NAMES.slice(0, 4), 'put the whole command in quotes'],
+  ["--app serve --url /a --setup 'db: migrate'", ['run'], "the only service is 'app'"],
   ['api.json', NAMES, 'Name the system too'],
   ['examples/redis/compose.yaml --url /a', NAMES, 'init --example redis'],
   ['shop', NAMES.slice(0, 4), 'a compose file requires --url'],

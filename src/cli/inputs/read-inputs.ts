@@ -68,13 +68,18 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
     );
   }
   if (scenario !== undefined) {
+    if (invocation.options.app !== undefined)
+      throw new UsageError(
+        `--app cannot be combined with the scenario ${scenario}, which has its own system. If '${scenario}' belongs to the command, put the whole command in quotes`,
+      );
     const other = flagged[0] ?? loads.find(({ kind }) => kind !== 'script');
     if (other !== undefined)
       throw new UsageError(
         `--${other.kind} requires a compose file or a URL: the scenario ${scenario} has its own load. Leave out --${other.kind}, or change the load in that scenario`,
       );
   }
-  if (system === undefined && loads.every(({ kind }) => kind === 'script')) {
+  const isAlone = system === undefined && scenario === undefined && startsOnHost(invocation);
+  if (system === undefined && !isAlone && loads.every(({ kind }) => kind === 'script')) {
     const names = [...invocation.positionals, ...flagged.flatMap(({ values }) => values)];
     refuseDescribingFlags(invocation, names);
     return { kind: 'scenarios', names, size };
@@ -86,8 +91,13 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
     throw new UsageError('name one system: compose files, or one URL. For several paths, repeat --url');
   // This remembers the secrets among the arguments, so that they stay out of the generated scenario.
   recordCommand(invocation);
-  const described = files.length > 0 ? readProject(invocation, files, load) : readRunning(invocation, urls[0], load);
+  const described = files.length > 0 || isAlone ? readProject(invocation, files, load) : readRunning(invocation, urls[0], load);
   return { kind: 'described', ...(await described), size };
+}
+
+/** Whether a flag starts the system on this machine, so that no compose file is needed. */
+export function startsOnHost(invocation: InputInvocation): boolean {
+  return text(invocation, 'app') !== undefined;
 }
 
 function allowOutsideServers(servers: readonly string[]): void {
@@ -121,6 +131,7 @@ function readSize({ options: { rate, vus, duration, warmup, timeout } }: SizeInv
 function refuseDescribingFlags(invocation: InputInvocation, [name]: readonly string[]): void {
   const given = firstGiven(invocation, [...optionNames({ ...COMPOSE_OPTIONS, ...OPENAPI_OPTIONS }), ...REQUEST_FLAGS]);
   if (given === undefined) return;
+  if (given.startsWith('app-')) throw new UsageError(`--${given} requires --app`);
   const needed = given in OPENAPI_OPTIONS ? '--openapi' : given in COMPOSE_OPTIONS ? 'a compose file' : 'a compose file or a URL';
   const reason = name === undefined ? '' : `: ${name} has its own system and load`;
   throw new UsageError(
@@ -134,8 +145,10 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
   const app = readApp(invocation);
   if (load === undefined)
     throw new UsageError(
-      `a compose file requires --url, such as --url /orders, or --script, --openapi or --har, to say what to request${app === undefined ? `. ${adviseScenario(files)}` : ''}`,
+      `${files.length === 0 ? '--app' : 'a compose file'} requires --url, such as --url /orders, or --script, --openapi or --har, to say what to request${app === undefined ? `. ${adviseScenario(files)}` : ''}`,
     );
+  const stray = files.length === 0 ? firstGiven(invocation, ['compose-profile', 'without']) : undefined;
+  if (stray !== undefined) throw new UsageError(`--${stray} requires a compose file. Name one, or leave out --${stray}`);
   if (files.length > 1 && files.some(isFolder))
     throw new UsageError(`name compose files or one folder, not ${files.join(' and ')}`);
   const port = wholeNumber(invocation, 'port', 1, 65_535);
@@ -187,12 +200,16 @@ async function readRunning(invocation: InputInvocation, given: string | undefine
   const address = given ?? (load?.kind === 'openapi' && /^https?:/i.test(value) ? URL.parse(value)?.origin : undefined);
   if (address === undefined)
     throw new UsageError(
-      `--${load?.kind} is only the load. Name the system too: a compose file, its folder, or a URL such as http://localhost:3000`,
+      `--${load?.kind} is only the load. Name the system too: a compose file, its folder, a URL such as http://localhost:3000, or a command such as --app 'npm start'`,
     );
   const url = URL.parse(/^https?:/i.test(address) ? address : `http://${address}`);
   if (url === null) throw new UsageError(`'${shownUrl(address)}' is not a URL such as http://localhost:3000`);
   if (url.username + url.password !== '') throw new UsageError('give the credentials with --user NAME:PASSWORD, not in the URL');
   const stray = firstGiven(invocation, optionNames(COMPOSE_OPTIONS));
+  if (stray === 'app')
+    throw new UsageError(
+      `--app starts the application, but ${url.origin} names one that is already running. Leave out --app, or give only the path: --url /orders`,
+    );
   if (stray !== undefined)
     throw new UsageError(
       `--${stray} requires a compose file: ${url.origin} is already running. Leave out --${stray}, or name the compose file in place of the URL`,
@@ -246,5 +263,7 @@ async function readRequest(invocation: InputInvocation): Promise<HttpWorkload> {
 /** For commands that start and stop the system. @param reason says why the command must do so @throws UsageError */
 export function refuseRunningSystem(inputs: Inputs, reason: string): void {
   if (inputs.kind === 'described' && inputs.system.kind === 'running')
-    throw new UsageError(`${reason}, so it cannot use ${inputs.system.baseUrl}, which is already running. Name its compose file`);
+    throw new UsageError(
+      `${reason}, so it cannot use ${inputs.system.baseUrl}, which is already running. Name its compose file, or give its command with --app`,
+    );
 }

@@ -6,7 +6,7 @@ import type { SetupCommand } from '../systems/kinds/compose/options.ts';
 
 export interface ComposeInput {
   readonly kind: 'compose';
-  /** Compose files, or one folder. */
+  /** Compose files, or one folder. Empty if only `app` runs. */
   readonly files: readonly string[];
   readonly service: string | undefined;
   /** The port inside the container of `service`. */

@@ -56,8 +56,8 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   const { resolveInputs } = await import('./resolve-inputs.ts');
   const { loadGeneratedScenario } = await import('./source/generated-scenario.ts');
   await using cleanup = new AsyncDisposableStack();
-  const startsTwice = inputs.system.kind === 'compose' && inputs.traffic.kind === 'openapi';
-  const builds = startsTwice ? cleanup.use(await shareBuilds()) : undefined;
+  const buildsTwice = inputs.system.kind === 'compose' && inputs.system.files.length > 0 && inputs.traffic.kind === 'openapi';
+  const builds = buildsTwice ? cleanup.use(await shareBuilds()) : undefined;
   const keepsSystemIn = options.keepsSystem === true ? cleanup : undefined;
   const resolved = await resolveInputs(inputs, { ...options, leavesOut, say, isTypeScript: true, keepsSystemIn });
   const folder = options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => discardFolder(path));

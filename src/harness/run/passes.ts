@@ -48,7 +48,7 @@ export async function runPasses(scenario: ValidScenario, { growth, ...given }: P
   const run = (): Promise<ScenarioResult> => runWithOwnSettings(scenario, options, (guarded) => runOwnPasses(scenario, guarded));
   if (growth === undefined) return run();
   await using cleanup = createCleanup();
-  cleanup.use(await systemKind(scenario.system).shareBuilds?.());
+  cleanup.use(await systemKind(scenario.system).shareBuilds?.(scenario.system));
   const { runWithGrowth } = await import('./growth-pass.ts');
   return await runWithGrowth(scenario, growth, options, run);
 }

@@ -73,6 +73,8 @@ export interface SystemFacts {
    * Windtunnel.
    */
   readonly comesFrom?: 'folder' | 'windtunnel' | undefined;
+  /** Present if no link can see the system's queries. A clause that can follow 'because'. */
+  readonly whyNoQueries?: string;
   /** Requirements besides this program, such as 'a Docker engine'. */
   readonly needs: readonly string[];
   /** host:port of the system's gRPC servers, if known before the launch. */
@@ -248,8 +250,8 @@ export interface SystemKind<Valid extends SystemData = SystemData> extends Descr
    * @param findCopy maps an absolute path to that of its copy, and throws if there is none
    */
   relocate?(system: Valid, folder: string, findCopy: (path: string) => string): Valid;
-  /** Makes the runs that this process starts build their images only once, until the result is disposed. */
-  shareBuilds?(): Promise<SharedBuilds>;
+  /** Makes the runs that this process starts build their images only once, until the result is disposed. Undefined: it has none. */
+  shareBuilds?(system: Valid): Promise<SharedBuilds | undefined>;
   /** Starts the system or attaches to it. @throws LaunchError; then nothing is left running */
   launch(system: Valid, context: LaunchContext): Promise<Launched>;
 }

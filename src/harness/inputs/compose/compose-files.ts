@@ -28,7 +28,8 @@ export function describeMisnamedFile(file: string): string | undefined {
 
 /** Says which files Compose reads. */
 export function describeFiles({ files }: Pick<ComposeInput, 'files'>): string {
-  const [folder = '.'] = files;
+  const [folder] = files;
+  if (folder === undefined) return 'No compose file is named, so only the application runs.';
   if (!isFolder(folder)) return `Compose reads ${files.join(', ')}.`;
   const saved = attempt(() => readSavedTextSync(join(folder, '.env'))) ?? '';
   if (process.env['COMPOSE_FILE'] !== undefined || /^\s*(export\s+)?COMPOSE_FILE\s*=/m.test(saved))
@@ -40,6 +41,8 @@ export function describeFiles({ files }: Pick<ComposeInput, 'files'>): string {
 
 /** Names the way on if the flags cannot describe the project or its load. */
 export function adviseScenario(files: readonly string[]): string {
+  if (files.length === 0)
+    return 'For readiness checks and other options, write a scenario, and pass that: give the same --app and load to npx --no-install windtunnel init';
   const flags = files.map((file) => `--compose ${asArgument(file)}`).join(' ');
   return `For readiness checks and other options, write a scenario, and pass that: npx --no-install windtunnel init ${flags}`;
 }

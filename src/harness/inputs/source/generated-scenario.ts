@@ -4,7 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import { ScenarioError } from '../../options/options.ts';
 import { loadScenarioFile } from '../../scenario/discover.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
-import { adviseScenario } from '../compose/compose-files.ts';
+import { adviseScenario, hasComposeFile, isFolder } from '../compose/compose-files.ts';
+import type { ComposeInput } from '../inputs.ts';
 import { type ResolvedInputs, writeInputSource } from './input-source.ts';
 import { provideValues } from './request-variables.ts';
 
@@ -25,6 +26,12 @@ export function nameFlags(message: string): string {
   });
 }
 
+function adviseOnProject({ files, app }: ComposeInput): string {
+  const bareFolder = files.find((path) => isFolder(path) && !hasComposeFile(path));
+  if (app === undefined || bareFolder === undefined) return adviseScenario(files);
+  return `To run the application without a compose file, leave out '${bareFolder}'`;
+}
+
 /** @param file a path that this process has not imported yet @throws ScenarioError */
 export async function loadGeneratedScenario(inputs: ResolvedInputs, file: string): Promise<ValidScenario> {
   const { system } = inputs;
@@ -32,7 +39,10 @@ export async function loadGeneratedScenario(inputs: ResolvedInputs, file: string
   Object.assign(process.env, provideValues(values));
   await writeFile(file, source);
   try {
-    return await loadScenarioFile(file, system.kind === 'compose' ? system.files.join(' ') : system.baseUrl);
+    return await loadScenarioFile(
+      file,
+      system.kind === 'compose' ? system.files.join(' ') || 'the command line' : system.baseUrl,
+    );
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const missing = variables.filter((name) => !process.env[name]);
@@ -43,7 +53,7 @@ export async function loadGeneratedScenario(inputs: ResolvedInputs, file: string
       ]);
     const problems = error.problems.map(nameFlags);
     const namesFlag = problems.join() !== error.problems.join();
-    const advice = system.kind === 'compose' && !namesFlag ? [adviseScenario(system.files)] : [];
+    const advice = system.kind === 'compose' && !namesFlag ? [adviseOnProject(system)] : [];
     throw new ScenarioError([...problems, ...advice], { cause: error });
   }
 }

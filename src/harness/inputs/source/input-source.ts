@@ -115,7 +115,7 @@ function writeCompose({ files, service, port, profiles, without, setup, app }: C
     ),
     ...optional('requestsTo', service, quote),
     ...lists.filter(([, items]) => items.length > 0).map(([name, items]): Field => [name, listOf('[', items, ']')]),
-    ['ports', "'free'"],
+    ...optional('ports', files.length > 0 ? 'free' : undefined, quote),
   ]);
   return `compose(${paths.length === 1 ? paths.join() : `[${paths.join(', ')}]`}, ${services}, ${more})`;
 }
@@ -150,7 +150,8 @@ function writeRequests(requests: readonly HttpWorkload[], { system, size, secret
     const workload = { ...request, url: baseUrl + request.url, ...(request.followRedirects === true && { redirectOrigins: [] }) };
     return [name, writeLoad(secrets.writeWorkload(workload, name), size)];
   });
-  return { description: `Requests to ${baseUrl || 'a compose project'}.`, options: [['loads', objectOf(loads)]] };
+  const started = system.kind === 'compose' && system.files.length === 0 ? 'an application' : 'a compose project';
+  return { description: `Requests to ${baseUrl || started}.`, options: [['loads', objectOf(loads)]] };
 }
 
 function writeScript(path: string, { size, writePath }: SourceContext): LoadSource {

@@ -29,7 +29,7 @@ export async function runWithOwnSettings<Options extends RunScenarioOptions>(
   const { isLaunched, services } = factsOf(scenario.system);
   if (!isLaunched || services.length === 0 || !(profiles || hasSurveyPass(scenario))) return run(options);
   await using cleanup = createCleanup();
-  cleanup.use(await systemKind(scenario.system).shareBuilds?.());
+  cleanup.use(await systemKind(scenario.system).shareBuilds?.(scenario.system));
   const guard = new ProfilerGuard();
   const notes: string[] = [];
   try {

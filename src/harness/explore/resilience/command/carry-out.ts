@@ -123,7 +123,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const programs = systemKind(system).describePrograms?.(system, folderOf(basedOn ?? module));
   const appFolder = programs?.runsIn === 'host' ? programs.folders[0] : undefined;
   const membersFolder = system.kind === 'processes' ? await realpath(folderOf(basedOn ?? module)) : appFolder;
-  await using ownBuilds = inputs.builds === undefined ? await systemKind(system).shareBuilds?.() : undefined;
+  await using ownBuilds = inputs.builds === undefined ? await systemKind(system).shareBuilds?.(system) : undefined;
   const builds = inputs.builds ?? ownBuilds;
   const matrix = await testResilience({
     ...loaded,

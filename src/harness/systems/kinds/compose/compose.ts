@@ -9,11 +9,12 @@ import { launchedServices } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
 import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
 import { noteExposure } from './app/exposure.ts';
+import { WHY_NO_QUERIES } from './app/missing-servers.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
 import { MissingError } from './compose-program.ts';
-import type { LaunchedCompose } from './launch.ts';
+import type { LaunchedCompose } from './launched-compose.ts';
 import type { ComposeModel } from './model.ts';
-import { composeFileSchema, type ValidComposeFile } from './options.ts';
+import { composeFileSchema, hasComposeFiles, type ValidComposeFile } from './options.ts';
 import { knownMembers, longRunning, outlineOf, outlineProblems, servicesByPublishedPort, withApp } from './outline.ts';
 import { describeProjectInputs } from './project-inputs.ts';
 import { type ReadProject, readProject } from './read-model.ts';
@@ -72,7 +73,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
           'needs to know which instance is the leader: give a service the function `role`',
       },
       comesFrom: 'folder',
-      needs: ['Docker Compose'],
+      ...(hasComposeFiles(system) ? { needs: ['Docker Compose'] } : { needs: [], whyNoQueries: WHY_NO_QUERIES }),
     };
   },
   describePrograms(system, folder) {
@@ -93,9 +94,13 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     return inputs && { ...inputs, settings: inputs.settings + JSON.stringify([system, system[definition]]).replaceAll(root, '') };
   },
   noteExposure: ({ app }, onNote) => noteExposure(app, onNote),
-  shareBuilds,
+  shareBuilds: async (system) => (hasComposeFiles(system) ? shareBuilds() : undefined),
   relocate: relocateProject,
   async launch(system, context) {
+    if (!hasComposeFiles(system)) {
+      const { launchAppAlone } = await import('./app/launch-alone.ts');
+      return addressed(await launchAppAlone({ ...context, system }), system, context.askedFor);
+    }
     const load = () => import('./launch.ts');
     const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
     return addressed(await launchComposeFile({ ...context, system }), system, context.askedFor);

@@ -58,6 +58,11 @@ export class ServiceContainer {
     this.created = created;
   }
 
+  /** Attaches to the container that Compose has created in place of this one. @throws LaunchError */
+  attachToReplacement(project: ComposeProject): Promise<ServiceContainer> {
+    return ServiceContainer.of(project, this.member, this.#clock);
+  }
+
   /** Whether the engine may restart the container after it has exited by itself. */
   get hasRestartPolicy(): boolean {
     return !['', 'no'].includes(this.created.HostConfig.RestartPolicy?.Name ?? '');

@@ -16,10 +16,10 @@ import { MountCopies } from '../../docker/mount-copies.ts';
 import { chooseNetwork, type NetworkChoice } from '../../docker/network-choice.ts';
 import { sharedImages, timeBuild } from '../../docker/shared-images.ts';
 import { Guard } from '../../members/guard.ts';
-import { launchOnFreePorts, startedOrStopped } from '../../members/launched-system.ts';
+import { INTERRUPTED_LAUNCH, launchOnFreePorts, startedOrStopped } from '../../members/launched-system.ts';
 import { isPortTaken, LaunchError } from '../../running-system.ts';
 import { definition } from '../../services/options.ts';
-import { GUESSED_FRONT, type LaunchContext } from '../../system-kind.ts';
+import { GUESSED_FRONT } from '../../system-kind.ts';
 import { AppFiles, ExposedWriteError, withCopyIfNeeded } from './app/app-files.ts';
 import { checkAppSeal } from './app/app-seal.ts';
 import { noteExposure } from './app/exposure.ts';
@@ -32,6 +32,7 @@ import { ServiceContainer } from './container.ts';
 import { frontOf } from './front.ts';
 import { BuiltImages, withImagePorts } from './images.ts';
 import { isolate } from './isolation.ts';
+import { addApp, type ComposeFileOptions, type LaunchedCompose, printNoteOnce } from './launched-compose.ts';
 import { leadToLinks, mayConnectByAddress } from './linking.ts';
 import { type ComposeModel, mountsEngineSocket } from './model.ts';
 import { chooseObservedServices } from './observed-services.ts';
@@ -48,40 +49,6 @@ import type { Created } from './places.ts';
 import { ComposeSystem } from './system.ts';
 import { createCleanup } from '../../../../runtime/clean-up.ts';
 import { blockMountedSockets } from './seal/mounted-sockets.ts';
-
-export interface ComposeFileOptions extends Pick<
-  LaunchContext,
-  | 'systemId'
-  | 'folder'
-  | 'logFolder'
-  | 'clock'
-  | 'tracing'
-  | 'profiling'
-  | 'outsideGuard'
-  | 'onStep'
-  | 'onNote'
-  | 'packetFaults'
-  | 'needsLinks'
-  | 'prefersLinks'
-  | 'callReading'
-  | 'observesCalls'
-  | 'faults'
-  | 'signal'
-> {
-  /** Seed for the jitter of faults. Default 0. */
-  readonly seed?: number;
-  readonly system: ValidComposeFile;
-}
-
-export interface LaunchedCompose {
-  readonly running: ComposeSystem;
-  /** The services, including the ports that their images expose. */
-  readonly outline: readonly ServiceOutline[];
-  /** The service that receives requests that name only a path. Undefined if no service has a port. */
-  readonly front: string | undefined;
-  /** See `SystemAddresses`. */
-  readonly movedPorts: Readonly<Record<string, string>>;
-}
 
 /**
  * Starts the compose file's services, and resolves when all are ready.
@@ -169,14 +136,6 @@ async function findObstacleToLinks(
   return (await isPodman(engine)) ? "Windtunnel's proxies between containers do not work with Podman" : undefined;
 }
 
-const printedNotes = new Set<string>();
-
-/** The gate launches the same project in every round. */
-function printNoteOnce(note: string): void {
-  if (!printedNotes.has(note)) process.stderr.write(`windtunnel: ${note}\n`);
-  printedNotes.add(note);
-}
-
 interface Attempt extends ComposeFileOptions {
   readonly onNote: (note: string) => void;
   readonly engine: ContainerRuntimeClient;
@@ -213,7 +172,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
       .then(() => standIns.disposeAsync())
       .then(() => guard.close()));
   };
-  const interruption = new LaunchError('the run was interrupted before its load began');
+  const interruption = new LaunchError(INTERRUPTED_LAUNCH);
   const interrupted = new AbortController();
   const interrupt = (): void => {
     project.cancel();
@@ -246,11 +205,16 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     const findMovedPorts = await publishMovedPorts(model, outline, freePorts, attempt);
     const app =
       system.app &&
-      planApp(system.app, model, freePorts, {
-        ...attempt,
+      planApp(system.app, freePorts, {
+        folder: attempt.folder,
         outline: withApp(outline, system),
-        place: await enginePlace(engine),
-        needsLinks: needsAppLinks(attempt.network, attempt),
+        containers: {
+          model,
+          directory: read.directory,
+          sealPlan: attempt.sealPlan,
+          place: await enginePlace(engine),
+          needsLinks: needsAppLinks(attempt.network, attempt),
+        },
         receiver: attempt.tracing?.receiver,
       });
     appFiles = app && (await AppFiles.open(app, attempt));
@@ -296,22 +260,6 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
   } finally {
     signal?.removeEventListener('abort', interrupt);
   }
-}
-
-/** Treats the application's port as a published one, so that a load that names it cannot reach the user's own copy. */
-function addApp(launched: LaunchedCompose, app: ServiceOutline | undefined): LaunchedCompose {
-  if (app === undefined) return launched;
-  const { running, outline, movedPorts } = launched;
-  const port = known(running.appPort, 'the application listens');
-  const { endpoint, directEndpoint } = known(
-    running.members.find(({ id }) => id === APP),
-    'the application is a member',
-  );
-  return {
-    ...launched,
-    outline: [...outline, { ...app, ports: [port], published: { [port]: port } }],
-    movedPorts: { ...movedPorts, ...(!directEndpoint.endsWith(`:${port}`) && { [port]: endpoint }) },
-  };
 }
 
 /** Publishes the moved ports under free numbers. The returned function gives the load's address for each, once the system runs. */

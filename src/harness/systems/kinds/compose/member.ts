@@ -12,7 +12,7 @@ import { LaunchError, type SystemEvent } from '../../running-system.ts';
 import type { CommonDefinition, Member } from '../../services/options.ts';
 import { ServiceMember } from '../../services/service-member.ts';
 import { ServiceHandle } from './service-handle.ts';
-import { ServiceContainer } from './container.ts';
+import type { ServiceContainer } from './container.ts';
 import { isStorePort } from './front.ts';
 import { HealthWatch } from './health-watch.ts';
 import { hasHealthCheck, recentHealth } from './health.ts';
@@ -170,13 +170,13 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
   }
 
   protected async spawn(): Promise<ProcessHandle> {
-    const { project, stopping, clock } = this.#options;
+    const { project, stopping } = this.#options;
     const next = this.#next;
     this.#next = 'us';
     this.#state = becomeUnready(this.#state);
     if (next === 'compose') {
       await project.createAgain(this.id);
-      this.#container = await ServiceContainer.of(project, this.id, clock);
+      this.#container = await this.#container.attachToReplacement(project);
       await this.#container.start(() => project.startAlone(this.id));
     }
     const running = await (next === 'engine' ? this.#container.restarted(stopping) : this.#container.run(stopping));

@@ -57,7 +57,7 @@ export interface ComposeFiles {
   readonly kind: 'compose-file';
   /**
    * A file or several, relative to the folder of the scenario file. In a folder, Compose finds its
-   * file itself, and also compose.override.yaml. Default '.'.
+   * file itself, and also compose.override.yaml. With an empty list, only `app` runs, and Docker is not needed. Default '.'.
    */
   readonly file?: string | readonly string[];
   /** Options of services, or only the port inside the container. The file's other services run too. */
@@ -110,7 +110,7 @@ type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
 /**
  * The services of a compose file, started for the run and then removed with their volumes. They
  * get volumes and networks of their own, and copies of the folders that they may write to. Needs
- * `docker compose` or docker-compose.
+ * `docker compose` or docker-compose, except for an application alone: `compose([], {}, { app: 'flask run' })`.
  * @example
  * ```ts
  * import { compose } from '@windtunnel/harness/scenario';
@@ -158,7 +158,7 @@ const portOrService = deferred(() => z.preprocess((input) => (typeof input === '
 const written = deferred(() =>
   options({
     kind: z.literal('compose-file'),
-    file: z.union([text(FILE), z.array(text(FILE)).min(1, `must be ${FILE}`)], `must be ${FILE}`).default('.'),
+    file: z.union([text(FILE), z.array(text(FILE))], `must be ${FILE}`).default('.'),
     services: z.record(z.string(), portOrService, 'must be an object such as { api: 8080 }').default({}),
     requestsTo: text('the name of a service').optional(),
     app: hostAppSchema.optional(),
@@ -188,8 +188,25 @@ export interface ValidComposeFile extends Omit<z.output<typeof written>, 'servic
   readonly found?: { readonly members: readonly KnownMember[]; readonly services: readonly string[]; readonly shared?: string };
 }
 
+/** False for an application on the host that runs alone. */
+export function hasComposeFiles({ file }: Pick<ValidComposeFile, 'file'>): boolean {
+  return typeof file === 'string' || file.length > 0;
+}
+
+/** Refuses an empty list of files without an application, or with options that only Compose would read. */
+function checkWithoutFiles(system: z.output<typeof written>, context: z.RefinementCtx): void {
+  if (hasComposeFiles(system)) return;
+  const refuse = (option: string, message: string): void => context.addIssue({ code: 'custom', path: [option], message });
+  if (system.app === undefined) refuse('file', `must be ${FILE}. An empty list requires the option app`);
+  for (const option of ['profiles', 'without'] as const)
+    if (system[option] !== undefined) refuse(option, 'requires a compose file');
+  for (const option of ['env', 'envFile'] as const)
+    if (system[option] !== undefined)
+      refuse(option, "requires a compose file. Give the application's variables in the second argument: { app: { env } }");
+}
+
 export const composeFileSchema = deferred(() =>
-  written.transform(({ services, ...same }): ValidComposeFile => ({
+  written.superRefine(checkWithoutFiles).transform(({ services, ...same }): ValidComposeFile => ({
     ...same,
     services: Object.fromEntries(
       Object.entries(services).flatMap(([name, settings]) => (settings.port === undefined ? [] : [[name, settings.port]])),

@@ -6,7 +6,7 @@ import type { Member } from '../../running-system.ts';
 import { definition, RESERVED } from '../../services/options.ts';
 import { APP } from './app/options.ts';
 import type { ComposeModel, ModelService } from './model.ts';
-import type { ServiceSettings, ValidComposeFile } from './options.ts';
+import { hasComposeFiles, type ServiceSettings, type ValidComposeFile } from './options.ts';
 import { exposedTcp, isFixed, mainFirst, publishedTcp } from './ports.ts';
 
 export interface ServiceOutline {
@@ -109,6 +109,8 @@ export function outlineProblems(outline: readonly ServiceOutline[], system: Vali
   const running = longRunning(outline).map(({ name }) => name);
   const stranger = (path: string, name: string, among: readonly string[]): string[] => {
     if (among.includes(name)) return [];
+    if (!hasComposeFiles(system))
+      return [`${path}: there is no service '${name}'. Without a compose file, the only service is '${APP}'`];
     if (system.without?.includes(name) === true)
       return [`${path}: '${name}' is left out by \`without\`. Name another service, or do not leave this one out`];
     if (all.includes(name)) return [`${path}: '${name}' is a one-off job, or has no replicas. Name a service that keeps running`];
@@ -138,7 +140,9 @@ function findAppProblems(services: readonly string[], system: ValidComposeFile):
   return [
     services.indexOf(APP) !== services.lastIndexOf(APP) &&
       `app: the compose file has a service '${APP}' too. To replace it with the command, leave it out with \`without\``,
-    services.length === 1 && 'app: the compose file starts no service beside the application. Its services may need `profiles`',
+    services.length === 1 &&
+      hasComposeFiles(system) &&
+      'app: the compose file starts no service beside the application. Its services may need `profiles`',
     system.network === 'packets' &&
       "network: 'packets' acts only between containers, so it cannot be used with `app`. Use network: 'links', or remove the option",
     (count > 1 || job || ports !== undefined) &&

@@ -9,7 +9,7 @@ import { readSavedTextSync } from '../../../../runtime/saved-text.ts';
 import { rememberSecrets } from '../../../../runtime/secrets.ts';
 import { askCompose, type Command, installedCompose, MissingError } from './compose-program.ts';
 import { type ComposeModel, mountApiSocket, parseComposeModel } from './model.ts';
-import type { ValidComposeFile } from './options.ts';
+import { hasComposeFiles, type ValidComposeFile } from './options.ts';
 import { removeServices } from './without.ts';
 
 export type ComposeSource = Pick<ValidComposeFile, 'file' | 'profiles' | 'without' | 'env' | 'envFile'>;
@@ -28,12 +28,14 @@ export interface ReadProject {
 }
 
 /**
- * Runs `compose config`, and parses the result.
+ * Runs `compose config`, and parses the result. Without files, nothing runs, and the model is empty.
  * @param folder where relative paths start
  * @param name the value of COMPOSE_PROJECT_NAME in the files
  * @throws LaunchError
  */
 export function readProject(source: ComposeSource, folder: string, name = 'windtunnel'): ReadProject {
+  if (!hasComposeFiles(source))
+    return { model: {}, unknownProfiles: [], program: ['docker', 'compose'], directory: folder, args: [], env: {} };
   const paths = [source.file].flat().map((file) => resolve(folder, file));
   const envFile = source.envFile === undefined ? undefined : resolve(folder, source.envFile);
   const missing = [...paths, envFile ?? folder].find((path) => !existsSync(path));

@@ -2,10 +2,12 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { ValidComposeFile } from './options.ts';
+import { hasComposeFiles, type ValidComposeFile } from './options.ts';
 
 /** See `SystemKind.relocate`. */
 export function relocateProject(system: ValidComposeFile, folder: string, findCopy: (path: string) => string): ValidComposeFile {
+  const app = system.app && { ...system.app, cwd: findCopy(resolve(folder, system.app.cwd)) };
+  if (!hasComposeFiles(system)) return { ...system, app };
   const originals = [system.file].flat().map((file) => resolve(folder, file));
   const copies = originals.map(findCopy);
   // Most projects do not commit their .env, so the copy may need the original's.
@@ -13,6 +15,5 @@ export function relocateProject(system: ValidComposeFile, folder: string, findCo
     .map(([first = folder]) => join(statSync(first).isDirectory() ? first : dirname(first), '.env'))
     .find(existsSync);
   const envFile = system.envFile === undefined ? dotEnv : resolve(folder, system.envFile);
-  const app = system.app && { ...system.app, cwd: findCopy(resolve(folder, system.app.cwd)) };
   return { ...system, file: copies, ...(app && { app }), ...(envFile !== undefined && { envFile }) };
 }

@@ -1,14 +1,15 @@
 // The running services of a compose file. Compose creates their containers, and the harness starts and watches them.
+// An application on the host may be the only service, so modules that need Testcontainers are imported only when they are used.
 
 import { join } from 'node:path';
-import { assert, known } from '../../../../runtime/assert.ts';
+import { known } from '../../../../runtime/assert.ts';
 import { sleep } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { poll, withTimeout } from '../../../../runtime/wait.ts';
-import { ContainerSwitch, type SwitchedMember } from '../../docker/container-switch.ts';
-import { ContainerLinks } from '../../docker/links/container-links.ts';
+import type { ContainerSwitch, SwitchedMember } from '../../docker/container-switch.ts';
+import type { ContainerLinks } from '../../docker/links/container-links.ts';
 import type { LinkNetwork } from '../../docker/links/link-container.ts';
 import { SWITCH_READS_NO_CALLS } from '../../docker/network-choice.ts';
 import type { MemberChange } from '../../../links/member-port.ts';
@@ -46,7 +47,10 @@ export interface ComposeSystemOptions
   readonly app?: AppPlan | undefined;
   /** Present with `app`. */
   readonly appFiles?: AppFiles | undefined;
-  readonly project: ComposeProject;
+  /** A name that no other launch has. The Compose project has it too. */
+  readonly name: string;
+  /** Undefined without a compose file. */
+  readonly project: ComposeProject | undefined;
   /** The service that receives requests that name only a path. */
   readonly front: string | undefined;
   readonly setup?: readonly SetupCommand[] | undefined;
@@ -81,7 +85,7 @@ const REASON_WITHIN_MS = 3_000;
 const FORWARDING_NOTE = `the times include a proxy that forwards the connections of ${APP} into and out of its private network. --app-network shared avoids it`;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember | AppMember> {
-  readonly disconnecting: DisconnectControl;
+  readonly disconnecting: DisconnectControl | undefined;
   readonly #options: ComposeSystemOptions;
   readonly #created: readonly Created[];
   readonly #jobs: readonly Job[];
@@ -118,10 +122,9 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#networkOwners = new Map(
       places.map(({ name, container }) => [name, modes.get(container.created.HostConfig.NetworkMode ?? '')]),
     );
-    this.disconnecting = disconnectingOf(
-      project.engine,
-      (member) => known(this.#inContainer(member), `${member} is a container`).container,
-    );
+    this.disconnecting =
+      project &&
+      disconnectingOf(project.engine, (member) => known(this.#inContainer(member), `${member} is a container`).container);
     const prepared = async (member: string): Promise<ComposeServiceMember | AppMember> => {
       const server = this.server(member);
       this.#inContainer(member)?.assertWasSound();
@@ -160,13 +163,13 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   override get extent(): SystemExtent {
-    const { project, app, relays = [] } = this.#options;
+    const { name: owner, project, app, relays = [] } = this.#options;
     const members = new Map([...[...this.#containers].map(([member, name]) => [name, member] as const), ...relays]);
-    const commands = { member: APP, family: { mark: markCommands(`${project.name}/${APP}`) } };
+    const commands = { member: APP, family: { mark: markCommands(`${owner}/${APP}`) } };
     return {
       // A private network leads nowhere.
       processes: app === undefined || app.isPrivate ? [] : [...super.extent.processes, commands],
-      containers: { owner: project.name, members },
+      ...(project && { containers: { owner, members } }),
     };
   }
 
@@ -205,7 +208,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   /** Kills all containers without a grace period: their data is removed anyway, and many containers ignore their stop signal. */
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
-    this.#options.project.cancel();
+    this.#options.project?.cancel();
     await this.#endOutsideNotes?.then((end) => end()).catch(() => {});
     await this.#options.outsideGuard?.release();
     await this.closeClients();
@@ -238,14 +241,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   protected makeServer(place: ComposePlace, member: Member): ComposeServiceMember | AppMember {
     if ('plan' in place) return this.#makeApp(place, member);
     const { name, definition, outline, container } = place;
-    const { project, front, isEngineWatched } = this.#options;
+    const { front, isEngineWatched } = this.#options;
     return new ComposeServiceMember({
       member,
       service: definition,
       outline,
       isFront: outline.name === front,
       isEngineWatched,
-      project,
+      project: this.#project,
       container,
       stopping: this.#stopping.signal,
       logFile: this.#logOf(name),
@@ -255,20 +258,24 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     });
   }
 
+  get #project(): ComposeProject {
+    return known(this.#options.project, 'containers belong to a project');
+  }
+
   readonly #keepNote = (note: string): void => {
     this.notes.push(note);
     this.#options.onNote(note);
   };
 
   #makeApp({ plan, definition }: AppPlace, member: Member): AppMember {
-    const { project, tracing, profiling, onNote } = this.#options;
+    const { name, tracing, profiling, onNote } = this.#options;
     return new AppMember({
       member,
       service: definition,
       plan,
       network: known(this.#appNetwork, 'the network starts first'),
       files: known(this.#options.appFiles, 'an application has files'),
-      mark: `${project.name}/${APP}`,
+      mark: `${name}/${APP}`,
       guard: this.guard,
       environment: tracing === undefined ? {} : tracingEnvironment(APP, tracing.receiver),
       profiling,
@@ -276,6 +283,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       clock: this.clock,
       onEvent: this.report,
       onNote,
+      onLastingNote: this.#keepNote,
     });
   }
 
@@ -306,14 +314,16 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       this.calls = { take: async () => mergeReports(await Promise.all(sources.map((each) => each.take()))) };
     const carriers = [...app.carriers, ...(links === undefined ? [] : [links])];
     this.readLinkTimes = async () => (await Promise.all(carriers.map((each) => each.readTimes()))).flat();
-    if (this.proxies === undefined) {
+    const { linkNetworks, observed, callReading } = this.#options;
+    const hasFaultLinks = linkNetworks !== undefined && observed === undefined;
+    if (!hasFaultLinks) {
       if (this.#options.app?.isPrivate === true) this.notes.push(FORWARDING_NOTE);
       return;
     }
-    assert(links !== undefined, 'faults act on links');
     const joined = joinLinks(links, app, this.clock);
     this.network = joined;
-    this.requests &&= joined;
+    this.proxies = true;
+    if (callReading !== undefined) this.requests = joined;
     const entrance = await app.openLinkOfLoad();
     this.#leadLoadThrough({ endpointOf: (member) => (member === APP ? entrance : undefined) });
   }
@@ -324,13 +334,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
    */
   async #up(): Promise<void> {
     const problem = `the run has not started all services after ${formatDuration(this.#upWithinMs)}: it still waits for a condition in depends_on. Look in the services' logs for a health check that never passes, or a job that never ends`;
-    const { project } = this.#options;
     const startables = this.#created.map(({ name, container, start: { needs, isByCompose } }) => ({
       name,
       needs,
       start: async () => {
         this.#stopping.signal.throwIfAborted();
-        await container.start(isByCompose ? () => project.startAlone(name) : undefined);
+        await container.start(isByCompose ? () => this.#project.startAlone(name) : undefined);
       },
       reach: (condition: string) => this.#reach(container, condition),
     }));
@@ -386,7 +395,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   async #startLinks(): Promise<void> {
     const { project, linkNetworks, seed = 0, logFolder, clock, callReading, observed } = this.#options;
-    if (linkNetworks === undefined) return;
+    if (project === undefined || linkNetworks === undefined) return;
+    const { ContainerLinks } = await import('../../docker/links/container-links.ts');
     this.#links = await ContainerLinks.start({
       engine: project.engine,
       owner: project.name,
@@ -427,7 +437,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   async #startSwitch(): Promise<void> {
     const { project, packetFaults: faults, seed = 0, logFolder, clock } = this.#options;
-    if (faults === undefined) return;
+    if (project === undefined || faults === undefined) return;
+    const { ContainerSwitch } = await import('../../docker/container-switch.ts');
     this.#switch = await ContainerSwitch.start({
       engine: project.engine,
       owner: project.name,

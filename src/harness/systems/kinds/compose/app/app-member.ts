@@ -18,6 +18,7 @@ import type { CommandEnd, SetupMember } from '../setup-commands.ts';
 import type { AppFiles, ExposedWriteError } from './app-files.ts';
 import type { AppNetwork } from './app-network.ts';
 import { PORT_OPTION, refuseContainerCallers, SHARED_NETWORK } from './app-seal.ts';
+import { adviseOnMissingServer, findFailedConnection } from './missing-servers.ts';
 import { APP } from './options.ts';
 import type { AppPlan } from './plan.ts';
 
@@ -31,6 +32,8 @@ export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDef
   /** Profiles the application, but not its set-up commands. */
   readonly profiling: MemberProfiling | undefined;
   readonly onNote: (note: string) => void;
+  /** Gets the notes that belong in the result too. */
+  readonly onLastingNote: (note: string) => void;
 }
 
 const POLL_MS = 100;
@@ -54,6 +57,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   #exposedWrite: ExposedWriteError | undefined;
   /** The application's other ports, while it does not listen on the wanted one. */
   #otherPorts: readonly number[] | undefined;
+  #hasNotedMissingServer = false;
 
   constructor(options: AppMemberOptions) {
     super(options);
@@ -85,6 +89,17 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   protected override log(line: string): void {
     this.#options.files.hear(line);
     super.log(line);
+  }
+
+  /** An application that connects only for a request, or that keeps retrying, has no failed start to explain. */
+  protected override hear(line: string): void {
+    super.hear(line);
+    const { plan, onLastingNote } = this.#options;
+    if (!plan.isAlone || this.#hasNotedMissingServer) return;
+    const failure = findFailedConnection(line);
+    if (failure === undefined) return;
+    this.#hasNotedMissingServer = true;
+    onLastingNote(`${APP} reports '${failure}'. ${adviseOnMissingServer(plan.isPrivate)}`);
   }
 
   protected override emit(what: Happening, wallMs?: number): void {
@@ -128,6 +143,8 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   /** Leaves out the output about a port in use, which would make the launch try again in vain. */
   protected override problem(outputTail: string, end?: ProcessEnd): string {
     if (!/EADDRINUSE|address already in use/i.test(outputTail)) return super.problem(outputTail, end);
+    if (this.#options.plan.isAlone)
+      return `${APP} needs a port that is in use. Stop the program that listens there, or let ${APP} use another port. The output is in ${this.logFile}`;
     return `${APP} needs a port that is in use. The compose file publishes ${this.#listRoutes()}. If it has the application too, leave that service out with --without. The output is in ${this.logFile}`;
   }
 
@@ -136,7 +153,9 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   #adviseOnNetwork(output: string): string {
-    if (!this.#options.plan.isPrivate || !NETWORK_ERROR.test(output)) return '';
+    const { isAlone, isPrivate } = this.#options.plan;
+    if (isAlone) return findFailedConnection(output) === undefined ? '' : ` ${adviseOnMissingServer(isPrivate)}.`;
+    if (!isPrivate || !NETWORK_ERROR.test(output)) return '';
     return ` In its private network, ${APP} reaches only the ports that the compose file publishes: ${this.#listRoutes()}. If it needs other servers, use ${SHARED_NETWORK}.`;
   }
 

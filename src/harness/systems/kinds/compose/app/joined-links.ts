@@ -9,8 +9,8 @@ import type { CallWitness, NetworkControl } from '../../../parts.ts';
 import type { AppNetwork } from './app-network.ts';
 import { APP } from './options.ts';
 
-export function joinLinks(containers: ContainerLinks, app: AppNetwork, clock: Clock): NetworkControl & CallWitness {
-  const all = [containers, ...app.carriers];
+export function joinLinks(containers: ContainerLinks | undefined, app: AppNetwork, clock: Clock): NetworkControl & CallWitness {
+  const all = [containers, ...app.carriers].filter((carrier) => carrier !== undefined);
   const findCarrier = (direction: Direction): NetworkControl | undefined =>
     direction.from === APP || direction.to === APP ? app.findCarrier(direction) : containers;
   const split = <Some extends Direction>(directions: readonly Some[]): (readonly [NetworkControl, Some[]])[] =>

@@ -30,6 +30,8 @@ export interface AppPlan {
   readonly files: ValidHostApp['files'];
   readonly outline: ServiceOutline;
   readonly isPrivate: boolean;
+  /** Whether the system has no compose file. */
+  readonly isAlone: boolean;
   /** The port of this machine's loopback at which the harness reaches the application. */
   readonly entrance: number;
   readonly routes: readonly AppRoute[];
@@ -37,32 +39,68 @@ export interface AppPlan {
   readonly settings: SealPlan['settings'];
 }
 
-export interface AppSurroundings {
-  readonly folder: string;
-  /** Has the folder of the compose file. */
-  readonly read: { readonly directory: string };
-  /** All services, with the application. */
-  readonly outline: readonly ServiceOutline[];
+/** The compose project beside the application. */
+interface AppContainers {
+  readonly model: ComposeModel;
+  /** The folder of the compose file. */
+  readonly directory: string;
   readonly sealPlan: SealPlan;
   readonly place: EnginePlace;
   /** Whether calls must be read, or faults act on them. */
   readonly needsLinks: boolean;
+}
+
+export interface AppSurroundings {
+  readonly folder: string;
+  /** All services, with the application. */
+  readonly outline: readonly ServiceOutline[];
+  /** Absent without a compose file. */
+  readonly containers?: AppContainers;
   /** URL of the run's receiver of spans. */
   readonly receiver: string | undefined;
 }
 
-/** Publishes the ports that the application needs in `model`, and takes them from `freePorts`. @throws LaunchError */
-export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: number[], around: AppSurroundings): AppPlan {
-  const { sealPlan, place, needsLinks, receiver } = around;
+/** Publishes the ports that the application needs in the compose model, and takes them from `freePorts`. @throws LaunchError */
+export function planApp(app: ValidHostApp, freePorts: number[], around: AppSurroundings): AppPlan {
+  const { containers, receiver } = around;
   const isPrivate = hasPrivateNetwork(app);
   const services = new Map(longRunning(around.outline).map((service) => [service.name, service]));
   const outline = known(services.get(APP), 'the outline has the application');
+  const routes = containers ? planRoutes(containers, services, freePorts, isPrivate) : new Map<string, AppRoute>();
+  if (isPrivate && receiver !== undefined) {
+    const { host: upstream, hostname: host, port } = new URL(receiver);
+    // Links neither read nor disturb a member's connections to itself.
+    routes.set(upstream, { host, port: Number(port), to: APP, upstream });
+  }
+  const named = resolve(around.folder, app.cwd);
+  const folder = realPath(pathForTree(around.folder, process.env[GATED_CHECKOUT], named) ?? named);
+  return {
+    command: app.command,
+    folder,
+    root: findProjectRoot(folder, [around.folder, containers?.directory ?? folder]),
+    files: app.files,
+    outline,
+    isPrivate,
+    isAlone: containers === undefined,
+    entrance: known(isPrivate ? freePorts.pop() : outline.ports[0], 'the application has a port'),
+    routes: [...routes.values()],
+    settings: containers?.sealPlan.settings ?? new Map(),
+  };
+}
+
+/** Returns the routes to the published ports, by the address that the application connects to. @throws LaunchError */
+function planRoutes(
+  { model, sealPlan, place, needsLinks }: AppContainers,
+  services: ReadonlyMap<string, ServiceOutline>,
+  freePorts: number[],
+  isPrivate: boolean,
+): Map<string, AppRoute> {
   const routes = new Map<string, AppRoute>();
   for (const published of [...sealPlan.kept, ...sealPlan.moved]) {
     const to = services.get(published.service)?.members[0];
     if (to === undefined || published.protocol !== 'tcp') continue;
     const [host, port] = [published.hostIp.startsWith('127.') ? published.hostIp : '127.0.0.1', Number(published.published)];
-    if (port === outline.ports[0])
+    if (port === services.get(APP)?.ports[0])
       throw new LaunchError(
         `${APP} needs the port ${port}, which ${to} publishes. Leave it out with --without ${published.service}`,
       );
@@ -74,22 +112,5 @@ export function planApp(app: ValidHostApp, model: ComposeModel, freePorts: numbe
     const upstream = `${place.host}:${publish(model, to, published.target, place, freePorts)}`;
     if (!isDirect) routes.set(`${host}:${port}`, { host, port, to, upstream });
   }
-  if (isPrivate && receiver !== undefined) {
-    const { host: upstream, hostname: host, port } = new URL(receiver);
-    // Links neither read nor disturb a member's connections to itself.
-    routes.set(upstream, { host, port: Number(port), to: APP, upstream });
-  }
-  const named = resolve(around.folder, app.cwd);
-  const folder = realPath(pathForTree(around.folder, process.env[GATED_CHECKOUT], named) ?? named);
-  return {
-    command: app.command,
-    folder,
-    root: findProjectRoot(folder, [around.folder, around.read.directory]),
-    files: app.files,
-    outline,
-    isPrivate,
-    entrance: known(isPrivate ? freePorts.pop() : outline.ports[0], 'the application has a port'),
-    routes: [...routes.values()],
-    settings: sealPlan.settings,
-  };
+  return routes;
 }
