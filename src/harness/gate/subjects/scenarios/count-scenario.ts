@@ -4,10 +4,12 @@ import { ExpectedError } from '../../../../runtime/exit-code.ts';
 import type { GatedScenario, GateSubject } from '../../../result/documents/gate.ts';
 import { RouteTable } from '../../../result/routes/route-table.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { factsOf } from '../../../systems/registry.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import { type GateLists, makeId } from '../../lists/listed-ids.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
 import type { GateContext } from '../subject-group.ts';
+import { answerUnseenQueries } from './counts/count-questions.ts';
 import { withoutCounts } from './counts/judge-counts.ts';
 import { chooseLoad, type ChosenLoad, readLoadOfBase } from './loads/choose-load.ts';
 import type { LoadContext } from './loads/count-load.ts';
@@ -56,16 +58,22 @@ export async function countScenario(
     if (mayLackBase(context)) return checkHeadAlone(scenario, failure, context);
     if (!experiment.isBroken('head')) experiment.notes.add(`BASE does not run. ${WITHOUT_BASE_ADVICE}`);
   }
-  return listSubjects(chosen, context);
+  return listSubjects(scenario, chosen, context);
 }
 
-function listSubjects({ experiment, counts, merged, failure }: ChosenLoad, { countsOnly }: GateContext): CountedScenario {
+function listSubjects(
+  { system }: ValidScenario,
+  { experiment, counts, merged, failure }: ChosenLoad,
+  { countsOnly }: GateContext,
+): CountedScenario {
   const { id } = experiment;
   if (failure !== undefined) return { experiment, losses: [withoutCounts(id, 'failed', failure)] };
   if (merged === undefined)
     return { experiment, losses: countsOnly === true ? [withoutCounts(id, 'undecided', NOT_COUNTABLE)] : [] };
   const { changes, losses, questions, added, removed } = merged;
-  experiment.replaceCounts({ changes, losses, questions });
+  const { whyNoQueries } = factsOf(system);
+  const unseen = whyNoQueries === undefined ? [] : [answerUnseenQueries(id, whyNoQueries, countsOnly === true)];
+  experiment.replaceCounts({ changes, losses, questions: [...questions, ...unseen] });
   const isEmpty =
     losses.length === 0 && !questions.some((each) => isBlocking(each) || (each.topic === 'route' && each.answer === 'held'));
   const { timed = [], untimed = [] } = Object.groupBy(losses, (each) => (counts?.losses.includes(each) ? 'timed' : 'untimed'));
