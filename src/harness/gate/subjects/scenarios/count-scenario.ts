@@ -72,7 +72,9 @@ function listSubjects(
     return { experiment, losses: countsOnly === true ? [withoutCounts(id, 'undecided', NOT_COUNTABLE)] : [] };
   const { changes, losses, questions, added, removed } = merged;
   const { whyNoQueries } = factsOf(system);
-  const unseen = whyNoQueries === undefined ? [] : [answerUnseenQueries(id, whyNoQueries, countsOnly === true)];
+  const unseen = whyNoQueries !== undefined && countsOnly === true ? [answerUnseenQueries(id, whyNoQueries)] : [];
+  if (whyNoQueries !== undefined && countsOnly !== true)
+    experiment.notes.add(`No queries were counted, because ${whyNoQueries}.`);
   experiment.replaceCounts({ changes, losses, questions: [...questions, ...unseen] });
   const isEmpty =
     losses.length === 0 && !questions.some((each) => isBlocking(each) || (each.topic === 'route' && each.answer === 'held'));

@@ -88,15 +88,13 @@ export function answerLinks(scenario: string, readings: PassReadings): Question[
 }
 
 /**
- * Answers for a system whose queries no link can see. Without times, nothing else would show a new loop of queries.
+ * Answers a gate of counts alone, if no link can see the queries. Without times, nothing else would show a new loop of queries.
  * @param why a clause that can follow 'because'
  */
-export function answerUnseenQueries(scenario: string, why: string, countsOnly: boolean): Question {
+export function answerUnseenQueries(scenario: string, why: string): Question {
   const asked: PlannedQuestion = { topic: 'link', name: makeId(scenario, 'queries') };
   const reason = `no queries were counted, because ${why}`;
-  return countsOnly
-    ? leaveOpen(asked, reason, 'Leave out --counts-only, so that the gate compares times and CPU time.')
-    : exclude(asked, reason);
+  return leaveOpen(asked, reason, 'Leave out --counts-only, so that the gate compares times and CPU time.');
 }
 
 export function askAboutRoute(scenario: string, route: Pick<CountedRoute, 'load' | 'name'>): PlannedQuestion {
