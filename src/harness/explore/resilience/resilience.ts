@@ -24,6 +24,8 @@ import { answerMatrix, type MatrixPlan, NOT_RUN, UNTESTED, withoutRows } from '.
 
 const NO_DEPENDENCY =
   "no connection between services was seen. The load must reach the code that does so, and programs must use the addresses from address('NAME'), or network: 'private'";
+const SINGLE_MEMBER =
+  'the system has only one service, so it has no dependency that could fail. Add its database or other servers, as with a compose file. To overload the service itself, use --only surge';
 
 /** @throws ScenarioError if a selector names a row or an operation that the survey did not find */
 export async function testResilience(session: ResilienceSession): Promise<Matrix> {
@@ -58,7 +60,8 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
   const ownFailures = listOwnFailures(target);
   const all = listRows(survey, ownFailures);
   const hasSubject = survey.dependencies.length + survey.replicas.length + ownFailures.length > 0;
-  if (!hasSubject && !all.some((row) => isAmong(row, session.only))) return withoutRows({ ...empty, problem: NO_DEPENDENCY });
+  if (!hasSubject && !all.some((row) => isAmong(row, session.only)))
+    return withoutRows({ ...empty, problem: members.length === 1 ? SINGLE_MEMBER : NO_DEPENDENCY });
   const addNote = (text: string): void => {
     runNotes.push(text);
     session.onProgress(text);
