@@ -121,7 +121,7 @@ test.for([
   ["processes({ api: { command: ['node', 'late.cjs'], readyWithin: '1h' } })"],
 ] as const)('the first signal ends the wait for %s', { timeout: 90_000 }, async ([system]) => {
   const { cwd, write } = await makeProject();
-  write('late.cjs', "require('fs').writeFileSync('started', ''); setInterval(() => {}, 1_000);");
+  write('late.cjs', "require('fs').writeFileSync('started', ''); require('fs').watch('.');");
   write(
     'late.ts',
     `import { compose, defineScenario, processes } from '@windtunnel/harness/scenario';
