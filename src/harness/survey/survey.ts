@@ -79,6 +79,8 @@ export interface SurveyReading extends Pick<SurveyLinks, 'routeTable'> {
 export interface RoundFocus {
   /** Their `routeKey`s. */
   readonly routes: ReadonlySet<string>;
+  /** Whether the other routes get a CPU time too. Reading it can take longer than a request. Default false. */
+  readonly measuresCpu?: boolean;
   /** Default: as in other rounds. */
   readonly keepsThinkTime?: boolean;
 }
@@ -236,7 +238,7 @@ export class Survey {
       for (let needsPause = true, isFirst = true; ; isFirst = false) {
         signal.throwIfAborted();
         if (!isFirst && needsPause) await this.#pace(focus);
-        const step = await abortable((pending = this.#step(focus?.keepsThinkTime ?? this.#keepsThinkTime)), signal);
+        const step = await abortable((pending = this.#step(focus)), signal);
         // The pause was meant for another route, and this one keeps the samples that it has.
         if (focus !== undefined && this.#ended.length > 0 && !this.#ended.some((each) => focus.routes.has(routeKey(each))))
           this.#isPaced = false;
@@ -265,7 +267,8 @@ export class Survey {
     this.#isPaced = false;
   }
 
-  async #step(keepsThinkTime: boolean): Promise<SingleStep> {
+  async #step(focus: RoundFocus | undefined): Promise<SingleStep> {
+    const keepsThinkTime = focus?.keepsThinkTime ?? this.#keepsThinkTime;
     const { sender, links, startCpuMeter, goProfiler, outsideGuard } = this.#options;
     // A connection during the pause belongs to a job or a timer.
     if (outsideGuard !== undefined) await outsideGuard.take();
@@ -274,7 +277,7 @@ export class Survey {
     if (matching !== undefined) await matching.matchClosed();
     const idleCores = this.#isPaced ? this.#readIdleCores?.() : undefined;
     const endGoProfiles = goProfiler && (await goProfiler.begin());
-    const readCpu = this.#log === undefined ? undefined : startCpuMeter?.();
+    const readCpu = this.#log !== undefined && (this.#isPaced || focus?.measuresCpu === true) ? startCpuMeter?.() : undefined;
     const step = await sender.step({ originMs: this.#originMs, keepsThinkTime });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
     const profiles = endGoProfiles && (await endGoProfiles());

@@ -30,6 +30,7 @@ const MIN_BATCH_ROUNDS = 5;
 export function planCounting(judge: (readings: PassReadings) => JudgedCounts, needsTimes: boolean): PassPlan {
   return {
     first: needsTimes ? FULL_PASS : SHORT_PASS,
+    measuresCpu: needsTimes,
     planMore(readings, { rounds, elapsedMs }) {
       const { needs, changes } = judge(readings);
       const { doubtful, rare, fewestRequests } = needs;

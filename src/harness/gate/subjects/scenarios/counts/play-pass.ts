@@ -32,6 +32,8 @@ export interface PassBatch extends RoundBatch {
 export interface PassPlan {
   readonly first: PassBatch;
   readonly planMore?: (readings: PassReadings, progress: RoundProgress) => PassBatch | undefined;
+  /** Whether requests without pauses need a CPU time. */
+  readonly measuresCpu?: boolean;
   /** Whether more single jobs are needed. Default: workers are not counted. */
   readonly needsJobs?: (readings: PassReadings) => boolean;
 }
@@ -73,20 +75,24 @@ export async function playPassTogether(
     readings = shareNames(known(read.get('base'), 'BASE runs'), known(read.get('head'), 'HEAD runs'), listNames(passes));
     return plan.planMore?.(readings, progress);
   };
-  await followPlan(surroundings.clock, { first: plan.first, planMore }, createPlayer(passes, surroundings));
+  await followPlan(surroundings.clock, { first: plan.first, planMore }, createPlayer(passes, plan, surroundings));
   const ofRequests = known(readings, 'each batch is read');
   return plan.needsJobs === undefined ? ofRequests : addJobs(ofRequests, passes, plan.needsJobs, surroundings);
 }
 
 /** The function that it returns plays one round on both sides. A round with a focus also goes without think time, if that works. */
-function createPlayer(passes: Passes, surroundings: PassSurroundings): (round: number, batch: PassBatch) => Promise<void> {
+function createPlayer(
+  passes: Passes,
+  { measuresCpu }: PassPlan,
+  surroundings: PassSurroundings,
+): (round: number, batch: PassBatch) => Promise<void> {
   let usualFailures = 0;
   let keepsThinkTime = false;
   return async (round, { focus: routes }) => {
     surroundings.onRound?.(`iteration ${round}`);
     // Requests without pauses could queue jobs faster than a worker finishes them.
     const hasJobs = [...passes.values()].some(({ jobs }) => jobs?.hasJobs);
-    const focus = routes === undefined || hasJobs ? undefined : { routes, keepsThinkTime };
+    const focus = routes === undefined || hasJobs ? undefined : { routes, keepsThinkTime, ...(measuresCpu && { measuresCpu }) };
     const failures = sum((await onBothSides(passes, surroundings, (pass) => pass.playRound(focus))).values());
     if (focus === undefined) usualFailures = Math.max(usualFailures, failures);
     keepsThinkTime ||= failures > usualFailures;
