@@ -10,7 +10,6 @@ import {
   lowerMedianOf,
   type Measurement,
   medianIn,
-  partRows,
   type PeersResult,
   problems,
   startRows,
@@ -51,7 +50,6 @@ export function withResult(page: string, result: PeersResult, file: string): str
 /** Has INVALID rounds too: a closed loop that saturates the generator is what is measured here. */
 function generatorsPart({ contests }: PeersResult): string {
   const starts = contests.filter(({ loop }) => loop === 'once');
-  const parts = contests.filter(({ loop }) => loop === 'parts');
   const rows = contests
     .filter(({ loop }) => loop === 'closed' || loop === 'open')
     .flatMap((contest) => {
@@ -75,7 +73,7 @@ function generatorsPart({ contests }: PeersResult): string {
   const heading = ['load', 'generator', 'requests/s', 'ours / this', 'CPU time', 'p50', 'p99', 'p99 from the schedule', 'rounds'];
   // The page is for users, so it shows the ratios without the goals.
   const ratios = goalRows(contests).map((cells) => cells.slice(0, 2));
-  return `${[ratios, [heading, ...rows], ...starts.map(startRows), ...parts.map(partRows)].map(markdown).join('\n\n')}\n`;
+  return `${[ratios, [heading, ...rows], ...starts.map(startRows)].map(markdown).join('\n\n')}\n`;
 }
 
 function storesPart({ contests: stores, machine, versions }: PeersResult): string {
