@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { answerSubject } from '../../../../verdict/gate-questions.ts';
 import { SpanCounts } from './span-counts.ts';
 
 /** Returns 100 requests with one statement, of which `costly` have 31. */
@@ -54,4 +55,12 @@ test('spans that only BASE sends leave the counts open', () => {
 
 test('memory is bounded', () => {
   expect(judge(send(0), send(0, 9), { rounds: 50 })).toMatchObject([{ singleRequests: 2_000 }]);
+});
+
+test('no loss of evidence lets more statements pass', () => {
+  const some = [1, 2, 3, 50, 100];
+  for (const [inBase, inHead] of [...some.flatMap((one) => some.map((other) => [one, other])), [10, 0]]) {
+    const [row] = judge(send(0, 3).slice(0, inBase), send(0, 13).slice(0, inHead), { rounds: 1 });
+    expect(answerSubject(row).answer).toBeOneOf(['not answered', 'failed']);
+  }
 });
