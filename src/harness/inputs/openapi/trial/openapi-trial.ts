@@ -120,7 +120,7 @@ async function runTrial(
     // The list of members that are not ready yet would take a line for each change.
     const onStep = (step: string): void => (step.startsWith('waiting for') ? undefined : options.say(step));
     const startMs = systemClock.now();
-    using starting = new DisposableStack();
+    await using starting = new AsyncDisposableStack();
     starting.defer(
       every(systemClock, PROGRESS_MS, () =>
         options.say(`the system is still starting (${formatDuration(systemClock.now() - startMs)})`),
