@@ -75,6 +75,8 @@ export interface SystemFacts {
   readonly comesFrom?: 'folder' | 'windtunnel' | undefined;
   /** Present if no link can see the system's queries. A clause that can follow 'because'. */
   readonly whyNoQueries?: string;
+  /** Present if the system brings the project's own tests, which take the place of loads. */
+  readonly hasTests?: true;
   /** Requirements besides this program, such as 'a Docker engine'. */
   readonly needs: readonly string[];
   /** host:port of the system's gRPC servers, if known before the launch. */

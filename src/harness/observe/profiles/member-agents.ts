@@ -36,6 +36,7 @@ export class MemberAgents {
   readonly #folder: string;
   readonly #clock: Clock;
   #leftOut: string | undefined;
+  #only: readonly number[] | undefined;
   /** The agents' variables that the member has no value for. */
   #introduced: (readonly [variable: string, value: string])[] = [];
 
@@ -74,12 +75,15 @@ export class MemberAgents {
     return this.#introduced.map(([variable, value]) => ({ variable, value, hidesValue: hiding.includes(variable) }));
   }
 
+  /** See `MemberProfiling`. */
+  limit(pids: readonly number[]): void {
+    if (pids.join() !== this.#only?.join()) this.#publish('only', pids.join(' '));
+    this.#only = pids;
+  }
+
   /** Resolves when the processes take samples. */
   async start(work: ProfiledWork, signal: AbortSignal): Promise<void> {
-    const part = join(this.#folder, 'record.part');
-    writeFileSync(part, work === 'requests' ? work : '', { flag: 'wx' });
-    chmodSync(part, 0o644);
-    renameSync(part, join(this.#folder, 'record'));
+    this.#publish('record', work === 'requests' ? work : '');
     await this.#awaitEndOf('idle', signal);
   }
 
@@ -121,6 +125,13 @@ export class MemberAgents {
     return { processes, problem: problems[0] ?? (processes.length === 0 ? this.#leftOut : undefined) };
   }
 
+  #publish(name: string, content: string): void {
+    const part = join(this.#folder, `${name}.part`);
+    writeFileSync(part, content, { flag: 'wx' });
+    chmodSync(part, 0o644);
+    renameSync(part, join(this.#folder, name));
+  }
+
   async #awaitEndOf(old: 'idle' | 'recording', signal: AbortSignal): Promise<void> {
     const isAwaited = (): boolean =>
       this.#listStates().some(({ state, ageMs }) => (state === old || state === 'busy') && ageMs < SILENT_MS[state]);
@@ -129,9 +140,13 @@ export class MemberAgents {
 
   #listStates(): { runtime: ProfiledRuntime; state: string; ageMs: number }[] {
     const ageMs = (name: string): number => this.#clock.wallTime() - lstatSync(join(this.#folder, name)).mtimeMs;
-    return this.#list('state').flatMap(
-      ({ runtime, name }) => attempt(() => ({ runtime, state: this.#read(name), ageMs: ageMs(name) })) ?? [],
-    );
+    const isWanted = ({ name }: { readonly name: string }): boolean => {
+      const [, pid] = /^(\d+)-/.exec(name) ?? [];
+      return pid === undefined || this.#only?.includes(Number(pid)) !== false;
+    };
+    return this.#list('state')
+      .filter(isWanted)
+      .flatMap(({ runtime, name }) => attempt(() => ({ runtime, state: this.#read(name), ageMs: ageMs(name) })) ?? []);
   }
 
   #list(ending: string): { runtime: ProfiledRuntime; name: string }[] {

@@ -59,6 +59,11 @@ export class SystemProfiler implements MemberProfiling, AsyncDisposable {
     return agents.attach(program);
   }
 
+  limit(member: string, pids: readonly number[]): void {
+    if (!this.#agents.has(member) && !this.#problems.has(member)) this.attach(member, { variables: {} });
+    this.#agents.get(member)?.limit(pids);
+  }
+
   skip(member: string, reason: string): void {
     this.#agents.delete(member);
     this.#problems.set(member, reason);

@@ -56,12 +56,16 @@ export class CpuMeter {
       const root = this.#containers.get(id)?.pid;
       return root === undefined ? (family === undefined ? [] : [[id, family]]) : [[id, { root }]];
     });
-    if (families.length === 0 || process.platform !== 'linux') return new Map();
+    const listed = this.#members.flatMap(({ id, pids }) => (pids === undefined ? [] : [[id, pids] as const]));
+    if (families.length + listed.length === 0 || process.platform !== 'linux') return new Map();
     const endedBefore = this.#endedSeconds;
     this.#endedSeconds = new Map();
     const readFamily = (pids: readonly number[]): FamilySeconds =>
       new Map(pids.flatMap((pid) => this.#readProcess(pid, endedBefore.get(pid))));
-    const all = [...this.#owners.find(new Map(families))].map(([member, pids]) => [member, readFamily(pids)] as const);
+    const found = families.length === 0 ? [] : this.#owners.find(new Map(families));
+    const all = [...new Map<string, readonly number[]>([...found, ...listed])].map(
+      ([member, pids]) => [member, readFamily(pids)] as const,
+    );
     return new Map(all.filter(([, { size }]) => size > 0));
   }
 

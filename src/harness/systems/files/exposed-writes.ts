@@ -14,8 +14,8 @@ import { listSharedPaths } from './project-folders.ts';
 
 const SQLITE_HEADER = 'SQLite format 3\0';
 const SQLITE_MIN_PAGE_BYTES = 512;
-/** Logs, and the databases of editors and package managers. */
-const NOT_DATA = /\.(log|out)$|[/._-]caches?\b|\/\.?pnpm\b|\/\.(idea|vs|vscode|nx|direnv|devenv)\//i;
+/** Logs, and the databases of editors, package managers and a browser's certificates. */
+const NOT_DATA = /\.(log|out)$|[/._-]caches?\b|\/\.?pnpm\b|\/\.?pki\/nssdb\/|\/\.(idea|vs|vscode|nx|direnv|devenv)\//i;
 
 export class ExposedWrites {
   readonly #covered: readonly string[];

@@ -33,6 +33,8 @@ export interface PrivateFiles extends AsyncDisposable {
   readonly enter: (folder: string) => string[];
   /** Points the absolute paths in a text at the private files. */
   readonly rewrite: (text: string) => string;
+  /** Returns the path by which this process reaches the private version of a file. */
+  readonly reach: (path: string) => string;
 }
 
 /** @throws MountError if `means` is 'overlay' and there is none; otherwise like `ProjectCopy.take` */
@@ -72,7 +74,14 @@ async function useCopy(options: PrivateFilesOptions, cleanup: AsyncDisposableSta
   const isMounted = findMountProblem() === undefined;
   const { prefix, moved } = cleanup.use(await ProjectCopy.take({ ...options, folders, shared, isMounted }));
   if (moved !== undefined)
-    return { kind: 'moved copy', folders, variables: {}, enter: () => [], rewrite: (text) => moved.rewrite(text) };
+    return {
+      kind: 'moved copy',
+      folders,
+      variables: {},
+      enter: () => [],
+      rewrite: (text) => moved.rewrite(text),
+      reach: (path) => moved.rewrite(path),
+    };
   for (const path of shared)
     if (statSync(path).isDirectory()) mkdirSync(prefix + path, { recursive: true });
     else closeSync(openSync(prefix + path, 'a'));
@@ -92,5 +101,5 @@ function describeMounted(kind: Opened['kind'], folders: string[], mounts: Mounts
   const inProject = join(root, basename(mkdtempSync(mounts.reach(join(root, '.windtunnel-tmp-')))));
   const link = join(cleanup.adopt(makeScratchFolder(mkdtempSync(join(tmpdir(), 'windtunnel-'))), removeScratchFolder), 'tmp');
   symlinkSync(inProject, link);
-  return { kind, folders, variables: { TMPDIR: link }, enter: mounts.enter, rewrite: (text) => text };
+  return { kind, folders, variables: { TMPDIR: link }, enter: mounts.enter, reach: mounts.reach, rewrite: (text) => text };
 }

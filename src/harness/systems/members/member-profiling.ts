@@ -5,6 +5,8 @@ export interface MemberProfiling {
   readonly folder: string;
   /** May be called again when the member restarts. */
   attach(member: string, program: ProfiledProgram): AttachedProfiler;
+  /** Lets only these processes of the member take samples, until the next call. */
+  limit?(member: string, pids: readonly number[]): void;
   /** Records why a member cannot be profiled. */
   skip(member: string, reason: string): void;
 }

@@ -43,6 +43,8 @@ export interface SeenMember {
   readonly logFile: string;
   /** The member's processes. Defined while it runs on this machine. */
   readonly family: Family | undefined;
+  /** The member's processes, if they are no family, because tests have started them. */
+  readonly pids?: readonly number[] | undefined;
   /** The member's resource usage. Defined while it runs as a container. Each restart has a new stream. */
   readonly usage: UsageStream | undefined;
   /**

@@ -36,11 +36,21 @@ export function listSocketInodes(pids: readonly number[]): number[] {
 /** Returns no Unix sockets as destinations: `findUnixServers` does. @throws if the sockets cannot be read */
 export function readProcessSockets(pids: readonly number[]): ProcessSockets {
   if (process.platform === 'linux') return readInodes(new Set(listSocketInodes(pids)));
-  return { ...sortSockets(pids.length === 0 ? [] : parseLsof(runLsof(pids))), paths: [] };
+  return { ...sortSockets(readTcpSockets(pids)), paths: [] };
+}
+
+/** @throws if the sockets cannot be read */
+export function readTcpSockets(pids: readonly number[]): TcpSocket[] {
+  if (pids.length === 0) return [];
+  return process.platform === 'linux' ? selectTcpSockets(new Set(listSocketInodes(pids))) : parseLsof(runLsof(pids));
+}
+
+function selectTcpSockets(inodes: ReadonlySet<number>): TcpSocket[] {
+  return ['tcp', 'tcp6'].flatMap((table) => ipSockets(tableOf(process.pid, table), 'TCP', (each) => inodes.has(each), []));
 }
 
 export function readInodes(inodes: ReadonlySet<number>): ProcessSockets {
-  const tcp = ['tcp', 'tcp6'].flatMap((table) => ipSockets(tableOf(process.pid, table), 'TCP', (each) => inodes.has(each), []));
+  const tcp = selectTcpSockets(inodes);
   const paths = unixPaths(tableOf(process.pid, 'unix')).flatMap(([inode, path]) => (inodes.has(inode) ? path : []));
   return { ...sortSockets(tcp), paths };
 }

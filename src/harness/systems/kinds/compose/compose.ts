@@ -73,6 +73,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
           'needs to know which instance is the leader: give a service the function `role`',
       },
       comesFrom: 'folder',
+      ...(system.app?.tests !== undefined && { hasTests: true }),
       ...(hasComposeFiles(system) ? { needs: ['Docker Compose'] } : { needs: [], whyNoQueries: WHY_NO_QUERIES }),
     };
   },
@@ -83,7 +84,11 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const commands = services.map(({ image, entrypoint, command }) => [image?.replace(/[:@][^/]*$/, ''), entrypoint, command]);
     if (system.app !== undefined) {
       const folders = [resolve(folder, system.app.cwd)];
-      return { commands: `${system.app.command}\n${JSON.stringify(commands)}`, folders, runsIn: 'host' };
+      return {
+        commands: [system.app.command, system.app.tests, JSON.stringify(commands)].filter(Boolean).join('\n'),
+        folders,
+        runsIn: 'host',
+      };
     }
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };

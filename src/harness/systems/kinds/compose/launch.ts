@@ -25,7 +25,7 @@ import { AppFiles, ExposedWriteError, withCopyIfNeeded } from './app/app-files.t
 import { checkAppSeal } from './app/app-seal.ts';
 import { noteExposure } from './app/exposure.ts';
 import { hasPrivateNetwork } from './app/namespace.ts';
-import { APP } from './app/options.ts';
+import { APP, findMainCommand } from './app/options.ts';
 import { planApp } from './app/plan.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
@@ -50,6 +50,7 @@ import type { Created } from './places.ts';
 import { ComposeSystem } from './system.ts';
 import { createCleanup } from '../../../../runtime/clean-up.ts';
 import { blockMountedSockets } from './seal/mounted-sockets.ts';
+import { hasOnlyDependencies } from './only-dependencies.ts';
 
 /**
  * Starts the compose file's services, and resolves when all are ready.
@@ -96,7 +97,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     launchOnFreePorts(most + ofApp + 2 * moved.size, random, async (ports) => {
       const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks, haveLinksFailed };
       const usable = ports.filter((port) => !moved.has(port));
-      const attempt = await withCopyIfNeeded(system.app?.command, () =>
+      const attempt = await withCopyIfNeeded(system.app && findMainCommand(system.app), () =>
         launchOn([...usable], { ...common, movesPorts, read: structuredClone(read) }),
       );
       launched = attempt;
@@ -222,6 +223,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         containers: {
           model,
           directory: read.directory,
+          front,
           sealPlan: attempt.sealPlan,
           place: await enginePlace(engine),
           needsLinks: needsAppLinks(attempt.network, attempt),
@@ -305,7 +307,8 @@ function chosenFront(
   system: ValidComposeFile,
   onNote: Attempt['onNote'],
 ): string | undefined {
-  const isApp = system.app !== undefined && (system.requestsTo ?? APP) === APP;
+  const isOnHost = system.app !== undefined && (system.app.command !== undefined || hasOnlyDependencies(outline));
+  const isApp = isOnHost && (system.requestsTo ?? APP) === APP;
   const { service, isGuessed } = (isApp ? undefined : frontOf(outline, system.requestsTo, system[definition])) ?? {};
   const portless = outline.find(({ name, ports, settings: { metrics, ready } }) => {
     const isAsked = ready === 'tcp' || (typeof ready === 'object' && 'http' in ready);
@@ -315,7 +318,7 @@ function chosenFront(
     throw new LaunchError(
       `neither the compose file nor the image has a port for ${portless.name}: give that service a \`port\` in a scenario, or add \`expose\` to it in the compose file`,
     );
-  if (service !== undefined && isGuessed === true)
+  if (service !== undefined && isGuessed === true && system.app?.tests === undefined)
     onNote(
       `${GUESSED_FRONT} ${service.name}, port ${service.ports[0]}. --service chooses another service, as does the option requestsTo of a scenario`,
     );

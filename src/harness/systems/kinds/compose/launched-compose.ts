@@ -52,6 +52,7 @@ export function printNoteOnce(note: string): void {
 /** Treats the application's port as a published one, so that a load that names it cannot reach the user's own copy. */
 export function addApp(launched: LaunchedCompose, app: ServiceOutline | undefined): LaunchedCompose {
   if (app === undefined) return launched;
+  if (launched.running.tests !== undefined) return { ...launched, outline: [...launched.outline, app] };
   const { running, outline, movedPorts } = launched;
   const port = known(running.appPort, 'the application listens');
   const { endpoint, directEndpoint } = known(

@@ -16,7 +16,7 @@ import {
   serviceName,
 } from '../../services/options.ts';
 import type { CallableService } from '../../services/callable-service.ts';
-import { type HostApp, hostAppSchema } from './app/options.ts';
+import { type HostApp, hostAppSchema, type HostTests } from './app/options.ts';
 
 /** The member that the functions of a compose file's service receive. */
 export type ComposeMember = Omit<Member, 'address' | 'addresses'>;
@@ -71,7 +71,7 @@ export interface ComposeFiles {
    * The command that starts an application on this machine, such as 'npm start'. It becomes the service `app`, which gets the
    * requests, and whose calls to the published ports reach the run's own containers.
    */
-  readonly app?: string | HostApp;
+  readonly app?: string | HostApp | HostTests;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
   /** Services that are not started. Other services do not wait for them. */

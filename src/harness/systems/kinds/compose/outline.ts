@@ -4,7 +4,7 @@ import { didYouMean } from '../../../../runtime/did-you-mean.ts';
 import { strangersIn } from '../../found/metrics-paths.ts';
 import type { Member } from '../../running-system.ts';
 import { definition, RESERVED } from '../../services/options.ts';
-import { APP } from './app/options.ts';
+import { APP, nameHostService } from './app/options.ts';
 import type { ComposeModel, ModelService } from './model.ts';
 import { hasComposeFiles, type ServiceSettings, type ValidComposeFile } from './options.ts';
 import { exposedTcp, isFixed, mainFirst, publishedTcp } from './ports.ts';
@@ -72,9 +72,10 @@ export function outlineOf(
 /** Adds the application on the host, if the system has one, to the services of its file. */
 export function withApp(outline: readonly ServiceOutline[], system: ValidComposeFile): ServiceOutline[] {
   if (system.app === undefined) return [...outline];
-  const { [APP]: settings = {} } = system[definition];
+  const host = nameHostService(system.app, outline);
+  const { [host]: settings = {} } = system[definition];
   const needs = outline.map(({ name }) => name);
-  return [...outline, ...outlineOf({ services: { [APP]: {} } }, { [APP]: settings }).map((app) => ({ ...app, needs }))];
+  return [...outline, ...outlineOf({ services: { [host]: {} } }, { [host]: settings }).map((app) => ({ ...app, needs }))];
 }
 
 /** Services whose members run until the end. */

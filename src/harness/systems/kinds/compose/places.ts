@@ -2,7 +2,6 @@
 
 import type { CommonDefinition, Member } from '../../services/options.ts';
 import { MAIN_PORT, type Place } from '../../services/service-system.ts';
-import { APP } from './app/options.ts';
 import type { AppPlan } from './app/plan.ts';
 import type { ServiceContainer } from './container.ts';
 import { healthBudgetMs } from './health.ts';
@@ -58,5 +57,5 @@ export function placeApp(plan: AppPlan): AppPlace {
     readyWithin,
     stop: { signal: 'SIGTERM', grace: 10_000 },
   };
-  return { name: APP, service: APP, index: 0, ports: { [MAIN_PORT]: entrance }, definition, outline, plan };
+  return { name: outline.name, service: outline.name, index: 0, ports: { [MAIN_PORT]: entrance }, definition, outline, plan };
 }

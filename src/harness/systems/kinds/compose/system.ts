@@ -40,6 +40,7 @@ import { runCommand, runSetupCommands } from './setup-commands.ts';
 import { startInOrder } from './startup.ts';
 import type { SystemExtent } from '../../outside/extent.ts';
 import { noteOutsideServers } from '../../outside/outside-notes.ts';
+import type { AppTests } from './app/app-tests.ts';
 
 export interface ComposeSystemOptions
   extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling' | 'outsideGuard'> {
@@ -86,6 +87,7 @@ const FORWARDING_NOTE = `the times include a proxy that forwards the connections
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember | AppMember> {
   readonly disconnecting: DisconnectControl | undefined;
+  tests: AppTests | undefined;
   readonly #options: ComposeSystemOptions;
   readonly #created: readonly Created[];
   readonly #jobs: readonly Job[];
@@ -108,7 +110,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const places = created.filter(({ outline }) => !outline.isJob).map(placeOf);
     super({ ...options, links: undefined }, options.app === undefined ? places : [...places, placeApp(options.app)]);
     // The application starts after the containers, their jobs and its set-up commands.
-    if (options.app !== undefined) this.absent.add(APP);
+    if (options.app !== undefined) this.absent.add(options.app.outline.name);
     const { clock, project } = options;
     this.#options = options;
     this.#created = created;
@@ -187,7 +189,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#stopping.signal.throwIfAborted();
     const started = Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
     if (app === undefined) await Promise.all([started, this.#setUp(setup, started)]);
-    else await started.then(() => this.#startApp(setup));
+    else await started.then(() => this.#startApp(app, setup));
     await this.#connectSwitch();
     await this.#connectLinks();
     await this.#connectApp();
@@ -215,6 +217,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.#networkStart?.catch(() => {});
     await this.#switch?.stop();
     await Promise.all([...[...this.servers.values(), ...this.#jobs].map((server) => server.kill()), this.#links?.stop()]);
+    await this.tests?.[Symbol.asyncDispose]();
     await this.#appNetwork?.stop();
     await this.#options.remove();
     await super.stop();
@@ -279,7 +282,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       guard: this.guard,
       environment: tracing === undefined ? {} : tracingEnvironment(APP, tracing.receiver),
       profiling,
-      logFile: this.#logOf(APP),
+      logFile: this.#logOf(member.name),
       clock: this.clock,
       onEvent: this.report,
       onNote,
@@ -293,10 +296,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   }
 
   /** Starts the application after its last set-up command. Later commands may need the tables that it creates at its start. */
-  async #startApp(setup: readonly SetupCommand[]): Promise<void> {
+  async #startApp(plan: AppPlan, setup: readonly SetupCommand[]): Promise<void> {
     const { onStep } = this.#options;
     const before = setup.findLastIndex(({ service }) => service === APP) + 1;
     await this.#appNetwork?.open();
+    await this.#openTests(plan);
+    if (plan.tests?.startsApp === false) return this.#setUp(setup);
     await this.#setUp(setup.slice(0, before));
     this.#stopping.signal.throwIfAborted();
     onStep?.(`waiting for ${APP} to be ready`);
@@ -305,11 +310,30 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.#setUp(setup.slice(before));
   }
 
+  async #openTests(plan: AppPlan): Promise<void> {
+    const member = this.server(plan.outline.name);
+    if (plan.tests === undefined || !(member instanceof AppMember)) return;
+    const { AppTests } = await import('./app/app-tests.ts');
+    this.#stopping.signal.throwIfAborted();
+    const network = known(this.#appNetwork, 'the network starts first');
+    const files = known(this.#options.appFiles, 'an application has files');
+    this.tests = new AppTests({
+      plan,
+      tests: plan.tests,
+      member,
+      network,
+      files,
+      profiling: this.#options.profiling,
+      clock: this.clock,
+    });
+    await this.tests.open();
+  }
+
   /** Adds the application's links to the parts that `#connectLinks` has set. */
   async #connectApp(): Promise<void> {
     const [app, links] = [this.#appNetwork, this.#links];
     if (app === undefined) return;
-    const sources = [app.observed, links?.observed].filter((source) => source !== undefined);
+    const sources = [this.tests?.calls ?? app.observed, links?.observed].filter((source) => source !== undefined);
     if (sources.length > 0)
       this.calls = { take: async () => mergeReports(await Promise.all(sources.map((each) => each.take()))) };
     const carriers = [...app.carriers, ...(links === undefined ? [] : [links])];
@@ -317,7 +341,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const { linkNetworks, observed, callReading } = this.#options;
     const hasFaultLinks = linkNetworks !== undefined && observed === undefined;
     if (!hasFaultLinks) {
-      if (this.#options.app?.isPrivate === true) this.notes.push(FORWARDING_NOTE);
+      if (this.#options.app?.isPrivate === true && this.tests === undefined) this.notes.push(FORWARDING_NOTE);
       return;
     }
     const joined = joinLinks(links, app, this.clock);

@@ -13,6 +13,8 @@ const POLL_MS = 100;
 const POLLS_PER_HEARTBEAT = 10;
 const MAX_WAITS = 100000;
 const MAX_FRAMES = 50;
+/** A recording that follows another within this time continues it, and leaves the optimised code alone. */
+const MAX_BREAK_MS = 1000;
 const PACKAGE_MANAGER = /\/(npm|npx|yarn|pnpm)(-cli)?(\.c?js)?$/;
 
 /** @type {<T>(action: () => T) => T | undefined} */
@@ -134,6 +136,8 @@ function describeScripts(session, urls) {
   }));
 }
 
+let stoppedMs = 0;
+
 /** Starts sampling. Returns a function that ends it, and saves the profile. @type {(withWaits: boolean) => () => void} */
 function record(withWaits) {
   const session = new (require('inspector').Session)();
@@ -143,7 +147,7 @@ function record(withWaits) {
   const now = createClock();
   session.post('Profiler.start');
   // V8 charges a loop that was optimised before the start to its caller. Switching coverage on discards all optimised code.
-  if (!process.env.NODE_V8_COVERAGE) {
+  if (!process.env.NODE_V8_COVERAGE && Date.now() - stoppedMs > MAX_BREAK_MS) {
     session.post('Profiler.startPreciseCoverage');
     session.post('Profiler.stopPreciseCoverage');
   }
@@ -161,15 +165,21 @@ function record(withWaits) {
       save('json', JSON.stringify({ profile, offsetMs, calls, scripts, folder: process.cwd(), agent: __filename }));
     } finally {
       session.disconnect();
+      stoppedMs = Date.now();
     }
   };
+}
+
+function isListed() {
+  const path = join(FOLDER, 'only');
+  return !fs.existsSync(path) || fs.readFileSync(path, 'utf8').split(' ').includes(String(process.pid));
 }
 
 function serve() {
   const request = join(FOLDER, 'record');
   let [finish, polls] = [undefined, 0];
   const poll = () => {
-    const hasChanged = fs.existsSync(request) !== (finish !== undefined);
+    const hasChanged = (fs.existsSync(request) && isListed()) !== (finish !== undefined);
     if (hasChanged) {
       save('state', 'busy');
       const running = finish;

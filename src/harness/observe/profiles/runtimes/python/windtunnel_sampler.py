@@ -198,11 +198,15 @@ class Agent:
         request = os.path.join(FOLDER, "record")
         self.report("idle")
         while self.sleep(POLL_SECONDS):
-            is_wanted = os.path.exists(request)
+            is_wanted = os.path.exists(request) and self.is_listed()
             if is_wanted:
                 self.record(request)
             self.report("idle", is_wanted)
         os.unlink(self.stem + "state")
+
+    def is_listed(self) -> bool:
+        only = read_text(os.path.join(FOLDER, "only"))
+        return only is None or str(self.pid) in only.split()
 
     def record(self, request: str) -> None:
         recording = Recording(self.main_thread, read_text(request) == "requests")

@@ -92,6 +92,11 @@ export class AppFiles implements AsyncDisposable {
     return this.#own?.rewrite(text) ?? text;
   }
 
+  /** See `PrivateFiles`. */
+  reach(path: string): string {
+    return this.#own?.reach(path) ?? path;
+  }
+
   /** Returns an error if the programs write to a file of the user. Later launches then fail with it too. */
   findExposedWrite(families: readonly Family[]): ExposedWriteError | undefined {
     const path = this.#writes?.findWritten(families);

@@ -50,10 +50,13 @@ export function markCommands(mark: string): string {
 }
 
 export class AppMember extends ServiceMember<Member, CommonDefinition> implements SetupMember {
+  /** See `SeenMember`. */
+  pids: readonly number[] | undefined;
   readonly #options: AppMemberOptions;
   #listensSinceMs: number | undefined;
   readonly #running = new Set<ChildHandle>();
   #setup: ChildHandle | undefined;
+  #tests: ChildHandle | undefined;
   #exposedWrite: ExposedWriteError | undefined;
   /** The application's other ports, while it does not listen on the wanted one. */
   #otherPorts: readonly number[] | undefined;
@@ -78,12 +81,19 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
       this.log(line);
     };
     const [{ code }] = await Promise.all([handle.ended, readLines(handle.stdout, keep), readLines(handle.stderr, keep)]);
-    this.#refuseExposedWrite();
+    this.refuseExposedWrite();
     return { exitCode: code ?? 1, output: `${tail.text}\n${this.#adviseOnNetwork(tail.text).trim()}` };
   }
 
+  /** Starts a test command, whose servers get this member's profilers. An undefined variable is removed. */
+  async startTests(command: string, variables: NodeJS.ProcessEnv): Promise<ChildHandle> {
+    const { mark, profiling } = this.#options;
+    this.#tests = await this.#run(['/bin/sh', '-c', command], markCommands(mark), profiling, variables);
+    return this.#tests;
+  }
+
   override async start(): Promise<void> {
-    await super.start().finally(() => this.#refuseExposedWrite());
+    await super.start().finally(() => this.refuseExposedWrite());
   }
 
   protected override log(line: string): void {
@@ -109,6 +119,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
 
   override kill(): Promise<string> {
     this.#setup?.kill('SIGKILL');
+    this.#tests?.kill('SIGKILL');
     return super.kill();
   }
 
@@ -192,7 +203,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     if (this.#exposedWrite !== undefined) for (const handle of this.#running) handle.kill('SIGKILL');
   }
 
-  #refuseExposedWrite(): void {
+  refuseExposedWrite(): void {
     this.#stopAtExposedWrite();
     if (this.#exposedWrite !== undefined) throw this.#exposedWrite;
   }
@@ -200,7 +211,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   #watchWrites(handle: ChildHandle): void {
     const schedule = (): (() => void) =>
       this.clock.schedule(
-        WRITES_POLL_MS[this.firstStartMs === undefined || handle === this.#setup ? 'starting' : 'ready'],
+        WRITES_POLL_MS[(this.firstStartMs ?? this.#tests) === undefined || handle === this.#setup ? 'starting' : 'ready'],
         () => {
           this.#stopAtExposedWrite();
           cancel = schedule();
@@ -214,7 +225,12 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     });
   }
 
-  async #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
+  async #run(
+    args: readonly string[],
+    mark: string,
+    profiling?: MemberProfiling,
+    variables: NodeJS.ProcessEnv = {},
+  ): Promise<ChildHandle> {
     const { plan, network, files, guard } = this.#options;
     const checkout = process.env[GATED_CHECKOUT];
     const environment: NodeJS.ProcessEnv = {
@@ -223,6 +239,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
       ...(plan.outline.ports[0] !== undefined && { PORT: String(plan.outline.ports[0]) }),
       ...files.variables,
       ...this.variables(),
+      ...variables,
       [MARK]: mark,
     };
     for (const [name, value] of Object.entries(environment)) environment[name] = value && files.rewrite(value);

@@ -21,6 +21,7 @@ import { type End, ipSockets } from '../../../sockets/socket-tables.ts';
 import type { AppFiles } from './app-files.ts';
 import { APP } from './options.ts';
 import type { AppPlan } from './plan.ts';
+import { NetworkAdmin } from './network-admin.ts';
 
 export interface AppNetworkOptions {
   readonly plan: AppPlan;
@@ -37,6 +38,8 @@ export class AppNetwork {
   observed: CallSource | undefined;
   /** The address at which the application listens in its network, once that is known. */
   listener: End | undefined;
+  /** Present in a private network. */
+  readonly admin: NetworkAdmin | undefined;
   readonly #options: AppNetworkOptions;
   readonly #program: Program;
   readonly #outbound: RemoteLinks;
@@ -52,12 +55,13 @@ export class AppNetwork {
     // The private network's namespaces inherit the mounts of the files.
     const enter = plan.isPrivate ? files.enter(plan.folder) : [];
     this.#program = startProgram([...enter, process.execPath, program, plan.isPrivate ? 'outer' : 'shared', String(seed)], {
-      stdio: ['pipe', 'pipe', 'pipe', plan.isPrivate ? 'pipe' : 'ignore'],
+      stdio: ['pipe', 'pipe', 'pipe', ...(plan.isPrivate ? (['pipe', 'pipe'] as const) : [])],
       detached: true,
     });
-    const [input, output, , inner] = this.#program.child.stdio as unknown as [Duplex, Duplex, Duplex, Duplex | null];
+    const [input, output, , inner, admin] = this.#program.child.stdio as unknown as [Duplex, Duplex, Duplex, Duplex?, Duplex?];
+    this.admin = admin && new NetworkAdmin(admin, admin);
     this.#outbound = new RemoteLinks(output, input);
-    this.#inbound = inner === null ? this.#outbound : new RemoteLinks(inner, inner);
+    this.#inbound = inner === undefined ? this.#outbound : new RemoteLinks(inner, inner);
     if (!plan.isPrivate) this.listener = { host: '127.0.0.1', port: plan.entrance };
     void this.#program.ended.then((end) => {
       const how = `${describeEnd(end)}\n${this.#program.stderrTail()}`.trim();
@@ -86,7 +90,8 @@ export class AppNetwork {
       if (plan.isPrivate) this.#holder = known(childrenOf(this.#program.child.pid ?? -1)[0], 'the inner process runs');
       if (callReading !== undefined) for (const carrier of this.carriers) await carrier.readCalls(callReading);
       this.observed = observation && (await this.#outbound.observeCalls(observation, clock));
-      for (const { to, host, port, upstream } of plan.routes) {
+      // With tests, their proxy has these ports, because it must know the process of each connection.
+      for (const { to, host, port, upstream } of plan.tests === undefined ? plan.routes : []) {
         const openAt = (address: string) => this.#outbound.open([{ from: APP, to, listen: `${address}:${port}`, upstream }]);
         await openAt(host);
         // 'localhost' may resolve to ::1, but a machine need not have IPv6.

@@ -16,8 +16,12 @@ import { isSamePort, listProjectPorts } from '../seal/port-plan.ts';
 import type { ProjectSettings } from '../seal/settings.ts';
 import { findNamespaceProblem, hasPrivateNetwork } from './namespace.ts';
 import { APP } from './options.ts';
+import { hasOnlyDependencies } from '../only-dependencies.ts';
+import { outlineOf } from '../outline.ts';
 
 export const SHARED_NETWORK = "--app-network shared (in a scenario, network: 'shared' in `app`)";
+export const CONNECT_TESTS =
+  'The tests must start no server, and must take the address of the application from the variable BASE_URL';
 export const PORT_OPTION = `--port (in a scenario, { ${APP}: { port } })`;
 
 /** Call this before anything starts. @throws LaunchError */
@@ -42,7 +46,12 @@ export async function checkAppSeal(
   if (hasPrivateNetwork(app)) return;
 
   const subject = `${APP} shares this machine's network${problem === undefined ? '' : ` (${problem})`}`;
-  if (ownPort === undefined)
+  const containers = outlineOf(model);
+  if (app.command === undefined && (containers.length === 0 || hasOnlyDependencies(containers)))
+    throw new LaunchError(
+      `the tests share this machine's network${problem === undefined ? '' : ` (${problem})`}, so a server that they start cannot be watched. Let Windtunnel start it, as with --app 'npm start' --port 3000. ${CONNECT_TESTS}`,
+    );
+  if (app.command !== undefined && ownPort === undefined)
     throw new LaunchError(`${subject}, so the run must know its port in advance. Name it with ${PORT_OPTION}`);
   const sockets = listServerSockets();
   const neighbours = await listNeighbours();
@@ -60,7 +69,7 @@ export async function checkAppSeal(
         `${subject}, so at the port ${published} it would reach ${other}, and not the run's ${service}. Stop that server for the run`,
       );
   }
-  if (await isInUse(ownPort))
+  if (app.command !== undefined && ownPort !== undefined && (await isInUse(ownPort)))
     throw new LaunchError(
       `${subject}, where its port ${ownPort} is in use. Stop the program that listens there, because it would get the load`,
     );

@@ -26,9 +26,9 @@ export async function launchAppAlone(options: ComposeFileOptions): Promise<Launc
   const random = new Random(freshSeed());
   const running = await launchOnFreePorts(1, random, (ports) => {
     const plan = planApp(app, [...ports], { folder, outline, receiver: tracing?.receiver });
-    return withCopyIfNeeded(app.command, () => startApp(plan, { ...options, onNote, random }));
+    return withCopyIfNeeded(plan.command, () => startApp(plan, { ...options, onNote, random }));
   });
-  running.notes.push(`no queries were counted, because ${WHY_NO_QUERIES}`);
+  if (app.tests === undefined) running.notes.push(`no queries were counted, because ${WHY_NO_QUERIES}`);
   return addApp({ running, outline: [], front: APP, movedPorts: {} }, outline[0]);
 }
 

@@ -2,7 +2,8 @@
 
 import { z } from 'zod';
 import { deferred } from '../../../../../runtime/deferred.ts';
-import { oneOf, options, text } from '../../../../options/options.ts';
+import { duration, oneOf, options, text } from '../../../../options/options.ts';
+import type { Duration } from '../../../../../runtime/duration.ts';
 
 /** The name of the application's service, and of its only member. */
 export const APP = 'app';
@@ -25,19 +26,42 @@ export interface HostApp {
   readonly files?: 'overlay' | 'copy' | 'shared';
 }
 
+/** The project's own tests, which run on this machine as an application does. They take the place of the scenario's loads. */
+export interface HostTests extends Partial<HostApp> {
+  /** A command line for `sh`, such as 'npx playwright test'. Without `command`, it starts its server, or the compose file has one. */
+  readonly tests: string;
+  /** The tests are stopped if they print nothing and send no request for this long. Default '5m'. */
+  readonly testsTimeout?: Duration;
+}
+
 export const hostAppSchema = deferred(() =>
   z.preprocess(
     (input) => (typeof input === 'string' ? { command: input } : input),
     options(
       {
-        command: text("a command line such as 'npm start'"),
+        command: text("a command line such as 'npm start'").optional(),
+        tests: text("a command line such as 'npx playwright test'").optional(),
+        testsTimeout: duration({ zero: 'refused' }).optional(),
         cwd: text('a path').default('.'),
         network: oneOf('private', 'shared').optional(),
         files: oneOf('overlay', 'copy', 'shared').optional(),
       },
       "a command line, or options such as { command: 'npm start', cwd: 'api' }",
-    ),
+    ).refine(({ command, tests }) => (command ?? tests) !== undefined, {
+      path: ['command'],
+      message: "must be a command line such as 'npm start'",
+    }),
   ),
 );
 
 export type ValidHostApp = z.output<typeof hostAppSchema>;
+
+/** Returns the command by which the launches of one application are recognised. */
+export function findMainCommand({ command, tests }: ValidHostApp): string {
+  return command ?? tests ?? '';
+}
+
+/** Returns the name of the service on this machine. Tests may run against a compose file that has its own service `app`. */
+export function nameHostService({ command }: ValidHostApp, containers: readonly { readonly name: string }[]): string {
+  return command === undefined && containers.some(({ name }) => name === APP) ? 'app-on-host' : APP;
+}

@@ -12,7 +12,7 @@ import { longRunning, type ServiceOutline } from '../outline.ts';
 import { publish } from '../publishing.ts';
 import type { SealPlan } from '../seal/plan.ts';
 import { hasPrivateNetwork } from './namespace.ts';
-import { APP, type ValidHostApp } from './options.ts';
+import { APP, findMainCommand, type ValidHostApp } from './options.ts';
 
 /** An address that the application connects to, and the host:port of the member behind it. */
 export interface AppRoute {
@@ -22,7 +22,20 @@ export interface AppRoute {
   readonly upstream: string;
 }
 
+export interface TestsPlan {
+  readonly command: string;
+  readonly timeoutMs: number;
+  /** Whether the run starts the application before the tests. */
+  readonly startsApp: boolean;
+  /** The published port of the container that gets the requests, if one does. */
+  readonly frontPort: number | undefined;
+}
+
+const TESTS_TIMEOUT_MS = 300_000;
+
 export interface AppPlan {
+  readonly tests?: TestsPlan | undefined;
+  /** The command of the application, or else that of the tests. */
   readonly command: string;
   readonly folder: string;
   /** The real path of the project that has `folder`. */
@@ -48,11 +61,13 @@ interface AppContainers {
   readonly place: EnginePlace;
   /** Whether calls must be read, or faults act on them. */
   readonly needsLinks: boolean;
+  /** The service that gets the requests. */
+  readonly front?: string | undefined;
 }
 
 export interface AppSurroundings {
   readonly folder: string;
-  /** All services, with the application. */
+  /** All services, with the application last. */
   readonly outline: readonly ServiceOutline[];
   /** Absent without a compose file. */
   readonly containers?: AppContainers;
@@ -65,7 +80,7 @@ export function planApp(app: ValidHostApp, freePorts: number[], around: AppSurro
   const { containers, receiver } = around;
   const isPrivate = hasPrivateNetwork(app);
   const services = new Map(longRunning(around.outline).map((service) => [service.name, service]));
-  const outline = known(services.get(APP), 'the outline has the application');
+  const outline = known(around.outline.at(-1), 'the outline has the application');
   const routes = containers ? planRoutes(containers, services, freePorts, isPrivate) : new Map<string, AppRoute>();
   if (isPrivate && receiver !== undefined) {
     const { host: upstream, hostname: host, port } = new URL(receiver);
@@ -75,17 +90,31 @@ export function planApp(app: ValidHostApp, freePorts: number[], around: AppSurro
   const named = resolve(around.folder, app.cwd);
   const folder = realPath(pathForTree(around.folder, process.env[GATED_CHECKOUT], named) ?? named);
   return {
-    command: app.command,
+    command: findMainCommand(app),
+    ...(app.tests !== undefined && {
+      tests: planTests(app.tests, app, services.get(containers?.front ?? ''), [...routes.values()]),
+    }),
     folder,
     root: findProjectRoot(folder, [around.folder, containers?.directory ?? folder]),
     files: app.files,
     outline,
     isPrivate,
     isAlone: containers === undefined,
-    entrance: known(isPrivate ? freePorts.pop() : outline.ports[0], 'the application has a port'),
+    entrance: known(isPrivate || app.command === undefined ? freePorts.pop() : outline.ports[0], 'the application has a port'),
     routes: [...routes.values()],
     settings: containers?.sealPlan.settings ?? new Map(),
   };
+}
+
+function planTests(
+  command: string,
+  app: ValidHostApp,
+  front: ServiceOutline | undefined,
+  routes: readonly AppRoute[],
+): TestsPlan {
+  const ports = routes.filter(({ to }) => to === front?.members[0]).map(({ port }) => port);
+  const frontPort = ports.find((port) => front?.published[port] === front?.ports[0]) ?? ports[0];
+  return { command, timeoutMs: app.testsTimeout ?? TESTS_TIMEOUT_MS, startsApp: app.command !== undefined, frontPort };
 }
 
 /** Returns the routes to the published ports, by the address that the application connects to. @throws LaunchError */
@@ -100,7 +129,7 @@ function planRoutes(
     const to = services.get(published.service)?.members[0];
     if (to === undefined || published.protocol !== 'tcp') continue;
     const [host, port] = [published.hostIp.startsWith('127.') ? published.hostIp : '127.0.0.1', Number(published.published)];
-    if (port === services.get(APP)?.ports[0])
+    if (port === [...services.values()].at(-1)?.ports[0])
       throw new LaunchError(
         `${APP} needs the port ${port}, which ${to} publishes. Leave it out with --without ${published.service}`,
       );

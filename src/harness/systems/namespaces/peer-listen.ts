@@ -3,9 +3,9 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
-import { errorMessage } from '../../../../../runtime/error-message.ts';
-import { type Listen, listen } from '../../../../../runtime/listen.ts';
-import type { Program } from '../../../../../runtime/program.ts';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { type Listen, listen } from '../../../runtime/listen.ts';
+import type { Program } from '../../../runtime/program.ts';
 
 type PeerMessage =
   | { readonly type: 'listen'; readonly id: number; readonly host: string; readonly port: number }

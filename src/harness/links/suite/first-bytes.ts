@@ -1,0 +1,49 @@
+// Recognises the protocol of a connection by its first bytes, and carries the connections that take no turns.
+
+import type { Duplex } from 'node:stream';
+import type { ConnectionTap } from '../recorder/tap/call-observer.ts';
+
+export interface FirstBytes {
+  readonly from: Duplex;
+  readonly bytes: Buffer;
+}
+
+/** Resolves with the first bytes that one of the sockets receives, or with undefined if one ends first. Leaves them paused. */
+export function readFirstBytes(sockets: readonly Duplex[]): Promise<FirstBytes | undefined> {
+  if (sockets.some((each) => each.destroyed || each.readableEnded)) return Promise.resolve(undefined);
+  return new Promise((resolve) => {
+    const settle = (first?: FirstBytes): void => {
+      for (const stop of stops) stop();
+      resolve(first);
+    };
+    const stops = sockets.map((from) => {
+      const onData = (bytes: Buffer): void => settle({ from, bytes });
+      const onEnd = (): void => settle();
+      from.on('data', onData).on('end', onEnd).on('close', onEnd).resume();
+      return () => from.pause().off('data', onData).off('end', onEnd).off('close', onEnd);
+    });
+  });
+}
+
+/** Sources: RFC 8446, section 5.1; RFC 9113, section 3.4; RFC 9112, section 3. */
+export function recogniseClient(bytes: Buffer): 'TLS' | 'HTTP/2' | 'HTTP/1' | undefined {
+  if (bytes[0] === 0x16 && bytes[1] === 3) return 'TLS';
+  const start = bytes.toString('latin1', 0, 32);
+  if (start.startsWith('PRI * HTTP/2')) return 'HTTP/2';
+  return /^[A-Z-]{3,20} (\/|\* HTTP|http:)/.test(start) ? 'HTTP/1' : undefined;
+}
+
+/** Forwards both directions until they have ended. */
+export function joinSockets(client: Duplex, server: Duplex, first: FirstBytes, tap: ConnectionTap | undefined): void {
+  const forward = (from: Duplex, to: Duplex, sender: 'caller' | 'member'): void => {
+    if (first.from === from) {
+      to.write(first.bytes);
+      tap?.add(sender, first.bytes);
+    }
+    if (tap !== undefined) from.on('data', (bytes: Buffer) => tap.add(sender, bytes));
+    from.on('close', () => to.end(() => to.destroy())).pipe(to);
+  };
+  forward(client, server, 'caller');
+  forward(server, client, 'member');
+  client.on('close', () => tap?.close());
+}

@@ -1,0 +1,31 @@
+// The interface between the proxy that carries the requests of a test suite, and the survey that gives them their turns.
+
+/** The target and the body stay in memory only until the request's route is known. */
+export interface SuiteRequest {
+  readonly member: string;
+  readonly method: string;
+  readonly target: string;
+  /** The header Sec-Fetch-Dest, by which a browser says what it will use the response for. */
+  readonly destination?: string | undefined;
+  /** Whether the server runs in the process of the tests, so that the queries between requests are those of the tests. */
+  readonly sharesProcess?: boolean;
+  /** Returns the part of the body that has arrived, or undefined for a large one. */
+  readonly readBody: () => Uint8Array | undefined;
+}
+
+export interface SuiteResponse {
+  readonly status: number;
+  readonly bytes: number;
+  /** Whether a WebSocket or an event stream follows. The response then ends with its head. */
+  readonly isStream: boolean;
+}
+
+/** Call this once, after the request was sent. Without a response, the connection has ended first. */
+export type EndRequest = (response?: SuiteResponse) => void;
+
+export interface SuiteTraffic {
+  /** Resolves when the request may be sent. Never rejects. */
+  admit(request: SuiteRequest): Promise<EndRequest>;
+  /** Reports traffic that takes no turn but may cause calls, such as a message on a WebSocket. */
+  disturb(): void;
+}
