@@ -187,6 +187,11 @@ const gatedScenario = z.strictObject({
   slicedRounds: z.int().min(1).optional().describe('Number of rounds whose turns alternated in slices of some 200 ms'),
   restartedBecause: z.string().optional().describe('Why each round started both systems anew, if it did'),
   measures: z.array(z.enum(MEASURES)).describe('The quantities that could be compared'),
+  testRuns: z
+    .int()
+    .nonnegative()
+    .optional()
+    .describe("Present if the traffic was the project's own tests: their runs on both commits together"),
   countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
   dataGrowth: z.strictObject({ base: dataGrowth.optional(), head: dataGrowth }).optional().describe('Only with --grow'),
   routeCpu: z.array(routeCpu).optional().describe('The CPU time of each route in each service, the largest gain first'),

@@ -5,6 +5,7 @@ import { slugRoute } from './routes.ts';
 import { count, ms } from '../fields.ts';
 import { perRequest } from './calls.ts';
 import { codePlace, ownFunction } from './members.ts';
+import { suiteResult } from './suite.ts';
 
 const routeLink = z.strictObject({
   from: z.string(),
@@ -47,7 +48,9 @@ const routeFigures = z.strictObject({
     .describe(
       'The counts that no link could read, as those of SQLite or behind TLS. Their fields hold 0, which is no measurement',
     ),
-  repeats: count.describe('Highest number of times that one statement or call is made in the median request'),
+  repeats: count.describe(
+    'Highest number of times that one statement or call is made in the median request, or in the worst of a test suite',
+  ),
   links: z.array(routeLink).describe('The links that the request used. `calls.routes` has each statement'),
   computing: z.array(routeComputing).optional().describe('The services that compute for some milliseconds or more'),
   callSites: z.array(callSite).optional().describe('The lines that issue the calls with the most time, where profiles show them'),
@@ -80,6 +83,7 @@ export const surveyResult = z.strictObject({
   slugs: z.array(slugRoute).optional().describe('The routes that stand for several paths with slugs'),
   profiled: z.array(z.string()).optional().describe('The services that were profiled. Absent if there were none'),
   problem: z.string().optional().describe('Why the single requests did not end as planned. Every route is then open'),
+  suite: suiteResult.optional().describe("Present if the requests were those of the project's own tests"),
   ownSystem: z
     .strictObject({
       loadMs: ms.describe('Duration of the short load that followed the single requests'),
