@@ -4,7 +4,7 @@
 import { extentOf, holesOf, type Interval, lengthOf, overlapWith, totalMs } from '../../runtime/intervals.ts';
 import { sum } from '../../runtime/sum.ts';
 import type { SingleRequest } from '../observe/calls/attribution.ts';
-import { type Call, CLOCK_SLACK_MS, isCounted } from '../observe/calls/call.ts';
+import { type Call, CLOCK_SLACK_MS, isCounted, isOfSuite } from '../observe/calls/call.ts';
 import { toPlace } from '../observe/profiles/own-functions.ts';
 import type { StackFrame } from '../observe/profiles/samples.ts';
 import { callKey } from '../result/parts/calls.ts';
@@ -34,7 +34,9 @@ export function findCallSites(requests: readonly SingleRequest[]): CallSite[] {
 }
 
 function findSite(call: Call, requests: readonly SingleRequest[]): CallSite[] {
-  const alone = requests.map((request) => ({ request, windows: findTimesAlone(call, request) }));
+  // A server that the tests have killed has left samples of only some requests.
+  const witnesses = isOfSuite(requests) ? requests.filter(({ profiles }) => profiles?.has(call.from)) : requests;
+  const alone = witnesses.map((request) => ({ request, windows: findTimesAlone(call, request) }));
   const votes = alone.flatMap(({ request, windows }) => {
     const overlapMs = overlapWith(windows);
     return (request.profiles?.get(call.from)?.waits ?? []).flatMap((wait): Vote[] => {
@@ -49,7 +51,9 @@ function findSite(call: Call, requests: readonly SingleRequest[]): CallSite[] {
   const [place, caller] = [0, 1].map((depth) => {
     const lines = Map.groupBy(votes, ({ frames }) => `${frames[depth]?.file}:${frames[depth]?.runningLine}`);
     const agreed = [...lines.values()].find((own) => sum(own, ({ ms }) => ms) >= minMs) ?? [];
-    return new Set(agreed.map(({ request }) => request)).size < MIN_WITNESSES ? undefined : agreed[0]?.frames[depth];
+    return new Set(agreed.map(({ request }) => request)).size < (isOfSuite(requests) ? 1 : MIN_WITNESSES)
+      ? undefined
+      : agreed[0]?.frames[depth];
   });
   if (place?.runningLine === undefined) return [];
   return [{ from: call.from, to: call.to, name: call.name, place: toPlace(place), ...(caller && { caller: toPlace(caller) }) }];

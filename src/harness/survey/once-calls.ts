@@ -39,7 +39,7 @@ export class OnceCalls {
     this.single.end();
     await this.#pause(FINAL_IDLE_MS);
     const traffic = this.#log && nameTraffic(this.#log.traffic(), this.#links.routeNames);
-    return traffic === undefined ? [] : attributeCalls(traffic, 1).map(summariseRoute);
+    return traffic === undefined ? [] : attributeCalls(traffic, 1).map((own) => summariseRoute(own));
   }
 
   async #pause(idleMs: number): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { lengthOf, quantileOf } from '../../runtime/intervals.ts';
 import { sum } from '../../runtime/sum.ts';
-import type { SentRequest } from '../observe/calls/call.ts';
+import { isOfSuite, type SentRequest } from '../observe/calls/call.ts';
 import { listOwnFunctions } from '../observe/profiles/own-functions.ts';
 import type { CpuSample } from '../observe/profiles/samples.ts';
 import type { RouteComputing } from '../result/parts/survey.ts';
@@ -48,11 +48,15 @@ export function listSamples(requests: readonly SentRequest[], service: string): 
 
 /** Returns nothing for a service that hardly computes. */
 export function summariseComputing(requests: readonly SentRequest[], service: string): RouteComputing[] {
-  const [times, samples] = [listOwnCpuMs(requests, service), listSamples(requests, service)];
+  const times = listOwnCpuMs(requests, service);
+  // Only some requests of a test suite have both a CPU time and samples.
+  const hasBoth = ({ cpuMs, profiles }: SentRequest): boolean => cpuMs !== undefined && profiles?.has(service) === true;
+  const sampled = isOfSuite(requests) ? requests.filter(hasBoth) : requests;
+  const samples = listSamples(sampled, service);
   if (sum(times) < MIN_SAMPLED_MS) return [];
   const allMs = sum(requests, ({ cpuMs }) => cpuMs?.get(service) ?? 0);
   // Shares are of all CPU time, because a profiler misses some threads, such as those of Node's thread pool.
-  const functions = sum(times) < MIN_OWN_SHARE * allMs ? [] : listOwnFunctions(samples, sum(times));
+  const functions = sum(times) < MIN_OWN_SHARE * allMs ? [] : listOwnFunctions(samples, sum(listOwnCpuMs(sampled, service)));
   const isProfiled = requests.some(({ profiles }) => profiles?.has(service));
   return [
     {

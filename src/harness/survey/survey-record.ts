@@ -1,15 +1,15 @@
 // Sums up the routes of a survey for run.json.
 
-import { largestOf, lengthOf, quantileOf } from '../../runtime/intervals.ts';
+import { lengthOf, quantileOf } from '../../runtime/intervals.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
 import { sum } from '../../runtime/sum.ts';
 import { shortenStatement } from '../../telemetry/statement-names.ts';
 import type { Edge } from '../links/call-report.ts';
 import { includeDoubtful, isInDoubt, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
-import { type Call, isCounted, routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { type Call, isCounted, isOfSuite, routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { renameRequests } from '../observe/calls/request-names.ts';
-import { rangeOf, rangeWithDoubt } from '../observe/calls/route-calls.ts';
+import { countRepeats, rangeOf, rangeWithDoubt } from '../observe/calls/route-calls.ts';
 import { callKey, linkName } from '../result/parts/calls.ts';
 import type { RouteFigures, SurveyedRoute, SurveyResult } from '../result/parts/survey.ts';
 import { findCallSites } from './call-sites.ts';
@@ -35,7 +35,10 @@ export function recordRoutes(reading: SurveyReading, ofLoad: readonly SentReques
     const [sent = [], single = []] = [sentOf.get(key), singleOf.get(key)];
     const failed = sent.filter(({ outcome }) => outcome !== 'ok');
     const last = failed.at(-1);
-    const figures = single.length < MIN_REQUESTS ? undefined : markUnseen(computeFigures(single, reading.links), reading);
+    const figures =
+      single.length < (isOfSuite(single) ? 1 : MIN_REQUESTS)
+        ? undefined
+        : markUnseen(computeFigures(single, reading.links), reading);
     const doubt =
       figures === undefined ? explainNoFigures(sent, failed.length, inWarmUp.has(key), reading) : explainDoubt(single, reading);
     const outside = listNeededServers([...(inWarmUp.get(key) ?? []), ...sent]);
@@ -95,6 +98,7 @@ function explainNoFigures(sent: readonly SentRequest[], failed: number, wasInWar
 function explainDoubt(requests: readonly SingleRequest[], { links }: SurveyReading): string | undefined {
   const request = requests.find(isInDoubt);
   if (request === undefined) return undefined;
+  if (request.isOverlapped === true) return 'some of its requests overlapped with others';
   const call = request.doubtful.find(isCounted);
   if (call !== undefined) return explainDoubtfulCall(call, requests);
   const link = links.find((each) => request.unread.get(linkName(each))?.doubtful !== undefined);
@@ -130,9 +134,7 @@ function markUnseen(figures: RouteFigures, { hasLinks, hasStatements }: SurveyRe
 function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]): RouteFigures {
   const total = (value: (call: Call) => number) => rangeWithDoubt(requests, ({ calls }) => sum(calls.filter(isCounted), value));
   const bytes = requests.flatMap(({ responseBytes }) => responseBytes ?? []);
-  const repeats = requests.map(({ calls }) =>
-    largestOf([...Map.groupBy(calls.filter(isCounted), callKey).values()].map(({ length }) => length)),
-  );
+  const repeats = requests.map(countRepeats);
   const links = all.flatMap((link) => summariseLink(link, requests));
   const reached = listReached(requests, links);
   const cpuMs = summariseCpu(requests, reached);
@@ -145,7 +147,7 @@ function computeFigures(requests: readonly SingleRequest[], all: readonly Edge[]
     statements: total(({ kind }) => Number(kind === 'statement')),
     rows: total(({ rows = 0 }) => rows),
     calls: total(({ kind }) => Number(kind === 'call')),
-    repeats: quantileOf(repeats, 0.5),
+    repeats: quantileOf(repeats, isOfSuite(requests) ? 1 : 0.5),
     links,
     ...(computing.length > 0 && { computing }),
     ...(callSites.length > 0 && { callSites }),

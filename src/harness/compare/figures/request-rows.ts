@@ -36,7 +36,7 @@ export interface RequestRow extends RowFigures {
 
 /** Returns the rows of a result of any version. A total is left out if it would repeat another row. */
 export function requestRows(scenario: ScenarioResult): RequestRow[] {
-  const { requests, flows = [] } = scenario;
+  const { requests = listSuiteRequests(scenario), flows = [] } = scenario;
   const cells = groupCells(scenario);
   const surveyed = new Map(scenario.survey?.routes.map((route) => [routeKey(route), route]));
   const all: RowFigures[] =
@@ -72,6 +72,11 @@ export function requestRows(scenario: ScenarioResult): RequestRow[] {
         responseBytes: kind === 'request' ? (meanResponseBytes(row, scenario) ?? route?.responseBytes?.median) : undefined,
       };
     });
+}
+
+/** The routes of a test suite have counts, but no times under load. */
+function listSuiteRequests({ survey }: ScenarioResult): Omit<RowFigures, 'kind'>[] | undefined {
+  return survey?.suite && survey.routes.map(({ load, name, sent, failed }) => ({ load, name, count: sent, failed, timed: 0 }));
 }
 
 /** Merges the response times of the successes after the warm-up, or of the warm-up if the cells have no other phase. */

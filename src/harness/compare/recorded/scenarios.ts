@@ -101,6 +101,8 @@ export function hasTooManyFailures(scenario: ScenarioResult): boolean {
 export function findFlaw(scenario: ScenarioResult, side: 'BASE' | 'HEAD'): string | undefined {
   const { status, invalid, thresholds, casualties } = scenario;
   if (status !== 'complete') return `${status} in ${side}`;
+  const [problem] = scenario.survey?.suite?.problems ?? [];
+  if (problem !== undefined) return `in ${side}, ${problem.reason}`;
   const [casualty] = unexcusedMemberFailures({ casualties });
   if (casualty !== undefined) return `a service did not survive in ${side}: ${casualty.reason}`;
   if (invalid.length > 0) return `INVALID in ${side}: ${invalid[0]}`;
@@ -160,6 +162,7 @@ function singles(base: ScenarioResult, head: ScenarioResult): Compared[] {
     const better = unit === 'ms' ? 'lower' : 'higher';
     return [{ kind: 'scenario', name: base.name, metric, unit, better, base: { value: before }, head: { value: after } }];
   };
+  if (head.survey?.suite !== undefined) return [];
   const ofHead = faultTimes(head.faults);
   return [
     ...both(SUCCESSES, 'per second', base.totals.okPerSecond, head.totals.okPerSecond),

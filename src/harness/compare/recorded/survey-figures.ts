@@ -5,6 +5,7 @@ import type { Quantity, SurveyComparison } from '../../result/documents/comparis
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { judge, type MachineSpeed, relate } from './judge.ts';
+import { MIN_REQUESTS } from '../../observe/calls/own-share.ts';
 
 /** A few cold requests do not resolve smaller times. */
 const NOISE_MS = 2;
@@ -27,6 +28,8 @@ export function compareSurveys(
     // A route that was measured without its outside server may have skipped its work.
     if (former?.figures === undefined || route.figures === undefined || (former.outside ?? route.outside) !== undefined)
       return [];
+    // The only requests that a test suite sends to a route may have been cold.
+    if (Math.min(former.sent, route.sent) < MIN_REQUESTS) return [];
     const before = listTimes(former.figures);
     return [...listTimes(route.figures)].flatMap(([figure, after]): SurveyComparison[] => {
       const earlier = before.get(figure);

@@ -6,7 +6,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { UnreadTraffic } from '../../links/call-report.ts';
 import { callKey, linkName } from '../../result/parts/calls.ts';
 import { findIdleTimes, TRAILING_MS, workEndMs } from './background.ts';
-import { type Call, CLOCK_SLACK_MS, isCounted, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
+import { type Call, CLOCK_SLACK_MS, isCounted, isOfSuite, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
 import { withoutForwarded } from './forwarded-calls.ts';
 import { IdleProfile, type IdleTimes, indexIdleTimes, MAX_CHANCE } from './idle-profile.ts';
 import { MIN_REQUESTS, type OwnShare, type Repeat, type Separated, separateOwnShare, type Signal } from './own-share.ts';
@@ -91,13 +91,13 @@ function findAloneRequests({ requests, calls, complete }: Traffic, steps: readon
   let othersUntilMs = -Infinity;
   for (const [at, request] of requests.entries()) {
     if (routeKey(requests[at - 1] ?? request) !== routeKey(request)) othersUntilMs = busyUntilMs;
-    const { fromMs, toMs } = request;
+    const { fromMs, toMs, turn } = request;
     const nextMs = requests[at + 1]?.fromMs ?? Infinity;
     // Trailing calls of an earlier request do no harm if it had the same route.
-    const isAlone = fromMs >= Math.max(busyUntilMs, othersUntilMs + TRAILING_MS) && toMs <= nextMs;
+    const isAlone = turn !== undefined || (fromMs >= Math.max(busyUntilMs, othersUntilMs + TRAILING_MS) && toMs <= nextMs);
     const idleFromMs = Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
     busyUntilMs = Math.max(busyUntilMs, workEndMs(request));
-    const window = { fromMs, toMs: Math.min(toMs + TRAILING_MS, nextMs) };
+    const window = { fromMs, toMs: turn?.at(-1)?.toMs ?? Math.min(toMs + TRAILING_MS, nextMs) };
     const recorded = isAlone && request.outcome === 'ok' ? complete.find((each) => liesWithin(window, each)) : undefined;
     if (recorded === undefined) continue;
     const reached = selectReached<Call | Step>(request.service, [
@@ -188,9 +188,11 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
   const once = new Set(all.filter(({ surplus = [] }) => surplus.filter(({ amount }) => amount > 0).length === 1));
   const isOwnOnce = judgeSurplus([...once], requests.length, signals.shares);
   const isOwnRepeated = judgeSurplus(all, requests.length, signals.shares);
+  // Each test sends a route with other data, so its counts need not repeat.
+  const areUnlike = isOfSuite(requests.map(({ request }) => request));
   const shareOf = <Event>(separated: Separated<Event>, at: number): OwnShare<Event> => {
     const { shares, surplus } = separated;
-    const isOwnSurplus = once.has(separated) ? isOwnOnce : isOwnRepeated;
+    const isOwnSurplus = areUnlike ? () => true : once.has(separated) ? isOwnOnce : isOwnRepeated;
     const [{ events = [], doubt = 0 } = {}, more] = [shares[at], surplus?.[at]];
     return { events, doubt: more !== undefined && isOwnSurplus(more.isBeforeResponse) ? doubt - more.amount : doubt };
   };
@@ -210,7 +212,7 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
     };
   });
   const undisturbed = single.filter((_, at) => !all.some(({ shares }) => shares[at]?.isDisturbed === true));
-  return undisturbed.length >= Math.min(MIN_REQUESTS, single.length) ? undisturbed : single;
+  return !areUnlike && undisturbed.length >= Math.min(MIN_REQUESTS, single.length) ? undisturbed : single;
 }
 
 function toRepeat<Event>({ fromMs, toMs, window, idleBeforeMs }: AloneRequest, events: readonly Event[] = []): Repeat<Event> {

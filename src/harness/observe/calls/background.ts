@@ -17,7 +17,7 @@ export function workEndMs({ toMs, outcome, quietFromMs }: SentRequest): number {
 
 export function findIdleTimes({ requests, complete }: Traffic): Interval[] {
   const busy = unionOf(
-    requests.map((each): Interval => ({ fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: workEndMs(each) + TRAILING_MS })),
+    requests.flatMap((each) => each.turn ?? { fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: workEndMs(each) + TRAILING_MS }),
   );
   return complete.flatMap((window) => holesOf(window, busy));
 }

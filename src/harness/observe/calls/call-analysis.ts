@@ -41,7 +41,7 @@ export function analyseCalls({ sums, load, pass, routes, gaps, originWallMs }: C
     load,
     pass,
     byRoute,
-    result: isEmpty ? undefined : { dependencies, byName, routes: byRoute.map(summariseRoute) },
+    result: isEmpty ? undefined : { dependencies, byName, routes: byRoute.map((own) => summariseRoute(own)) },
     counted: { single: byRoute.flat(), routes, gaps, dependencies, hasPass: pass !== undefined },
     completeTrace: (spans) => linkSpans.complete(spans, singleInLoad, byTrace.get(spans[0]?.traceId ?? '') ?? []),
     passSpans: () => ofPass.flatMap((own) => linkSpans.traceOf(typicalRequest(own))),

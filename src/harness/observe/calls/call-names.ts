@@ -14,6 +14,11 @@ export function nameTraffic(traffic: Traffic, names: RouteNames): Traffic {
   return { ...traffic, calls: traffic.calls.map((call) => renameCall(call, rename)) };
 }
 
+/** Like `nameTraffic`, for calls that have been given to their requests. */
+export function nameRequestCalls<Reading extends SurveyedRequests>(reading: Reading, names: RouteNames): Reading {
+  return renameCalls(reading, names.settle(listRoutes(reading)));
+}
+
 type Rename = (to: string, route: string) => string;
 
 /** Gives the calls of two systems the same names: a value that either one has shown is a value in both. */

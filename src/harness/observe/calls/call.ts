@@ -44,6 +44,10 @@ export interface SentRequest extends Interval {
   readonly quietFromMs?: number | undefined;
   /** The servers outside the run to which connections were blocked during the request. Only the survey looks. */
   readonly outside?: readonly string[] | undefined;
+  /** For a request of a test suite: the times in which it may have begun calls. */
+  readonly turn?: readonly Interval[] | undefined;
+  /** Whether other requests of the suite were sent while this one was in flight. */
+  readonly isOverlapped?: true;
   /** The CPU time of each service during the request. Only the survey measures it. */
   readonly cpuMs?: ReadonlyMap<string, number> | undefined;
   /** The cores that each service used in the pause before the request. */
@@ -74,6 +78,11 @@ export function liesWithin(inner: Interval, outer: Interval): boolean {
 /** Whether a call counts as a query or request. Opening a connection and controlling a transaction do not. */
 export function isCounted({ kind, role }: Pick<Call, 'kind' | 'role'>): boolean {
   return kind !== 'connect' && role !== 'control';
+}
+
+/** Whether the requests are those of a test suite, which cannot be asked to send more of them. */
+export function isOfSuite(requests: readonly SentRequest[]): boolean {
+  return requests[0]?.turn !== undefined;
 }
 
 export function routeKey({ load, name }: Pick<SentRequest, 'load' | 'name'>): string {

@@ -25,13 +25,17 @@ export const REQUEST_COUNTS: Readonly<
   'response bytes': ({ responseBytes }) => responseBytes,
 };
 
+/** Returns how often a request makes its most frequent statement or call. */
+export function countRepeats({ calls }: SingleRequest): number {
+  return largestOf([...Map.groupBy(calls.filter(isCounted), callKey).values()].map(({ length }) => length));
+}
+
 /** Returns the request with the median duration. */
 export function typicalRequest(requests: readonly SingleRequest[]): SingleRequest {
   return known(requests.toSorted((a, b) => lengthOf(a) - lengthOf(b))[requests.length >> 1], 'a route has requests');
 }
 
-export function summariseRoute(requests: readonly SingleRequest[]): RouteCalls {
-  const example = typicalRequest(requests);
+export function summariseRoute(requests: readonly SingleRequest[], example = typicalRequest(requests)): RouteCalls {
   const grouped = requests.map(({ calls }) => Map.groupBy(calls.filter(isOnConnection), callKey));
   const withDoubt = requests.map(({ calls, doubtful }) =>
     Map.groupBy([...calls, ...doubtful.filter(isCounted)].filter(isOnConnection), callKey),

@@ -8,7 +8,16 @@ import type { SingleRequest } from '../calls/attribution.ts';
 import { Background, workEndMs } from '../calls/background.ts';
 import type { CallAnalysis } from '../calls/call-analysis.ts';
 import { OTHER_CALLS } from '../calls/call-totals.ts';
-import { type Call, CLOCK_SLACK_MS, liesWithin, routeKey, type SentRequest, type Traffic, waitOf } from '../calls/call.ts';
+import {
+  type Call,
+  CLOCK_SLACK_MS,
+  isOfSuite,
+  liesWithin,
+  routeKey,
+  type SentRequest,
+  type Traffic,
+  waitOf,
+} from '../calls/call.ts';
 import { withoutForwarded } from '../calls/forwarded-calls.ts';
 import { LinkSpans } from '../calls/link-spans.ts';
 import { describeSpan } from '../traces/span-names.ts';
@@ -55,7 +64,7 @@ export function linkSamplesOf(
     const withPass = phase === 'baseline' ? [...windows, ...(pass?.complete ?? [])] : windows;
     const routes = byRoute
       .map((requests) => requests.filter((request) => withPass.some((window) => liesWithin(request, window))))
-      .filter((requests) => requests.length >= MIN_OBSERVATIONS);
+      .filter((requests) => requests.length >= MIN_OBSERVATIONS || isOfSuite(requests));
     const sampled = new Set(routes.flat().map(routeKey));
     const common = { aloneMs, areRoutesKnown: load?.requests.every((request) => sampled.has(routeKey(request))) ?? true };
     return [

@@ -3,7 +3,7 @@
 import { describeCode } from '../../result/code-places.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { timedFigures } from './alone.ts';
-import type { Detection } from './detector.ts';
+import { type Detection, MIN_OBSERVATIONS } from './detector.ts';
 import { MAX_LISTED, named } from './format.ts';
 import type { Sample } from './samples.ts';
 
@@ -13,8 +13,9 @@ const MIN_TIMED_SHARE = 0.5;
 const MIN_STEADY_SHARE = 0.75;
 
 export function listSurveySamples(result: ScenarioResult): Sample[] {
-  return (result.survey?.routes ?? []).flatMap(({ load, name, figures, open }): Sample[] => {
-    if (figures?.computing === undefined) return [];
+  return (result.survey?.routes ?? []).flatMap(({ load, name, figures, open, sent }): Sample[] => {
+    // The only requests that a test suite sends to a route may have been cold.
+    if (figures?.computing === undefined || sent < MIN_OBSERVATIONS) return [];
     const [meanMs, timed] = [figures.timeMs.median, timedFigures(result, { load, name })];
     const computing = figures.computing
       .filter(({ cpuMs, minCpuMs }) => open === undefined || minCpuMs >= MIN_STEADY_SHARE * cpuMs)

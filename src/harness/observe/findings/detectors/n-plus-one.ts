@@ -14,7 +14,7 @@ import { plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { callKey } from '../../../result/parts/calls.ts';
 import type { PartKind } from '../../../result/parts/path-details.ts';
-import { type Call, isCounted, waitOf } from '../../calls/call.ts';
+import { type Call, isCounted, isOfSuite, waitOf } from '../../calls/call.ts';
 import { LINK_SCOPE, type ReceivedSpan } from '../../traces/received-span.ts';
 import { hasFailed, isBookkeeping, isForeign } from '../../traces/span-names.ts';
 import { type Detection, type Detector, type Evidence, MIN_MS, MIN_SHARE, sizeOf, stepsOfCalls } from '../detector.ts';
@@ -186,7 +186,8 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
   const eachMs = sum(lengthsMs) / lengthsMs.length;
   const besides = besidesCalls(steps, first);
   const ofWhich = besides.map(({ ms, words }) => `${time(ms / same.length)} is ${words}`).join(' and ');
-  const whose = same.length === sample.requests.length ? 'for each request' : 'in one request';
+  const whose =
+    same.length === sample.requests.length && !isOfSuite(sample.links?.sent ?? []) ? 'for each request' : 'in one request';
   return [
     {
       service,
