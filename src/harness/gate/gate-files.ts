@@ -1,7 +1,7 @@
 // Writes and reads the folder results/<UTC>-<commit>-gate: gate.json, gate.md, gate.html and CPU profiles of slower benchmarks.
 
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { assert } from '../../runtime/assert.ts';
 import { renderGateMarkdown } from '../report/formats/gate-markdown.ts';
 import { renderGatePage } from '../report/page/gate-page.ts';
@@ -25,7 +25,10 @@ export async function writeGate(
   await writeWhole(path, (file) => file.writeFile(layOut(named)));
   await writeWhole(join(folder, 'gate.md'), (file) => file.writeFile(renderGateMarkdown(named)));
   await writeWhole(join(folder, 'gate.html'), (file) => file.writeFile(renderGatePage(named)));
-  for (const [name, profile] of profiles) await writeWhole(join(folder, name), (file) => file.writeFile(profile));
+  for (const [name, profile] of profiles) {
+    await mkdir(dirname(join(folder, name)), { recursive: true });
+    await writeWhole(join(folder, name), (file) => file.writeFile(profile));
+  }
   return { path, gate: named };
 }
 

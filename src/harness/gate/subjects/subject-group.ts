@@ -22,7 +22,7 @@ export interface GateContext extends GateOptions {
   readonly random: Random;
   /** Disposed when the gate ends. */
   readonly cleanup: AsyncDisposableStack;
-  /** Receives the contents of CPU profiles, by file name. */
+  /** Receives the contents of CPU profiles and of the files of tests, by their path beside gate.json. */
   readonly profiles: Map<string, string | Uint8Array>;
   readonly onStep: (step: string) => void;
 }

@@ -9,9 +9,11 @@ import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group
 import { type CountedScenario, countScenario } from './count-scenario.ts';
 import { describeFailedCounts } from './counts/failure-notes.ts';
 import { explainSlower } from './explain-slower.ts';
-import { addLines } from './lines/add-lines.ts';
+import { addLines, toLineSource } from './lines/add-lines.ts';
 import { makeSurroundings } from './loads/count-load.ts';
 import type { UncomparedScenario } from './without-base.ts';
+import { factsOf } from '../../../systems/registry.ts';
+import { type GatedSuite, gateSuite } from './suite/gate-suite.ts';
 
 /** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
@@ -38,7 +40,14 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
   const compared: CountedScenario[] = [];
   const uncompared: UncomparedScenario[] = [];
   const counted: GateSubject[] = [];
+  const suites: GatedSuite[] = [];
   for (const scenario of scenarios) {
+    if (factsOf(scenario.system).hasTests) {
+      const suite = await gateSuite(scenario, { ...context, ...lists, onNote });
+      suites.push(suite);
+      counted.push(...suite.subjects);
+      continue;
+    }
     const outcome = await countScenario(scenario, { ...context, ...lists, onNote });
     if ('summary' in outcome) {
       uncompared.push(outcome);
@@ -76,13 +85,15 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       let subjects = judged;
       for (const experiment of experiments)
         subjects = await explainSlower(subjects, experiment, { ...context, ...makeSurroundings(context, 'growth') });
-      for (const each of compared) subjects = await addLines(subjects, each, context);
+      for (const each of [...compared.map(toLineSource), ...suites]) subjects = await addLines(subjects, each, context);
       return subjects;
     },
-    answers: () => [...experiments, ...uncompared].flatMap(({ answers }) => answers),
+    answers: () => [...experiments, ...suites, ...uncompared].flatMap(({ answers }) => answers),
     describe() {
       const summaries = compared.map(({ experiment, routes }) => ({ ...experiment.summary, ...routes }));
-      return scenarios.length === 0 ? {} : { scenarios: [...summaries, ...uncompared.map(({ summary }) => summary)] };
+      return scenarios.length === 0
+        ? {}
+        : { scenarios: [...summaries, ...[...suites, ...uncompared].map(({ summary }) => summary)] };
     },
   };
 }

@@ -119,6 +119,20 @@ export class SideLauncher {
     return await explainGrowth({ ...scenario, system: this.#options.sides.head.system }, plan, options, measured);
   }
 
+  /** Lets `work` start and stop a system of one side. Rejects like `start`. */
+  async withSide<Result>(
+    side: Side,
+    surroundings: Surroundings,
+    work: (options: SideOptions) => Promise<Result>,
+  ): Promise<Result> {
+    await using cleanup = createCleanup();
+    return await blaming(
+      side,
+      surroundings,
+      work({ ...this.#optionsFor(side, surroundings, cleanup), ...this.#identify(side, surroundings) }),
+    );
+  }
+
   /** Runs a scenario once, on a fresh system of one side. */
   async runWhole(
     side: Side,

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
-import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
+import { ExperimentError, type Surroundings } from '../../../../compare/rounds/experiment.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import type { GateCause, IssuingLine } from '../../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
@@ -14,15 +14,34 @@ import type { GateContext } from '../../subject-group.ts';
 import { blaming } from '../both-sides.ts';
 import type { CountedScenario } from '../count-scenario.ts';
 import { makeSurroundings } from '../loads/count-load.ts';
-import type { ScenarioExperiment } from '../scenario-experiment.ts';
 import { findChangedMention, findStatementText } from './search-source.ts';
 
 const PROFILED = { rounds: 12, ms: 10_000 };
 
+/** A scenario whose rows need lines. */
+export interface LineSource extends Pick<CountedScenario, 'routes'> {
+  readonly id: string;
+  readonly notes: Set<string>;
+  /** Resolves with single requests of a further system of HEAD, which has profilers. */
+  readonly profileHead: (surroundings: Surroundings) => Promise<readonly SingleRequest[]>;
+}
+
+export function toLineSource({ experiment, routes = {} }: CountedScenario): LineSource {
+  const play = async (surroundings: Surroundings): Promise<readonly SingleRequest[]> => {
+    await using cleanup = createCleanup();
+    const running = await experiment.startProfiled('head', surroundings, cleanup);
+    const pass = await running.beginPass({ isProfiled: true });
+    await followPlan(surroundings.clock, { first: PROFILED }, () => pass.playRound());
+    await pass.endProfiles();
+    return (await pass.read()).single;
+  };
+  return { id: experiment.id, notes: experiment.notes, routes, profileHead: play };
+}
+
 /** Returns the subjects with lines, and adds lines to the scenario's new routes. Its systems must have stopped. */
 export async function addLines(
   subjects: readonly GateSubject[],
-  { experiment, routes }: CountedScenario,
+  source: LineSource,
   context: GateContext,
 ): Promise<readonly GateSubject[]> {
   const { trees, clock, signal } = context;
@@ -33,7 +52,7 @@ export async function addLines(
     const isStatement = cause.kind === 'statement';
     const ofText = isStatement ? await findStatementText(cause.name, trees, clock) : undefined;
     if (ofText?.foundBy === 'text') return ofText;
-    if (route !== undefined) profiled ??= await profileHead(experiment, context);
+    if (route !== undefined) profiled ??= await profileHead(source, context);
     const ofProfile = findInProfiles(cause, profiled?.filter(({ name }) => makeId(name) === makeId(route ?? '')) ?? []);
     return ofProfile ?? ofText ?? (isStatement && route !== undefined ? findChangedMention(cause.name, trees, clock) : undefined);
   };
@@ -46,11 +65,11 @@ export async function addLines(
     }
     return located;
   };
-  for (const route of routes?.addedRoutes ?? []) route.findings = await locate(route.findings);
+  for (const route of source.routes?.addedRoutes ?? []) route.findings = await locate(route.findings);
   const withLines: GateSubject[] = [];
   for (const subject of subjects) {
     const { id, verdict, causes, counted } = subject;
-    const isWanted = verdict === 'slower' && causes !== undefined && id.startsWith(`${experiment.id} `);
+    const isWanted = verdict === 'slower' && causes !== undefined && id.startsWith(`${source.id} `);
     withLines.push(isWanted ? { ...subject, causes: await locate(causes, counted?.route) } : subject);
   }
   return withLines;
@@ -64,20 +83,12 @@ function findInProfiles({ name, service }: GateCause, requests: readonly SingleR
 }
 
 /** A failure becomes a note, because the verdict does not depend on profiles. */
-async function profileHead(experiment: ScenarioExperiment, context: GateContext): Promise<readonly SingleRequest[]> {
+async function profileHead(source: LineSource, context: GateContext): Promise<readonly SingleRequest[]> {
   if (areProfilesOff(context)) return [];
   context.onNote?.('A count fails the gate. HEAD starts once more, with profilers, to find the line that makes the calls.');
   const surroundings = makeSurroundings(context, 'lines');
-  const play = async (): Promise<readonly SingleRequest[]> => {
-    await using cleanup = createCleanup();
-    const running = await experiment.startProfiled('head', surroundings, cleanup);
-    const pass = await running.beginPass({ isProfiled: true });
-    await followPlan(context.clock, { first: PROFILED }, () => pass.playRound());
-    await pass.endProfiles();
-    return (await pass.read()).single;
-  };
-  return blaming('head', surroundings, play()).catch((error: unknown) => {
-    if (error instanceof ExperimentError) experiment.notes.add(`An error ended the search for source lines: ${error.message}`);
+  return blaming('head', surroundings, source.profileHead(surroundings)).catch((error: unknown) => {
+    if (error instanceof ExperimentError) source.notes.add(`An error ended the search for source lines: ${error.message}`);
     else if (!context.signal.aborted) throw error;
     return [];
   });

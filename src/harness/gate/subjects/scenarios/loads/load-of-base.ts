@@ -21,7 +21,7 @@ export async function findLoadOfBase(
   cleanup: AsyncDisposableStack,
 ): Promise<ValidScenario | undefined> {
   const traffic = inputs.kind === 'described' ? inputs.traffic : undefined;
-  if (traffic?.kind === 'url' || traffic?.kind === 'openapi') return undefined;
+  if (traffic?.kind === 'url' || traffic?.kind === 'openapi' || traffic?.kind === 'tests') return undefined;
   const main = traffic?.path ?? scenario.module;
   const path = main && findInBase(main, trees);
   if (main === undefined || path === undefined) return undefined;
@@ -34,7 +34,7 @@ export async function findLoadOfBase(
   const files = [main, ...modules, ...(await filesOfScript(scenario)), ...(await listLoadFiles(scenario))];
   if (!files.some((file) => differsInBase(file, trees))) return undefined;
   if (inputs.kind === 'scenarios' || traffic === undefined) return loadScenarioFile(path, `${scenario.name} of BASE`);
-  return cleanup.use(await loadInputs({ ...inputs, traffic: { ...traffic, path } }, { say() {} })).scenarios[0];
+  return cleanup.use(await loadInputs({ ...inputs, tests: undefined, traffic: { ...traffic, path } }, { say() {} })).scenarios[0];
 }
 
 function findInBase(file: string, { checkout, base }: Trees): string | undefined {

@@ -1,0 +1,118 @@
+// Chooses the tests that both commits get, and repeats them while a rise is in question.
+
+import { shareRouteNames } from '../../../../observe/calls/call-names.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { accept } from '../../../lists/accepted.ts';
+import type { PassReadings } from '../counts/counted-routes.ts';
+import { findCpuSuspects, judgeCpuSuspects } from '../counts/judge-cpu.ts';
+import { isFlagged } from '../counts/judge-ranges.ts';
+import type { LoadContext } from '../loads/count-load.ts';
+import { confirmRises, joinReadings, judgeSuiteRun, pairByStatus } from './judge-suite.ts';
+import type { SuiteRun, SuiteRuns } from './suite-runs.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+import { judgeSuiteWorkers } from './judge-workers.ts';
+
+export type RunList = [SuiteRun, ...SuiteRun[]];
+
+export interface ChosenTests extends Record<Side, RunList> {
+  /** The commit whose tests both sides have run, or 'own'. */
+  readonly tests: Side | 'own';
+  /** With 'own': BASE's run of HEAD's tests, in which some have failed. */
+  readonly crossed?: SuiteRun;
+}
+
+/** A rise in only some requests gets a second repeat, because a miss of a cache may meet one route twice by chance. */
+const MAX_RUNS = { clear: 2, partial: 3 };
+/** The requests of a suite are few and cold, so smaller rises of CPU time are not judged. */
+const MIN_CPU_RISE_MS = 15;
+
+export function hasPassed({ problems }: SuiteRun): boolean {
+  return problems.every(({ kind }) => kind === 'unseen');
+}
+
+/** Tries HEAD's tests on BASE, then BASE's on HEAD. Rejects like `SuiteRuns.play`. */
+export async function chooseTests(runs: SuiteRuns, ofHead: SuiteRun): Promise<ChosenTests> {
+  await runs.findTestFiles(ofHead);
+  const crossed = await runs.play('base', 'head');
+  if (hasPassed(crossed) || !hasPassed(ofHead)) return { tests: 'head', base: [crossed], head: [ofHead] };
+  // If the tests are the same, this gives a flaky one a second chance.
+  const ofBase = await runs.play('base', 'base');
+  if (runs.testFiles.length === 0) return { tests: 'head', base: [ofBase], head: [ofHead] };
+  const withOldTests = hasPassed(ofBase) ? await runs.play('head', 'base') : undefined;
+  if (withOldTests !== undefined && hasPassed(withOldTests)) return { tests: 'base', base: [ofBase], head: [withOldTests] };
+  return { tests: 'own', base: [ofBase], head: [ofHead], crossed };
+}
+
+export function pairRuns(base: RunList, head: RunList): PassReadings {
+  const join = ([first, ...others]: RunList) => joinReadings([first.reading, ...others.map(({ reading }) => reading)]);
+  return shareRouteNames(
+    join(base),
+    join(head),
+    [...base, ...head].map(({ links }) => links.routeNames),
+  );
+}
+
+/** Adds the repeats to `chosen`, and returns the rows. Rejects like `SuiteRuns.play`. */
+export async function compareSuiteRuns(
+  scenario: string,
+  runs: SuiteRuns,
+  chosen: ChosenTests,
+  context: LoadContext,
+): Promise<GateSubject[]> {
+  const { thresholds, acceptances, minChangeMs = 0, countsOnly } = context;
+  const { base, head, tests, crossed } = chosen;
+  const judgeEach = () =>
+    head.map((run) => {
+      const readings = pairRuns(crossed === undefined ? base : [crossed, ...base], [run]);
+      return {
+        subjects: judgeSuiteRun(readings, { scenario, thresholds }),
+        routes: new Set(pairByStatus(readings).map(({ name }) => name)),
+      };
+    });
+  const pairSuccesses = (readings: PassReadings) =>
+    pairByStatus(readings).filter((route) => (route.head.requests[0]?.status ?? 0) < 400);
+  const isLarge = (rise: Pick<GateSubject, 'base' | 'head'>): boolean =>
+    (rise.head ?? 0) - (rise.base ?? 0) >= Math.max(MIN_CPU_RISE_MS, minChangeMs);
+  let counts = judgeEach().flatMap(({ subjects }) => subjects);
+  const timed = countsOnly === true ? [] : pairSuccesses(pairRuns(base, head));
+  const suspects = findCpuSuspects(scenario, timed, counts, thresholds).filter(({ record }) => isLarge(record));
+  const judgeWorkers = () => judgeSuiteWorkers(scenario, base, head);
+  let cpu: GateSubject[] = [];
+  const needsRepeat = (): boolean => {
+    const open = [...counts, ...cpu, ...judgeWorkers()].map((each) => accept(each, acceptances)).filter(isFlagged);
+    if (head.length < MAX_RUNS.clear) return open.length + suspects.length > 0;
+    return (
+      head.length < MAX_RUNS.partial && open.some(({ verdict, counted }) => verdict !== 'slower' || counted?.risen !== undefined)
+    );
+  };
+  while (needsRepeat()) {
+    context.onNote?.('A route costs more in HEAD, so the tests run again on both commits.');
+    const again = {
+      base: await runs.play('base', tests === 'own' ? 'base' : tests),
+      head: await runs.play('head', tests === 'own' ? 'head' : tests),
+    };
+    base.push(again.base);
+    head.push(again.head);
+    // A repeat that has failed may have stopped before the costly request, so it can confirm a rise, but not clear one.
+    const judged = judgeEach().map((each, at) => {
+      const isWhole = head[at]?.end.failure === head[0].end.failure;
+      return isWhole
+        ? each
+        : { ...each, routes: new Set(each.subjects.filter(isFlagged).map(({ counted }) => counted?.route ?? '')) };
+    });
+    counts = confirmRises(judged);
+    cpu = judgeCpuSuspects(
+      suspects,
+      pairSuccesses(pairRuns([again.base, ...base.slice(1, -1)], [again.head, ...head.slice(1, -1)])),
+    ).filter(isLarge);
+  }
+  return [...counts, ...cpu, ...judgeWorkers()].map((each) => doubtOtherTests(each, chosen));
+}
+
+/** If BASE has not got a route from HEAD's tests, those may just have more data. */
+function doubtOtherTests(subject: GateSubject, { crossed }: ChosenTests): GateSubject {
+  const { verdict, counted } = subject;
+  if (crossed === undefined || verdict !== 'slower' || counted === undefined || crossed.counts.has(counted.route)) return subject;
+  const reason = 'each commit ran its own tests, so the cause may be a test with more data';
+  return { ...subject, verdict: 'undecided', suspected: true, reason, remedy: 'Merge the change of the API by itself.' };
+}

@@ -1,0 +1,167 @@
+// Gates a scenario whose traffic is the project's own tests.
+
+import { EXIT, ExpectedError } from '../../../../../runtime/exit-code.ts';
+import { namesInShort, plural } from '../../../../../runtime/numbers.ts';
+import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
+import type { GatedScenario, GateSubject } from '../../../../result/documents/gate.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
+import { RouteTable } from '../../../../result/routes/route-table.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import { factsOf } from '../../../../systems/registry.ts';
+import { answerSuite } from '../../../../verdict/suite-answers.ts';
+import { BASE_GAP } from '../../../lists/entries-in-force.ts';
+import { type GateLists, makeId } from '../../../lists/listed-ids.ts';
+import type { GateContext } from '../../subject-group.ts';
+import { answerLinks, askAboutRoute } from '../counts/count-questions.ts';
+import { pairRoutes } from '../counts/counted-routes.ts';
+import { withoutCounts } from '../counts/judge-counts.ts';
+import type { LineSource } from '../lines/add-lines.ts';
+import type { LoadContext } from '../loads/count-load.ts';
+import { describeNewRoute } from '../loads/new-routes.ts';
+import { answerDeaths } from '../scenario-questions.ts';
+import { sidesOf } from '../scenario-sides.ts';
+import { WITHOUT_BASE_ADVICE } from '../without-base.ts';
+import { chooseTests, type ChosenTests, compareSuiteRuns, hasPassed, pairRuns } from './compare-runs.ts';
+import { pairByStatus } from './judge-suite.ts';
+import { type SuiteRun, SuiteRuns } from './suite-runs.ts';
+
+export interface GatedSuite extends LineSource {
+  readonly subjects: readonly GateSubject[];
+  readonly answers: readonly Question[];
+  readonly summary: GatedScenario;
+}
+
+type Judgement = Partial<Pick<GatedSuite, 'subjects' | 'answers' | 'routes'>> & { readonly summary?: Partial<GatedScenario> };
+
+/** @throws the signal's reason; like `sidesOf` if HEAD has no system */
+export async function gateSuite(scenario: ValidScenario, given: GateContext & GateLists): Promise<GatedSuite> {
+  const { name } = scenario;
+  let whyNoBase: string | undefined;
+  const sides = await sidesOf(scenario, given.trees).catch((error: unknown) => {
+    if (!(error instanceof ExpectedError)) throw error;
+    whyNoBase = error.message;
+    return sidesOf(scenario, { ...given.trees, base: given.trees.head });
+  });
+  const context = { ...given, sides, learnedRoutes: new RouteTable().learned };
+  const runs = new SuiteRuns(scenario, context);
+  const notes = new Set<string>();
+  const judge = async (): Promise<Judgement> => {
+    const ofHead = await runs.play('head', 'head');
+    if (whyNoBase !== undefined) return withoutBase(name, whyNoBase);
+    if (ofHead.reading.single.length === 0 || ofHead.end.silentMs !== undefined) return {};
+    const chosen = await chooseTests(runs, ofHead);
+    if (runs.testFiles.length > 0) notes.add(describeChoice(chosen, runs.testFiles));
+    return { subjects: await compareSuiteRuns(name, runs, chosen, context), ...answerComparison(name, chosen, ofHead, context) };
+  };
+  const {
+    subjects = [],
+    answers = [],
+    summary,
+    routes = {},
+  } = await judge().catch((error: unknown): Judgement => {
+    if (!(error instanceof ExperimentError)) throw error;
+    return runs.all.length === 1
+      ? withoutBase(name, error.message)
+      : { subjects: [withoutCounts(name, 'failed', error.message)] };
+  });
+  const deaths = runs.all.flatMap((run) => run.deaths.map((death) => ({ ...death, side: run.side })));
+  return {
+    id: name,
+    subjects,
+    routes,
+    notes,
+    answers: [...runs.all.slice(0, 1).flatMap((run) => answerRun(name, run)), ...answers, ...answerDeaths(name, deaths)],
+    get summary(): GatedScenario {
+      return {
+        name,
+        measures: [],
+        countsOnly: true,
+        testRuns: runs.all.length,
+        ...summary,
+        ...routes,
+        ...(notes.size > 0 && { notes: [...notes] }),
+      };
+    },
+    profileHead: async () => (await runs.play('head', 'head', true)).reading.single,
+  };
+}
+
+function withoutBase(name: string, reason: string): Judgement {
+  return { answers: [askAboutBase(name, reason)], summary: { notCompared: 'without BASE' } };
+}
+
+function askAboutBase(figure: string, reason: string): Question {
+  return { topic: 'commit', name: BASE_GAP, figure, answer: 'not answered', reason, remedy: WITHOUT_BASE_ADVICE };
+}
+
+function answerRun(name: string, { side, problems, log }: SuiteRun): Question[] {
+  const located = problems.map((each) => ({
+    ...each,
+    reason: `in ${side.toUpperCase()}, ${each.reason} (see ${log} beside gate.json)`,
+  }));
+  return answerSuite(name, located, EXIT.error);
+}
+
+function describeChoice({ tests }: ChosenTests, files: readonly string[]): string {
+  const changed = `The tests differ in ${plural(files.length, 'file')}: ${namesInShort(files)}.`;
+  if (tests === 'head') return `${changed} Both commits ran those of HEAD.`;
+  if (tests === 'base') return `${changed} Those of HEAD fail on BASE, so both commits ran those of BASE.`;
+  return `${changed} Neither version passes on both commits, so each ran its own.`;
+}
+
+function answerComparison(
+  name: string,
+  chosen: ChosenTests,
+  ofHead: SuiteRun,
+  context: LoadContext,
+): Omit<Judgement, 'subjects'> {
+  const { base, head, crossed } = chosen;
+  const readings = pairRuns(crossed === undefined ? base : [...base, crossed], head);
+  const compared = new Set(pairByStatus(readings).map((route) => route.name));
+  const all = pairRuns(base, [ofHead]);
+  const routes = pairRoutes({ base: { ...all.base, sent: all.base.single }, head: { ...all.head, sent: all.head.single } });
+  const ofRoutes = routes.map((route): Question => {
+    if (compared.has(route.name)) return { ...askAboutRoute(name, route), answer: 'held' };
+    const why =
+      route.base.sent === 0
+        ? 'was sent only to HEAD'
+        : route.head.sent === 0
+          ? 'was sent only to BASE'
+          : 'has another status in HEAD';
+    return {
+      ...askAboutRoute(name, route),
+      answer: 'outside the scope',
+      reason: `${route.name} ${why}, so its counts have nothing to be compared with`,
+    };
+  });
+  const added = routes.filter((route) => !compared.has(route.name) && route.head.sent > 0);
+  return {
+    answers: [
+      ...ofRoutes,
+      ...answerLinks(name, readings),
+      ...answerBase(name, chosen, ofHead),
+      ...answerEvidence(name, ofHead, compared.size, context),
+    ],
+    summary: { countedRoutes: compared.size },
+    routes: added.length === 0 ? {} : { addedRoutes: added.map(describeNewRoute) },
+  };
+}
+
+function answerBase(name: string, { base }: ChosenTests, ofHead: SuiteRun): Question[] {
+  if (ofHead.problems.length > 0) return [];
+  const run = base.find(hasPassed) ?? base[0];
+  return run.problems.slice(0, 1).map(({ reason }) => askAboutBase(name, `in BASE, ${reason} (see ${run.log} beside gate.json)`));
+}
+
+function answerEvidence(name: string, { reading }: SuiteRun, comparedRoutes: number, { scenarios }: LoadContext): Question[] {
+  if (comparedRoutes === 0)
+    return [
+      { topic: 'scenario', name, figure: 'counts', answer: 'not answered', reason: 'the two commits got no request in common' },
+    ];
+  const hasCalls = reading.hasStatements === true || reading.single.some(({ calls, unread }) => calls.length + unread.size > 0);
+  if (hasCalls || scenarios.some(({ system }) => factsOf(system).hasTests !== true)) return [];
+  const reason = 'no query or call of the application was seen, as with SQLite, so a new loop of queries would not show';
+  const remedy =
+    'Let the tests use a database server of the compose file, or give a load too, such as --url, so that times are compared.';
+  return [{ topic: 'link', name: makeId(name, 'queries'), answer: 'not answered', reason, remedy }];
+}

@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import { repeat, type SimulatedSuite, simulateSuite } from '../../../../survey/testing/simulated-suite.ts';
+import { isFlagged } from '../counts/judge-ranges.ts';
+import { confirmRises, judgeSuiteRun } from './judge-suite.ts';
+import { isTestFile } from './test-files.ts';
+
+type Tests = (suite: SimulatedSuite) => Promise<unknown>;
+
+async function judge(ofBase: Tests, ...ofHead: Tests[]): Promise<string[]> {
+  const { reading: base } = await simulateSuite(ofBase);
+  const runs = await Promise.all(
+    ofHead.map(async (tests) => {
+      const { reading: head, counts } = await simulateSuite(tests);
+      return { subjects: judgeSuiteRun({ base, head }, { scenario: 'shop', thresholds: [] }), routes: new Set(counts.keys()) };
+    }),
+  );
+  return confirmRises(runs)
+    .filter(isFlagged)
+    .map((each) => `${each.verdict} ${each.counted?.route} ${each.base} ${each.head}`);
+}
+
+function send(...queries: number[]): Tests {
+  return ({ get }) => repeat(queries.length, (at) => get('/a', queries[at] ?? 0));
+}
+
+test('a rise in a single request fails if it repeats', async () => {
+  expect(await judge(send(2), send(22), send(22))).toEqual(['slower GET /a 2 22']);
+  expect(await judge(send(1, 2, 3, 2), send(1, 22, 3, 2), send(22, 1, 2, 3))).toEqual(['slower GET /a 3 22']);
+  expect(await judge(send(2), send(22), send(2))).toEqual([]);
+  expect(await judge(send(2), send(22), send())).toEqual(['undecided GET /a 2 22']);
+});
+
+test('a retry and another order are no regression', async () => {
+  expect(await judge(send(1, 1, 30), send(30, 30, 30, 1, 1), send(1, 30, 30, 30, 1))).toEqual([]);
+});
+
+test('a costly success does not hide a loop in a refusal', async () => {
+  const refuse =
+    (queries: number): Tests =>
+    ({ get }) =>
+      get('/a', 30).then(() => get('/a', queries, { status: 403 }));
+  expect(await judge(refuse(1), refuse(20), refuse(20))).toEqual(['slower GET /a 1 20']);
+});
+
+test('the set-up of a connection may move to another route, but hides no loop', async () => {
+  const openIn =
+    (first: string, second: string, queries = 3): Tests =>
+    async ({ get, connect, query }) => {
+      await get(first, () =>
+        connect()
+          .then(() => query(9, 'pg_type'))
+          .then(() => query(queries, first.slice(1))),
+      );
+      await get(second, () => query(3, second.slice(1)));
+    };
+  expect(await judge(openIn('/a', '/b'), openIn('/b', '/a'), openIn('/b', '/a'))).toEqual([]);
+  expect(await judge(openIn('/a', '/b'), openIn('/b', '/a', 20), openIn('/b', '/a', 20))).toEqual(['slower GET /b 3 20']);
+});
+
+test('a rise that is only in a range stays undecided', async () => {
+  const disturbed: Tests = ({ get, traffic, query }) => get('/a', () => (traffic.disturb(), query(20)));
+  expect(await judge(send(2), disturbed, disturbed)).toEqual(['undecided GET /a 2 20']);
+});
+
+test('only files that test runners know move to the other commit', () => {
+  const tests = [
+    'tests/seed.sql',
+    'web/e2e/login.ts',
+    'src/app/cart.spec.ts',
+    'internal/api/api_test.go',
+    'shop/test_cart.py',
+    'src/test/java/CartIT.java',
+  ];
+  const others = [
+    'server.js',
+    'app/api/tests/route.ts',
+    'app/models/lab_test.rb',
+    'shop/views/test_results.py',
+    'contests/list.py',
+    'package.json',
+  ];
+  expect([...tests, ...others].filter(isTestFile)).toEqual(tests);
+});

@@ -1,0 +1,129 @@
+// Compares the requests of a test suite's runs. The limits and the rows are those of a load's counts.
+//
+// A route covers unlike requests here, and many occur once, so statistics within one run decide little. A rise counts if every run
+// of HEAD shows it against all runs of BASE together.
+
+import { largestOf, quantileOf } from '../../../../../runtime/intervals.ts';
+import {
+  compareSamples,
+  type LimitRule,
+  type SampleComparison,
+  type Samples,
+} from '../../../../compare/figures/compare-samples.ts';
+import { includeDoubtful, type SingleRequest } from '../../../../observe/calls/attribution.ts';
+import { type Call, isCounted } from '../../../../observe/calls/call.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { classifyStatus } from '../../../../survey/suite/kept-samples.ts';
+import type { SurveyReading } from '../../../../survey/survey.ts';
+import { type CountedRoute, isCompared, listUnreadLinks, pairRoutes, type PassReadings } from '../counts/counted-routes.ts';
+import { isFlagged } from '../counts/judge-ranges.ts';
+import { type CountContext, judgeRoute, selectWorstOfEach } from '../counts/judge-route.ts';
+
+export type SuiteRules = Pick<CountContext, 'scenario' | 'thresholds'>;
+
+const IN_DOUBT = {
+  verdict: 'undecided',
+  suspected: true,
+  reason: 'every run had this rise, but another request, a timer or a job may have made these calls',
+  remedy: 'Run the tests with one worker, and turn timers off in the tested system.',
+} as const;
+/** A rise of the typical request needs so many requests on each side, because one more miss of a cache moves the median of few. */
+const MIN_FOR_TYPICAL = 8;
+
+/** Returns the readings of several runs as one. */
+export function joinReadings([first, ...others]: readonly [SurveyReading, ...SurveyReading[]]): SurveyReading {
+  const all = [first, ...others];
+  return { ...first, sent: all.flatMap(({ sent }) => sent), single: all.flatMap(({ single }) => single) };
+}
+
+/** Returns a route for each name and class of status that both sides have. */
+export function pairByStatus({ base, head }: PassReadings): CountedRoute[] {
+  return [...new Set(head.single.map(classifyStatus))].flatMap((status) => {
+    const select = (reading: SurveyReading): SurveyReading => {
+      const single = reading.single.filter((each) => classifyStatus(each) === status);
+      return { ...reading, sent: single, single };
+    };
+    return pairRoutes({ base: select(base), head: select(head) }).filter(isCompared);
+  });
+}
+
+/** Judges one run of HEAD. */
+export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSubject[] {
+  const context = { ...rules, readings, unreadLinks: listUnreadLinks(readings) };
+  const openings = readings.base.single.flatMap((request) => listNewConnections(request));
+  const judge = (route: CountedRoute, base: readonly SingleRequest[], head: readonly SingleRequest[]) =>
+    judgeRoute({ ...route, base: { ...route.base, requests: base }, head: { ...route.head, requests: head } }, context, {
+      compare,
+    }).subjects;
+  const subjects = pairByStatus(readings).flatMap((route): GateSubject[] => {
+    const lowest = route.base.requests;
+    const highest = lowest.map(includeDoubtful);
+    const hasOpened = lowest.some((each) => listNewConnections(each).length > 0);
+    const head = hasOpened ? route.head.requests : route.head.requests.map((each) => withoutSetUp(each, openings));
+    const ofLowest = judge(route, lowest, head);
+    const ofHighest = judge(route, highest, head.map(includeDoubtful)).filter(isFlagged);
+    // The same timers run on both sides, so a rise must show at both ends of the ranges.
+    const certain = ofLowest.filter((each) => !isFlagged(each) || ofHighest.some(({ id }) => id === each.id));
+    return certain.some(isFlagged) ? certain : [...certain, ...ofHighest.map((each) => ({ ...each, ...IN_DOUBT }))];
+  });
+  return selectWorstOfEach(subjects);
+}
+
+/** Keeps the rises that all runs have, as far as they have sent the route. @param runs the subjects and the routes of each run */
+export function confirmRises(
+  runs: readonly { readonly subjects: readonly GateSubject[]; readonly routes: ReadonlySet<string> }[],
+): GateSubject[] {
+  return (runs[0]?.subjects ?? []).flatMap((subject): GateSubject[] => {
+    if (!isFlagged(subject)) return [subject];
+    const { route = '' } = subject.counted ?? {};
+    const witnesses = runs.filter(({ routes }) => routes.has(route));
+    const rises = witnesses.map(({ subjects }) => subjects.filter((each) => isFlagged(each) && each.counted?.route === route));
+    if (rises.some(({ length }) => length === 0)) return [];
+    if (witnesses.length === 1)
+      return [
+        {
+          ...subject,
+          verdict: 'undecided',
+          suspected: true,
+          reason: 'no repeat of the tests has sent this route',
+          remedy: 'Run the gate again.',
+        },
+      ];
+    const alike = rises.flat().filter(({ id }) => id === subject.id);
+    return alike.length === 1 ? [] : [alike.find(({ verdict }) => verdict === 'slower') ?? subject];
+  });
+}
+
+function compare(samples: Samples, limitFor: LimitRule): SampleComparison {
+  const { before, after } = samples;
+  const fewest = Math.min(before.length, after.length);
+  const base = largestOf(before);
+  const risen = fewest === 0 ? [] : after.flatMap((value, at) => (value > limitFor(base) ? at : []));
+  if (risen.length > 0) {
+    const head = quantileOf(
+      after.filter((value) => value > limitFor(base)),
+      0.5,
+    );
+    return { change: { base, head, isCertain: true, ...(risen.length < after.length && { risen }) }, hasOutlier: false };
+  }
+  const { change } = compareSamples(samples, limitFor);
+  const isClear =
+    change !== undefined && (change.isCertain || (fewest >= MIN_FOR_TYPICAL && quantileOf(after, 0) > limitFor(change.base)));
+  return { change: isClear ? { ...change, isCertain: true } : undefined, hasOutlier: false };
+}
+
+/** Returns the calls on each connection that the request has opened. */
+function listNewConnections({ calls }: SingleRequest): Call[][] {
+  const connections = [...Map.groupBy(calls, ({ connection }) => connection).values()];
+  return connections.filter((own) => own.some(({ kind }) => kind === 'connect')).map((own) => own.filter(isCounted));
+}
+
+/** A driver sets up a new connection in whichever request needs it. @param openings the new connections of BASE's other routes */
+function withoutSetUp(request: SingleRequest, openings: readonly (readonly Call[])[]): SingleRequest {
+  const setUp = listNewConnections(request).flatMap((calls) => {
+    const countCommon = (other: readonly Call[]): number =>
+      [...calls, undefined].findIndex((call, at) => call === undefined || call.name !== other[at]?.name);
+    return calls.slice(0, largestOf(openings.map(countCommon)));
+  });
+  return { ...request, calls: request.calls.filter((call) => !setUp.includes(call)) };
+}

@@ -1,0 +1,76 @@
+// Runs the tests of one commit against the system of one commit, each time on a fresh system.
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { type PlayedSuite, playSuite } from '../../../../run/suite/play-suite.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import { SUITE_FILES, SUITE_LOG } from '../../../../systems/suite/test-suite.ts';
+import { compareTrackedFiles } from '../../../trees/tracked-files.ts';
+import { type LoadContext, makeSurroundings } from '../loads/count-load.ts';
+import { SideLauncher } from '../side-launcher.ts';
+import { isTestFile } from './test-files.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+
+export interface SuiteRun extends PlayedSuite {
+  readonly side: Side;
+  /** The path of the command's output, beside gate.json. */
+  readonly log: string;
+}
+
+export class SuiteRuns {
+  /** The runs without profilers. */
+  readonly all: SuiteRun[] = [];
+  /** The files in which the tests of the two commits differ. */
+  testFiles: readonly string[] = [];
+  readonly #scenario: ValidScenario;
+  readonly #context: LoadContext;
+  readonly #launcher: SideLauncher;
+
+  constructor(scenario: ValidScenario, context: LoadContext) {
+    this.#scenario = scenario;
+    this.#context = context;
+    this.#launcher = new SideLauncher(scenario.name, context);
+    this.#launcher.routeTable.keepMentioned(
+      [...context.thresholds, ...context.acceptances, ...context.gaps].map(({ benchmark }) => benchmark),
+    );
+  }
+
+  /** @param ofHead has shown which files start a server */
+  async findTestFiles({ end }: SuiteRun): Promise<void> {
+    const { trees, signal, virtualMachine } = this.#context;
+    const changed = virtualMachine
+      ? (virtualMachine.changedFiles ?? [])
+      : (await compareTrackedFiles(trees.base.folder, trees.head.folder, signal)).changed;
+    this.testFiles = changed.filter((path) => isTestFile(path) && !end.serverFiles.includes(path));
+  }
+
+  /** @throws ExperimentError that names the side; the signal's reason */
+  play(side: Side, testsOf: Side, isProfiled = false): Promise<SuiteRun> {
+    const { trees, signal, sides } = this.#context;
+    const { name } = this.#scenario;
+    const findVersion = (path: string): string | undefined => [join(trees[testsOf].folder, path)].find(existsSync);
+    const replacedFiles = new Map(side === testsOf ? [] : this.testFiles.map((path) => [path, findVersion(path)]));
+    return this.#launcher.withSide(side, makeSurroundings(this.#context, `tests ${this.all.length}`), async (options) => {
+      const played = await playSuite(
+        { ...this.#scenario, system: sides[side].system },
+        { ...options, replacedFiles, isSurveyed: isProfiled },
+      );
+      signal.throwIfAborted();
+      const kept = join(name, `${this.all.length + 1}-${side}`);
+      const run = { ...played, side, log: join(kept, SUITE_LOG) };
+      if (isProfiled) return run;
+      this.#keepFiles(join(options.folder, name), kept);
+      this.all.push(run);
+      return run;
+    });
+  }
+
+  /** Keeps the logs of every run, and the reports of the first, which has HEAD's own tests. */
+  #keepFiles(folder: string, target: string): void {
+    for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+      const path = relative(folder, join(entry.parentPath, entry.name));
+      if (entry.isFile() && (this.all.length === 0 || !path.startsWith(SUITE_FILES)))
+        this.#context.profiles.set(join(target, path), readFileSync(join(folder, path)));
+    }
+  }
+}
