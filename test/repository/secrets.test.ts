@@ -14,7 +14,7 @@ const CALLERS: Listing = {
   'exit: the terminal': 'runtime/terminal-guard runtime/clean-up report/text/exchange-lines',
   'exit: documents, from which reports and the live page are made': 'result/storage/secrets cli/recorded-command',
   'exit: logs and other files': `systems/members/log-file load/statistics/files/request-log load/statistics/files/point-output
-    check/output/violation-files observe/profiles/profiler k6/console load/users/final-reads`,
+    check/output/violation-files observe/profiles/profiler k6/console load/users/final-reads systems/kinds/compose/app/app-tests`,
   'exit: spans and metrics': 'telemetry/span-secrets observe/metrics/hidden-labels observe/metrics/request-metrics',
   'exit: a child and its parent know different secrets': 'run/serve-order run/child-run',
   'only the request knows its own secrets': 'workloads/http/answer',
@@ -23,7 +23,7 @@ const CALLERS: Listing = {
     systems/kinds/compose/setup-commands workloads/clients/event-stream telemetry/statement-names`,
   'the text is an id, which is matched or grouped as it is shown': `gate/lists/listed-ids benchmarks/formats/figures
     run/observers/links/link-results inputs/coverage observe/findings/headline observe/ledger/call-account observe/ledger/ledger
-    observe/calls/call-totals observe/calls/route-calls survey/survey-record observe/logs/log-patterns observe/otlp/member-signals`,
+    observe/calls/call-totals observe/calls/route-calls survey/survey-record run/suite/run-suite observe/logs/log-patterns observe/otlp/member-signals`,
   'a generated scenario gets a variable in place of a secret': 'inputs/har/values inputs/source/request-variables',
 };
 
@@ -36,7 +36,7 @@ const WRITERS: Listing = {
     result/storage/files result/storage/whole-file run/display/job-summary run/display/make-report run/display/terminal-display`,
   'checkers need the real values of a history': 'history/writer load/generators/agents/agent cli/commands/check',
   "passes on the output of a user's script or program": `scenario/script/handle-summary observe/profiles/go-profile
-    systems/found/found-process`,
+    systems/found/found-process systems/suite/suite-files`,
   'writes a scenario, which must run': `cli/options/k6-flags explore/resilience/command/carry-out
     explore/hunt/player explore/resilience/player
     inputs/source/generated-scenario inputs/source/request-variables inputs/source/scenario-file`,

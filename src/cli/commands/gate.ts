@@ -16,11 +16,11 @@ import { withOverrides } from '../../harness/scenario/validate.ts';
 import { systemKind } from '../../harness/systems/registry.ts';
 import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
-import { choice, type CommandDefinition, firstGiven, flag, list, text, wholeNumber } from '../command.ts';
+import { choice, type CommandDefinition, firstGiven, flag, list, optionNames, text, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
 import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
 import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
-import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag } from '../inputs/input-options.ts';
+import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides, type Inputs } from '../../harness/inputs/inputs.ts';
 import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
@@ -31,7 +31,8 @@ import { patternsOf } from '../options/measure-options.ts';
 import { wantsColour } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { recordCommand } from '../recorded-command.ts';
-import { checkGrowth, readGrowth } from '../options/growth-options.ts';
+import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
+import { refuseLoadFlags } from '../inputs/read-tests.ts';
 
 /** Time between updates of the progress display. */
 const TICK_MS = 1_000;
@@ -41,6 +42,7 @@ export const gate: CommandDefinition<typeof GATE_OPTIONS> = {
   rewriteArgs: resolveProfileFlag,
   everyday: [
     ...EVERYDAY_INPUTS,
+    'tests',
     'reporter',
     'base',
     'head',
@@ -232,7 +234,7 @@ function subjectsOf(invocation: GateInvocation, inputs: Inputs) {
     throw new UsageError('--benchmarks off needs --scenarios or --command: without them, the gate has nothing to measure');
   // A system as the argument is all that is measured, unless a flag asks for benchmarks.
   const isAlone =
-    (invocation.positionals.length > 0 || flag(invocation, 'counts-only')) &&
+    (invocation.positionals.length > 0 || inputs.kind === 'described' || flag(invocation, 'counts-only')) &&
     firstGiven(invocation, ['benchmarks', 'filter', 'timed', 'inject', 'instructions', 'all']) === undefined;
   return { patterns: isOff || isAlone ? [] : patterns, commands };
 }
@@ -250,6 +252,7 @@ async function readGateInputs(invocation: GateInvocation): Promise<Inputs> {
     positionals: [...invocation.positionals, ...names.map((name) => name.trim())],
   });
   refuseRunningSystem(inputs, 'gate starts the system of each commit');
+  refuseLoadFlags(invocation, inputs, [...optionNames({ ...SIZE_OPTIONS, ...GROWTH_OPTIONS }), 'window', 'cpu-profile']);
   const stray = hasScenario(inputs)
     ? undefined
     : firstGiven(invocation, ['counts-only', 'window', 'restart', 'rate', 'vus', 'duration', 'warmup', 'timeout']);

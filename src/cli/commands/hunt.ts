@@ -22,6 +22,7 @@ import { scenarioNameOf } from '../../harness/inputs/source/scenario-file.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, PROFILE_OPTION, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides } from '../../harness/inputs/inputs.ts';
 import { readInputs, refuseRunningSystem } from '../inputs/read-inputs.ts';
+import { refuseTests } from '../inputs/read-tests.ts';
 
 const DEFAULT_BUDGET_MS = 10 * 60_000;
 const DEFAULT_REPEATS = 5;
@@ -92,6 +93,7 @@ Examples:
   windtunnel hunt ./my.scenario.ts --faults usual,wipe
   windtunnel hunt ./my.scenario.ts --save bug.scenario.ts`,
   async run(invocation) {
+    refuseTests(invocation, 'hunt');
     const inputs = await readInputs(invocation);
     if (inputs.kind === 'scenarios' && inputs.names.length !== 1)
       throw new UsageError(

@@ -14,6 +14,7 @@ import { EVERYDAY_INPUTS, TRAFFIC_OPTIONS } from '../inputs/input-options.ts';
 import { readInputs, startsOnHost } from '../inputs/read-inputs.ts';
 import { loadEnvFiles } from '../options/env-file.ts';
 import { setVariables } from '../options/script-options.ts';
+import { refuseTests } from '../inputs/read-tests.ts';
 
 export const init: CommandDefinition<typeof INIT_OPTIONS> = {
   options: INIT_OPTIONS,
@@ -50,6 +51,7 @@ Examples:
     if (positionals.length > projects.length || (projects.length > 0 && hasLoadFlag) || startsOnHost(invocation)) {
       const other = firstGiven(invocation, ['http', 'grpc', 'reference', 'proto']);
       if (other !== undefined) throw new UsageError(`init takes a system with its load, or --${other}, not both`);
+      refuseTests(invocation, 'init');
       const inputs = await readInputs({ ...invocation, positionals });
       if (inputs.kind === 'scenarios')
         throw new UsageError(

@@ -22,6 +22,7 @@ import { resultsFolder } from '../../runtime/folders.ts';
 import { RESULTS_OPTION } from '../options/measure-options.ts';
 import { prepareFiles } from '../../harness/run/display/make-report.ts';
 import { REPORTER_OPTION, reportsOf } from '../reports.ts';
+import { refuseTests } from '../inputs/read-tests.ts';
 
 const MAX_RATE = 2_000;
 const MAX_PARALLEL = 8;
@@ -127,6 +128,7 @@ Examples:
   windtunnel resilience ./my.scenario.ts --only db:silent
   windtunnel resilience ./my.scenario.ts --accept multiplies-delay:db --reporter junit=junit.xml`,
   async run(invocation) {
+    refuseTests(invocation, 'resilience');
     const inputs = await readInputs(invocation);
     if (inputs.kind === 'scenarios' && inputs.names.length !== 1)
       throw new UsageError('resilience takes one scenario: the path of a module, of compose files, or of their folder');

@@ -17,12 +17,13 @@ import {
   grouped,
   groupsFirst,
   type Invocation,
+  optionNames,
   text,
   wholeNumber,
 } from '../command.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, INPUT_OPTIONS, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
 import { findSizeOverrides, listPossibleScripts } from '../../harness/inputs/inputs.ts';
-import { loadInputs, printCoverage } from '../../harness/inputs/load-inputs.ts';
+import { loadInputs, printCoverage, refuseTestScenario } from '../../harness/inputs/load-inputs.ts';
 import { readInputs } from '../inputs/read-inputs.ts';
 import { K6_FLAGS, OTHER_FLAGS_OF_K6, passFlagsToScripts, prepareScriptOutput, saveStandardInput } from '../options/k6-flags.ts';
 import { passLoadToScripts, SCRIPT_OPTIONS } from '../options/script-options.ts';
@@ -36,6 +37,7 @@ import { wantsColour, widthOf } from '../../runtime/terminal.ts';
 import { createCleanup } from '../../runtime/clean-up.ts';
 import { checkGrowth, GROWTH_OPTIONS, readGrowth } from '../options/growth-options.ts';
 import { describeServerErrors } from '../../harness/inputs/coverage.ts';
+import { refuseLoadFlags } from '../inputs/read-tests.ts';
 
 /** The everyday flags come first in the help text. */
 const GROUPS = ['Options', 'Load', 'k6 scripts', 'Result', 'Metrics and profiles', 'Traces', 'System'];
@@ -125,6 +127,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
   rewriteArgs: resolveProfileFlag,
   everyday: [
     ...EVERYDAY_INPUTS,
+    'tests',
     'once',
     'passes',
     'grow',
@@ -172,6 +175,18 @@ More examples:
       throw new UsageError(
         `run takes a compose file, a URL, a k6 script or a scenario: the path of a module, or one of ${(await listScenarios(folder)).join(', ')}`,
       );
+    if (flag(invocation, 'once') && text(invocation, 'tests') !== undefined)
+      throw new UsageError('--once tries a load, and the tests run only once anyway: leave out --once or --tests');
+    refuseLoadFlags(invocation, inputs, [
+      ...optionNames({ ...SIZE_OPTIONS, ...GROWTH_OPTIONS }),
+      'passes',
+      'read-calls',
+      'load',
+      'agents',
+      'on',
+      'cpu-profile',
+      'requests',
+    ]);
     const replacing = inputs.kind === 'described' ? firstGiven(invocation, ['target', 'nodes', 'links']) : undefined;
     if (replacing !== undefined)
       throw new UsageError(
@@ -229,6 +244,7 @@ More examples:
     if (flag(invocation, 'once')) {
       const other = firstGiven(invocation, ['agents', 'on', 'reporter', 'requests', 'ui', 'grow', 'grow-with', 'grow-for']);
       if (other !== undefined) throw new UsageError(`--once runs on this machine and measures nothing: leave out --${other}`);
+      for (const scenario of scenarios) refuseTestScenario(scenario);
       const [{ tryOnce }, { createTerminalDisplay }] = await Promise.all([
         import('../../harness/run/plan/try-once.ts'),
         import('../../harness/run/display/terminal-display.ts'),

@@ -13,6 +13,15 @@ export const TRAFFIC_OPTIONS = grouped('Load', {
   har: { placeholder: 'FILE', description: "a browser's recording to repeat" },
 });
 
+const TESTS_OPTIONS = grouped('Load', {
+  tests: { placeholder: 'COMMAND', description: "for run and gate: count the requests of your own tests: 'npx playwright test'" },
+  'tests-timeout': {
+    placeholder: 'D',
+    description: 'stop the tests if they print nothing and send no request for this long',
+    defaultText: '5m',
+  },
+});
+
 export const COMPOSE_OPTIONS = grouped('Compose', {
   app: { placeholder: 'COMMAND', description: "start the application on this machine, as the service app: 'npm start'" },
   'app-files': {
@@ -80,6 +89,7 @@ export const INPUT_OPTIONS = {
   'env-file': ENV_FILE_OPTION,
   env: ENV_OPTION,
   ...TRAFFIC_OPTIONS,
+  ...TESTS_OPTIONS,
   ...COMPOSE_OPTIONS,
   ...grouped('System', {
     'allow-outside': {
@@ -115,7 +125,7 @@ export function resolveProfileFlag(args: readonly string[]): readonly string[] {
   const isYaml = (arg: string): boolean => /\.ya?ml$/i.test(arg);
   const hasProject = args.some((arg, at) => {
     const isValue = args[at - 1]?.startsWith('-') === true;
-    return /^--(url|script|openapi|har)(=|$)/.test(arg) || (!isValue && (arg === '.' || isYaml(arg)));
+    return /^--(url|script|openapi|har|tests)(=|$)/.test(arg) || (!isValue && (arg === '.' || isYaml(arg)));
   });
   return args.map((arg, at) => {
     const next = args[at + 1] ?? '-';

@@ -30,6 +30,7 @@ import {
 } from './input-options.ts';
 import type { ComposeInput, DescribedInputs, Inputs, SizeInput, TrafficInput } from '../../harness/inputs/inputs.ts';
 import { ALLOW_OUTSIDE, readAllowedServers } from '../../harness/systems/outside/allowed-servers.ts';
+import { readTests } from './read-tests.ts';
 
 const REQUEST_FLAGS = optionNames({ ...HEADER_OPTIONS, ...URL_OPTIONS });
 
@@ -49,6 +50,7 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
   allowOutsideServers(invocation.options['allow-outside'] ?? []);
   refuseMissingExample(invocation.positionals);
   const size = readSize(invocation);
+  const tests = readTests(invocation);
   const flagged = optionNames(TRAFFIC_OPTIONS)
     .map((kind): NamedLoad => ({ kind, values: [invocation.options[kind] ?? []].flat() }))
     .filter(({ values }) => values.length > 0);
@@ -68,9 +70,10 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
     );
   }
   if (scenario !== undefined) {
-    if (invocation.options.app !== undefined)
+    const onHost = firstGiven(invocation, ['app', 'tests']);
+    if (onHost !== undefined)
       throw new UsageError(
-        `--app cannot be combined with the scenario ${scenario}, which has its own system. If '${scenario}' belongs to the command, put the whole command in quotes`,
+        `--${onHost} cannot be combined with the scenario ${scenario}, which has its own system. If '${scenario}' belongs to the command, put the whole command in quotes`,
       );
     const other = flagged[0] ?? loads.find(({ kind }) => kind !== 'script');
     if (other !== undefined)
@@ -84,7 +87,15 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
     refuseDescribingFlags(invocation, names);
     return { kind: 'scenarios', names, size };
   }
-  const [load, second] = loads;
+  if (tests !== undefined && urls.length > 0)
+    throw new UsageError(
+      '--tests needs a system that the run starts, because tests change its data. Name a compose file, or give --app, in place of the URL',
+    );
+  if (isAlone && loads.length > 0 && invocation.options.app === undefined)
+    throw new UsageError(
+      `--${loads[0]?.kind} needs a server that runs without the tests. Add --app with its command, or name a compose file`,
+    );
+  const [load = tests && { kind: 'tests' as const, values: [] }, second] = loads;
   if (second !== undefined)
     throw new UsageError(`only one kind of load is allowed: give --${load?.kind} or --${second.kind}, not both`);
   if (urls.length > 0 && urls.length + files.length > 1)
@@ -92,12 +103,12 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
   // This remembers the secrets among the arguments, so that they stay out of the generated scenario.
   recordCommand(invocation);
   const described = files.length > 0 || isAlone ? readProject(invocation, files, load) : readRunning(invocation, urls[0], load);
-  return { kind: 'described', ...(await described), size };
+  return { kind: 'described', ...(await described), size, ...(tests && { tests }) };
 }
 
 /** Whether a flag starts the system on this machine, so that no compose file is needed. */
 export function startsOnHost(invocation: InputInvocation): boolean {
-  return text(invocation, 'app') !== undefined;
+  return firstGiven(invocation, ['app', 'tests']) !== undefined;
 }
 
 function allowOutsideServers(servers: readonly string[]): void {
@@ -152,7 +163,7 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
   if (files.length > 1 && files.some(isFolder))
     throw new UsageError(`name compose files or one folder, not ${files.join(' and ')}`);
   const port = wholeNumber(invocation, 'port', 1, 65_535);
-  const service = text(invocation, 'service') ?? (app && APP);
+  const service = text(invocation, 'service') ?? (app?.command && APP);
   if (port !== undefined && service === undefined) throw new UsageError('--port requires --service or --app');
   const namesIn = (flag: 'compose-profile' | 'without'): string[] =>
     list(invocation, flag).flatMap((names) => names.match(/[^\s,]+/g) ?? []);
@@ -174,16 +185,17 @@ async function readProject(invocation: InputInvocation, files: readonly string[]
 
 function readApp(invocation: InputInvocation): ComposeInput['app'] {
   const [command, network] = [text(invocation, 'app'), text(invocation, 'app-network')];
-  if (command === undefined && network !== undefined) throw new UsageError('--app-network requires --app');
+  if (!startsOnHost(invocation) && network !== undefined) throw new UsageError('--app-network requires --app');
   if (command?.trim() === '')
     throw new UsageError("--app takes the command that starts the application, such as --app 'npm start'");
   if (network !== undefined && network !== 'private' && network !== 'shared')
     throw new UsageError(`--app-network takes private or shared, not '${network}'`);
   const files = text(invocation, 'app-files');
-  if (command === undefined && files !== undefined) throw new UsageError('--app-files requires --app');
+  if (!startsOnHost(invocation) && files !== undefined) throw new UsageError('--app-files requires --app');
   if (files !== undefined && files !== 'overlay' && files !== 'copy' && files !== 'shared')
     throw new UsageError(`--app-files takes overlay, copy or shared, not '${files}'`);
-  return command === undefined ? undefined : { command, ...(network && { network }), ...(files && { files }) };
+  if (!startsOnHost(invocation)) return undefined;
+  return { ...(command !== undefined && { command }), ...(network && { network }), ...(files && { files }) };
 }
 
 /** The error omits the value, which may have a password. */
@@ -239,9 +251,10 @@ async function readTraffic(invocation: InputInvocation, { kind, values }: NamedL
     const request = await readRequest(invocation);
     return { kind, requests: [...new Set(values)].map((url) => ({ ...request, url })) };
   }
-  const stray = firstGiven(invocation, kind === 'script' ? REQUEST_FLAGS : optionNames(URL_OPTIONS));
+  const stray = firstGiven(invocation, kind === 'script' || kind === 'tests' ? REQUEST_FLAGS : optionNames(URL_OPTIONS));
   if (stray !== undefined)
     throw new UsageError(`--${stray} applies only to --url; leave it out, because --${kind} defines its own requests`);
+  if (kind === 'tests') return { kind };
   const [path = ''] = values;
   const isFile = existsSync(path) && !isFolder(path);
   if (kind !== 'openapi' && !isFile)

@@ -36,5 +36,8 @@ export async function checkGrowth(growth: GrowthOptions | undefined, scenarios: 
   if (growth === undefined) return;
   if (scenarios.length === 0) throw new UsageError('--grow requires a scenario or a compose file');
   const { checkGrowable } = await import('../../harness/run/growth-pass.ts');
-  for (const scenario of scenarios) checkGrowable(scenario, growth);
+  const withLoads = scenarios.filter(({ loads }) => Object.keys(loads).length > 0);
+  if (withLoads.length === 0)
+    throw new UsageError('--grow repeats a load, which a test suite is not. Add a scenario with a load, or leave out --grow');
+  for (const scenario of withLoads) checkGrowable(scenario, growth);
 }

@@ -12,7 +12,7 @@ export interface ComposeInput {
   /** The port inside the container of `service`. */
   readonly port: number | undefined;
   /** The application that runs on this machine, in the current folder. */
-  readonly app?: Omit<HostApp, 'cwd'> | undefined;
+  readonly app?: Partial<Omit<HostApp, 'cwd'>> | undefined;
   readonly profiles: readonly string[];
   readonly without: readonly string[];
   readonly setup: readonly SetupCommand[];
@@ -47,7 +47,9 @@ export type TrafficInput =
   | { readonly kind: 'url'; readonly requests: readonly HttpWorkload[] }
   | { readonly kind: 'script'; readonly path: string }
   | { readonly kind: 'har'; readonly path: string; readonly headers: RequestHeaders }
-  | OpenApiInput;
+  | OpenApiInput
+  /** No load, but only `tests`. */
+  | { readonly kind: 'tests' };
 
 /** Operations per second of a load, or of each choice of a mix, if the user gives no rate. */
 export const USUAL_RATE = 10;
@@ -70,6 +72,8 @@ export interface DescribedInputs {
   readonly kind: 'described';
   readonly system: SystemInput;
   readonly traffic: TrafficInput;
+  /** The project's own tests. Beside a load, they are a scenario of their own. */
+  readonly tests?: { readonly command: string; readonly timeoutMs: number | undefined } | undefined;
   readonly size: SizeInput;
 }
 

@@ -9,7 +9,7 @@ import type { ValidScenario } from '../scenario/valid-scenario.ts';
 import { shareBuilds } from '../systems/docker/share-builds.ts';
 import type { SharedBuilds } from '../systems/system-kind.ts';
 import { attempt } from '../../runtime/attempt.ts';
-import { EXIT } from '../../runtime/exit-code.ts';
+import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { packageFolder } from '../../runtime/package-files.ts';
 import { plain } from '../../runtime/plain-text.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
@@ -20,6 +20,7 @@ import { describeCoverage } from './coverage.ts';
 import { fitToSurvey } from './load-size.ts';
 import type { Inputs } from './inputs.ts';
 import type { ResolveOptions } from './resolve-inputs.ts';
+import { factsOf } from '../systems/registry.ts';
 
 export interface LoadInputsOptions extends Partial<
   Pick<ResolveOptions, 'leavesOut' | 'say' | 'minRate' | 'maySplit' | 'isVerbose' | 'repeatsLoad'>
@@ -44,6 +45,12 @@ export interface LoadedInputs extends AsyncDisposable {
   planWithout?(operations: readonly LeftOutOperation[]): Promise<ValidScenario | undefined>;
 }
 
+/** For the commands that need a steady load. @throws UsageError */
+export function refuseTestScenario({ name, system }: ValidScenario): void {
+  if (factsOf(system).hasTests)
+    throw new UsageError(`${name} has only tests, which are no steady load. Name a scenario with loads`);
+}
+
 export function printNote(line: string): void {
   process.stderr.write(`${plain(line)}\n`);
 }
@@ -63,10 +70,14 @@ export async function loadInputs(inputs: Inputs, options: LoadInputsOptions = {}
   const folder = options.folder ?? cleanup.adopt(makeTemporaryFolder('scenario'), (path) => discardFolder(path));
   const scenario = await loadGeneratedScenario(resolved, join(folder, `${inputs.system.kind}.scenario.ts`));
   const { traffic } = resolved;
+  const ofTests =
+    inputs.tests === undefined || traffic.kind === 'tests'
+      ? []
+      : [await loadGeneratedScenario({ ...inputs, traffic: { kind: 'tests' }, size: {} }, join(folder, 'tests.scenario.ts'))];
   let flow = traffic.kind === 'openapi' ? traffic.flow : undefined;
   const kept = cleanup.move();
   return {
-    scenarios: [scenario],
+    scenarios: [scenario, ...ofTests],
     get flow() {
       return flow;
     },

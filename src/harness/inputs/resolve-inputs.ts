@@ -15,6 +15,7 @@ export async function resolveInputs(
   options: ResolveOptions,
 ): Promise<ResolvedInputs & Partial<Pick<WorkingFlow, 'startedSystem'>>> {
   const { system, traffic } = given;
+  if (traffic.kind === 'tests') return { ...given, traffic };
   if (system.kind === 'compose') refuseMissingApp(system);
   const inputs = { ...given, isSurveyed: system.kind === 'compose' };
   if (traffic.kind === 'har') {

@@ -9,7 +9,7 @@ import type { SurveyResult } from '../result/parts/survey.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { toSurveyScenario, toTimedScenario } from '../scenario/passes.ts';
 import type { ValidScenario } from '../scenario/valid-scenario.ts';
-import { systemKind } from '../systems/registry.ts';
+import { factsOf, systemKind } from '../systems/registry.ts';
 import { planQuestions } from '../verdict/planned-questions.ts';
 import { describeSurveyPass, SURVEY_FOLDER } from './observers/survey-pass.ts';
 import { runWithOwnSettings } from './profilers/keep-settings.ts';
@@ -45,6 +45,7 @@ export interface PassOptions extends RunScenarioOptions {
 /** Runs the passes that the scenario's option `passes` names, and the growth experiment. Rejects like `runScenario`. */
 export async function runPasses(scenario: ValidScenario, { growth, ...given }: PassOptions): Promise<ScenarioResult> {
   const options = withRouteTable(scenario, given);
+  if (factsOf(scenario.system).hasTests) return (await import('./suite/run-suite.ts')).runSuite(scenario, options);
   const run = (): Promise<ScenarioResult> => runWithOwnSettings(scenario, options, (guarded) => runOwnPasses(scenario, guarded));
   if (growth === undefined) return run();
   await using cleanup = createCleanup();

@@ -52,6 +52,8 @@ export interface TraceOptions {
 
 /** Replaces the threads and the CPU clocks of this machine, so that a run can take place in virtual time. */
 export interface VirtualMachine {
+  /** The files in which the two commits of a gate differ. Default: none. */
+  readonly changedFiles?: readonly string[];
   readonly startGenerator: NonNullable<GeneratorsOptions['startGenerator']>;
   /** Returns a function that gives the CPU time of each service since then. */
   readonly startCpuMeter: (system: StartedSystem['system']) => () => ReadonlyMap<string, number>;

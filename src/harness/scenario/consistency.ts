@@ -25,6 +25,7 @@ const MAX_DURATION_MS = 24 * 3_600_000;
 /** Returns all problems, with the paths of their options. */
 export function consistencyProblems(scenario: ScenarioData): string[] {
   const loads = Object.entries(scenario.loads);
+  if (factsOf(scenario.system).hasTests) return testProblems(scenario);
   if (loads.length === 0) return ['loads must name at least one load, not {}'];
   return [
     ...loads.flatMap(([name, load]) => loadProblems(name, load)),
@@ -223,4 +224,21 @@ function unknownName(option: string, what: string, name: string | undefined, kno
   if (name === undefined || known.includes(name)) return [];
   const there = [...new Set(known)].join(', ');
   return [`${option} names the ${what} '${name}', which does not exist. Choose from: ${there}${didYouMean(name, known)}`];
+}
+
+function testProblems({ loads, faults, nemesis, thresholds, hooks, passes, readCalls }: ScenarioData): string[] {
+  const given = {
+    loads: Object.keys(loads)[0],
+    faults: faults[0],
+    nemesis,
+    thresholds: thresholds[0],
+    'setup, verify or teardown': hooks,
+    passes,
+    readCalls,
+  };
+  return Object.entries(given)
+    .filter(([, value]) => value !== undefined)
+    .map(
+      ([option]) => `${option} cannot be combined with app.tests, which is no steady load. Write a second scenario for the load`,
+    );
 }

@@ -35,7 +35,7 @@ export type {
 export * from './loads.ts';
 export { processes, type Processes, type ProcessesSettings } from '../systems/kinds/processes/options.ts';
 export { containers, type Containers, type TestContainer } from '../systems/kinds/containers/options.ts';
-export type { HostApp } from '../systems/kinds/compose/app/options.ts';
+export type { HostApp, HostTests } from '../systems/kinds/compose/app/options.ts';
 export { compose, type ComposeFile, type ComposeFiles } from '../systems/kinds/compose/options.ts';
 export type { ForMember, Readiness } from '../systems/services/options.ts';
 export { external, type External, type ExternalOptions } from '../systems/kinds/external/options.ts';

@@ -220,6 +220,8 @@ export interface ScenarioOverrides extends LoadOverrides {
 
 /** Changes some options. Throws ScenarioError if the scenario becomes invalid. */
 export function withOverrides(whole: ValidScenario, overrides: ScenarioOverrides): ValidScenario {
+  // The flags are meant for the load that runs beside the tests.
+  if (factsOf(whole.system).hasTests) return whole;
   const scenario = overrides.loads === undefined ? whole : withChosenLoads(whole, overrides.loads);
   const { durationMs, nodes, generators = scenario.generators } = overrides;
   const problems: string[] = [];

@@ -10,6 +10,7 @@ import type { ScenarioResult } from '../result/schema.ts';
 import { ScenarioTopics } from './scenario-topics.ts';
 import { namesInShort } from '../../runtime/numbers.ts';
 import type { DataGrowth } from '../result/parts/data-growth.ts';
+import { answerSuite } from './suite-answers.ts';
 
 export function answerPasses(scenario: ScenarioResult): Question[] {
   const { leftOut = [], configuration } = scenario;
@@ -31,6 +32,7 @@ function answerFailure(name: string, { pass, member, exitCode, summary, reason }
 function answerSurvey(scenario: ScenarioResult): Question[] {
   const { name, status, survey, outside } = scenario;
   if (status === 'interrupted') return [];
+  if (survey?.suite !== undefined) return answerSuite(name, survey.suite.problems);
   const asked = new ScenarioTopics(name).survey();
   if (survey === undefined)
     return outside?.stoppedBecause === undefined

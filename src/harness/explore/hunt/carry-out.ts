@@ -28,7 +28,7 @@ import { catchInterrupts } from '../../run/process/interrupt.ts';
 import { attemptWrite } from '../../run/display/attempt-write.ts';
 import { asArgument, createFile } from '../../inputs/source/scenario-file.ts';
 import type { Inputs } from '../../inputs/inputs.ts';
-import { type LoadedInputs, loadInputs, printCoverage } from '../../inputs/load-inputs.ts';
+import { type LoadedInputs, loadInputs, printCoverage, refuseTestScenario } from '../../inputs/load-inputs.ts';
 import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { judgeHunt } from './questions.ts';
@@ -123,6 +123,7 @@ function say(line: string): void {
 
 async function loadHuntTarget({ scenarios }: LoadedInputs): Promise<HuntTarget> {
   const valid = known(scenarios[0], 'one scenario was loaded');
+  refuseTestScenario(valid);
   rememberScenarioSecrets(valid);
   return { valid, written: await scenarioIn(known(valid.module, 'it was loaded from a module')) };
 }

@@ -7,6 +7,10 @@ export type ProjectInput = Pick<ComposeInput, 'files' | 'profiles' | 'without'> 
 
 /** Paths in the result are relative to the current folder. */
 export function toComposeSystem({ files, profiles, without, app, service, port }: ProjectInput): ValidComposeFile {
-  const options = { ...(profiles.length > 0 && { profiles }), ...(without.length > 0 && { without }), ...(app && { app }) };
+  const options = {
+    ...(profiles.length > 0 && { profiles }),
+    ...(without.length > 0 && { without }),
+    ...(app?.command !== undefined && { app: { ...app, command: app.command } }),
+  };
   return composeFileSchema.parse(compose(files, service === undefined || port === undefined ? {} : { [service]: port }, options));
 }

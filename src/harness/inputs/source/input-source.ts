@@ -20,11 +20,11 @@ import { RequestVariables } from './request-variables.ts';
 
 /** A load whose document or recording has been read. */
 export type ResolvedTraffic =
-  | Extract<TrafficInput, { kind: 'url' | 'script' }>
+  | Extract<TrafficInput, { kind: 'url' | 'script' | 'tests' }>
   | { readonly kind: 'openapi'; readonly flow: OpenApiFlow; readonly headers: RequestHeaders }
   | { readonly kind: 'har'; readonly recording: Recording; readonly headers: RequestHeaders };
 
-export interface ResolvedInputs extends Pick<DescribedInputs, 'system' | 'size'> {
+export interface ResolvedInputs extends Pick<DescribedInputs, 'system' | 'size' | 'tests'> {
   readonly traffic: ResolvedTraffic;
   /** Whether `run` surveys the system, which then gets more requests than those of its load. Default false. */
   readonly isSurveyed?: boolean;
@@ -75,7 +75,7 @@ export function writeInputSource(inputs: ResolvedInputs, file: string, module = 
   // With the 60 s of a script, each row of `resilience` would wait that long for a request that hangs.
   const usualTimeoutMs = traffic.kind === 'script' || traffic.kind === 'openapi' ? USUAL_TIMEOUT_MS : undefined;
   const scenario = objectOf([
-    ['name', quote(nameScenario(system))],
+    ['name', quote(nameScenario(system) + (traffic.kind === 'tests' ? '-tests' : ''))],
     ['description', quote(description)],
     ['system', system.kind === 'compose' ? writeCompose(system, context) : writeExternal(system.baseUrl, traffic)],
     ...optional('passes', inputs.isSurveyed === true ? 'both' : undefined, quote),
@@ -98,16 +98,19 @@ export function writeInputSource(inputs: ResolvedInputs, file: string, module = 
 function writeCompose({ files, service, port, profiles, without, setup, app }: ComposeInput, context: SourceContext): string {
   const paths = files.map(context.writePath);
   // With a port alone, the other services would not count as under test.
-  const owner = app === undefined ? service : APP;
+  const owner = app?.command === undefined ? service : APP;
+  const tests = context.traffic.kind === 'tests' ? context.tests : undefined;
   const services = owner === undefined || port === undefined ? '{}' : `{ ${property(owner)}: { port: ${port}, job: false } }`;
   const commands = setup.map(
     (each) => `{ service: ${quote(each.service)}, command: ${context.secrets.writeCommand(each.command)} }`,
   );
   const lists = Object.entries({ profiles: profiles.map(quote), without: without.map(quote), setup: commands });
   const more = objectOf([
-    ...optional('app', app, ({ command, network, files: appFiles }) =>
+    ...optional('app', (app?.command ?? tests) === undefined ? undefined : { ...app }, ({ command, network, files: appFiles }) =>
       objectOf([
-        ['command', context.secrets.writeCommand(command, 'APP_COMMAND')],
+        ...optional('command', command, (each) => context.secrets.writeCommand(each, 'APP_COMMAND')),
+        ...optional('tests', tests?.command, (each) => context.secrets.writeCommand(each, 'TESTS_COMMAND')),
+        ...optional('testsTimeout', tests?.timeoutMs, writeDuration),
         ['cwd', context.writePath('.')],
         ...optional('network', network, quote),
         ...optional('files', appFiles, quote),
@@ -128,6 +131,11 @@ function writeExternal(baseUrl: string, { kind }: ResolvedTraffic): string {
 
 function writeLoads(context: SourceContext): LoadSource {
   const { traffic } = context;
+  if (traffic.kind === 'tests')
+    return {
+      description: "The requests of the project's own tests, one at a time. No load is timed here.",
+      options: [['loads', '{}']],
+    };
   if (traffic.kind === 'url') return writeRequests(traffic.requests, context);
   if (traffic.kind === 'script') return writeScript(traffic.path, context);
   if (traffic.kind === 'har') return writeRecording(traffic.recording, traffic.headers, context);

@@ -40,6 +40,7 @@ import { labelLoad } from './load-labels.ts';
 import { countInstances } from './causes/member-format.ts';
 import { describeOutsideServers } from './causes/outside-servers.ts';
 import { describeConditions } from './figures/run-conditions.ts';
+import { describeSuite } from './figures/suite-sentences.ts';
 
 /** Returns everything but the verdicts. @param folder folder of run.json, as shown to the user */
 export function scenarioSections(scenario: ScenarioResult, style: Style, width: number, folder: string): string[] {
@@ -56,7 +57,9 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     terminalLines([{ ...surveyTable(scenario.survey), indent: 2 }], style, width),
     terminalLines([{ ...growthTable(scenario.dataGrowth), indent: 2 }], style, width),
     warnOfEmptyLists(scenario).flatMap((sentence) => hang('  ', sentence, width)),
-    totals(scenario, style, width),
+    scenario.survey?.suite
+      ? describeSuite(scenario.survey).flatMap((sentence) => hang('  ', sentence, width))
+      : totals(scenario, style, width),
     terminalLines([loadsTable(scenario)], style, width),
     saturationTable(scenario, style, width),
     latencyTable(scenario, style, width),
@@ -70,7 +73,7 @@ export function scenarioSections(scenario: ScenarioResult, style: Style, width: 
     faults(scenario, style, width),
     errors(scenario, style, width),
     logLines(scenario, style, width, folder),
-    instrument(scenario, style, width),
+    scenario.survey?.suite ? [] : instrument(scenario, style, width),
   ];
   return [...heading(scenario, style, width), ...sections.filter((lines) => lines.length > 0).flatMap((lines) => ['', ...lines])];
 }

@@ -190,7 +190,7 @@ export class RunTraces implements Observer {
   }
 
   async finish(run: StoppedRun, { calls }: ObservedEvidence): Promise<Observation> {
-    const kept = await this.#keep(run, calls).catch(this.#noteFailure);
+    const kept = await this.#keep(run.measured.faults, run.options.folder, calls).catch(this.#noteFailure);
     const ofMembers = run.system.events.filter((event) => event.type === 'traces');
     const counts = [...(await this.#sent()), ...run.histories.traces, ...ofMembers];
     return {
@@ -198,6 +198,12 @@ export class RunTraces implements Observer {
       describe: () => (kept ? { traces: withLosses(kept, counts, this.#options) } : {}),
       notes: [...this.#notes, ...(kept ? this.notesOn(kept) : [])],
     };
+  }
+
+  /** Exports one trace for each route, for a run without a load. */
+  async exportCalls(calls: CallAnalysis, folder: string): Promise<ScenarioTraces> {
+    await this.#gather([], true);
+    return withLosses(await this.#keep([], folder, calls), await this.#sent(), this.#options);
   }
 
   readonly #noteFailure = (error: unknown): undefined =>
@@ -249,7 +255,7 @@ export class RunTraces implements Observer {
   }
 
   /** Stores and exports the traces that `#gather` chose. Call it when the system has stopped. */
-  async #keep({ measured: { faults }, options: { folder } }: MeasuredRun, calls?: CallAnalysis): Promise<ScenarioTraces> {
+  async #keep(faults: MeasuredRun['measured']['faults'], folder: string, calls?: CallAnalysis): Promise<ScenarioTraces> {
     const { scenario, destination } = this.#options;
     const jaeger = this.#jaeger;
     const traces = await this.#collection.finish({

@@ -14,6 +14,7 @@ import { factsOf } from '../../../systems/registry.ts';
 import type { Inputs } from '../../../inputs/inputs.ts';
 import { UNTESTED } from '../questions.ts';
 import { rememberScenarioSecrets } from '../../../scenario/variables.ts';
+import { refuseTestScenario } from '../../../inputs/load-inputs.ts';
 
 export interface TargetOrder {
   readonly inputs: Inputs;
@@ -37,6 +38,7 @@ export async function loadTarget(
   order: TargetOrder,
   valid: ValidScenario,
 ): Promise<Selections & { readonly target: ResilienceTarget }> {
+  refuseTestScenario(valid);
   const origin = order.inputs.kind === 'scenarios' ? order.inputs.names.join() : valid.name;
   rememberScenarioSecrets(valid);
   const { isLaunched, offers, name, services, members } = factsOf(valid.system);

@@ -17,6 +17,7 @@ import { withHangingMark } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
 import { dataTable } from '../html/tables.ts';
+import { describeSuite } from '../../text/figures/suite-sentences.ts';
 
 export const TITLES = { request: 'Requests', iteration: 'Iterations', operation: 'Operations' } as const;
 
@@ -54,6 +55,7 @@ export function requestPart(scenario: ScenarioResult, statements?: StatementText
   const notes = [
     survey === undefined ? '' : explainSurveyColumns(survey),
     explainOrder(rows),
+    ...(survey === undefined ? [] : describeSuite(survey)),
     warmUpLegend(scenario),
     rows.some(({ kind }) => kind === 'iteration') ? 'the time of an iteration leaves out its pauses' : '',
     texts.includes(FEW_MARK) ? FEW_LEGEND : '',
@@ -77,9 +79,19 @@ function columnsOf(scenario: ScenarioResult, rows: readonly RouteRow[]): Sortabl
     );
   const size = (row: FigureRow) => (row.kind === 'request' ? meanResponseBytes(row, scenario) : undefined);
   const surveyed = scenario.survey === undefined ? [] : listSurveyColumns(scenario.survey);
+  const ofSurvey = surveyed.map(({ head, value, format }) =>
+    number(
+      nameSurveyColumn(head),
+      ({ surveyed: route }) => route?.figures && value(route.figures),
+      ({ surveyed: route }) => route?.figures && format(route.figures),
+    ),
+  );
+  const names: SortableColumn<RouteRow> = { head: 'name', value: ({ label }) => label, cell: routeHeading };
+  const sent = (row: RouteRow): number => row.surveyed?.sent ?? 0;
+  if (scenario.survey?.suite !== undefined) return [names, number('sent', sent, (row) => formatCount(sent(row))), ...ofSurvey];
   const hasStatuses = scenario.network?.some(({ statuses }) => statuses !== undefined) === true;
   return [
-    { head: 'name', value: ({ label }) => label, cell: routeHeading },
+    names,
     number(
       'count',
       ({ ended }) => ended,
@@ -109,13 +121,7 @@ function columnsOf(scenario: ScenarioResult, rows: readonly RouteRow[]): Sortabl
       ),
     ),
     time('max'),
-    ...surveyed.map(({ head, value, format }) =>
-      number(
-        nameSurveyColumn(head),
-        ({ surveyed: route }) => route?.figures && value(route.figures),
-        ({ surveyed: route }) => route?.figures && format(route.figures),
-      ),
-    ),
+    ...ofSurvey,
     ...(surveyed.length === 0 && rows.some(size)
       ? [number('size', size, (row) => size(row) && formatBytes(size(row) ?? 0))]
       : []),

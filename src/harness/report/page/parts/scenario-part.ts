@@ -97,7 +97,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
       'totals',
       'Totals',
       [
-        totalsPart(scenario),
+        scenario.survey?.suite === undefined && totalsPart(scenario),
         loadsPart(scenario),
         !isUnderWay && unaskedPart(scenario, context.number),
         openQuestionPart(scenario),

@@ -8,12 +8,17 @@ import { RANK } from '../layout/fit-screen.ts';
 import { type Block, type MarkedCell, numberColumn, paragraph, type Shortening, type Table, textColumn } from './block.ts';
 import { type Phrase, quote } from './phrase.ts';
 import { addSurveyColumns, describeHiddenRows } from './routes.ts';
+import { plural } from '../../../../runtime/numbers.ts';
+import type { SurveyResult } from '../../../result/parts/survey.ts';
+import { describeSuite, SUITE_LEGEND } from '../figures/suite-sentences.ts';
+import { surveyTable } from './survey.ts';
 
 /** Findings and warnings cannot push this many routes off the screen. */
 const MIN_SHOWN_ROUTES = 8;
 const BOUND_LEGEND = '≤ too few responses for this percentile, so this is the slowest one';
 
 export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[]): Block[] {
+  if (scenario.survey?.suite !== undefined) return suiteBlocks(scenario.survey);
   const values = tables.flatMap(({ rows }) => rows.flatMap((row) => row.values));
   const has = (mark: string): boolean => values.some((text) => text.includes(mark));
   const legend = (text: Phrase, shortening: Shortening): Block => paragraph(text, { indent: 4, tone: 'faint', shortening });
@@ -27,6 +32,20 @@ export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[
     }),
     legend(quote(timesLegend(scenario)), { rank: RANK.figure }),
     legend(warmUpLegend(scenario), { rank: RANK.figure }),
+  ];
+}
+
+function suiteBlocks(survey: SurveyResult): Block[] {
+  const more = (count: number): string => `and ${plural(count, 'more route')} on the page`;
+  return [
+    {
+      ...surveyTable(survey),
+      caption: SUITE_LEGEND,
+      shortening: { fixedRows: 1, rank: RANK.figure, keep: MIN_SHOWN_ROUTES, more },
+    },
+    ...describeSuite(survey).map((text) =>
+      paragraph(quote(text), { indent: 4, tone: 'faint', shortening: { rank: RANK.cause } }),
+    ),
   ];
 }
 

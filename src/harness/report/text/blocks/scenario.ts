@@ -131,7 +131,9 @@ function scenarioFacts({
   simulatedDisks,
   configuration,
   machineFit,
+  survey,
 }: ScenarioResult): string[] {
+  if (survey?.suite !== undefined) return [formatDuration(durationMs), "the project's tests", 'no load was timed here'];
   const pass = PASS_WORDS.get(configuration['passes']);
   const connections = sum(network, (each) => each.connections);
   const bytesReceived = sum(network, (each) => each.bytesReceived);
@@ -272,7 +274,7 @@ function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): List[
 
 /** Shows drawings of violations and the last output of programs, with their line breaks. */
 function quotations(
-  { checks, casualties = [], passFailures = [], statusReason = '' }: ScenarioResult,
+  { checks, casualties = [], passFailures = [], statusReason = '', survey }: ScenarioResult,
   width: number,
   folder: string,
 ): ScreenPart[] {
@@ -301,5 +303,6 @@ function quotations(
         quoted(lastLines.slice(-MAX_QUOTED_LINES), [`    the last lines of ${member} in the ${pass}:`]),
       ),
     quoted(output.slice(-MAX_QUOTED_LINES), source),
+    quoted(survey?.suite?.lastLines ?? [], ['    the last lines of the tests:']),
   ];
 }

@@ -9,6 +9,7 @@ import { RANK } from '../layout/fit-screen.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
 import { quote } from './phrase.ts';
 import { showUrlNumber } from '../../../result/shown-names.ts';
+import { compareWorstRequests } from '../figures/route-rows.ts';
 
 /** A figure of the table. The screen, Markdown and the page share these. */
 export interface SurveyColumn {
@@ -61,12 +62,22 @@ function countRoundTrips({ links }: RouteFigures): RouteFigures['calls'] {
   return { min: total('min'), median: total('median'), max: total('max') };
 }
 
-export function listSurveyColumns({ routes }: SurveyResult): SurveyColumn[] {
-  return COLUMNS.filter(({ value }) => routes.some(({ figures }) => figures !== undefined && (value(figures) ?? 0) > 0));
+const SLOWEST: SurveyColumn = {
+  head: 'max',
+  value: ({ timeMs }) => timeMs.max,
+  format: ({ timeMs }) => formatLatency(timeMs.max),
+  minScreenWidth: 119,
+};
+
+export function listSurveyColumns({ routes, suite }: SurveyResult): SurveyColumn[] {
+  return (suite === undefined ? COLUMNS : COLUMNS.toSpliced(1, 0, SLOWEST)).filter(({ value }) =>
+    routes.some(({ figures }) => figures !== undefined && (value(figures) ?? 0) > 0),
+  );
 }
 
 /** Returns the routes that failed first, and then the slowest. */
-function rankRoutes({ routes }: SurveyResult): SurveyedRoute[] {
+function rankRoutes({ routes, suite }: SurveyResult): SurveyedRoute[] {
+  if (suite !== undefined) return routes.toSorted(compareWorstRequests);
   const timeOf = ({ figures }: SurveyedRoute): number => figures?.timeMs.median ?? 0;
   return routes.toSorted((a, b) => Number(b.failed > 0) - Number(a.failed > 0) || timeOf(b) - timeOf(a));
 }
@@ -96,14 +107,20 @@ export function surveyTable(survey: SurveyResult | undefined): Table {
     indent: 4,
     isNamed: true,
     columns: [
-      textColumn('survey: one request alone'),
+      ...(survey.suite === undefined
+        ? [textColumn('survey: one request alone')]
+        : [textColumn('one request'), numberColumn('sent')]),
       ...columns.map(({ head, minScreenWidth = 0 }) => ({ ...numberColumn(head), minScreenWidth })),
     ],
     rows: ranked.map((route, at) => {
       const name: MarkedCell = { text: quote(label(route)), tone: route.failed > 0 ? 'bad' : undefined };
       const { figures } = route;
       return {
-        cells: [name, ...columns.map(({ format }) => (figures === undefined ? '–' : format(figures)))],
+        cells: [
+          name,
+          ...(survey.suite === undefined ? [] : [formatCount(route.sent)]),
+          ...columns.map(({ format }) => (figures === undefined ? '–' : format(figures))),
+        ],
         note: { name: label(route), text: shown.find((text) => text === remarks[at]) },
       };
     }),

@@ -3,7 +3,7 @@
 import { routeKey } from '../../../observe/calls/call.ts';
 import type { RouteCalls } from '../../../result/parts/calls.ts';
 import type { Finding, RouteId } from '../../../result/parts/findings.ts';
-import type { SurveyedRoute } from '../../../result/parts/survey.ts';
+import type { RouteFigures, SurveyedRoute } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { showFixedRequests, showRow, showUrlNumber } from '../../../result/shown-names.ts';
 import type { FigureRow } from './figure-row.ts';
@@ -35,6 +35,7 @@ export function listRouteRows(scenario: ScenarioResult): RouteRow[] {
   const { total = [], iteration = [], load = [], step = [] } = Object.groupBy(figureRows(scenario), ({ kind }) => kind);
   const [leading, trailing] = iteration.length === 1 ? [iteration, []] : [[], iteration];
   const routes = joinRoutes(scenario, fixed).sort(compareRoutes);
+  if (scenario.survey?.suite !== undefined) return routes.sort((a, b) => compareWorstRequests(a.surveyed, b.surveyed));
   return [...total, ...leading, ...routes, ...load.filter((row) => !fixed.has(row.load ?? '')), ...trailing, ...step];
 }
 
@@ -74,6 +75,13 @@ function joinRoutes(scenario: ScenarioResult, fixed: ReadonlyMap<string, string>
 function compareRoutes(one: RouteRow, other: RouteRow): number {
   const by = (value: (row: RouteRow) => number | boolean): number => Number(value(other)) - Number(value(one));
   return by(({ name }) => name === OTHER_NAME) || by(isFailing) || by(({ failed, ended }) => failed / (ended || 1)) || by(costMs);
+}
+
+/** Orders the routes of a test suite. Counts come before times, because the slowest request is often just the first. */
+export function compareWorstRequests(one: SurveyedRoute | undefined, other: SurveyedRoute | undefined): number {
+  const by = (value: (figures: RouteFigures) => number): number =>
+    (other?.figures ? value(other.figures) : 0) - (one?.figures ? value(one.figures) : 0);
+  return by(({ statements, calls }) => statements.max + calls.max) || by(({ timeMs }) => timeMs.max);
 }
 
 function costMs({ p50 = 0, timed = 0, surveyed }: RouteRow): number {

@@ -279,13 +279,26 @@ const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {
 };
 
 function scenarioText(
-  { name, turnMs, slicedRounds, restartedBecause, measures, omitted, countedRoutes = 0, countsOnly, notCompared }: GatedScenario,
+  {
+    name,
+    turnMs,
+    slicedRounds,
+    restartedBecause,
+    measures,
+    omitted,
+    countedRoutes = 0,
+    countsOnly,
+    notCompared,
+    testRuns,
+  }: GatedScenario,
   isAlone: boolean,
 ): string {
   const introduce = (text: string): string =>
     isAlone ? text.charAt(0).toUpperCase() + text.slice(1) : `Scenario ${name}: ${text}`;
   if (notCompared !== undefined) return `${introduce(NOT_COMPARED[notCompared])}.`;
   const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
+  if (testRuns !== undefined)
+    return `${introduce(`${plural(countedRoutes, 'route')} compared in ${plural(testRuns, 'run')} of the tests`)}. Response times and single jobs are not judged.`;
   if (countsOnly === true) return `${introduce(counted)}. A route that none of them reached is not judged.`;
   const how =
     turnMs === undefined

@@ -41,7 +41,7 @@ export function meterServices(
     const read = meter.start();
     return () => {
       const times = read();
-      const running = members.filter(({ family, usage }) => family !== undefined || usage !== undefined);
+      const running = members.filter(({ family, usage, pids }) => (family ?? usage ?? pids) !== undefined);
       const services = [...Map.groupBy(running, ({ id }) => serviceOf(id))].filter(([, own]) =>
         own.every(({ id }) => times.has(id)),
       );

@@ -98,9 +98,14 @@ export class RunCalls implements Listener, SurveyLinks {
   }
 
   /** Call `read` first, so that the calls of the set-up are not counted. */
-  beginLoad(startedWallMs: number): void {
+  beginTotals(startedWallMs: number): void {
     this.#startedWallMs = startedWallMs;
     this.#isLoading = true;
+  }
+
+  /** Like `beginTotals`, but also keeps the single calls. */
+  beginLoad(startedWallMs: number): void {
+    this.beginTotals(startedWallMs);
     const originWallMs = this.#originWallMs;
     this.#load = new TrafficLog({ serviceOf: this.serviceOf, originWallMs, fromMs: this.#clock.wallTime() - originWallMs });
     this.#active = this.#load;
@@ -188,6 +193,10 @@ export class RunCalls implements Listener, SurveyLinks {
     return this.#problem === undefined
       ? this.#gaps
       : [{ reason: `the links stopped reporting (${this.#problem})`, isFailure: true }];
+  }
+
+  byName(): CallFigures[] {
+    return this.#sums.byName();
   }
 
   /** Returns the totals of the load so far, for metrics. The last scrape precedes the pass, and its labels cannot be taken back. */

@@ -1,0 +1,26 @@
+// Says what became of the requests of a project's own tests.
+
+import { formatCount, plural } from '../../../../runtime/numbers.ts';
+import type { SurveyResult } from '../../../result/parts/survey.ts';
+
+export const SUITE_LEGEND = "Sorted by the queries and calls of the worst request. 'repeats' is the longest loop.";
+
+export function describeSuite({ suite, routes }: SurveyResult): string[] {
+  if (suite === undefined) return [];
+  const { requests, staticFiles, streams, overlapped, unanswered, statements, otherStatements, log, files } = suite;
+  const hasNoQueries = routes.length > 0 && routes.every(({ figures }) => figures?.notSeen?.includes('statements') === true);
+  const leftOut = [
+    staticFiles > 0 && `${plural(staticFiles, 'request')} for static files`,
+    unanswered > 0 && `${plural(unanswered, 'request')} without a response`,
+    streams > 0 && `the messages of ${plural(streams, 'stream')}`,
+    otherStatements > 0 && `${plural(otherStatements, 'statement')} of the tests and their tools`,
+  ].filter(Boolean);
+  return [
+    `The tests sent ${plural(requests, 'request')} to ${plural(routes.length, 'route')}${statements > 0 ? `, which made ${plural(statements, 'statement')}` : ''}.${leftOut.length > 0 ? ` Not in the table: ${leftOut.join(', ')}.` : ''}`,
+    ...(overlapped > 0 ? [`${formatCount(overlapped)} of the requests overlapped with others, so their counts are ranges.`] : []),
+    ...(hasNoQueries
+      ? ['No queries were counted: they are read between a server and its database server, and SQLite has none.']
+      : []),
+    `The output of the tests is in ${log}${files === undefined ? '' : `, and their reports are in ${files}`}, beside run.json.`,
+  ];
+}

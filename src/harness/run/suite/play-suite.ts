@@ -1,0 +1,68 @@
+// Starts a fresh system, runs the project's own tests against it, and stops it.
+
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { known } from '../../../runtime/assert.ts';
+import { createCleanup } from '../../../runtime/clean-up.ts';
+import { type Death, findDeaths } from '../../faults/members/member-failures.ts';
+import type { SuiteProblem } from '../../result/parts/suite.ts';
+import type { ValidScenario } from '../../scenario/valid-scenario.ts';
+import { rememberScenarioSecrets } from '../../scenario/variables.ts';
+import { listSuiteProblems } from '../../survey/suite/suite-problems.ts';
+import { type SurveyedSuite, surveySuite } from '../../survey/suite/survey-suite.ts';
+import type { SuiteOrder } from '../../systems/suite/test-suite.ts';
+import { createRunCalls, meterServices } from '../observers/links/create-survey.ts';
+import type { RunCalls } from '../observers/links/run-calls.ts';
+import { type RunScenarioOptions, withRouteTable } from '../run-options.ts';
+import { startSystem } from '../steps/launch.ts';
+
+export interface PlayedSuite extends SurveyedSuite {
+  readonly problems: readonly SuiteProblem[];
+  readonly deaths: readonly Death[];
+  readonly links: RunCalls;
+  readonly members: readonly string[];
+  readonly startedWallMs: number;
+  readonly durationMs: number;
+}
+
+/** @throws ExpectedError if the system does not start, or the tests cannot be watched */
+export async function playSuite(
+  scenario: ValidScenario,
+  given: RunScenarioOptions & Pick<SuiteOrder, 'replacedFiles'>,
+): Promise<PlayedSuite> {
+  const options = withRouteTable(scenario, given);
+  const { clock, onStep } = options;
+  rememberScenarioSecrets(scenario);
+  const folder = join(options.folder, scenario.name);
+  await mkdir(folder, { recursive: true });
+  await using cleanup = createCleanup();
+  onStep('starting the system', 'starting');
+  const started = await startSystem(scenario, folder, options, cleanup);
+  const { system, profiler } = started;
+  const links = cleanup.use(createRunCalls({ ...started, scenario, options }));
+  const stopped = cleanup.adopt(new AbortController(), (each) => each.abort());
+  const startCpuMeter = meterServices({ system, options }, links.serviceOf, stopped.signal);
+  await links.read();
+  const startedWallMs = Math.floor(clock.wallTime());
+  links.beginTotals(startedWallMs);
+  const onProgress = (text: string): void => onStep(text, 'surveying');
+  const surveyed = await surveySuite(known(system.tests, 'the system has tests'), {
+    ...options,
+    folder,
+    links,
+    profiler,
+    startCpuMeter,
+    onProgress,
+  });
+  onStep('stopping the system', 'stopping');
+  return {
+    ...surveyed,
+    problems: listSuiteProblems(surveyed),
+    deaths: findDeaths(system.events),
+    notes: [...surveyed.notes, ...links.notes, ...(system.notes ?? [])],
+    links,
+    members: system.members.map(({ id }) => id),
+    startedWallMs,
+    durationMs: clock.wallTime() - startedWallMs,
+  };
+}

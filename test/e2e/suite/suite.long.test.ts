@@ -1,0 +1,179 @@
+// `run` and `gate` with --tests, on real processes. Most tests start their own Redis, and so need no Docker.
+
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { listen } from '../../../src/runtime/listen.ts';
+import { makeProject, TESTS } from './testing/project.ts';
+
+const USUAL = { timeout: 240_000 };
+const NIGHTLY = { ...USUAL, tags: 'nightly' };
+
+const ORDINARY_USER = process.getuid?.() === 0 ? 65_534 : undefined;
+
+/** Parallel workers, which make the same query as the server meanwhile. */
+const WORKERS = `const own = connectStore();
+await Promise.all([1, 2, 3].map(async (worker) => {
+  for (let at = 0; at < 10; at++) await Promise.all([get('/' + 'abc'[worker - 1] + '?secret=swordfish&queries=' + worker), own('GET', 'item:1')]);
+}));`;
+const OF_WORKERS = { 'GET /a': [1, 1], 'GET /b': [2, 2], 'GET /c': [3, 3] };
+
+async function findFreePort(): Promise<number> {
+  await using server = createServer();
+  return await listen(server);
+}
+
+test('tests that start an API behind a front end get exact counts, and never reach a server of the user', USUAL, async () => {
+  let connections = 0;
+  await using ofUser = createServer((socket) => (connections++, socket.destroy()));
+  const port = await listen(ofUser);
+  const { cwd, run } = makeProject(
+    `assert.equal(process.env.CI, 'true');
+await assert.rejects(get('/', 'http://127.0.0.1:${port}'), ({ cause }) => cause.code === 'ECONNREFUSED');
+await startStore();
+await Promise.all([startServer({ PORT: ${port}, HOST: '127.0.0.1' }), startServer({ BACKEND: 'http://127.0.0.1:${port}' })]);
+assert.equal(await get('/private', 'http://127.0.0.1:${port}'), '127.0.0.1');
+await get('/private');
+${WORKERS}
+(await import('node:fs')).writeFileSync('junit.xml', '<testsuites/>');
+console.log('31 passed');`,
+    ORDINARY_USER,
+  );
+  const { code, output, queries, survey, folder, json } = await run('run', ...TESTS);
+  expect(code, output).toBe(0);
+  expect(queries).toEqual({ ...OF_WORKERS, 'GET /private': [0, 0] });
+  expect(survey?.suite).toMatchObject({ requests: 32, statements: 60, otherStatements: 30 });
+  expect(output).toContain('no load was timed');
+  expect(json).not.toContain('swordfish');
+  expect(readFileSync(join(folder, survey?.suite?.log ?? ''), 'utf8')).toBe('31 passed\n');
+  expect(existsSync(join(folder, survey?.suite?.files ?? '', 'junit.xml'))).toBe(true);
+  expect(existsSync(join(cwd, 'junit.xml'))).toBe(false);
+  expect(connections).toBe(0);
+});
+
+test('the gate passes a test with more data, and fails a loop in a route that is sent once', NIGHTLY, async () => {
+  const tests = (queries: number) =>
+    `await startStore(); await startServer(); await get('/once?queries=1'); await get('/list?queries=${queries}');`;
+  const { run, write, writeTests } = makeProject(tests(2));
+  writeTests(tests(40));
+  const harmless = await run('gate', ...TESTS, '--base=HEAD');
+  expect(harmless.code, harmless.output).toBe(0);
+  expect(harmless.output).toContain('tests/api.mjs. Both commits ran those of HEAD.');
+  write('settings.json', '{ "extraQueries": 20 }');
+  const { code, output, gate, folder } = await run('gate', ...TESTS, '--base=HEAD');
+  expect(code, output).toBe(94);
+  expect(gate.subjects.filter(({ verdict }) => verdict === 'slower')).toMatchObject([
+    { base: 1, head: 21, counted: { route: 'GET /once' }, causes: [{ issuedAt: { file: 'store.cjs' } }] },
+  ]);
+  expect(existsSync(join(folder, gate.scenarios?.[0]?.name ?? '', '4-head/tests.log'))).toBe(true);
+});
+
+test('tests that start a server in their own process for each request are counted', NIGHTLY, async () => {
+  const { run } = makeProject(
+    `await startStore();
+const { handle } = (await import('../server.cjs')).default;
+const own = connectStore();
+for (let at = 0; at < 30; at++) {
+  const server = (await import('node:http')).createServer(handle).listen(0);
+  await get('/a?queries=2', 'http://127.0.0.1:' + server.address().port);
+  await own('GET', 'item:1');
+  server.close();
+}`,
+    ORDINARY_USER,
+  );
+  const { code, output, queries, survey } = await run('run', ...TESTS);
+  expect(code, output).toBe(0);
+  expect(queries).toEqual({ 'GET /a': [2, 2] });
+  expect(survey?.suite?.requests).toBe(30);
+});
+
+test('compare shows the counts of two runs of the tests', NIGHTLY, async () => {
+  const { cwd, run, write } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
+  expect((await run('run', ...TESTS, '--results=kept')).code).toBe(0);
+  write('settings.json', '{ "extraQueries": 20 }');
+  expect((await run('run', ...TESTS, '--results=kept')).code).toBe(0);
+  const { output } = await run('compare', ...globSync('kept/2*', { cwd }).sort());
+  expect(output).toMatch(/GET \/once.*1 → 21/);
+});
+
+test('a failed suite gives its table, with a server on ::1', NIGHTLY, async () => {
+  const { run } = makeProject(
+    "await startStore(); await startServer({ HOST: '::1' }); await get('/a?queries=1', 'http://[::1]:3000'); assert.fail('wrong total');",
+  );
+  const { code, output, queries } = await run('run', ...TESTS);
+  expect(code, output).toBe(99);
+  expect(queries).toEqual({ 'GET /a': [1, 1] });
+  expect(output).toContain('wrong total');
+});
+
+test.for([
+  ['sends nothing', '', 96, 'sent no HTTP request'],
+  [
+    'uses TLS',
+    "await startStore(); await startServer(); await get('/'); await get('/', 'https://localhost:3000').catch(() => {});",
+    96,
+    'use TLS at the port 3000',
+  ],
+  ['hangs', 'await startStore(); await new Promise(() => {});', 99, 'printed nothing and sent no request for'],
+  ['needs Docker', "(await import('node:child_process')).execSync('docker ps');", 99, 'refused access to Docker'],
+] as const)('a command that %s is no pass', NIGHTLY, async ([name, tests, expected, message]) => {
+  const { code, output } = await makeProject(tests).run('run', ...TESTS, ...(name === 'hangs' ? ['--tests-timeout=1s'] : []));
+  expect(code, output).toBe(expected);
+  expect(output).toContain(message);
+});
+
+const STORE = `require('net').createServer((s) => s.on('error', () => {}).on('data', (d) => s.write('+OK\\r\\n'.repeat(String(d).split('*').length - 1)))).listen(6379)`;
+const IMAGE = 'node:26-bookworm-slim';
+
+test('in a shared network, the tests must connect to an application that the run starts', NIGHTLY, async () => {
+  const storePort = await findFreePort();
+  const port = await findFreePort();
+  const { run, write, writeTests } = makeProject(WORKERS);
+  write(
+    'compose.yaml',
+    JSON.stringify({ services: { store: { image: IMAGE, command: ['node', '-e', STORE], ports: [`${storePort}:6379`] } } }),
+  );
+  const shared = ['run', 'compose.yaml', ...TESTS, '--app-network=shared', '-e', `STORE_PORT=${storePort}`];
+  expect((await run(...shared)).output).toContain('a server that they start cannot be watched. Let Windtunnel start it');
+  const withApp = [...shared, '--app', 'node server.cjs', `--port=${port}`];
+  const { code, output, queries, survey } = await run(...withApp);
+  expect(code, output).toBe(0);
+  expect(queries).toEqual(OF_WORKERS);
+  expect(survey?.suite?.otherStatements).toBe(30);
+  writeTests(`await get('/a', 'http://localhost:${port}'); await get('/b?queries=3000');`);
+  const past = await run(...withApp);
+  expect(past.code, past.output).toBe(96);
+  expect(past.output).toContain(`connected directly to the port ${port}`);
+});
+
+test('tests run against the service app of a compose file, beside a timed load', NIGHTLY, async () => {
+  const { run, write } = makeProject(WORKERS);
+  const store = {
+    image: IMAGE,
+    command: ['node', '-e', STORE],
+    ports: ['6379:6379'],
+    healthcheck: { test: ['CMD', 'bash', '-c', ': </dev/tcp/127.0.0.1/6379'], interval: '1s', retries: 60 },
+  };
+  const app = {
+    image: IMAGE,
+    command: 'node /app/server.cjs',
+    volumes: ['.:/app:ro'],
+    ports: ['8123:3000'],
+    environment: { STORE_HOST: 'store' },
+    depends_on: { store: { condition: 'service_healthy' } },
+  };
+  write('compose.yaml', JSON.stringify({ services: { store, app } }));
+  const { code, output, queries, scenarios } = await run(
+    'run',
+    'compose.yaml',
+    ...TESTS,
+    '--url=/',
+    '--vus=1',
+    '--duration=1s',
+    '--passes=timed',
+  );
+  expect(code, output).toBe(0);
+  expect(queries).toEqual(OF_WORKERS);
+  expect(scenarios[0]?.totals.ok).toBeGreaterThan(0);
+});
