@@ -8,7 +8,7 @@ import { errorMessage } from '../../src/runtime/error-message.ts';
 import { freshSeed } from '../../src/runtime/random.ts';
 import { examine } from './examine.ts';
 import { findKnownKind } from './known-kinds.ts';
-import { drawTrial } from './model/draw-trial.ts';
+import { drawTrial, withTests } from './model/draw-trial.ts';
 import type { Player } from './model/outcome.ts';
 import type { Trial } from './model/trial.ts';
 import type { Mistake } from './oracle/mistake.ts';
@@ -18,8 +18,8 @@ import { writeProject } from './real/write-project.ts';
 import { shrink } from './shrink.ts';
 import { type Examined, tally } from './tally.ts';
 
-const USAGE = `Usage: npm run test:generated -- [--seeds 10000] [--from SEED] [--real] [--processes COUNT] [--log FILE]
-       npm run test:generated -- --seed SEED [--real] [--shrink] [--write FOLDER]
+const USAGE = `Usage: npm run test:generated -- [--seeds 10000] [--from SEED] [--real] [--tests] [--processes COUNT] [--log FILE]
+       npm run test:generated -- --seed SEED [--real] [--tests] [--shrink] [--write FOLDER]
 test/generated/README.md explains these flags.`;
 const PROGRAM = resolve(import.meta.dirname, '../../bin/windtunnel.js');
 const MAX_SEED = 2 ** 31;
@@ -33,16 +33,20 @@ function parseCount(flag: string, text: string): number {
   throw new Error(`--${flag} must be an integer from 1 to ${MAX_SEED}, not '${text}'.`);
 }
 
+function draw(seed: number, hasTests: boolean): Trial {
+  return hasTests ? withTests(drawTrial(seed)) : drawTrial(seed);
+}
+
 function describeMistake(mistake: Mistake, trial: Trial): string {
   const kind = findKnownKind(mistake, trial);
   return `${mistake.category}: ${mistake.check}: ${mistake.detail}${kind === undefined ? '' : `\n  known: ${kind.name}`}`;
 }
 
 /** Resolves with whether the product was right. */
-async function replay(seed: number, player: Player | undefined, shrinks: boolean, folder: string | undefined): Promise<boolean> {
+async function replay(drawn: Trial, player: Player | undefined, shrinks: boolean, folder: string | undefined): Promise<boolean> {
   if (folder !== undefined && existsSync(folder) && readdirSync(folder).length > 0)
     throw new Error(`${folder} is not empty. Give --write a new folder.`);
-  let trial = drawTrial(seed);
+  let trial = drawn;
   let mistakes = await examine(trial, player);
   const wrong = mistakes.filter(({ category }) => category !== 'open figure');
   const chosen = wrong.find((each) => findKnownKind(each, trial) === undefined) ?? wrong[0];
@@ -72,6 +76,7 @@ async function playMany(
   player: Player | undefined,
   processes: number,
   log: string | undefined,
+  hasTests: boolean,
 ): Promise<boolean> {
   const examined: Examined[] = [];
   const onSeed = (each: Examined): void => {
@@ -79,12 +84,14 @@ async function playMany(
     if (examined.push(each) % Math.ceil(seeds.length / 10) === 0) process.stderr.write(`${examined.length} of ${seeds.length}\n`);
   };
   print(`Playing the seeds ${seeds[0]} to ${seeds.at(-1)}.`);
-  if (player === undefined) await playSeeds(seeds, processes, onSeed);
-  else for (const seed of seeds) onSeed({ seed, mistakes: await examine(drawTrial(seed), player) });
+  if (player === undefined) await playSeeds(seeds, processes, onSeed, hasTests);
+  else for (const seed of seeds) onSeed({ seed, mistakes: await examine(draw(seed, hasTests), player) });
   const { lines, unexplained } = tally(examined);
   print(...lines);
   if (unexplained.length > 0)
-    print(`To examine a new kind, run: npm run test:generated -- --seed ${unexplained[0]} ${player ? '--real' : '--shrink'}`);
+    print(
+      `To examine a new kind, run: npm run test:generated -- --seed ${unexplained[0]} ${player ? '--real' : '--shrink'}${hasTests ? ' --tests' : ''}`,
+    );
   return unexplained.length === 0;
 }
 
@@ -100,6 +107,7 @@ function main(): Promise<boolean> | boolean {
       log: text,
       write: text,
       real: flag,
+      tests: flag,
       shrink: flag,
       help: flag,
     },
@@ -116,10 +124,25 @@ function main(): Promise<boolean> | boolean {
   if (values.real === true || values.write !== undefined) requireDrivers();
   const player = values.real === true ? playReal : undefined;
   if (values.seed !== undefined)
-    return replay(parseCount('seed', values.seed), player, values.shrink === true, values.write && resolve(values.write));
+    return replay(
+      draw(parseCount('seed', values.seed), values.tests === true),
+      player,
+      values.shrink === true,
+      values.write && resolve(values.write),
+    );
   const from = values.from === undefined ? 1 + (freshSeed() % (MAX_SEED / 2)) : parseCount('from', values.from);
-  const seeds = Array.from({ length: parseCount('seeds', values.seeds ?? (player ? '50' : '10000')) }, (_, at) => from + at);
-  return playMany(seeds, player, parseCount('processes', values.processes ?? String(availableParallelism())), values.log);
+  const count = parseCount('seeds', values.seeds ?? (player ? '50' : '10000'));
+  const needsCompose = player !== undefined && values.tests === true;
+  const seeds: number[] = [];
+  for (let seed = from; seeds.length < count; seed++)
+    if (!needsCompose || drawTrial(seed).application.isComposed) seeds.push(seed);
+  return playMany(
+    seeds,
+    player,
+    parseCount('processes', values.processes ?? String(availableParallelism())),
+    values.log,
+    values.tests === true,
+  );
 }
 
 try {

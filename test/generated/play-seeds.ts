@@ -14,10 +14,11 @@ export async function playSeeds(
   seeds: readonly number[],
   processes: number,
   onSeed: (examined: Examined) => void,
+  hasTests = false,
 ): Promise<void> {
   const waiting = seeds.values();
   const work = async (): Promise<void> => {
-    const child = fork(join(import.meta.dirname, 'seed-program.ts'), { execArgv: NODE_FLAGS });
+    const child = fork(join(import.meta.dirname, 'seed-program.ts'), hasTests ? ['--tests'] : [], { execArgv: NODE_FLAGS });
     const exited = new AbortController();
     child.on('exit', () => exited.abort());
     for (const seed of waiting) {

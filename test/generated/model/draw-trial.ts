@@ -23,6 +23,12 @@ export function drawTrial(seed: number): Trial {
   return { seed, command, application: { ...application, names }, changes, ...limit };
 }
 
+/** Returns the trial with a test command in place of its load. Commands that need a steady load become a survey. */
+export function withTests(trial: Trial): Trial {
+  const application = { ...trial.application, load: 'flow' } as const;
+  return { ...trial, application, hasTests: true, ...(!isGate(trial) && { command: 'survey', changes: [] }) };
+}
+
 function drawCommit(command: Command, routes: readonly Route[], draw: ApplicationDraw, random: Random): Change[] {
   const harmful = random.chance(0.5) ? [drawHarmful(command, random.pick(routes), draw, random)] : [];
   if (random.chance(harmful.length > 0 ? 0.6 : 0.2)) return harmful;

@@ -51,3 +51,7 @@ export function makeResponse({ isWrapped }: RouteProgram): ResponseBody {
   const items = [{ id: 7 }, { id: 8 }];
   return isWrapped ? { items } : items;
 }
+
+/** With --tests, each of so many iterations is a test. */
+export const TEST_COUNT = 30;
+export const TEST_WORKERS = 3;

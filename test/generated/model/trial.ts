@@ -119,6 +119,8 @@ export interface Trial {
   readonly changes: readonly Change[];
   /** Whether thresholds.json allows no further query in any route. */
   readonly hasStrictLimit?: boolean;
+  /** Whether a test command sends the requests, as with --tests. */
+  readonly hasTests?: boolean;
 }
 
 export function isGate({ command }: Pick<Trial, 'command'>): boolean {

@@ -40,7 +40,7 @@ function listCallees(routes: readonly { readonly work: readonly Instruction[] }[
   return [...new Set(endpoints.map(({ service }) => service))];
 }
 
-export function describeComposeFile(db: string, services: readonly ServicePlan[]): object {
+export function describeComposeFile(db: string, services: readonly ServicePlan[], hasTests = false): object {
   const describe = ({ role, listens, callees }: ServicePlan): object => ({
     image: 'node:26-bookworm-slim',
     working_dir: '/app',
@@ -55,9 +55,11 @@ export function describeComposeFile(db: string, services: readonly ServicePlan[]
     },
     depends_on: role === 'mailer' ? [] : [db, ...callees],
     ...(listens && { expose: [CONTAINER_PORT] }),
+    ...(hasTests && role === 'api' && { ports: [`3000:${CONTAINER_PORT}`] }),
   });
   const database = {
     image: 'postgres:15',
+    ...(hasTests && { ports: ['5432:5432'] }),
     command: ['postgres', ...POSTGRES_FLAGS],
     environment: { POSTGRES_PASSWORD: 'local-only' },
     volumes: ['./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro', 'events:/events'],

@@ -16,6 +16,7 @@ import { SCENARIO_FILE, writeScenario } from './write-scenario.ts';
 const SHARED_FILES = [
   'project/system.js',
   'project/record.js',
+  'project/run-tests.js',
   'project/databases.js',
   'project/drivers.js',
   '../model/traffic.ts',
@@ -29,6 +30,8 @@ const GIT = ['git', '-c', 'user.name=Generator', '-c', 'user.email=generator@exa
  * @throws Error if the folder is not empty
  */
 export function writeProject(trial: Trial, folder: string): string[] {
+  if (trial.hasTests && !trial.application.isComposed)
+    throw new Error('On real servers, --tests needs a seed with a compose file.');
   mkdirSync(folder, { recursive: true });
   if (readdirSync(folder).length > 0) throw new Error(`${folder} is not empty. Name a new folder for the project.`);
   const git = (...args: string[]): string => runProgramSync([...GIT, ...args], { cwd: folder });
@@ -46,12 +49,12 @@ export function writeProject(trial: Trial, folder: string): string[] {
   return chooseArgs(trial);
 }
 
-function chooseArgs({ command, seed }: Trial): string[] {
+function chooseArgs({ command, seed, hasTests }: Trial): string[] {
   const scenario = `./${SCENARIO_FILE}`;
   const run = ['run', scenario, `--seed=${seed}`];
   const gate = ['gate', scenario, '--base=HEAD~1', `--seed=${seed}`];
   const args: Record<Command, string[]> = {
-    survey: [...run, '--passes=survey'],
+    survey: hasTests ? run : [...run, '--passes=survey'],
     drain: run,
     counts: [...gate, '--counts-only'],
     gate: [...gate, `--min-change=${MIN_CHANGE_MS}ms`],
@@ -72,12 +75,12 @@ function describeCommit(trial: Trial, side: 'base' | 'head'): Record<string, str
     'program.json': JSON.stringify({ side, runtime, database, writtenTables, ...program }, markUndoneWrites, 2),
     ...(trial.hasStrictLimit === true && { 'results/thresholds.json': formatJson(STRICT_LIMIT) }),
     ...writeScenario(trial, program),
-    ...describeSystem(application, isGate(trial) ? [trial.application, head] : [application]),
+    ...describeSystem(application, isGate(trial) ? [trial.application, head] : [application], trial.hasTests),
   };
 }
 
 /** @param versions the gate starts both commits from one scenario, which therefore has the services and the tables of both */
-function describeSystem(application: Application, versions: readonly Application[]): Record<string, string> {
+function describeSystem(application: Application, versions: readonly Application[], hasTests?: boolean): Record<string, string> {
   const { runtime, database, isComposed = false } = application;
   const programs = versions.map(compile);
   const names = programs.map(({ services }) => services).reduce((all, each) => Object.assign(all, each));
@@ -86,11 +89,11 @@ function describeSystem(application: Application, versions: readonly Application
     routes: programs.flatMap(({ routes }) => routes),
     endpoints: programs.flatMap(({ endpoints }) => endpoints),
   });
-  const common = { ...names, services, database, isComposed, drivers: DRIVERS };
+  const common = { ...names, services, database, isComposed, hasTests, drivers: DRIVERS };
   if (isComposed)
     return {
       'system.json': formatJson({ ...common, setup: [] }),
-      'compose.yaml': formatJson(describeComposeFile(names.db, services)),
+      'compose.yaml': formatJson(describeComposeFile(names.db, services, hasTests)),
       'schema.sql': `${writeSetup([application]).join('\n')}\n`,
     };
   const command = runtime === 'node' ? [process.execPath, 'service.js'] : [PYTHON, 'service.py'];

@@ -6,8 +6,15 @@ import type { Trial } from '../model/trial.ts';
 
 export const SCENARIO_FILE = 'shop.scenario.ts';
 
+const SCENARIO_OF_TESTS = `import { defineScenario } from '@windtunnel/harness/scenario';
+import { system } from './system.js';
+
+export default defineScenario({ name: 'shop', description: 'Its tests.', system, loads: {} });
+`;
+
 /** Returns the contents of the files by their names. */
 export function writeScenario(trial: Trial, program: Program): Record<string, string> {
+  if (trial.hasTests) return { [SCENARIO_FILE]: SCENARIO_OF_TESTS, 'tests/routes.json': JSON.stringify(listLoadRoutes(program)) };
   const { load } = trial.application;
   const options = {
     ...planScenario(trial, program, { kind: 'function', run: '<flow>' }),

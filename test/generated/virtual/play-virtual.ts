@@ -3,7 +3,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { DEFAULT_RECOVERY_MS } from '../../../src/harness/explore/resilience/command/target.ts';
 import { exitCodeOf } from '../../../src/harness/explore/resilience/questions.ts';
 import { testResilience } from '../../../src/harness/explore/resilience/resilience.ts';
@@ -25,17 +24,19 @@ import { ExpectedError } from '../../../src/runtime/exit-code.ts';
 import { forgetSecrets } from '../../../src/runtime/secrets.ts';
 import type { Outcome, Player } from '../model/outcome.ts';
 import { compile } from '../model/program.ts';
-import { DRAIN_TIMEOUT_MS, listLoadRoutes, MIN_CHANGE_MS, planScenario, STRICT_LIMIT } from '../model/settings.ts';
+import { DRAIN_TIMEOUT_MS, MIN_CHANGE_MS, planScenario, STRICT_LIMIT } from '../model/settings.ts';
 import type { Command } from '../model/trial.ts';
 import { runInVirtualTime } from './virtual-time.ts';
 import { World } from './world.ts';
+import { runSuite } from '../../../src/harness/run/suite/run-suite.ts';
 
 type Answer = Omit<Outcome, 'journals'>;
 
 const { environment: ENVIRONMENT } = sampleRun();
 
 const COMMANDS: Readonly<Record<Command, (world: World) => Promise<Answer>>> = {
-  survey: (world) => run(world, toSurveyScenario(validate(world)), { onSurvey() {} }),
+  survey: (world) =>
+    world.trial.hasTests ? run(world, validate(world)) : run(world, toSurveyScenario(validate(world)), { onSurvey() {} }),
   drain: (world) => run(world, validate(world)),
   counts: (world) => gate(world, true),
   gate: (world) => gate(world, false),
@@ -57,6 +58,7 @@ export const playVirtual: Player = async (trial) => {
 };
 
 function writeScenario({ trial, sides, system }: World, side: keyof World['sides'] = 'head'): Scenario {
+  if (trial.hasTests) return { name: 'shop', description: 'Its tests.', system, loads: {} };
   const flow = { kind: 'function', run: () => Promise.reject(new Error('the virtual generator has its own driver')) };
   return { ...planScenario(trial, compile(sides[side]), flow), system } as unknown as Scenario;
 }
@@ -65,10 +67,9 @@ function validate(world: World, written = writeScenario(world)): ValidScenario {
   return validateScenario(written, 'shop', join(world.folder, 'shop.scenario.ts'));
 }
 
-/** As in a real project, the load differs only if the requests or the responses do. The module's folder selects the routes. */
+/** The module's folder selects the routes. */
 function findLoadOfBase(world: World, tree: string): ValidScenario | undefined {
-  const { base, head } = world.sides;
-  if (isDeepStrictEqual(listLoadRoutes(compile(base)), listLoadRoutes(compile(head)))) return undefined;
+  if (world.changedFiles.length === 0) return undefined;
   return validateScenario(writeScenario(world, 'base'), 'shop', join(tree, 'shop.scenario.ts'));
 }
 
@@ -86,7 +87,9 @@ function listOptions(world: World) {
 }
 
 async function run(world: World, scenario: ValidScenario, more?: Partial<RunScenarioOptions>): Promise<Answer> {
-  const result = documentWithoutSecrets(await runScenario(scenario, { ...listOptions(world), ...more }));
+  const result = documentWithoutSecrets(
+    await (world.trial.hasTests ? runSuite : runScenario)(scenario, { ...listOptions(world), ...more }),
+  );
   const { code, reasons } = exitOf({ status: 'complete', microbenchmarks: [], scenarios: [result] }, planQuestions(scenario));
   return { exitCode: code, reasons, run: result };
 }

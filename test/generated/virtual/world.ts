@@ -1,6 +1,7 @@
 // The virtual machine of one trial, and the kind of system by which the product starts services on it.
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { VirtualMachine } from '../../../src/harness/run/run-options.ts';
 import { systemKinds } from '../../../src/harness/systems/registry.ts';
@@ -19,11 +20,13 @@ import { VirtualGenerator } from './generator.ts';
 import { VirtualNetwork } from './network.ts';
 import { listServices, VirtualServices } from './services.ts';
 import { EPOCH_MS } from './virtual-time.ts';
+import { listLoadRoutes } from '../model/settings.ts';
+import { createSuite } from './suite.ts';
 
 const START_MS = 300;
 const STOP_MS = 5;
 
-const schema = z.strictObject({ kind: z.literal('generated'), names: z.array(z.string()) });
+const schema = z.strictObject({ kind: z.literal('generated'), names: z.array(z.string()), hasTests: z.boolean().optional() });
 const worlds = new WeakMap<Clock, World>();
 
 const generatedKind: SystemKind<z.infer<typeof schema>> = {
@@ -31,7 +34,8 @@ const generatedKind: SystemKind<z.infer<typeof schema>> = {
   kind: 'generated',
   summary: 'a generated application in virtual time',
   schema,
-  facts: ({ names }) => ({
+  facts: ({ names, hasTests }) => ({
+    ...(hasTests && { hasTests }),
     name: 'generated',
     isLaunched: true,
     members: names.map((id) => ({ id, service: id, hasRoles: false })),
@@ -65,7 +69,17 @@ export class World implements VirtualMachine {
   }
 
   get system(): z.infer<typeof schema> {
-    return { kind: 'generated', names: [...new Set(Object.values(this.sides).flatMap((each) => listServices(compile(each))))] };
+    return {
+      kind: 'generated',
+      ...(this.trial.hasTests && { hasTests: true }),
+      names: [...new Set(Object.values(this.sides).flatMap((each) => listServices(compile(each))))],
+    };
+  }
+
+  /** As in a real project, the load differs only if the requests or the responses do. */
+  get changedFiles(): string[] {
+    const { base, head } = this.sides;
+    return isDeepStrictEqual(listLoadRoutes(compile(base)), listLoadRoutes(compile(head))) ? [] : ['tests/routes.json'];
   }
 
   get journals(): Journal[] {
@@ -106,10 +120,13 @@ export class World implements VirtualMachine {
     this.#systems.set(endpoints[0], services);
     const control = controlProcesses(services, clock);
     await Promise.all(names.map(async (name) => control.processes?.restart(name)));
+    const other = side === 'base' ? 'head' : 'base';
+    const listRoutes = (isReplaced: boolean) => compile(this.sides[isReplaced ? other : side]).routes;
     const system: RunningSystem = {
       ...control,
       members,
       network,
+      tests: createSuite({ services, member: known(names[0], 'an API'), listRoutes, clock, random }),
       proxies: true,
       requests: context.callReading && network,
       calls: context.observesCalls === true && links?.targets.size !== 0 ? network.source : undefined,

@@ -66,4 +66,6 @@ const services = {
   ...Object.fromEntries(plan.services.map((service) => [service.name, describe(service)])),
 };
 
-export const system = plan.isComposed ? compose('compose.yaml', services, { requestsTo: plan.api }) : processes(services);
+const app = plan.hasTests && { ports: 'free', app: { tests: `"${process.execPath}" run-tests.js` } };
+
+export const system = plan.isComposed ? compose('compose.yaml', services, { requestsTo: plan.api, ...app }) : processes(services);
