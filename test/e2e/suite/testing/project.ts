@@ -3,6 +3,7 @@
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { finish, start } from '../../../../src/cli/testing/windtunnel.ts';
 import type { Gate } from '../../../../src/harness/result/documents/gate.ts';
 import type { Run } from '../../../../src/harness/result/schema.ts';
 import { runProgramSync } from '../../../../src/runtime/program.ts';
@@ -11,7 +12,6 @@ import { makeTemporaryFolder } from '../../../../src/runtime/temporary-folder.ts
 const HELPERS = `import assert from 'node:assert';
 import { spawn } from 'node:child_process';
 import { connectStore } from '../store.cjs';
-import { finish, start } from '../../../../src/cli/testing/windtunnel.ts';
 const start = (args, env) => new Promise((ready) => spawn(args[0], args.slice(1), { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'inherit'] })
   .stdout.on('data', (text) => /listening|ready to accept/i.test(text) && ready()));
 const startStore = () => start(['redis-server', '--save', '']);
