@@ -133,7 +133,7 @@ function writeLoads(context: SourceContext): LoadSource {
   const { traffic } = context;
   if (traffic.kind === 'tests')
     return {
-      description: "The requests of the project's own tests, one at a time. No load is timed here.",
+      description: "The requests of the project's own tests, one at a time.",
       options: [['loads', '{}']],
     };
   if (traffic.kind === 'url') return writeRequests(traffic.requests, context);

@@ -133,7 +133,7 @@ function scenarioFacts({
   machineFit,
   survey,
 }: ScenarioResult): string[] {
-  if (survey?.suite !== undefined) return [formatDuration(durationMs), "the project's tests", 'no load was timed here'];
+  if (survey?.suite !== undefined) return [formatDuration(durationMs), "the project's tests"];
   const pass = PASS_WORDS.get(configuration['passes']);
   const connections = sum(network, (each) => each.connections);
   const bytesReceived = sum(network, (each) => each.bytesReceived);

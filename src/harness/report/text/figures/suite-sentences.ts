@@ -21,6 +21,6 @@ export function describeSuite({ suite, routes }: SurveyResult): string[] {
     ...(hasNoQueries
       ? ['No queries were counted: they are read between a server and its database server, and SQLite has none.']
       : []),
-    `The output of the tests is in ${log}${files === undefined ? '' : `, and their reports are in ${files}`}, beside run.json.`,
+    `The requests took turns, so no load was timed here. The output of the tests is in ${log}${files === undefined ? '' : `, and their reports are in ${files}`}, beside run.json.`,
   ];
 }
