@@ -57,7 +57,7 @@ export async function playSuite(
   onStep('stopping the system', 'stopping');
   return {
     ...surveyed,
-    problems: listSuiteProblems(surveyed),
+    problems: options.signal.aborted ? [] : listSuiteProblems(surveyed),
     deaths: findDeaths(system.events),
     notes: [...surveyed.notes, ...links.notes, ...(system.notes ?? [])],
     links,

@@ -18,7 +18,7 @@ export interface Visit {
   parkedMs?: number;
   /** When the next request after its end was admitted. */
   nextMs?: number;
-  /** The requests that were in flight with it, if it was at work. */
+  /** Whether another request was at work while this one was in flight. */
   isOverlapped?: true;
   request?: SentRequest;
 }
@@ -30,6 +30,8 @@ export interface SuiteBatch {
 
 /** A request that gave up its turn is taken to work again for this long before its response. */
 const WAKING_MS = 250;
+/** A request that gave up its turn less than this long ago may only be slow. Its calls must not be taken for a timer's. */
+const MAX_SLOW_MS = 10_000;
 const MAX_BATCH_ENTRIES = 30_000;
 
 export class SuiteLog {
@@ -57,7 +59,8 @@ export class SuiteLog {
 
   /** The time since which no request has been at work. Undefined while one is. */
   get idleSinceMs(): number | undefined {
-    return [...this.#open].some(({ parkedMs }) => parkedMs === undefined) ? undefined : this.#busyUntilMs;
+    const nowMs = this.#clock.wallTime();
+    return [...this.#open].some(({ parkedMs = nowMs }) => nowMs - parkedMs < MAX_SLOW_MS) ? undefined : this.#busyUntilMs;
   }
 
   begin(traits: Pick<Visit, 'service' | 'mayBeFile' | 'sharesProcess'>): Visit {
@@ -108,14 +111,15 @@ export class SuiteLog {
   takeBatch(): SuiteBatch {
     const nowMs = this.#clock.wallTime();
     const visits = [...this.#ended, ...this.#open].sort((a, b) => a.fromMs - b.fromMs);
-    const work = new Map(visits.map((visit) => [visit, listWork(visit, nowMs)]));
+    const traffic = this.#log.traffic();
+    const work = findWork(visits, traffic.calls, nowMs);
     const allWork = [...work.values()].flat();
     const shared = findShared([...allWork, ...this.#disturbed]);
     const requests = visits.map((visit): SentRequest => {
       const { fromMs, request = { load: '', name: '', operation: '', outcome: 'failed', fromMs, toMs: nowMs } } = visit;
       return { ...request, turn: work.get(visit) };
     });
-    const traffic = this.#log.traffic();
+
     const isAtWork = createTimeTest(allWork);
     const withTests = new Set(visits.filter(({ sharesProcess }) => sharesProcess).map(({ service }) => service));
     const calls = traffic.calls.filter((call) => !withTests.has(call.from) || isAtWork(call));
@@ -158,6 +162,20 @@ export class SuiteLog {
       keepsUnread: true,
     });
   }
+}
+
+/** A request has not slept if its service made calls meanwhile that no other request explains. */
+function findWork(visits: readonly Visit[], calls: readonly Call[], nowMs: number): Map<Visit, Interval[]> {
+  const work = new Map(visits.map((visit) => [visit, listWork(visit, nowMs)]));
+  const isAtWork = createTimeTest([...work.values()].flat());
+  const unexplained = calls.filter((call) => isCounted(call) && !isAtWork(call));
+  for (const [visit, [before, after]] of work) {
+    if (before === undefined || after === undefined || after.fromMs - before.toMs >= MAX_SLOW_MS) continue;
+    const isOwn = ({ from, fromMs }: Call): boolean =>
+      from === (visit.service ?? from) && fromMs > before.toMs && fromMs < after.fromMs;
+    if (unexplained.some(isOwn)) work.set(visit, [{ fromMs: before.fromMs, toMs: after.toMs }]);
+  }
+  return work;
 }
 
 /** Returns the times in which a request may have begun calls. */

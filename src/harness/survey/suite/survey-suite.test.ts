@@ -60,6 +60,14 @@ test('a long poll gives up its turn, and only the request that wakes it gets a r
   expect(played.suite.longestWaitMs).toBeLessThan(MAX_WAIT_MS / 2);
 });
 
+test('the queries of a slow request that gave up its turn are not taken for a timer', async () => {
+  const played = await simulateSuite(async ({ get, wait, query }) => {
+    await Promise.all([get('/slow', () => wait(1_500).then(() => query(600))), get('/a', 1)]);
+    await get('/later', 4);
+  });
+  expect(tabulate(played)).toEqual({ 'GET /slow': '600-601?', 'GET /a': '0-1?', 'GET /later': '4-4' });
+});
+
 test('a request that computes keeps its turn', async () => {
   const played = await simulateSuite((suite) => {
     const compute = () => repeat(15, () => suite.wait(100).then(() => (suite.cpuMs += 100)));
