@@ -2,6 +2,7 @@
 
 import { isTokenName } from '../../../runtime/secret-names.ts';
 import { HIDDEN, rememberSecrets } from '../../../runtime/secrets.ts';
+import { mayNameOperation } from '../../result/routes/find-operation.ts';
 
 /** Matches an input or meta tag. The closing quote or '>' may be missing, because long bodies are truncated. */
 const FIELD = /<(?:input|meta)\b(?:[^"'>]+|"[^"]*"?|'[^']*'?)*/gi;
@@ -39,7 +40,8 @@ export function withoutHtmlSecrets(text: string): string {
       if (held === undefined || held.value === '') return tag;
       const type = valueOf('type').toLowerCase();
       const isNamed = ['name', 'id', 'property'].some((name) => isTokenName(valueOf(name)));
-      const isSecret = isNamed || type === 'password' || (type === 'hidden' && TOKEN.test(held.value));
+      const isToken = type === 'hidden' && TOKEN.test(held.value) && !mayNameOperation(valueOf('name'), held.value);
+      const isSecret = isNamed || type === 'password' || isToken;
       return isSecret ? tag.replace(held.whole, () => hide(held.whole, held.value)) : tag;
     })
     .replaceAll(ASSIGNMENT, (whole, name: string, value: string) => (isTokenName(name) ? hide(whole, value) : whole));
