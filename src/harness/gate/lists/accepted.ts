@@ -2,7 +2,7 @@
 // unanswered. entries-in-force.ts selects the entries that apply to a gate.
 
 import { z } from 'zod';
-import type { CountComparison } from '../../result/documents/comparison.ts';
+import { type CountComparison, findCountRatio } from '../../result/documents/comparison.ts';
 import { MIN_CHANGE } from '../../compare/rounds/gate-rule.ts';
 import { MIN_COUNTED_CHANGE } from '../../compare/figures/instructions.ts';
 import { readChecked } from '../../result/storage/checked-json.ts';
@@ -58,11 +58,11 @@ export function accept(subject: GateSubject, acceptances: readonly Acceptance[])
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }
 
-/** Marks the rise of a benchmark's count as accepted, if an entry such as 'raft/append bytes' allows it. A total of 0 counts as 1. */
+/** Marks the rise of a benchmark's count as accepted, if an entry such as 'raft/append bytes' allows it. */
 export function acceptCount(compared: CountComparison, acceptances: readonly Acceptance[]): CountComparison {
-  const { benchmark, count, base, head, verdict } = compared;
+  const { benchmark, count, verdict } = compared;
   if (verdict !== 'more') return compared;
-  const measured = (head.counted * base.operations) / (Math.max(1, base.counted) * head.operations);
+  const measured = findCountRatio(compared);
   const entry = acceptances.find(
     (each) => each.benchmark === `${benchmark} ${count}` && Math.log(measured / each.ratio) <= MIN_CHANGE,
   );

@@ -199,3 +199,8 @@ export type Comparison = z.infer<typeof comparisonSchema>;
 export function perOperation({ counted, operations }: CountComparison['base'], tolerance = 0): string {
   return String(Number((counted / operations).toPrecision(tolerance < 0.01 ? 9 : 4)));
 }
+
+/** Returns HEAD's count per operation, divided by BASE's. A total of 0 in BASE counts as 1. */
+export function findCountRatio({ base, head }: CountComparison): number {
+  return (head.counted * base.operations) / (Math.max(1, base.counted) * head.operations);
+}

@@ -17,20 +17,11 @@ import {
 } from '../comparison/change.ts';
 import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
-import { makeIdShortener, suggestEntryName } from '../gate/route-names.ts';
+import { makeIdShortener } from '../gate/route-names.ts';
 import { describeGateCoverage } from '../gate/gate-coverage.ts';
 import { countsText } from '../comparison/comparison-format.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
-import {
-  adviceText,
-  findMargin,
-  gateCounts,
-  injectionText,
-  methodText,
-  treeText,
-  unaffectedTexts,
-  suggestRatio,
-} from '../gate/gate-format.ts';
+import { adviceText, findMargin, gateCounts, injectionText, methodText, treeText, unaffectedTexts } from '../gate/gate-format.ts';
 import { gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
@@ -46,6 +37,7 @@ import {
   type Table,
   textColumn,
 } from './block.ts';
+import { entryLines, entryRemarks } from './gate-entries.ts';
 import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';
 import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
@@ -72,7 +64,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     ...passingRows(changes),
     GAP,
     ...gateRemarks(gate),
-    ...acceptanceLines(gate),
+    ...entryLines(gate),
     GAP,
     paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
     ...verdict(gate, changes, path),
@@ -162,8 +154,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     remark('if renamed', added.length > 0 && removed.length > 0 ? 'pair these names in results/renamed.json' : ''),
     ...broken.map(({ error }) => remark('not measured', quote(error))),
     ...describeAcceptedGaps(gate).map((text) => remark('accepted gap', quote(text))),
-    paragraph(acceptancePhrase(gate), { label: 'if intended', only: 'markdown' }),
-    paragraph(gapPhrase(gate), { label: 'to accept a gap' }),
+    ...entryRemarks(gate),
   ];
 }
 
@@ -176,49 +167,11 @@ function packagesPhrase({ packages = [] }: Gate): Phrase {
   return series([...shown, ...(packages.length > MAX_PACKAGES ? [`and ${packages.length - MAX_PACKAGES} more`] : [])]);
 }
 
-const MAX_ENTRIES = 10;
-
-/** Returns the entries of accepted.json for the regressions, the largest first. */
-function suggestEntries(gate: Gate): string[] {
-  const entries = byImportance(gateChanges(gate)).flatMap(({ subject, direction }) => {
-    const ratio = suggestRatio(subject);
-    if (direction !== 'worse' || ratio === undefined) return [];
-    const name = subject.kind === 'scenario' ? suggestEntryName(gate, subject) : subject.id;
-    return `{ "benchmark": ${JSON.stringify(name)}, "ratio": ${ratio}, "reason": "…" }`;
-  });
-  return entries.slice(0, MAX_ENTRIES);
-}
-
-const HOW_TO_ACCEPT = 'list each regression in results/accepted.json, and commit that with your change:';
-
-function acceptancePhrase(gate: Gate): Phrase {
-  const entries = suggestEntries(gate);
-  return entries.length === 0 ? '' : phrase`${HOW_TO_ACCEPT} ${quoteName(`[${entries.join(', ')}]`)}`;
-}
-
-/** A terminal gets the entries on lines that are not wrapped, because a line break in a name would spoil the copy. */
-function acceptanceLines(gate: Gate): Block[] {
-  const entries = suggestEntries(gate);
-  if (entries.length === 0) return [];
-  const lines = `  [${entries.join(',\n   ')}]`.split('\n');
-  return [paragraph(HOW_TO_ACCEPT, { label: 'if intended', only: 'terminal' }), drawing(() => [fixedLines(lines)])];
-}
-
 function describeAcceptedGaps(gate: Gate): string[] {
   const open = gateQuestions(gate).filter((each) => each.answer === 'not answered');
   return [...Map.groupBy(open, ({ accepted }) => accepted)].flatMap(([reason, all]) =>
     reason === undefined ? [] : `${listNames(all.map(nameQuestion).map(makeIdShortener(gate)))}: ${reason}`,
   );
-}
-
-const ACCEPTABLE_TOPICS: ReadonlySet<string> = new Set(['route', 'step', 'link', 'threshold']);
-
-/** Shows the entry of accepted.json for the first part of a service that could not be judged. */
-function gapPhrase(gate: Gate): Phrase {
-  const open = gateQuestions(gate).find((each) => isBlocking(each) && ACCEPTABLE_TOPICS.has(each.topic));
-  if (open === undefined || gate.exit.code !== EXIT.invalid || gate.subjects.some(({ suspected }) => suspected)) return '';
-  const entry = `[{ "benchmark": ${JSON.stringify(makeIdShortener(gate)(open.name))}, "unanswered": true, "reason": "…" }]`;
-  return phrase`list it in results/accepted.json, as in ${quoteName(entry)}`;
 }
 
 /** Says how to decide the rows that are open. */
@@ -243,11 +196,18 @@ function hasNoVerdict({ direction }: Change): boolean {
   return direction === 'open' || direction === 'failed';
 }
 
+/** Whether a small rise comes from a query that fails its route anyway, and that the verdict names. */
+function isSideEffect({ name, direction, ratio = 1, causes = [] }: Change, changes: readonly Change[]): boolean {
+  const failing = changes.filter((each) => each.direction === 'worse' && each.name === name);
+  const named = new Set(failing.flatMap((each) => each.causes ?? []).map((cause) => cause.name));
+  return direction === 'small' && ratio >= 1 && named.size > 0 && causes.every((cause) => named.has(cause.name));
+}
+
 /** Names the causes of the changes that pass. Below the verdict, they would read as reasons for a failure. */
 function passingRows(changes: readonly GateChange[]): Block[] {
   const items = byImportance(changes)
     .filter(({ subject, isFolded, causes }) => subject.kind === 'scenario' && !isFolded && causes !== undefined)
-    .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each))
+    .filter((each) => each.direction !== 'worse' && !hasNoVerdict(each) && !isSideEffect(each, changes))
     .map((each): Item => ({ text: phrase`${each.word}: ${changeSentence(each)}`, marker: '·', tone: 'faint' }));
   if (items.length === 0) return [];
   return [
@@ -274,7 +234,7 @@ function queryHints(changes: readonly GateChange[]): Paragraph[] {
     causes.filter(({ kind }) => kind === 'statement' && !isFolded).map((cause) => ({ ...cause, direction })),
   );
   const [digest] = queries.flatMap(({ name }) => /#[\da-f]{8}$/.exec(shortenStatement(name))?.[0] ?? []);
-  const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if it can profile the service.`;
+  const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if the service runs on Node, Python or the JVM.`;
   return [
     paragraph(queries.some(({ direction, issuedAt }) => direction === 'worse' && issuedAt === undefined) ? ofLine : ''),
     paragraph(digest === undefined ? '' : phrase`A mark such as ${quote(digest)} is not SQL: it tells shortened queries apart.`, {
@@ -286,7 +246,6 @@ function queryHints(changes: readonly GateChange[]): Paragraph[] {
 /** Repeats the rows that fail the gate below the verdict, with their causes, because a terminal shows its last lines. */
 function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
   const failing = changes.filter(({ blocking, isFolded, causes }) => !isFolded && (causes ?? blocking) !== undefined);
-  const counts = gateQuestions(gate).filter(({ topic }) => topic === COUNT_TOPIC);
   const { ofScenarios = [], others = [] } = Object.groupBy(byImportance(failing), ({ subject }) =>
     subject.kind === 'scenario' ? 'ofScenarios' : 'others',
   );
@@ -299,9 +258,18 @@ function failingRows(gate: Gate, changes: readonly GateChange[]): Item[] {
         detail: series(each.causes?.slice(1).map(causePhrase) ?? []),
       })),
     ...others.map(({ blocking }) => ({ text: blocking?.reason ?? '' })),
-    ...counts.filter(isBlocking).map(({ reason }) => ({ text: reason })),
+    ...summariseRisenCounts(gate),
     ...[...alike].map(([why, all]) => ({ text: `${listNames(all.map(({ name, figure }) => `${name} ${figure}`))}: ${why}` })),
   ];
+}
+
+/** One change often raises dozens of counts, which their table has listed already. */
+function summariseRisenCounts(gate: Gate): Item[] {
+  const risen = gateQuestions(gate)
+    .filter(isBlocking)
+    .filter(({ topic }) => topic === COUNT_TOPIC);
+  if (risen.length <= 1) return risen.map(({ reason }) => ({ text: reason }));
+  return [{ text: `${risen.length} counts rose. They are marked 'more' in the table of counts above.` }];
 }
 
 /** Advises removing an entry of accepted.json only if the gate showed that its benchmark is not slower. */

@@ -317,8 +317,13 @@ export function suggestRatio(subject: GateSubject): number | undefined {
   const judged = findRatioToAccept(subject);
   if (judged === undefined) return undefined;
   const ratios = [judged, ...(first.interval ?? []), rerun?.ratio ?? judged, shownValues(subject).ratio || judged];
-  const [worst, sign] = better === 'lower' ? [Math.max(...ratios), 1] : [Math.min(...ratios), -1];
-  const nearest = Number(worst.toPrecision(3));
-  const lastDigit = 10 ** (Math.floor(Math.log10(worst)) - 2);
-  return sign * (worst - nearest) > 0 ? Number((nearest + sign * lastDigit).toPrecision(3)) : nearest;
+  return better === 'lower' ? roundRatio(Math.max(...ratios), 'up') : roundRatio(Math.min(...ratios), 'down');
+}
+
+/** Rounds to three significant digits. */
+export function roundRatio(ratio: number, direction: 'up' | 'down'): number {
+  const sign = direction === 'up' ? 1 : -1;
+  const nearest = Number(ratio.toPrecision(3));
+  const lastDigit = 10 ** (Math.floor(Math.log10(ratio)) - 2);
+  return sign * (ratio - nearest) > 0 ? Number((nearest + sign * lastDigit).toPrecision(3)) : nearest;
 }

@@ -215,3 +215,10 @@ test('the only scenario is not shown like a service, and a failure explains what
   );
   expect(renderGateJunit({ ...sampleServiceGate(), subjects })).toContain('name="shop p50"');
 });
+
+test('a query that fails its route is not also listed among the changes that pass', () => {
+  const counted = { ...MORE_QUERIES?.counted, quantity: 'rows' };
+  const rows = { ...MORE_QUERIES, id: MORE_QUERIES?.id.replace('statements', 'rows'), verdict: 'same', counted } as GateSubject;
+  expect(serviceScreen({ subjects: [rows] })).toContain('do not fail the gate');
+  expect(serviceScreen({ subjects: [MORE_QUERIES, rows] })).not.toContain('do not fail the gate');
+});

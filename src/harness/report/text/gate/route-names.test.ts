@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { concludeGate } from '../../../gate/gate-verdict.ts';
-import { accept } from '../../../gate/lists/accepted.ts';
-import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { accept, acceptCount } from '../../../gate/lists/accepted.ts';
+import type { Acceptance, Gate, GateSubject } from '../../../result/documents/gate.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { sampleServiceGate } from '../testing/sample-gate.ts';
 import { renderGate } from './gate-text.ts';
@@ -41,6 +41,7 @@ test('the entry that the gate suggests for a gap accepts it, and no screen has t
   const gate = concludeGate(measured, { answers });
   const accepted = concludeGate(measured, { answers, gaps: [{ benchmark: suggested(gate), unanswered: true, reason: 'rare' }] });
   expect([gate.exit.code, accepted.exit.code]).toEqual([96, 0]);
+  expect(suggested(gate)).toBe('GET /cart');
   expect(show(accepted)).toContain('shop GET /cart: rare');
   expect(show(gate) + show(accepted)).not.toContain('url1');
 });
@@ -51,4 +52,20 @@ test("the entry that the gate suggests for a worker's queries accepts them", () 
   const benchmark = suggested(concludeGate({ ...sampleServiceGate(), subjects: [subject] }));
   expect(benchmark).toBe('shop jobs of worker queries');
   expect(accept(subject, [{ benchmark, ratio: 99, reason: 'intended', commit: 'abcdef0' }]).verdict).toBe('accepted');
+});
+
+test('risen counts of benchmarks are not repeated below the verdict, and their entries accept them', () => {
+  const counts = [0, 3].map((counted) => ({
+    benchmark: `log/append-${counted}`,
+    count: 'writes',
+    base: { counted, operations: 1 },
+    head: { counted: 8, operations: 2 },
+    verdict: 'more' as const,
+  }));
+  const screen = show(concludeGate({ ...sampleServiceGate(), subjects: [], counts }));
+  const entries = JSON.parse(/\[\{.*\}\]/.exec(screen)?.[0] ?? '') as Acceptance[];
+  expect(entries.map(({ ratio }) => ratio)).toEqual([4, 1.34]);
+  expect(counts.map((each) => acceptCount(each, entries).accepted)).toEqual(['…', '…']);
+  expect(screen).toContain('2 counts rose');
+  expect(screen).not.toMatch(/✗.*log\/append/);
 });

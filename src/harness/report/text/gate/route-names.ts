@@ -2,9 +2,10 @@
 // lists also accept the id without it.
 
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import type { PlannedQuestion } from '../../../result/parts/questions.ts';
 import { isGeneratedLoad, showFigure, showId } from '../../../result/shown-names.ts';
 import { gateQuestions } from './gate-questions.ts';
-import { idWithPath, findAskedRoute, isNamedBy, printRouteId } from '../../../result/routes/gate-names.ts';
+import { idWithPath, findAskedRoute, isNamedBy, printRouteId, spellRoute } from '../../../result/routes/gate-names.ts';
 
 /**
  * Returns a function that removes the generated name of a load from a text about one route. A route of several loads keeps the
@@ -36,4 +37,12 @@ export function suggestEntryName(gate: Gate, subject: GateSubject): string {
   const name = showFigure(makeIdShortener(gate)(id));
   const withoutScenario = name.slice(name.indexOf(' ') + 1);
   return gate.scenarios?.length === 1 && isNamedBy(withoutScenario, subject) ? withoutScenario : name;
+}
+
+/** Like `suggestEntryName`, for a question that has no answer. */
+export function suggestGapName(gate: Gate, question: PlannedQuestion): string {
+  const name = makeIdShortener(gate)(question.name);
+  const route = findAskedRoute(question);
+  if (route === undefined || gate.scenarios?.length !== 1) return name;
+  return spellRoute(route).find((each) => `${route.scenario} ${each}` === name) ?? name;
 }
