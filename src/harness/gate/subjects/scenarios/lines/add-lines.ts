@@ -10,12 +10,13 @@ import { areProfilesOff } from '../../../../run/steps/with-profiler.ts';
 import { findCallSites } from '../../../../survey/call-sites.ts';
 import { followPlan } from '../../../../survey/round-plan.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
+import { compareTrackedFiles } from '../../../trees/tracked-files.ts';
 import type { GateContext } from '../../subject-group.ts';
 import { blaming } from '../both-sides.ts';
 import type { CountedScenario } from '../count-scenario.ts';
 import { makeSurroundings } from '../loads/count-load.ts';
 import type { ScenarioExperiment } from '../scenario-experiment.ts';
-import { findChangedMention, findStatementText } from './search-source.ts';
+import { findChangedMention, findStatementText, isBeyondProfilers } from './search-source.ts';
 
 const PROFILED = { rounds: 12, ms: 10_000 };
 
@@ -35,7 +36,12 @@ export async function addLines(
     if (ofText?.foundBy === 'text') return ofText;
     if (route !== undefined) profiled ??= await profileHead(experiment, context);
     const ofProfile = findInProfiles(cause, profiled?.filter(({ name }) => makeId(name) === makeId(route ?? '')) ?? []);
-    return ofProfile ?? ofText ?? (isStatement && route !== undefined ? findChangedMention(cause.name, trees, clock) : undefined);
+    const isRepeated = cause.unit === 'calls' && cause.head > cause.base + 1;
+    return (
+      ofProfile ??
+      ofText ??
+      (isStatement && route !== undefined ? findChangedMention(cause.name, isRepeated, trees, clock) : undefined)
+    );
   };
   const locate = async (causes: readonly GateCause[], route?: string): Promise<GateCause[]> => {
     const located: GateCause[] = [];
@@ -66,11 +72,14 @@ function findInProfiles({ name, service }: GateCause, requests: readonly SingleR
 /** A failure becomes a note, because the verdict does not depend on profiles. */
 async function profileHead(experiment: ScenarioExperiment, context: GateContext): Promise<readonly SingleRequest[]> {
   if (areProfilesOff(context)) return [];
+  const { changed } = await compareTrackedFiles(context.trees.base.folder, context.trees.head.folder, context.signal);
+  if (isBeyondProfilers(changed)) return [];
   context.onNote?.('A count fails the gate. HEAD starts once more, with profilers, to find the line that makes the calls.');
   const surroundings = makeSurroundings(context, 'lines');
   const play = async (): Promise<readonly SingleRequest[]> => {
     await using cleanup = createCleanup();
     const running = await experiment.startProfiled('head', surroundings, cleanup);
+    context.onStep(`${experiment.id} in HEAD: profiling single requests`);
     const pass = await running.beginPass({ isProfiled: true });
     await followPlan(context.clock, { first: PROFILED }, () => pass.playRound());
     await pass.endProfiles();

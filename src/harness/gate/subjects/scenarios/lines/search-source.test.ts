@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { GatedRepository } from '../../../testing/gated-repository.ts';
-import { findChangedMention, findStatementText } from './search-source.ts';
+import { findChangedMention, findStatementText, isBeyondProfilers } from './search-source.ts';
 
 const STATEMENT = 'SELECT * FROM "items" WHERE order_id = ? AND kind = ?';
 const QUERY = "query('select * from items where order_id = $1 and kind = $2')";
@@ -20,6 +20,9 @@ test.for<[string, string, string, string | undefined]>([
   ['has two old copies', QUERY, `${QUERY}\n${QUERY}`, undefined],
   ['an ORM writes', 'class Item {}', "import { Item } from 'x'\nclass Item {}\nawait order.getItems()", '3 diff'],
   ['two new lines may issue', '', 'Item.find()\norder.items', undefined],
+  ['one of them issues in a loop', '', 'Item.find()\nforeach ($all as $o)\n{\n\n  $o->items();\n}\nItem.count()', '5 diff'],
+  ['one of them issues in a callback', '', 'orders.map((o) => o.getItems())\nItem.find()', '1 diff'],
+  ['two new loops may issue', '', 'a.map(getItems)\nb.map(getItems)', undefined],
 ])('a query that %s', async ([, before, after, expected]) => {
   using repository = new GatedRepository();
   const checkout = repository.folder;
@@ -31,6 +34,14 @@ test.for<[string, string, string, string | undefined]>([
   const tree = (folder: string) => ({ folder, project: folder, commit: '', dirty: false });
   const trees = { checkout, base: tree(join(checkout, 'base')), head: tree(checkout) };
   const found =
-    (await findStatementText(STATEMENT, trees, systemClock)) ?? (await findChangedMention(STATEMENT, trees, systemClock));
+    (await findStatementText(STATEMENT, trees, systemClock)) ?? (await findChangedMention(STATEMENT, true, trees, systemClock));
   expect(found && `${found.file}:${found.line} ${found.foundBy}`).toBe(expected && `api.js:${expected}`);
+});
+
+test.each([
+  ['app/Task.php README.md tests/board.js', true],
+  ['app/Task.php api/main.py', false],
+  ['templates/tags.html', false],
+])('a change of %s is beyond the profilers: %s', (files, expected) => {
+  expect(isBeyondProfilers(files.split(' '))).toBe(expected);
 });

@@ -9,8 +9,10 @@ import { git } from '../../../../result/environment.ts';
 import type { Trees } from '../../../trees/trees.ts';
 
 const SOURCE = /\.([cm]?[jt]sx?|py|rb|go|java|kt|scala|cs|php|rs|exs?|sql|xml)$/;
+const NOT_PROFILED = /\.(rb|go|cs|php|rs|exs?)$/;
 const NOT_SERVED = /(^|[/._])(tests?|specs?|docs?|migrations?|migrate|fixtures|vendor|node_modules)[/._]/i;
 const COMMENT_OR_IMPORT = /^(\/\/|\/?\*|#|--|import |from \S+ import |use |using )/;
+const LOOP = /^(<\?php )?(for|foreach|while)\b|\bfor \w+ in |(\.|->|array_)(map|flatMap|filter|each|forEach)\b/;
 const PLACEHOLDER = /\?|\$\d+|…|\.{3}/;
 const WORD = /[a-z_]\w*/g;
 const MIN_WORDS = 3;
@@ -25,6 +27,8 @@ interface SourceLine {
   readonly text: string;
   /** Whether BASE's version of the file has no such line. */
   readonly isNew: boolean;
+  /** Whether the line has a loop, or is indented below one. */
+  readonly isInLoop: boolean;
 }
 
 /** Returns the only line at which the statement's text begins, or the only new one among several. */
@@ -48,8 +52,16 @@ export async function findStatementText(statement: string, trees: Trees, clock: 
   );
 }
 
-/** For a query that a library writes: returns the only new line that names its table, or a model of that name. */
-export async function findChangedMention(statement: string, trees: Trees, clock: Clock): Promise<IssuingLine | undefined> {
+/**
+ * For a query that a library writes: returns the only new line that names its table, or a model of that name.
+ * @param isRepeated the only such line in a loop will do too
+ */
+export async function findChangedMention(
+  statement: string,
+  isRepeated: boolean,
+  trees: Trees,
+  clock: Clock,
+): Promise<IssuingLine | undefined> {
   const [, table] = /\b(?:from|into|update)\s+(?:\w+\.)?(\w+)/i.exec(statement.replaceAll(/["`]/g, '')) ?? [];
   const model =
     table
@@ -59,10 +71,19 @@ export async function findChangedMention(statement: string, trees: Trees, clock:
       ?.replace(/(ies|s)$/, '') ?? '';
   if (model.length < 3) return undefined;
   const lines = (await readFilesWith([model], trees, clock)).flat();
-  return selectOnly(
-    lines.filter(({ isNew, text }) => isNew && text.toLowerCase().includes(model)),
-    'diff',
-  );
+  const mentions = lines.filter(({ isNew, text }) => isNew && text.toLowerCase().includes(model));
+  const inLoops = mentions.filter(({ isInLoop }) => isRepeated && isInLoop);
+  return selectOnly(mentions, 'diff') ?? selectOnly(inLoops, 'diff');
+}
+
+/** Whether all changed code is in languages in which no profiler can find the line of a call. */
+export function isBeyondProfilers(changedFiles: readonly string[]): boolean {
+  const sources = changedFiles.filter(isServedSource);
+  return sources.length > 0 && sources.every((file) => NOT_PROFILED.test(file));
+}
+
+function isServedSource(file: string): boolean {
+  return SOURCE.test(file) && !NOT_SERVED.test(file);
 }
 
 function selectOnly(lines: readonly SourceLine[], foundBy: IssuingLine['foundBy']): IssuingLine | undefined {
@@ -94,20 +115,26 @@ function matchesAt(words: readonly string[], start: number, parts: readonly (rea
 async function readFilesWith(words: readonly string[], { base, head }: Trees, clock: Clock): Promise<SourceLine[][]> {
   const patterns = [...new Set(words)].flatMap((word) => ['-e', word]);
   const listed = await git(head.folder, clock, 'grep', '--no-color', '-lziIF', '--all-match', ...patterns);
-  const files = listed?.split('\0').filter((file) => SOURCE.test(file) && !NOT_SERVED.test(file)) ?? [];
+  const files = listed?.split('\0').filter(isServedSource) ?? [];
   if (files.length > MAX_FILES) return [];
   return files.map((file) => {
-    const before = new Set(readLines(join(base.folder, file)));
+    const before = new Set(readLines(join(base.folder, file)).map(({ text }) => text));
     return readLines(join(head.folder, file))
-      .map((text, at) => ({ file, line: at + 1, text, isNew: !before.has(text) }))
+      .map(({ text, isInLoop }, at) => ({ file, line: at + 1, text, isInLoop, isNew: !before.has(text) }))
       .filter(({ text }) => !COMMENT_OR_IMPORT.test(text));
   });
 }
 
-function readLines(path: string): string[] {
-  const text = attempt(() => readFileSync(path, 'utf8')) ?? '';
-  return text
+function readLines(path: string): Pick<SourceLine, 'text' | 'isInLoop'>[] {
+  const source = attempt(() => readFileSync(path, 'utf8')) ?? '';
+  let loopIndent = Infinity;
+  return source
     .slice(0, MAX_FILE_LENGTH)
     .split('\n')
-    .map((line) => line.trim());
+    .map((line) => {
+      const text = line.trim();
+      const indent = line.indexOf(text);
+      if (/\w/.test(text) && indent <= loopIndent) loopIndent = LOOP.test(text) ? indent : Infinity;
+      return { text, isInLoop: loopIndent < Infinity };
+    });
 }
