@@ -83,6 +83,8 @@ export interface SystemFacts {
 export interface SystemPrograms {
   /** The commands and the names of images of all services. A function that returns a command is given as its source. */
   readonly commands: string;
+  /** The set-up commands of a system whose programs run on this machine. */
+  readonly setup?: string | undefined;
   /** The folders in which the commands start. */
   readonly folders: readonly string[];
   /** The programs run on this machine, in images that the launch builds, or only in images that exist already. */

@@ -82,7 +82,8 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const commands = services.map(({ image, entrypoint, command }) => [image?.replace(/[:@][^/]*$/, ''), entrypoint, command]);
     if (system.app !== undefined) {
       const folders = [resolve(folder, system.app.cwd)];
-      return { commands: `${system.app.command}\n${JSON.stringify(commands)}`, folders, runsIn: 'host' };
+      const setup = system.setup?.map(({ command }) => command).join('\n');
+      return { commands: `${system.app.command}\n${JSON.stringify(commands)}`, setup, folders, runsIn: 'host' };
     }
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
