@@ -9,7 +9,7 @@ import { isWithin } from '../../../runtime/real-path.ts';
 import { findProgram } from '../../systems/members/find-program.ts';
 import { breakHardLinks, copyPackages } from './copy-packages.ts';
 import { keepInstall, keptInstallPath, useKeptInstall } from './kept-installs.ts';
-import { type Manifest, manifestOf, manifestsBelow, readOptionalFile } from './manifests.ts';
+import { type Manifest, manifestOf, manifestsBelow, parsed, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
 import { runInTree, TreeError } from './run-in-tree.ts';
 
@@ -206,8 +206,17 @@ async function inputsOf(folder: string, manifests: readonly string[]): Promise<u
   const declared = await declarationsOf(folder, manifests);
   return [
     declared.map(({ manifest }) => DECISIVE.map((field) => manifest[field])),
-    await Promise.all(files.map((file) => readOptionalFile(join(folder, file)))),
+    await Promise.all(files.map((file) => readWithoutOwnVersion(folder, file))),
   ];
+}
+
+/** npm repeats the project's version in its lock file, so each release would look like a change of packages. */
+async function readWithoutOwnVersion(folder: string, file: string): Promise<unknown> {
+  const text = await readOptionalFile(join(folder, file));
+  const lock = NPM.lockFiles.includes(file) ? parsed(text) : undefined;
+  const packages = lock?.['packages'] as Readonly<Record<string, Manifest>> | undefined;
+  if (!packages) return text;
+  return { ...lock, version: '', packages: { ...packages, '': { ...packages[''], version: '' } } };
 }
 
 /** Whether a package has an install script. Scripts that only install git hooks are ignored, as the tree gets no commits. */

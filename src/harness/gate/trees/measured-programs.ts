@@ -13,8 +13,14 @@ export interface MeasuredPrograms extends SystemPrograms {
 }
 
 export interface Measured {
+  /** Globs of benchmark files. Only an empty list selects none. */
+  readonly patterns?: readonly string[] | undefined;
   readonly commands?: readonly string[] | undefined;
   readonly scenarios?: readonly ValidScenario[] | undefined;
+}
+
+export function measuresOnlyScenarios({ patterns, commands = [] }: Measured): boolean {
+  return patterns?.length === 0 && commands.length === 0;
 }
 
 /** Returns an entry for each command and scenario, with its scripts as HEAD has them. Folders are relative to the repository. */
@@ -31,6 +37,6 @@ export function listMeasuredPrograms(
   });
   return [...ofCommands, ...ofScenarios].map((each) => {
     const folders = each.folders.map((folder) => join(head.folder, folder));
-    return { ...each, commands: expandCommand(each.commands, folders) };
+    return { ...each, commands: expandCommand(each.commands, folders), setup: each.setup && expandCommand(each.setup, folders) };
   });
 }

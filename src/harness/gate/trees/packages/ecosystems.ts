@@ -73,6 +73,10 @@ export const ECOSYSTEMS: readonly Ecosystem[] = [
 const RUNS_JAVASCRIPT = programPattern('node|np[mx]|pnpm|yarn|bun|deno|tsx');
 
 /** Whether a command may run code of an ecosystem. A command whose language is unknown may run any. */
-export function mayRun(command: string, { runs }: Ecosystem): boolean {
+export function mayRun(command: string, { runs }: Pick<Ecosystem, 'runs'>): boolean {
   return runs.test(command) || !(RUNS_JAVASCRIPT.test(command) || ECOSYSTEMS.some((other) => other.runs.test(command)));
+}
+
+export function mayRunJavaScript(command: string): boolean {
+  return mayRun(command, { runs: RUNS_JAVASCRIPT }) || command.includes('node_modules');
 }
