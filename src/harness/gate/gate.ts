@@ -28,6 +28,7 @@ import { readRenamings } from './subjects/benchmarks/pairing.ts';
 import { listCommandSubjects } from './subjects/commands/command-subjects.ts';
 import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts';
 import type { GateContext, SubjectGroup, SubjectKind, SubjectListing } from './subjects/subject-group.ts';
+import { mayLackBase } from './trees/base-entry.ts';
 import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
 import { askAbout } from '../verdict/gate-questions.ts';
 
@@ -65,7 +66,9 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
   const onStep = (step: string) => onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
   const hasOthers = options.scenarios.length + (options.commands?.length ?? 0) > 0;
   const beforeInstall = async (checkedOut: Trees) => (hasOthers ? undefined : requireBenchmarkFiles(checkedOut, options));
-  const trees = await prepareTrees({ ...options, folder, onStep, beforeInstall }, cleanup);
+  const excusesBase = async (checkedOut: Trees) =>
+    mayLackBase(await selectEntries(entries, options.acceptedPath, checkedOut, clock));
+  const trees = await prepareTrees({ ...options, folder, onStep, beforeInstall, excusesBase }, cleanup);
   const { acceptances, gaps, lapsed, warnings } = await selectEntries(entries, options.acceptedPath, trees, clock);
   const environment = await captureEnvironment(clock, { folder: trees.head.folder });
   const cores = pinnableCores();

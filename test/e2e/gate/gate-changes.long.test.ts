@@ -106,3 +106,17 @@ test.for<[string, Files, Files, number]>([
   const { questions } = await gateChange(base, head, exitCode);
   expect(questions?.some(({ name, answer }) => name === 'HEAD' && answer === 'held')).toBe(exitCode === 0);
 });
+
+const NO_PACKAGE = { 'package.json': '{ "dependencies": { "lost": "file:lost.tgz" } }' };
+const PREPARE = ['--counts-only', '--prepare=sh build.sh'];
+const IN_PYTHON = { 'shop.scenario.ts': WORKING['shop.scenario.ts']?.replace("'api.cjs'", "'api.cjs', 'python3'") ?? '' };
+
+test.for<[string, Files, Files, string[]?]>([
+  ['npm install', NO_PACKAGE, { 'package.json': '{}' }],
+  ['--prepare', {}, { 'build.sh': '' }, PREPARE],
+  ['the install for BASE', { ...IN_PYTHON, 'requirements.txt': './lost' }, { 'requirements.txt': '' }],
+])('the entry for BASE covers a failure of %s', NIGHTLY, async ([step, base, head, flags]) => {
+  const { questions } = await gateChange({ ...WORKING, ...base }, { ...head, ...ENTRY }, 0, flags);
+  expect(questions).toContainEqual(expect.objectContaining({ name: 'BASE', reason: expect.stringContaining(step) }));
+  expect(questions).toContainEqual(expect.objectContaining({ name: 'HEAD', answer: 'held' }));
+});

@@ -8,11 +8,9 @@ import { isWithin, realPath } from '../../../runtime/real-path.ts';
 import type { Acceptance } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
 import { ResultError } from '../../result/storage/error.ts';
+import { BASE_GAP } from '../trees/base-entry.ts';
 import type { Trees } from '../trees/trees.ts';
 import { type AcceptedGap, readAccepted } from './accepted.ts';
-
-/** The name of the gap that lets a gate pass although BASE cannot start. Other gaps never expire. */
-export const BASE_GAP = 'BASE';
 
 type Entry = Awaited<ReturnType<typeof readAccepted>>[number];
 

@@ -126,6 +126,18 @@ test('what is installed is copied when it is what the lock file says, and links 
   expect(steps.filter((step) => step.startsWith('installing'))).toEqual([]);
 });
 
+test('a new version of the project itself starts no install', async () => {
+  installed('1.0.0');
+  commit();
+  const lock = JSON.parse(readFileSync(join(repository.folder, 'package-lock.json'), 'utf8')) as { packages: { '': object } };
+  const version = '2.0.0';
+  put('package-lock.json', { ...lock, version, packages: { ...lock.packages, '': { ...lock.packages[''], version } } });
+  await using cleanup = new AsyncDisposableStack();
+  const onStep = (step: string) => expect(step).not.toMatch(/^installing/);
+  const { base } = await prepare('HEAD', undefined, cleanup, { onStep });
+  expect(existsSync(join(base.folder, 'node_modules'))).toBe(true);
+});
+
 test.for([undefined, 'ln built.txt linked.txt'])('a tree has no hard links, with --prepare %s', async (command) => {
   installed('1.0.0');
   put('built.txt', '');
@@ -389,4 +401,16 @@ test('in a shallow clone the advice gets the commit', async () => {
   await expect(prepare('HEAD~1', undefined, cleanup, { checkout: clone })).rejects.toThrow('git fetch --unshallow');
   // The only local branch of a clone is the one that was checked out.
   await expect(prepare('release', undefined, cleanup, { checkout: clone })).rejects.toThrow('there is --base origin/release');
+});
+
+test.for<[string, string, Partial<TreeOptions>, RegExp]>([
+  ['names the entry for BASE', 'true', { excusesBase: () => Promise.resolve(false) }, /failed in base[^]*"benchmark": "BASE"/],
+  ['is not excused in HEAD', 'false', {}, /failed in head/],
+  ['is not excused for benchmarks', 'true', { patterns: undefined }, /failed in base(?![^]*accepted)/],
+])('a failed build %s', async ([, script, more, message]) => {
+  commit();
+  put('build.sh', script);
+  await using cleanup = new AsyncDisposableStack();
+  const options = { prepare: 'sh build.sh', patterns: [], excusesBase: () => Promise.resolve(true), ...more };
+  await expect(prepare('HEAD', undefined, cleanup, options)).rejects.toThrow(message);
 });

@@ -6,11 +6,12 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
+import { WITHOUT_BASE_ADVICE } from './base-entry.ts';
 import { checkOut } from './check-out.ts';
 import { findCommits } from './commits.ts';
 import { breakHardLinks } from './copy-packages.ts';
 import { provideDependencies } from './dependencies.ts';
-import { listMeasuredPrograms, type Measured } from './measured-programs.ts';
+import { listMeasuredPrograms, type Measured, measuresOnlyScenarios } from './measured-programs.ts';
 import { needsNodePackages } from './needs-packages.ts';
 import { expandCommand } from './packages/expand-command.ts';
 import { adoptPreparedPython, providePackages } from './packages/provide-packages.ts';
@@ -34,10 +35,10 @@ export interface TreeOptions extends Measured {
   readonly head: string | undefined;
   /** Shell command that runs in both projects, such as a build. */
   readonly prepare: string | undefined;
-  /** Globs of benchmark files. Only an empty list selects none. */
-  readonly patterns?: readonly string[] | undefined;
   /** Runs when both commits are checked out, before anything is installed. May throw to stop there. */
   readonly beforeInstall?: (trees: Trees) => Promise<void>;
+  /** Whether scenarios may go on without a BASE that cannot be installed or built. */
+  readonly excusesBase?: (trees: Trees) => Promise<boolean>;
   readonly folder: string;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -53,6 +54,8 @@ export interface Trees {
   readonly checkout: string;
   /** The fields of gate.json that say how far the sides could be kept apart. */
   readonly isolation?: Isolation;
+  /** An excused failure of BASE's install or build. BASE must not be started then. */
+  readonly baseFailure?: TreeError | undefined;
 }
 
 /**
@@ -80,29 +83,51 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   await options.beforeInstall?.(trees);
   const exposure = await separateTrees([trees.base.folder, trees.head.folder], root, cleanup);
   if (exposure !== undefined) options.onNote?.(exposure);
-  const isolation = await isolate(trees, options);
+  const canLackBase = measuresOnlyScenarios(options);
+  const isBaseExcused = canLackBase && (await options.excusesBase?.(trees)) === true;
+  const { baseFailure: pythonFailure, ...isolation } = await isolate(trees, options, isBaseExcused);
   if (commits.warning !== undefined) isolation.warnings = [commits.warning, ...(isolation.warnings ?? [])];
   const installs = await needsNodePackages(options, trees);
-  for (const side of ['base', 'head'] as const) {
+  const installAndBuild = async (side: 'base' | 'head'): Promise<undefined> => {
     if (installs) await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
-    if (options.prepare === undefined) continue;
+    if (options.prepare === undefined) return;
     await build(options.prepare, side, trees[side], { ...options, checkout: root });
     await breakHardLinks(trees[side].folder, signal);
     await adoptPreparedPython(trees[side]);
-  }
-  return { ...trees, isolation };
+  };
+  const excuse = (error: unknown): TreeError => {
+    if (!(error instanceof TreeError) || !canLackBase) throw error;
+    if (isBaseExcused) return error;
+    throw new TreeError(`${error.message}\n${WITHOUT_BASE_ADVICE}`, { cause: error });
+  };
+  const baseFailure = pythonFailure ?? (await installAndBuild('base').catch(excuse));
+  await installAndBuild('head');
+  return { ...trees, isolation, baseFailure };
 }
 
-async function isolate(trees: Trees, options: TreeOptions): Promise<Isolation> {
+async function isolate(
+  trees: Trees,
+  options: TreeOptions,
+  isBaseExcused: boolean,
+): Promise<Isolation & Pick<Trees, 'baseFailure'>> {
   const { signal, onStep } = options;
   const programs = listMeasuredPrograms(options, trees);
   if (programs.length === 0) return {};
   const [base, head] = [trees.base.folder, trees.head.folder];
   const files = await compareTrackedFiles(base, head, signal);
   const prepare = options.prepare && expandCommand(options.prepare, [trees.head.project]);
-  const report = await providePackages({ base, head, files, programs, prepare, signal, onStep });
+  const { baseFailure, ...report } = await providePackages({
+    base,
+    head,
+    files,
+    programs,
+    prepare,
+    isBaseExcused,
+    signal,
+    onStep,
+  });
   report.warnings.push(...(await warnOfSharedDatabase(programs, files.changed, trees, signal)));
-  return Object.fromEntries(Object.entries(report).filter(([, { length }]) => length > 0));
+  return { ...Object.fromEntries(Object.entries(report).filter(([, { length }]) => length > 0)), baseFailure };
 }
 
 async function build(command: string, side: string, { project, commit }: Tree, options: TreeOptions): Promise<void> {

@@ -6,6 +6,7 @@ import { RouteTable } from '../../../result/routes/route-table.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
 import { type GateLists, makeId } from '../../lists/listed-ids.ts';
+import { mayLackBase, WITHOUT_BASE_ADVICE } from '../../trees/base-entry.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
 import type { GateContext } from '../subject-group.ts';
 import { withoutCounts } from './counts/judge-counts.ts';
@@ -15,7 +16,7 @@ import { describeNewRoute } from './loads/new-routes.ts';
 import type { ScenarioExperiment } from './scenario-experiment.ts';
 import { runsSameSystem } from './same-system.ts';
 import { sidesOf } from './scenario-sides.ts';
-import { checkHeadAlone, mayLackBase, type UncomparedScenario, WITHOUT_BASE_ADVICE } from './without-base.ts';
+import { checkHeadAlone, type UncomparedScenario } from './without-base.ts';
 
 const NOT_COUNTABLE = 'checked workloads, private networks and the reference cluster are not counted: remove --counts-only';
 const NONE_SUCCEEDED = 'no request succeeded three times on both sides: try the load with `run --once`';
@@ -36,6 +37,7 @@ export async function countScenario(
   const { trees } = given;
   let context: LoadContext;
   try {
+    if (trees.baseFailure !== undefined) throw trees.baseFailure;
     context = { ...given, learnedRoutes: new RouteTable().learned, sides: await sidesOf(scenario, trees) };
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;

@@ -4,8 +4,7 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import type { GatedScenario } from '../../../result/documents/gate.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import { BASE_GAP } from '../../lists/entries-in-force.ts';
-import type { GateContext } from '../subject-group.ts';
+import { BASE_GAP } from '../../trees/base-entry.ts';
 import { alwaysFails } from './counts/counted-routes.ts';
 import { countLoad, type LoadContext } from './loads/count-load.ts';
 import { describeNewRoute } from './loads/new-routes.ts';
@@ -14,12 +13,6 @@ import { describeNewRoute } from './loads/new-routes.ts';
 export interface UncomparedScenario {
   readonly summary: GatedScenario;
   readonly answers: readonly Question[];
-}
-
-export const WITHOUT_BASE_ADVICE = `If this change adds or repairs the system, add { "benchmark": "${BASE_GAP}", "unanswered": true, "reason": "…" } to the list in results/accepted.json. That entry ends with its merge.`;
-
-export function mayLackBase({ gaps }: GateContext): boolean {
-  return gaps.some(({ benchmark }) => benchmark === BASE_GAP);
 }
 
 /** Counts HEAD beside a copy of itself. @param reason why BASE does not run */

@@ -28,13 +28,15 @@ export interface PackageOptions {
   readonly programs: readonly MeasuredPrograms[];
   /** The expanded command of --prepare. */
   readonly prepare: string | undefined;
+  /** Whether the gate may go on without BASE, if only its install fails. */
+  readonly isBaseExcused: boolean;
   readonly signal: AbortSignal;
   readonly onStep: (step: string) => void;
 }
 
 const MAKES_ENVIRONMENT = programPattern('(?:-m|uv) venv|virtualenv|uv sync');
 
-export async function providePackages(options: PackageOptions): Promise<PackageReport> {
+export async function providePackages(options: PackageOptions): Promise<PackageReport & { readonly baseFailure?: TreeError }> {
   const { files, programs, prepare, signal, onStep } = options;
   const manifests = await readChangedPython(options);
   const changed = files.changed.filter((path) => !PYTHON.files.test(path) || manifests.some(({ file }) => file === path));
@@ -43,7 +45,7 @@ export async function providePackages(options: PackageOptions): Promise<PackageR
   if (plan.python.length === 0 || MAKES_ENVIRONMENT.test(prepare ?? '')) return report;
   const wanted = manifests.filter(({ file }) => plan.python.includes(file));
   const needs = programs.every(({ scenario }) => scenario !== undefined) ? 'production' : 'development';
-  const problems: string[] = [];
+  const problems: { base?: string; head?: string } = {};
   const install = async (side: 'base' | 'head', other: 'base' | 'head') => {
     onStep(`installing the Python packages of ${side}`);
     const own = wanted.map((each) => ({ file: each.file, own: each[side], other: each[other] }));
@@ -51,12 +53,12 @@ export async function providePackages(options: PackageOptions): Promise<PackageR
       if (!(error instanceof TreeError)) throw error;
       const { cause, message } = error;
       const output = cause instanceof ProgramError ? `${cause.stdout}\n${cause.stderr}`.trim() : '';
-      problems.push(`the install for ${side.toUpperCase()} failed: ${summariseInstallerError(output || message)}`);
+      problems[side] = `the install for ${side.toUpperCase()} failed: ${summariseInstallerError(output || message)}`;
       return new Map<string, string>();
     });
   };
   const [before, after] = [await install('base', 'head'), await install('head', 'base')];
-  const [reason] = problems;
+  const reason = problems.head ?? problems.base;
   if (reason === undefined) {
     for (const name of [...new Set([...before.keys(), ...after.keys()])].sort())
       if (before.get(name) !== after.get(name)) report.packages.push({ name, base: before.get(name), head: after.get(name) });
@@ -66,6 +68,7 @@ export async function providePackages(options: PackageOptions): Promise<PackageR
       );
   } else if (prepare !== undefined && mayRun(prepare, PYTHON))
     report.warnings.push(`${plan.python[0]} is left to --prepare, because ${reason}`);
+  else if (options.isBaseExcused && problems.head === undefined) return { ...report, baseFailure: new TreeError(reason) };
   else report.unhonoured.push(...plan.python.map((file) => ({ file, reason })));
   return report;
 }
