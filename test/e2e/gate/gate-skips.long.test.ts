@@ -3,7 +3,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
@@ -17,12 +17,14 @@ const makeServer = (bytes: number): string =>
   `require('node:http').createServer((_, response) => response.end('x'.repeat(${bytes}))).listen(3000);`;
 
 function makeCompose(volume: string): string {
-  const api = { image: image.name, init: true, command: 'node /app/api.cjs', ports: ['127.0.0.1:3000:3000'], volumes: [volume] };
+  const api = { build: '.', init: true, ports: ['127.0.0.1:3000:3000'], volumes: [volume] };
   return JSON.stringify({ services: { api } });
 }
 
 const PROJECT = {
   'compose.yaml': makeCompose('./api.cjs:/app/api.cjs:ro'),
+  Dockerfile: `FROM ${image.name}\nCMD ["node", "/app/api.cjs"]`,
+  '.dockerignore': '*',
   'api.cjs': makeServer(1),
   // Any install fails, and so shows in the exit code.
   'package.json': '{ "dependencies": { "lost": "file:lost.tgz" } }',
@@ -43,10 +45,12 @@ describe.skipIf(!canRun)('a gate of a compose file', { timeout: 300_000 }, () =>
   test.for<SkipCase>([
     { name: 'starts nothing for a README', base: { 'api.cjs': 'process.exit(7)' }, code: 0, text: 'run the same images' },
     { name: 'measures a mounted file', head: { 'api.cjs': makeServer(9_000) }, code: 94, text: 'response bytes' },
-    { name: 'installs mounted packages', base: { 'compose.yaml': makeCompose('.:/app') }, code: 1, text: 'npm install' },
+    { name: 'installs mounted packages', base: { 'compose.yaml': makeCompose('.:/app') }, code: 1, text: 'lost.tgz' },
     { name: 'installs none for Python', flags: [IN_PYTHON], code: 0, text: 'the counts of 1 route' },
-    { name: 'installs them for --setup', flags: [IN_PYTHON, '--setup=app: npm run build'], code: 1, text: 'npm install' },
+    { name: 'installs them for --setup', flags: [IN_PYTHON, '--setup=app: npm run build'], code: 1, text: 'lost.tgz' },
   ])('$name', async ({ base, head = README, flags = [], code, text }) => {
+    vi.stubEnv('npm_config_loglevel', 'silent');
+    onTestFinished(() => void vi.unstubAllEnvs());
     using repository = new GatedRepository();
     for (const files of [{ ...PROJECT, ...base }, head]) {
       for (const [name, content] of Object.entries(files)) writeFileSync(join(repository.folder, name), content);

@@ -23,7 +23,8 @@ interface Manager {
 const NPM: Manager = {
   name: 'npm',
   lockFiles: ['package-lock.json', 'npm-shrinkwrap.json'],
-  install: ['install', '--no-audit', '--no-fund', '--prefer-offline', '--include=dev'],
+  // A gate under `npm run --silent` inherits a log level that hides why an install failed.
+  install: ['install', '--no-audit', '--no-fund', '--prefer-offline', '--include=dev', '--loglevel=error'],
 };
 
 const MANAGERS: readonly Manager[] = [
