@@ -94,6 +94,14 @@ test('a new scenario is timed without the load that BASE cannot serve', NIGHTLY,
   expect(subjects.filter(({ id }) => id.startsWith('shop new:'))).toEqual([]);
 });
 
+test('a new route is neither counted nor timed against the fallback page of BASE', NIGHTLY, async () => {
+  const base = makeShop({ '/items': '', '/new': 'Not found' }, "get('/items');");
+  const head = makeShop({ '/items': LARGE, '/new': LARGE }, "get('/items'); get('/new');");
+  const { scenarios, subjects } = await gateChange(base, head, 94, ['--window=300ms', '--budget=5s']);
+  expect(scenarios).toMatchObject([{ turnMs: 300, addedRoutes: [{ name: 'GET /new' }] }]);
+  expect(subjects.filter(({ id }) => id.includes('/new'))).toEqual([]);
+});
+
 const WORKING = makeShop(LIST, "get('/items')");
 const BROKEN = { ...WORKING, 'api.cjs': 'process.exit(3)' };
 const ENTRY = { 'results/accepted.json': '[{ "benchmark": "BASE", "unanswered": true, "reason": "repairs the start" }]' };

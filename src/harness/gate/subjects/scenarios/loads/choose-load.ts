@@ -11,6 +11,7 @@ import { alwaysFails, type CountedRoute } from '../counts/counted-routes.ts';
 import type { LoadTrial } from '../round-verdict.ts';
 import { answerUntimed } from '../scenario-questions.ts';
 import { type CountedLoad, countLoad, type LoadContext, makeSurroundings } from './count-load.ts';
+import { listFallbackRoutes } from './fallback-routes.ts';
 import { type CountsByLoad, listMisfits, type MergedCounts, mergeCounts } from './merge-counts.ts';
 
 export interface ChosenLoad extends CountedLoad {
@@ -59,12 +60,18 @@ async function tryBothLoads(
   const trial = await tryRound(head, context);
   await head.experiment[Symbol.asyncDispose]();
   context.onNote?.(NOTES.changed);
-  const fitsBase = fits(head, 'head') && (trial.base === undefined || trial.head !== undefined);
+  const passesTrial = trial.base === undefined || trial.head !== undefined;
   // If HEAD's load works, BASE's only shows the routes that HEAD's no longer sends.
-  const base = await countLoad(ofBase, fitsBase ? { ...context, countsOnly: true } : context);
+  const base = await countLoad(ofBase, passesTrial && fits(head, 'head') ? { ...context, countsOnly: true } : context);
+  const fitsBase = passesTrial && fits(head, 'head', base);
   const byLoad = { head: head.counts, base: base.counts };
   const open = answerFailuresOfHead(scenario, trial);
-  if (!fitsBase && head.counts !== undefined && fits(base, 'base') && (await tryRound(base, context)).failsMoreInHead !== true) {
+  if (
+    !fitsBase &&
+    head.counts !== undefined &&
+    fits(base, 'base', head) &&
+    (await tryRound(base, context)).failsMoreInHead !== true
+  ) {
     base.experiment.notes.add(NOTES.ofBase);
     return conclude(base, byLoad, open);
   }
@@ -131,9 +138,13 @@ function describeDropped({ operation, head }: CountedRoute): FailingRequest {
   return { operation, reason: alwaysFails(head) ? 'it fails in both commits' : 'it works only in HEAD' };
 }
 
-/** Whether the single requests of one commit's load work in the other commit. */
-function fits({ counts, experiment }: CountedLoad, owner: 'base' | 'head'): boolean {
-  return counts !== undefined && listMisfits(counts, owner).length === 0 && experiment.deaths.length === 0;
+/**
+ * Whether the single requests of one commit's load work in the other commit.
+ * @param other that commit's own load, which can show that a response is no fallback page
+ */
+function fits({ counts, experiment }: CountedLoad, owner: 'base' | 'head', other?: CountedLoad): boolean {
+  if (counts === undefined || experiment.deaths.length > 0) return false;
+  return listMisfits(counts, owner).length === 0 && listFallbackRoutes(counts, owner, other?.counts).length === 0;
 }
 
 /** Single requests show neither failed checks, nor a script that throws after its last request. */

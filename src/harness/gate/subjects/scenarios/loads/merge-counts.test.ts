@@ -7,8 +7,8 @@ import { judgeCounts, type JudgedCounts } from '../counts/judge-counts.ts';
 import { mergeCounts } from './merge-counts.ts';
 import { describeNewRoute } from './new-routes.ts';
 
-/** The queries of each request, the status with which it fails, or that it is never sent. A query takes 1 ms. */
-type Served = number | '404' | '500' | 'unsent';
+/** The queries of each request, a large page without queries, the status with which it fails, or that it is never sent. A query takes 1 ms. */
+type Served = number | 'page' | '404' | '500' | 'unsent';
 type Sides = readonly [base: Served, head: Served];
 
 const CALL = {
@@ -23,8 +23,8 @@ const CALL = {
 } as Call;
 
 function read(served: Served): SurveyReading {
-  const isOk = typeof served === 'number';
-  const calls = Array.from({ length: isOk ? served : 0 }, () => CALL);
+  const isOk = typeof served === 'number' || served === 'page';
+  const calls = Array.from({ length: typeof served === 'number' ? served : 0 }, () => CALL);
   const window = { fromMs: 0, toMs: calls.length };
   const response = isOk ? ({ outcome: 'ok' } as const) : ({ outcome: 'failed', status: Number(served) } as const);
   const request: SingleRequest = {
@@ -32,6 +32,7 @@ function read(served: Served): SurveyReading {
     name: 'GET /a',
     operation: 'GET /a',
     calls,
+    responseBytes: served === 'page' ? 9_000 : 100,
     doubtful: [],
     unread: new Map(),
     window,
@@ -65,6 +66,11 @@ test.for<[string, string, Sides, Sides?, Sides?]>([
   ['is hidden by the only load', 'not answered', ['unsent', 9]],
   ['is new and broken', 'not answered', ['404', '500'], UNSENT],
   ['is new in the load only', 'slower, held', [1, 30], UNSENT],
+  ['is new in the load only, and lost its cache', 'slower, held', [0, 30], UNSENT],
+  ['is new, where BASE has a fallback page', 'added, outside the scope', ['page', 9], UNSENT],
+  ['was removed, and gets a fallback page', 'removed, outside the scope', UNSENT, [1, 'page']],
+  ['both loads send, and that was a static page', 'slower, faster, held', ['page', 9], ['page', 9]],
+  ['the only load sends, and that was a static page', 'slower, faster, held', ['page', 9]],
   ['was removed', 'removed, outside the scope', UNSENT, [1, '404'], [1, 'unsent']],
   ['was dropped from the load, and got a loop', 'slower, held', UNSENT, [1, 30], [1, 'unsent']],
   ['was dropped from the load, and broke', 'lost', UNSENT, [1, '500'], [1, 'unsent']],
@@ -84,7 +90,13 @@ test.for<[string, string, Sides, Sides?, Sides?]>([
 
 test('a new route has its counts, and a finding only for a loop', () => {
   expect([2, 9].flatMap((queries) => count(['404', queries]).routes.map(describeNewRoute))).toMatchObject([
-    { counts: [{ quantity: 'statements', median: 2 }], findings: [] },
+    {
+      counts: [
+        { quantity: 'statements', median: 2 },
+        { quantity: 'response bytes', median: 100 },
+      ],
+      findings: [],
+    },
     { findings: [{ name: 'SELECT items', unit: 'calls', head: 9 }] },
   ]);
 });

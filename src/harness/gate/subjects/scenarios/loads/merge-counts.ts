@@ -8,6 +8,7 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { askAboutRoute, nameRoute } from '../counts/count-questions.ts';
 import { alwaysFails, type CountedRoute, isCompared, type RouteSide } from '../counts/counted-routes.ts';
 import type { JudgedCounts } from '../counts/judge-counts.ts';
+import { listFallbackRoutes } from './fallback-routes.ts';
 
 /** The counts with HEAD's load on both sides, with BASE's on both, and with each side's own. */
 export type CountsByLoad = { readonly [Load in Side | 'own']?: JudgedCounts | undefined };
@@ -32,7 +33,8 @@ export function listMisfits({ routes }: JudgedCounts, owner: Side): CountedRoute
 export function mergeCounts(scenario: string, chosen: JudgedCounts, byLoad: CountsByLoad): MergedCounts {
   const all = [...new Set([chosen, byLoad.head, byLoad.base])].filter((each) => each !== undefined);
   const names = new Set(all.flatMap(({ routes }) => routes.map(({ name }) => name)));
-  const outcomes = new Map([...names].map((name) => [name, decideRoute(name, all, byLoad)]));
+  const fallbacks = new Map([...decideFallbacks('head', byLoad), ...decideFallbacks('base', byLoad)]);
+  const outcomes = new Map([...names].map((name) => [name, fallbacks.get(name) ?? decideRoute(name, all, byLoad)]));
   const isKept = (counts: JudgedCounts, question: PlannedQuestion | undefined): boolean => {
     const route = counts.routes.find((each) => nameRoute(scenario, each) === question?.name);
     const outcome = route && outcomes.get(route.name);
@@ -58,6 +60,13 @@ export function mergeCounts(scenario: string, chosen: JudgedCounts, byLoad: Coun
     added,
     removed,
   };
+}
+
+/** Without the other commit's load, nothing shows that it lacks a route. */
+function decideFallbacks(only: Side, byLoad: CountsByLoad): [name: string, Outcome][] {
+  const ofOther = byLoad[only === 'head' ? 'base' : 'head'] ?? byLoad.own;
+  if (ofOther === undefined) return [];
+  return listFallbackRoutes(byLoad[only], only, ofOther).map((route) => [route.name, { only, route }]);
 }
 
 function decideRoute(name: string, all: readonly JudgedCounts[], { head, base, own }: CountsByLoad): Outcome | undefined {

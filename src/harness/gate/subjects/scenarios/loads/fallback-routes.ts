@@ -1,0 +1,34 @@
+// Many servers respond to any unknown path with a page and status 200, such as the index of a single-page application. Compared
+// with that page, each new route would be a regression.
+
+import { highMedianOf } from '../../../../../runtime/median.ts';
+import { isCounted } from '../../../../observe/calls/call.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+import { type CountedRoute, isCompared, type RouteSide } from '../counts/counted-routes.ts';
+import type { JudgedCounts } from '../counts/judge-counts.ts';
+
+/** Responses whose sizes differ by a smaller factor may be the same one. */
+const MIN_SIZE_FACTOR = 1.05;
+
+/**
+ * Returns the routes of one commit's load for which the other commit makes no call, and sends another response.
+ * @param ofOther counts with the other commit's load. The routes that it sends exist there, and are left out
+ */
+export function listFallbackRoutes(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
+  const other = owner === 'head' ? 'base' : 'head';
+  const existing = new Set(ofOther?.routes.filter((route) => route[other].sent > 0).map(({ name }) => name));
+  return (counts?.routes ?? []).filter(
+    (route) => isCompared(route) && !existing.has(route.name) && makesNoCall(route[other]) && differsInSize(route),
+  );
+}
+
+function makesNoCall({ requests }: RouteSide): boolean {
+  return requests.every(
+    ({ calls, unread }) => !calls.some(isCounted) && [...unread.values()].every((each) => each.roundTrips === 0),
+  );
+}
+
+function differsInSize({ base, head }: CountedRoute): boolean {
+  const sizes = [base, head].map(({ requests }) => highMedianOf(requests.flatMap(({ responseBytes }) => responseBytes ?? [])));
+  return Math.max(...sizes) > MIN_SIZE_FACTOR * Math.min(...sizes);
+}
