@@ -57,7 +57,8 @@ test.for([
   ['one more query', { GET: 2 }, 0, true, 'not answered'],
   ['one more query', { GET: 2 }, 3, false, 'held'],
   ['a rare loop', inEvery(10), 6, true, 'not answered'],
-  ['a rare loop', inEvery(10), 12, true, 'held'],
+  ['a rare loop', inEvery(10), 12, true, 'not answered'],
+  ['a rare loop', inEvery(10), 20, true, 'held'],
 ])('%s, %j, after %i single jobs needs more: %s', ([, counts, sampled, needsMore, answer]) => {
   const { needs, questions } = judgeCounts('shop', { base: play({ GET: 1 }, { sampled }), head: play(counts, { sampled }) }, []);
   expect([needs.jobs, questions.at(-1).answer]).toEqual([needsMore, answer]);

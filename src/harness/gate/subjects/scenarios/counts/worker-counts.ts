@@ -13,6 +13,7 @@ import type { WorkerCalls } from '../../../../survey/effects/worker-calls.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import { type Side, SIDES } from '../../benchmarks/paired-round.ts';
 import { type CountedRoute, countRequests, isCompared, pairRoutes, type PassReadings } from './counted-routes.ts';
+import { isFlagged } from './judge-ranges.ts';
 import { type CountContext, judgeRoute, selectWorstOfEach } from './judge-route.ts';
 
 export interface JudgedWorker {
@@ -94,7 +95,9 @@ function judgeJobs(service: string, totals: Totals, held: Question, context: Cou
   const head = sum(totals.head, ({ total }) => total);
   const jobs = routes.length === 0 ? largestOf(all.map(countRequests)) : Math.min(...routes.map(countRequests));
   const isExplained = jobs >= MIN_REQUESTS && (head <= base || projectRise(routes, readings) >= EXPLAINED_SHARE * (head - base));
-  const isKnown = isExplained || jobs >= MAX_JOBS || changes.some(({ verdict }) => verdict === 'slower');
+  // One costly job can account for the rise, but gets no row until further jobs have repeated it.
+  const isUnconfirmed = judged.some(({ hasOutlier, subjects }) => hasOutlier && !subjects.some(isFlagged));
+  const isKnown = (isExplained && !isUnconfirmed) || jobs >= MAX_JOBS || changes.some(({ verdict }) => verdict === 'slower');
   const needsMore = !isKnown || judged.some(({ hasOutlier }) => hasOutlier) || rows.some(({ fewSamples }) => fewSamples);
   if (isKnown) return { changes, question: held, needsMore };
   const reason = `${service} made ${plural(head, 'call')} in HEAD and ${formatCount(base)} in BASE, and too few single jobs could be counted to explain that`;
