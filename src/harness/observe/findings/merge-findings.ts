@@ -43,8 +43,12 @@ function groupKey({ detector, detection: { service, group } }: Found): string | 
 export function mergeFindings(found: readonly Found[]): Finding[] {
   const byCause = Map.groupBy(found, causeKey);
   const best = [...byCause.values()].map((same) => same.reduce((a, b) => (isBetter(b, a) ? b : a)));
+  // The calls of a whole load run on from one request into the next. Such a finding hides no route's, unless it is shown itself.
+  const precise = found.filter(
+    (each) => each.sample.links === undefined || each.sample.links.route !== undefined || best.includes(each),
+  );
   const distinct = rankFindings(
-    best.filter((each) => !found.some((other) => replaces(other, each))),
+    best.filter((each) => !(each.sample.links?.route === undefined ? found : precise).some((other) => replaces(other, each))),
     byCause,
   );
   const causeOf = (symptom: Found): Found => {
