@@ -85,7 +85,8 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       let subjects = judged;
       for (const experiment of experiments)
         subjects = await explainSlower(subjects, experiment, { ...context, ...makeSurroundings(context, 'growth') });
-      for (const each of [...compared.map(toLineSource), ...suites]) subjects = await addLines(subjects, each, context);
+      for (const each of [...compared.map((one) => toLineSource(one, context)), ...suites])
+        subjects = await addLines(subjects, each, context);
       return subjects;
     },
     answers: () => [...experiments, ...suites, ...uncompared].flatMap(({ answers }) => answers),

@@ -84,8 +84,10 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     const commands = services.map(({ image, entrypoint, command }) => [image?.replace(/[:@][^/]*$/, ''), entrypoint, command]);
     if (system.app !== undefined) {
       const folders = [resolve(folder, system.app.cwd)];
+      const setup = system.setup?.map(({ command }) => command).join('\n');
       return {
         commands: [system.app.command, system.app.tests, JSON.stringify(commands)].filter(Boolean).join('\n'),
+        setup,
         folders,
         runsIn: 'host',
       };
