@@ -11,7 +11,7 @@ export interface Area {
 }
 
 /** The generated applications, in virtual time. */
-const GENERATED = '../../test/generated/seeds.test.ts';
+export const GENERATED = '../../test/generated/seeds.test.ts';
 
 export const AREAS: Readonly<Record<string, Area>> = {
   verdict: {
@@ -57,7 +57,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
   // The other folders of observe/ read processes, write files or serve ports.
   observe: {
     sources: ['observe/{calls,findings,ledger}/**/*.ts'],
-    tests: ['observe/{calls,findings,ledger}/**/*.test.ts', 'survey/**/*.test.ts', GENERATED],
+    tests: [
+      'observe/{calls,findings,ledger}/**/*.test.ts',
+      'run/observers/links/run-calls.test.ts',
+      'survey/**/*.test.ts',
+      GENERATED,
+    ],
   },
   // The other folders of gate/ run git, installers and benchmarks.
   gate: {

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Area, AREAS } from './areas.ts';
+import { type Area, AREAS, GENERATED } from './areas.ts';
 import { drawSample, EXCLUDED_MUTATORS, formatRange, listMutants, type Mutant, mutantKey } from './mutants.ts';
 import { computeScore, type MutationReport } from './score.ts';
 
@@ -21,8 +21,9 @@ function fail(message: string): never {
   process.exit(1);
 }
 
-function parseCount(flag: string, text: string): number {
-  return /^[1-9]\d*$/.test(text) ? Number(text) : fail(`--${flag} must be a positive integer, not '${text}'.`);
+function parseCount(flag: string, text: string, min = 1): number {
+  if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
+  return fail(`--${flag} must be an integer of at least ${min}, not '${text}'.`);
 }
 
 function findFiles(patterns: readonly string[], exclude: readonly string[]): string[] {
@@ -33,7 +34,8 @@ function findFiles(patterns: readonly string[], exclude: readonly string[]): str
 
 function runStryker(name: string, area: Area, sample: readonly Mutant[], concurrency: number): MutationReport {
   const base = join(OUTPUT, name);
-  const tests = findFiles(area.tests, [...(area.exclude ?? []), '**/*.long.test.ts']);
+  const patterns = area.tests.filter((pattern) => pattern !== GENERATED || maxGenerated !== 0);
+  const tests = findFiles(patterns, [...(area.exclude ?? []), '**/*.long.test.ts']);
   const config = {
     plugins: [join(PACKAGES, 'vitest-runner/dist/src/index.js'), join(HERE, 'sample-plugin.ts')],
     testRunner: 'vitest-sample',
@@ -78,7 +80,7 @@ const { values, positionals } = parseArgs({
 const size = values.sample === undefined ? Infinity : parseCount('sample', values.sample);
 const seed = parseCount('seed', values.seed);
 const concurrency = parseCount('concurrency', values.concurrency);
-const maxGenerated = values['max-generated'] === undefined ? undefined : parseCount('max-generated', values['max-generated']);
+const maxGenerated = values['max-generated'] === undefined ? undefined : parseCount('max-generated', values['max-generated'], 0);
 const areas = positionals.map((name) => ({ name, area: AREAS[name] ?? fail(`There is no area '${name}'.\n${USAGE}`) }));
 if (areas.length === 0) fail(USAGE);
 if (!existsSync(STRYKER)) fail('Stryker is not installed. Run: npm ci --prefix tools/mutation/.stryker');
