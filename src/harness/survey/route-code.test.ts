@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { Call } from '../observe/calls/call.ts';
+import { mapOf, requestAt } from '../observe/calls/testing/builders.ts';
 import { findCallSites } from './call-sites.ts';
-import { summariseComputing } from './route-code.ts';
+import { listMeasured, listOwnCpuMs, listSamples, summariseComputing } from './route-code.ts';
 import { makeFrame, makeRequest } from './testing/profiled-request.ts';
 
 const thrice = (...args: Parameters<typeof makeRequest>) => [1, 2, 3].map(() => makeRequest(...args));
@@ -51,4 +52,29 @@ describe('the line of a statement', () => {
       [],
     ]);
   });
+});
+
+test('without CPU times, the samples tell the time', () => {
+  const requests = [makeRequest(0, { a: 5, b: 7 }, { cpuMs: undefined }), requestAt(0)];
+  expect([listMeasured(requests), listOwnCpuMs(requests, 'api')]).toEqual([['api'], [12]]);
+  expect(listOwnCpuMs([...requests, makeRequest(30, {})], 'api')).toEqual([30]);
+});
+
+test('samples are scaled down to the CPU time, unless the profiler samples CPU time', () => {
+  const exact = makeRequest(10, {}, { profiles: mapOf({ api: { samples: [{ ms: 40 }], cpuSampleMs: 10 } }) });
+  expect(listSamples([makeRequest(10, { a: 30, b: 10 }), exact, requestAt(0)], 'api').map(({ ms }) => ms)).toEqual([
+    7.5, 2.5, 40,
+  ]);
+});
+
+test.for([
+  [19, { a: 19 }, 0, undefined],
+  [20, { a: 19, b: 1 }, 0, ['a', 'b']],
+  [100, { a: 96, b: 4 }, 0, ['a']],
+  [100, { a: 40, b: 30, c: 20, d: 10 }, 0, ['a', 'b', 'c']],
+  [100, { a: 70 }, 0.3, ['a']],
+  [100, { a: 70 }, 0.31, []],
+])('the named functions of %i ms with the samples %j, beside %d idle cores', ([cpuMs, sampled, api, names]) => {
+  const [computing] = summariseComputing([makeRequest(cpuMs, sampled, { idleCores: mapOf({ api }) }), requestAt(0)], 'api');
+  expect(computing?.functions.map(({ name }) => name)).toEqual(names);
 });
