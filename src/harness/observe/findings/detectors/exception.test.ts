@@ -1,0 +1,111 @@
+import { expect, test } from 'vitest';
+import { requestOf } from '../samples.ts';
+import { countRequests, makeEvidence, makeMember, stepsOf } from '../testing/evidence.ts';
+import { MadeRequest } from '../testing/made-run.ts';
+import { exception } from './exception.ts';
+
+function detect({ code = 'HTTP_500', count = 4, requests = [], logs = [], group = 'failed', ...more }) {
+  const failures = [
+    { load: 'web', phase: 'baseline', code, count },
+    { load: 'web', phase: 'baseline', code: 'HTTP_404', count: 50 },
+  ];
+  const logPatterns = logs.map((log) => ({
+    member: 'api-1',
+    level: 'error',
+    pattern: 'no coupon',
+    count,
+    firstMs: 0,
+    lastMs: 0,
+    ...log,
+  }));
+  return exception.detect(
+    makeEvidence({
+      spans: stepsOf('own', [1]),
+      api: {},
+      members: [makeMember('db')],
+      sample: { group, code, requests },
+      result: { ...countRequests(100), failures, logPatterns },
+      ...more,
+    }),
+  );
+}
+const thrown = (message, stack) => ({
+  error: 'error',
+  events: [
+    {
+      name: 'exception',
+      timeMs: 0,
+      attributes: { 'exception.type': 'KeyError', 'exception.message': message, 'exception.stacktrace': stack },
+    },
+  ],
+});
+function failWith(message, { handled = [], stack } = {}) {
+  const request = new MadeRequest(0, 0, 'go');
+  for (const text of handled) request.span('lookup', 1, thrown(text));
+  request.thrown = thrown(message, stack);
+  request.end();
+  return requestOf({ traceId: 't' }, request.spans, 0);
+}
+const FAILED = '4 of 100 requests failed with `HTTP_500`';
+
+test('a recorded exception has its place, and three other exceptions of its request', () => {
+  const request = failWith('item 42', {
+    handled: ['A', 'B', 'C', 'D'].map((letter) => `miss ${letter}`),
+    stack: 'KeyError: item 42\n    at pay (/srv/shop/cart.js:7:1)',
+  });
+  expect(detect({ requests: [request] })).toEqual([
+    {
+      service: 'api',
+      subject: 'KeyError: item 0',
+      sentence: `\`api\` fails with \`KeyError: item 42\` at \`pay (cart.js:7:1)\`: ${FAILED}`,
+      steps: [],
+      link: { to: 'trace', traceId: '1'.padStart(32, '0') },
+      explainsFailures: true,
+      evidence: [
+        'It was recorded in `api: GET /cart`, in 1 of 1 trace of these failures.',
+        ...['A', 'B', 'C'].map((letter) => `The same request also recorded \`KeyError: miss ${letter}\` in \`api: lookup\`.`),
+      ],
+    },
+  ]);
+});
+
+test('at most three reasons are listed, and none for a timeout', () => {
+  const requests = ['', 'b', 'c', 'd'].map((message) => failWith(message));
+  expect(detect({ requests }).map(({ sentence }) => sentence)).toEqual(
+    ['', ': b', ': c'].map((text) => `\`api\` fails with \`KeyError${text}\`: ${FAILED}, 1 of 4 traced ones for this reason`),
+  );
+  expect(detect({ requests, code: 'TIMEOUT' })).toEqual([]);
+});
+
+test('the logged error with the nearest count is named', () => {
+  expect(detect({ logs: [{ count: 5, pattern: 'other' }, {}] })).toEqual([
+    {
+      service: 'api-1',
+      metIn: 'api',
+      subject: 'no coupon',
+      sentence: `\`api-1\` logs \`no coupon\`: ${FAILED}`,
+      evidence: ['It logged that 4 times, about once for each such failure. No span recorded an exception.'],
+      steps: [],
+      link: { to: 'log', member: 'api-1' },
+      explainsFailures: true,
+    },
+  ]);
+});
+
+test.for([
+  [{ count: 5 }, {}, 1],
+  [{ count: 6 }, {}, 0],
+  [{ count: 3 }, {}, 0],
+  [{ level: 'warn' }, {}, 0],
+  [{ firstMs: -9, lastMs: -1 }, {}, 0],
+  [{ member: 'unknown' }, {}, 1],
+  [{}, { count: 3 }, 1],
+  [{}, { count: 2 }, 0],
+  [{}, { reached: new Set(['db']) }, 0],
+  [{}, { group: 'tail' }, 0],
+  [{}, { areFailuresExplained: true }, 0],
+  [{}, { code: 'INTERNAL' }, 1],
+  [{}, { code: 'GRPC_UNKNOWN' }, 1],
+  [{}, { code: 'UNKNOWN_HOST' }, 0],
+  [{}, { code: 'HOST_UNKNOWN' }, 0],
+])('a log with %j and failures with %j', ([log, more, count]) => expect(detect({ logs: [log], ...more })).toHaveLength(count));
