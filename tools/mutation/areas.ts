@@ -67,7 +67,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
   // The other folders of gate/ run git, installers and benchmarks.
   gate: {
     sources: ['gate/{gate-verdict,shard}.ts', 'gate/{lists,subjects/scenarios}/**/*.ts'],
-    tests: ['gate/*.test.ts', 'gate/{lists,subjects/scenarios}/**/*.test.ts', GENERATED],
+    tests: [
+      'gate/*.test.ts',
+      'gate/{lists,subjects/scenarios}/**/*.test.ts',
+      'survey/growth/growth.test.ts',
+      'report/text/gate/route-names.test.ts',
+      GENERATED,
+    ],
     exclude: [
       // These files start programs, or copy and remove files.
       'gate/lists/accepted{,.test}.ts',

@@ -2,7 +2,15 @@ import { expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { validateScenario } from '../../../scenario/validate.ts';
-import { findRestartReason, fitsSlices, shortened, turnLengthMs, withConstantLoads } from './turn-plan.ts';
+import {
+  findRestartReason,
+  fitsSlices,
+  isLeftToComparison,
+  shortened,
+  toCountable,
+  turnLengthMs,
+  withConstantLoads,
+} from './turn-plan.ts';
 
 const workload = { kind: 'http', url: '/' };
 const web = { executor: 'constant-arrival-rate', rate: 40, duration: '30s', preAllocatedVUs: 9, workload };
@@ -88,4 +96,85 @@ test.for([
     scenario: { loads: { ramp: constant } },
     notes: [expect.stringContaining('the load ramp at 35')],
   });
+});
+
+const valid = scenarioWith().loads.web;
+const checked = { ...valid, workload: { kind: 'registers' } };
+const script = { thresholds: [] };
+const once = scenarioWith({ loads: { web: { executor: 'shared-iterations', vus: 2, iterations: 2, workload } } }).loads.web;
+const UNEVEN = expect.stringContaining('is not constant from start to end');
+
+test.for([
+  [{ nemesis: {} }, 'it has faults'],
+  [{ hooks: { teardown: true } }, 'it has a teardown'],
+  [{ hooks: { teardown: true }, script }],
+  [{ hooks: undefined }],
+  [{ checks: { a: {} } }, 'it checks correctness'],
+  [{ loads: { valid, checked } }, 'it checks correctness'],
+  [{ system: { kind: 'reference' } }, 'its system (reference) may not run twice at once'],
+  [
+    { loads: { web: { ...valid, inputs: { data: { users: { order: 'once', per: 'iteration' } } } } } },
+    'the load web uses up its rows of data',
+  ],
+  [{ loads: { once }, script }],
+  [{ loads: { once } }, UNEVEN],
+  [{ loads: { once, valid }, script }, UNEVEN],
+  [{ loads: { once: { ...once, iterations: 3 } }, script }, UNEVEN],
+  [scenarioWith({ thresholds: { requests_failed: ['count<9'] } }), 'the threshold requests_failed count<9 is about a whole run'],
+])('a further reason to restart (%#)', ([more, reason]) => {
+  const scenario = { ...scenarioWith(), ...more };
+  expect(findRestartReason(scenario, [scenario])).toEqual(reason);
+});
+
+test('single requests leave out faults and checked loads, and need a system from the commit', () => {
+  const scenario = scenarioWith();
+  expect(
+    [
+      { loads: { web: valid, checked }, faults: [{}], nemesis: {} },
+      { loads: { checked } },
+      { system: scenarioWith({ system: undefined, loads: { web: { ...web, workload: checked.workload } } }).system },
+    ].map((more) => toCountable({ ...scenario, ...more })),
+  ).toEqual([scenario, undefined, undefined]);
+});
+
+test.for([
+  [{ series: { type: 'counter' } }, true],
+  [{ series: { type: 'gauge' } }, false],
+  [{ series: { type: 'rate' } }, false],
+  [{ selector: { name: 'operations', tags: { outcome: 'ok' } } }, true],
+  [{ selector: { name: 'operations', tags: { outcome: 'fail' } } }, false],
+  [{ selector: { name: 'requests_failed', tags: {} } }, false],
+])('a rate of %j is left to the comparison: %s', ([threshold, expected]) =>
+  expect(isLeftToComparison({ ...threshold, expression: { aggregation: { kind: 'rate' } } })).toBe(expected),
+);
+
+test('a turn takes 1.6 to 5 seconds, and no threshold aborts it', () => {
+  expect([1, 900].map((rate) => turnLengthMs({ loads: { web: { ...valid, rate } } }))).toEqual([5_000, 1_600]);
+  expect(
+    shortened(scenarioWith({ thresholds: { requests: ['rate>9'], requests_failed: ['rate<0.1'] } }), 1).thresholds,
+  ).toMatchObject([{ metric: 'requests_failed', abortOnFail: false }]);
+});
+
+test.for([
+  [60, 50, true],
+  [61, 50, false],
+  [60, 49, false],
+  [undefined, 50, false],
+])('slices for arrivals of %s ms beside three users with %i operations a second', ([p50, okPerSecond, fits]) => {
+  const scenario = scenarioWith({ loads: { web, users: { executor: 'constant-vus', vus: 3, duration: '30s', workload } } });
+  const requests = [
+    { load: 'users', p50: 99 },
+    { load: 'web', name: 'GET /slow', p50: 99 },
+    { load: 'web', p50 },
+  ];
+  expect(
+    fitsSlices(scenario, {
+      instrument: { utilization: 0.8 },
+      requests,
+      loads: [
+        { load: 'web', okPerSecond: 1 },
+        { load: 'users', okPerSecond },
+      ],
+    }),
+  ).toBe(fits);
 });

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../../../../runtime/random.ts';
+import { makeRequests, mapOf } from '../../../../observe/calls/testing/builders.ts';
 import { makeRequest } from '../../../../survey/testing/profiled-request.ts';
-import { findCpuSuspects, judgeCpuSuspects } from './judge-cpu.ts';
+import { ASKED, NO_ROUNDS, pairOf, readingOf, withCpuMs } from '../testing/counted.ts';
+import { findCpuSuspects, judgeCpuSuspects, planConfirmation } from './judge-cpu.ts';
 
 const REQUEST = { ...makeRequest(1, {}), profiles: undefined };
 
@@ -77,4 +79,99 @@ test.for([
   ['one very costly request', { every: 30, ms: 202 }, 1],
 ])('the suspects for %s', ([, options, suspects]) => {
   expect(findCpuSuspects('shop', withCostly(options), [], [])).toHaveLength(suspects);
+});
+
+const rise = (baseMs, headMs, requests = 10, more = {}) => [
+  pairOf(withCpuMs(requests, baseMs, {}, more), withCpuMs(requests, headMs, {}, more)),
+];
+const suspect = (routes) => findCpuSuspects('shop', routes, [], []);
+const OF_SERVICE = 'shop api: CPU time per request';
+
+test('a confirmed rise has the values of the new systems', () => {
+  const figure = 'CPU time of api';
+  const others = rise(1, 90, 10, { name: 'GET /b' });
+  expect(judge(rise(4, 9), [...others, pairOf(withCpuMs(10, 4, { db: 1 }), withCpuMs(10, 8, { db: 90 }))])).toEqual([
+    {
+      id: `${ASKED.name} ${figure}`,
+      question: { ...ASKED, figure },
+      kind: 'scenario',
+      measure: 'cpu',
+      unit: 'ms',
+      better: 'lower',
+      seconds: 0,
+      verdict: 'slower',
+      base: 4,
+      head: 8,
+      first: { ...NO_ROUNDS, ratio: 2 },
+      singleRequests: 10,
+    },
+  ]);
+  expect(judge(rise(0, 3))[0].first.ratio).toBe(3);
+});
+
+test.for([
+  ['half as much again', rise(10, 15), 1],
+  ['less', rise(10, 14), 0],
+  ['1 ms', rise(1, 2), 1],
+  ['0.9 ms', rise(1, 1.9), 0],
+  ['cheap requests that have not risen', [pairOf(withCpuMs(3, 4), [...withCpuMs(1, 4.5), ...withCpuMs(2, 9)])], 0],
+  ['overlapping times', [pairOf([...withCpuMs(2, 4), ...withCpuMs(1, 9)], withCpuMs(3, 9))], 0],
+  [
+    'work that passed for background in BASE',
+    [pairOf(withCpuMs(3, 9, {}, { idleCores: mapOf({ api: 0.08 }) }), withCpuMs(3, 9))],
+    0,
+  ],
+  [
+    'half of it moved',
+    [pairOf(withCpuMs(3, 10, { db: 50 }), withCpuMs(3, 110, { db: 0 })), ...rise(90, 1, 3, { name: 'GET /b' })],
+    1,
+  ],
+  ['more of it moved', [pairOf(withCpuMs(3, 10, { db: 51 }), withCpuMs(3, 110, { db: 0 }))], 0],
+])('a rise with %s', ([, routes, count]) => expect(suspect(routes)).toHaveLength(count));
+
+test.for([
+  [{ question: ASKED, verdict: 'slower' }, 0],
+  [{ question: ASKED, verdict: 'undecided' }, 1],
+  [{ id: OF_SERVICE, verdict: 'accepted' }, 0],
+  [{ id: OF_SERVICE, verdict: 'slower' }, 1],
+])('beside the row %j, there are %i suspects', ([row, count]) => {
+  expect(findCpuSuspects('shop', rise(4, 8), [{ id: 'other', verdict: 'accepted' }, row], [])).toHaveLength(count);
+});
+
+test.for(['GET /a CPU time of api', 'GET /a p50', 'GET p50', OF_SERVICE])('the entry %s allows a rise', (benchmark) => {
+  expect(findCpuSuspects('shop', rise(4, 8, 3, { operation: 'GET' }), [], [{ benchmark, change: '200%' }])).toEqual([]);
+});
+
+test.for([
+  [rise(4, 4, 3), 0],
+  [rise(0, 0, 10), 0],
+  [[pairOf(withCpuMs(9, 0), withCpuMs(10, 0))], 1],
+])('a suspicion is cleared by equal times, or by ten requests (%#)', ([second, open]) =>
+  expect(judge(rise(4, 8), second)).toHaveLength(open),
+);
+
+const inSome = (requests, costly, baseMs = 2, ms = 300) => [
+  pairOf(withCpuMs(requests, baseMs), [...withCpuMs(requests - costly, baseMs), ...withCpuMs(costly, ms)]),
+];
+test.for([
+  [rise(4, 8), 9, {}, true],
+  [rise(4, 8), 0, {}, true],
+  [rise(4, 8), 10, {}, false],
+  [rise(4, 8), 9, { rounds: 400 }, false],
+  [rise(4, 8), 9, { elapsedMs: 600_000 }, false],
+  [inSome(30, 1), 29, {}, true],
+  [inSome(30, 1), 30, {}, false],
+])('the confirmation goes on while a suspect lacks requests (%#)', ([first, requests, progress, goesOn]) => {
+  const reading = readingOf([...makeRequests(10, { name: 'GET /b' }), ...withCpuMs(requests, 2)]);
+  expect(
+    planConfirmation(suspect(first)).planMore({ base: reading, head: reading }, { rounds: 399, elapsedMs: 599_999, ...progress }),
+  ).toEqual(goesOn ? { rounds: 20, ms: 30_000, focus: new Set(['web\nGET /a']) } : undefined);
+});
+
+test('costly requests must take twice as long, or what the lists allow', () => {
+  expect([200, 201].flatMap((ms) => judge(inSome(30, 6, 100, ms), []))).toMatchObject([
+    { verdict: 'undecided', base: 100, head: 201 },
+  ]);
+  expect(findCpuSuspects('shop', inSome(30, 6, 100), [], [{ benchmark: 'shop', change: '300%' }])).toEqual([]);
+  expect([judge(inSome(30, 6), rise(2, 32, 30)), suspect(rise(1_000, 1_300))]).toEqual([[], []]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { COUNT } from './judge-route.ts';
 import { SpanCounts } from './span-counts.ts';
 
 /** Returns 100 requests with one statement, of which `costly` have 31. */
@@ -54,4 +55,29 @@ test('spans that only BASE sends leave the counts open', () => {
 
 test('memory is bounded', () => {
   expect(judge(send(0), send(0, 9), { rounds: 50 })).toMatchObject([{ singleRequests: 2_000 }]);
+});
+
+test('a row has the requests of the side with fewer, and a ratio even to 0', () => {
+  const row = {
+    ...COUNT,
+    id: 'shop api: GET /cart statements',
+    question: { topic: 'scenario', name: 'shop', figure: 'api: GET /cart statements' },
+    base: 0,
+    head: 9,
+    first: { ...COUNT.first, ratio: 90 },
+  };
+  expect([3, 2].flatMap((count) => judge(send(0, 0).slice(0, count), send(0, 9), { rounds: 1 }))).toMatchObject([
+    { ...row, verdict: 'slower', singleRequests: 3 },
+    { ...row, singleRequests: 2 },
+  ]);
+  expect(judge(send(0), send(6), { rounds: 1 })).toMatchObject([
+    { fewSamples: true, remedy: 'Let the load send more of these requests.' },
+  ]);
+  expect(judge(send(0, 9), send(0, 0))).toEqual([
+    { ...row, verdict: 'faster', base: 9, head: 0, first: { ...COUNT.first, ratio: 0.1 / 9 }, singleRequests: 700 },
+  ]);
+});
+
+test('HEAD may miss a route of nine requests by chance', () => {
+  expect([9, 10].map((count) => judge(send(0).slice(0, count), [], { rounds: 1 }).length)).toEqual([0, 2]);
 });

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeCalls, makeRequests, repeat } from '../../../../observe/calls/testing/builders.ts';
+import { failingWith, readingOf } from '../testing/counted.ts';
 import { judgeCounts } from './judge-counts.ts';
+import { judgeWorkers } from './worker-counts.ts';
 
 const CALL = { from: 'worker', to: 'db', protocol: 'redis', kind: 'statement', requestBytes: 0 };
 const EMPTY = { rounds: 30, sent: [], single: [], isTruncated: false, hasLinks: true, links: [], unread: [], gaps: [] };
@@ -70,3 +73,76 @@ test.for([
   const side = { ...play({}), workers: { calls: [], ongoing: [{ ...CALL, name: 'SET', isWrite: true, isBacklog }] } };
   expect(judgeCounts('shop', { base: side, head: side }, []).questions.at(-1).answer).toBe(answer);
 });
+
+const total = (count, bytes = 0, more = {}) => ({ ...CALL, name: 'GET', total: count, bytes, ...more });
+const jobs = (count, calls, more) =>
+  makeRequests(count, { calls: [...makeCalls(calls, CALL), ...makeCalls(9 * calls, { from: 'mailer' })], ...more });
+/** Seven earlier requests have succeeded. */
+const side = (calls, sampled, ongoing = []) =>
+  readingOf([...makeRequests(2), ...failingWith(9)], {
+    warmUp: makeRequests(1),
+    unpaced: { sent: makeRequests(4) },
+    workers: { calls, ongoing },
+    jobs: sampled,
+  });
+const judge = (base, head) => judgeWorkers({ scenario: 'shop', thresholds: [], unreadLinks: [], readings: { base, head } });
+const WORKER = { topic: 'worker', name: 'shop jobs of worker', figure: 'counts' };
+const set = (bytes) => total(1, bytes, { name: 'SET' });
+
+test.for([
+  [[total(10)], [total(13), total(99, 0, { from: 'mailer' })], false],
+  [[total(10)], [total(14), set(0)], true],
+  [[total(200)], [total(208)], false],
+  [[total(209)], [total(200)], true],
+  [[total(1)], [total(1, 10_240)], false],
+  [[total(1)], [total(1, 10_240), set(1)], true],
+  [[total(1), set(99_000)], [total(1, 10_241), set(99_000)], true],
+])('totals need single jobs only beyond their noise (%#)', ([base, head, needsMore]) =>
+  expect(judge(side(base), side(head))[0].needsMore).toBe(needsMore),
+);
+
+const other = (count, calls) => jobs(count, calls, { name: 'POST /b' });
+test.for([
+  ['70% of the rise', 20, jobs(3, 0), [...jobs(3, 1), ...other(3, 1)], true],
+  ['less of it', 21, jobs(3, 1), jobs(3, 2), false],
+  ['too few jobs', 17, jobs(2, 1), jobs(2, 2), false],
+  ['a fall', 5, jobs(3, 2), jobs(3, 1), true],
+  ['29 empty jobs', 20, jobs(29, 0), jobs(29, 0), false],
+  ['30 empty jobs', 20, jobs(30, 0), jobs(30, 0), true],
+  ['a loop', 999, jobs(3, 1), jobs(3, 9), true],
+  ['a repaired loop', 999, jobs(3, 9), jobs(3, 1), false],
+  ['a rare route with jobs', 20, ...repeat(2, () => [...jobs(30, 1), ...other(3, 1)]), false],
+  ['a rare route without', 20, ...repeat(2, () => [...jobs(30, 1), ...other(3, 0)]), true],
+])('single jobs that show %s', ([, count, base, head, isKnown]) => {
+  const reason = `worker made ${count} calls in HEAD and 10 in BASE, and too few single jobs could be counted to explain that`;
+  expect(judge(side([total(10)], base), side([total(count)], head))).toMatchObject([
+    { needsMore: !isKnown, question: { ...WORKER, ...(isKnown ? { answer: 'held' } : { answer: 'not answered', reason }) } },
+  ]);
+});
+
+test.for([
+  [30, ['caused by GET /a'], false],
+  [12, ['caused by GET /a, in 12 of 30 requests'], false],
+  [1, [], true],
+])('a loop in %i of 30 jobs', ([count, reasons, needsMore]) => {
+  expect(
+    judge(
+      side([total(10)], [...jobs(30, 0), ...other(30, 1)]),
+      side([total(99)], [...jobs(count, 4), ...jobs(30 - count, 0), ...other(30, 1)]),
+    ),
+  ).toMatchObject([{ needsMore, changes: reasons.map((reason) => ({ reason })) }]);
+});
+
+test.for([
+  [{ isWrite: true }, 'worker finished its jobs in BASE, but was still working in HEAD'],
+  [{ name: 'SET', isWrite: true, isBacklog: true }, 'worker did not finish its jobs in time, so they could not be counted'],
+  [{}, 'no calls of worker began and ended with the requests in BASE'],
+  [{ from: 'mailer', isWrite: true, isBacklog: true }, undefined],
+])('a call with %j goes on in HEAD', ([more, reason]) => {
+  const calls = [total(9), total(9, 0, { from: 'mailer' })];
+  const judged = judge(side(calls), side(calls, [], [total(0, 0, { from: 'poller' }), total(0, 0, more)]));
+  expect([judged.length, judged[0].question.reason]).toEqual([2, reason]);
+});
+
+test('workers need totals on both sides', () =>
+  expect([judge(side([total(1)]), EMPTY), judge(EMPTY, side([total(1)]))]).toEqual([[], []]));

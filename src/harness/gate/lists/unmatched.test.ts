@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { ASKED } from '../subjects/scenarios/testing/counted.ts';
+import { findUnmatched } from './unmatched.ts';
+
+const questions = [
+  { ...ASKED, figure: 'counts' },
+  { topic: 'worker', name: 'shop jobs of worker', figure: 'counts' },
+  { topic: 'link', name: 'shop links' },
+];
+const gate = { status: 'complete', questions, subjects: [{ id: 'log/append' }], scenarios: [{ name: 'shop' }] };
+
+test.for([
+  ...[
+    'shop',
+    'log/*',
+    'raft/vote',
+    'GET /a',
+    'GET /a counts',
+    'GET /a p95',
+    'GET /a CPU time of api',
+    'GET /a growth of rows',
+    'shop jobs of worker rows',
+    'shop links',
+  ].map((entry) => [entry, true]),
+  ...['blog', 'GET /b p95', 'shop links p95', '**/a?p95'].map((entry) => [entry, false]),
+])('the entry %s names something: %s', ([benchmark, matches]) => {
+  expect(findUnmatched(gate, { thresholds: [{ benchmark }], gaps: [{ benchmark }], measured: ['raft/vote'] })).toEqual(
+    matches ? [] : ['thresholds.json', 'accepted.json'].map((file) => ({ file, benchmark })),
+  );
+});
+
+test.for([
+  [{ shard: {} }, 0],
+  [{ status: 'interrupted' }, 0],
+  [{}, 1],
+])('only a whole gate reports an entry: %j', ([more, count]) => {
+  expect(findUnmatched({ status: 'complete', subjects: [], ...more }, { gaps: [{ benchmark: '*' }] })).toHaveLength(count);
+});

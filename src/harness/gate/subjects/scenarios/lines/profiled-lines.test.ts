@@ -1,0 +1,55 @@
+// The lines of calls to other services, which only a profile can find.
+
+import { mkdirSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { between, callAt, HTTP_CALL, makeRequests, mapOf } from '../../../../observe/calls/testing/builders.ts';
+import { makeFrame } from '../../../../survey/testing/profiled-request.ts';
+import { ScenarioExperiment } from '../scenario-experiment.ts';
+import { makeShop, scriptSides } from '../testing/scripted-sides.ts';
+import { addLines } from './add-lines.ts';
+
+const cause = { kind: 'call', name: 'GET /rates', service: 'bank' };
+const slower = { id: 'shop web: GET /a calls', verdict: 'slower', counted: { route: 'GET /a' }, causes: [cause] };
+const LINE = { file: 'api/shop.py', line: 7, foundBy: 'profile' };
+const outside = { ...makeFrame('run'), isInRepository: false };
+
+async function locate(subject, { stack = [makeFrame('list')], hasTree = true, ...script } = {}) {
+  const serve = () =>
+    makeRequests(1, {
+      calls: [callAt(0, 50, HTTP_CALL)],
+      profiles: mapOf({ api: { samples: [], waits: [{ ...between(0, 50), stack }] } }),
+    });
+  const context = scriptSides({ serve, ...script });
+  if (hasTree) for (const side of ['base', 'head']) mkdirSync(context.trees[side].folder);
+  const experiment = new ScenarioExperiment(makeShop(), context);
+  const routes = { addedRoutes: [{ findings: [cause] }] };
+  const subjects = await addLines([subject, subject], { experiment, routes }, context);
+  expect([routes.addedRoutes[0].findings, subjects.length, context.seen.running]).toStrictEqual([[cause], 2, 0]);
+  return [subjects[1].causes?.[0].issuedAt, context.seen.starts.length, ...experiment.notes];
+}
+
+test.for([
+  ['a line of the repository', {}, {}, [LINE, 1]],
+  [
+    'a caller',
+    {},
+    { stack: [makeFrame('handle', 3), makeFrame('list')] },
+    [{ ...LINE, caller: expect.objectContaining({ line: 3 }) }, 1],
+  ],
+  ['a caller outside', {}, { stack: [outside, makeFrame('list')] }, [LINE, 1]],
+  ['a line outside', {}, { stack: [outside] }, [undefined, 1]],
+  ['another route', { counted: { route: 'GET /b' } }, {}, [undefined, 1]],
+  ['another service', { causes: [{ ...cause, service: 'db' }] }, {}, [undefined, 1]],
+  ['another call', { causes: [{ ...cause, kind: 'statement', name: 'PING' }] }, {}, [undefined, 1]],
+  ['a time', { counted: undefined }, {}, [undefined, 0]],
+  ['an accepted row', { verdict: 'accepted' }, {}, [undefined, 0]],
+  ['another scenario', { id: 'shop2 calls' }, {}, [undefined, 0]],
+  ['no cause', { causes: undefined }, {}, [undefined, 0]],
+  ['a function', { causes: [{ kind: 'function' }] }, {}, [undefined, 0]],
+  ['no tree', {}, { hasTree: false }, [undefined, 0]],
+  ['no profilers', {}, { virtualMachine: {} }, [undefined, 0]],
+  ['an interrupt', {}, { signal: AbortSignal.abort() }, [undefined, 0]],
+  ['a failed start', {}, { canStart: () => false }, [undefined, 1, 'An error ended the search for source lines: HEAD: no start']],
+])('the line, the starts and the notes with %s', async ([, more, options, expected]) =>
+  expect(await locate({ ...slower, ...more }, options)).toEqual(expected),
+);
