@@ -115,7 +115,6 @@ test.for([
   ['a slower rare route', { base: RARE, head: { ...RARE, slowdown: 1.5 } }],
   ['a slower tail', { limits: ['p(99)<700'], head: { stalling: 0.025 } }],
   ['more CPU time', { head: { cpuFactor: 1.6 } }],
-  ['more statements', { head: { statements: 13 } }],
   ['a leak', { head: { leakBytes: 20_000 } }],
   ['a failing route', { head: { failing: 1 } }],
 ] as const)('no loss of evidence lets %s pass', async ([, change]) => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { answerSubject } from '../../../../verdict/gate-questions.ts';
 import { COUNT } from './judge-route.ts';
 import { SpanCounts } from './span-counts.ts';
 
@@ -55,6 +56,14 @@ test('spans that only BASE sends leave the counts open', () => {
 
 test('memory is bounded', () => {
   expect(judge(send(0), send(0, 9), { rounds: 50 })).toMatchObject([{ singleRequests: 2_000 }]);
+});
+
+test('no loss of evidence lets more statements pass', () => {
+  const some = [1, 2, 3, 50, 100];
+  for (const [inBase, inHead] of [...some.flatMap((one) => some.map((other) => [one, other])), [10, 0]]) {
+    const [row] = judge(send(0, 3).slice(0, inBase), send(0, 13).slice(0, inHead), { rounds: 1 });
+    expect(answerSubject(row).answer).toBeOneOf(['not answered', 'failed']);
+  }
 });
 
 test('a row has the requests of the side with fewer, and a ratio even to 0', () => {
