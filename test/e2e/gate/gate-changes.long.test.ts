@@ -94,6 +94,14 @@ test('a new scenario is timed without the load that BASE cannot serve', NIGHTLY,
   expect(subjects.filter(({ id }) => id.startsWith('shop new:'))).toEqual([]);
 });
 
+test('a new route is neither counted nor timed against the fallback page of BASE', NIGHTLY, async () => {
+  const base = makeShop({ '/items': '', '/new': 'Not found' }, "get('/items');");
+  const head = makeShop({ '/items': LARGE, '/new': LARGE }, "get('/items'); get('/new');");
+  const { scenarios, subjects } = await gateChange(base, head, 94, ['--window=300ms', '--budget=5s']);
+  expect(scenarios).toMatchObject([{ turnMs: 300, addedRoutes: [{ name: 'GET /new' }] }]);
+  expect(subjects.filter(({ id }) => id.includes('/new'))).toEqual([]);
+});
+
 const WORKING = makeShop(LIST, "get('/items')");
 const BROKEN = { ...WORKING, 'api.cjs': 'process.exit(3)' };
 const ENTRY = { 'results/accepted.json': '[{ "benchmark": "BASE", "unanswered": true, "reason": "repairs the start" }]' };
@@ -105,4 +113,18 @@ test.for<[string, Files, Files, number]>([
 ])('the entry for BASE %s', NIGHTLY, async ([, base, head, exitCode]) => {
   const { questions } = await gateChange(base, head, exitCode);
   expect(questions?.some(({ name, answer }) => name === 'HEAD' && answer === 'held')).toBe(exitCode === 0);
+});
+
+const NO_PACKAGE = { 'package.json': '{ "dependencies": { "lost": "file:lost.tgz" } }' };
+const PREPARE = ['--counts-only', '--prepare=sh build.sh'];
+const IN_PYTHON = { 'shop.scenario.ts': WORKING['shop.scenario.ts']?.replace("'api.cjs'", "'api.cjs', 'python3'") ?? '' };
+
+test.for<[string, Files, Files, string[]?]>([
+  ['npm install', NO_PACKAGE, { 'package.json': '{}' }],
+  ['--prepare', {}, { 'build.sh': '' }, PREPARE],
+  ['the install for BASE', { ...IN_PYTHON, 'requirements.txt': './lost' }, { 'requirements.txt': '' }],
+])('the entry for BASE covers a failure of %s', NIGHTLY, async ([step, base, head, flags]) => {
+  const { questions } = await gateChange({ ...WORKING, ...base }, { ...head, ...ENTRY }, 0, flags);
+  expect(questions).toContainEqual(expect.objectContaining({ name: 'BASE', reason: expect.stringContaining(step) }));
+  expect(questions).toContainEqual(expect.objectContaining({ name: 'HEAD', answer: 'held' }));
 });
