@@ -124,7 +124,7 @@ test.for([
   [[1, 2, 2, 3], 'rose from 1 to 3 per request, probably because the load adds data'],
   [[1, 1, 1, 2], NOT_EXACT],
   [[1, 2, 3, 2], NOT_EXACT],
-])('the doubtful counts %j', ([counts, text]) => {
+] as const)('the doubtful counts %j', ([counts, text]) => {
   const single = counts.map((count) =>
     requestAt(0, 9, { calls: makeCalls(1, { name: 'SELECT b' }), doubtful: makeCalls(count) }),
   );

@@ -102,7 +102,7 @@ test.for([
     [...inEach(), ...heartbeat],
     { roundTrips: 0, bytes: 0, doubtful: { roundTrips: 1, bytes: 100 } },
   ],
-])('an unread link with %s', ([, steps, expected]) => {
+] as const)('an unread link with %s', ([, steps, expected]) => {
   const [first] = attribute(makeRequests(3), {
     unread: steps.toSorted((a, b) => a.atMs - b.atMs),
     complete: [between(0, 3_000)],

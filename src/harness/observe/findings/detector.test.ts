@@ -14,7 +14,7 @@ test.for([
   ['half a step of silence', stepsOf('call', [100], node), { spans: [stepAt('own', 10, 50)] }, false],
   ['less silence', stepsOf('call', [100], node), { spans: [stepAt('own', 10, 51)] }, true],
   ['a forgotten time', stepsOf('call', [100], node), { wholeSinceMs: 1 }, true],
-])('trust in the times of %s', ([, steps, more, expected]) =>
+] as const)('trust in the times of %s', ([, steps, more, expected]) =>
   expect(isTrusted(groupsOf(steps, ['call'])[0], makeEvidence({ steps, ...more }))).toBe(expected),
 );
 

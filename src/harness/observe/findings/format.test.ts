@@ -86,7 +86,7 @@ test.for([
   [0, undefined, {}, ['Add --count-calls to see which routes cause it.']],
   [0, undefined, { survey: {} }, []],
   [0, undefined, { calls: undefined }, []],
-])('a call of %i routes, of which %s is mentioned (%#)', ([count, mentioned, more, expected]) => {
+] as const)('a call of %i routes, of which %s is mentioned (%#)', ([count, mentioned, more, expected]) => {
   expect(routeWords(detection, { configuration: {}, calls: callsOf(count), ...more }, mentioned)).toEqual(expected);
 });
 

@@ -6,10 +6,8 @@ import { makeEvidence, makeMember, NOISY, stepAt, stepsOf, STRAINED, useMachine 
 const ask = (more, causes = []) =>
   questionsOf(makeEvidence(more), causes).flatMap(({ sentence, wouldTell }) => [sentence, wouldTell]);
 const SPANS = "To find out, start the service with OpenTelemetry's auto-instrumentation, or let it send a Server-Timing header.";
-const noSpans = (text) => [
-  'what the system does for 100ms per request',
-  `The system sends no spans (traces) for that time. ${text}${SPANS}`,
-];
+const noSpans = (text) =>
+  ['what the system does for 100ms per request', `The system sends no spans (traces) for that time. ${text}${SPANS}`] as const;
 const OWN = 'what `api` does for 100ms in `GET /a`, outside all spans';
 const PROFILE = 'To find out, record a CPU profile (--cpu-profile), or add spans around its steps.';
 const QUEUE = 'why requests wait 100ms in front of `api`';
@@ -58,7 +56,7 @@ test.for([
   ],
   ['queue', { spans: [] }, QUEUE, NETWORK],
   ['answer', {}, 'why responses of `api` take 100ms to arrive', NETWORK],
-])('the question about a step %s (%#)', ([kind, more, what, advice]) => {
+] as const)('the question about a step %s (%#)', ([kind, more, what, advice]) => {
   expect(ask({ steps: [stepAt('own', 0, 1, { name: 'small' }), stepAt(kind, 0, 100)], meanMs: 125, ...more })).toEqual([
     `Not known: ${what}, which is 80% of p99.`,
     advice,
@@ -92,7 +90,7 @@ test.for([
     { steps: [stepAt('call', 0, 250), stepAt('own', 250, 550)], meanMs: 600 },
     'why `api` made no progress for 300ms',
   ],
-])('a step %s of %i ms may be worth a question (%#)', ([kind, ms, more, text]) =>
+] as const)('a step %s of %i ms may be worth a question (%#)', ([kind, ms, more, text]) =>
   expect(ask({ steps: stepsOf(kind, [ms]), ...more })[0]).toBe(text && `Not known: ${text}.`),
 );
 
@@ -111,7 +109,7 @@ test.for([
   [{ sample: { requests: [] } }, [], WHY],
   [{ steps: stepsOf('call', [51]) }, [{}, { share: 1 }], []],
   [{ steps: stepsOf('own', [100]) }, [{ share: 1 }], [`Not known: ${OWN}, which is 100% of p99. ${WAITS}`, PROFILE]],
-])('a route that is slow only under load needs a cause (%#)', ([more, causes, expected]) =>
+] as const)('a route that is slow only under load needs a cause (%#)', ([more, causes, expected]) =>
   expect(ask({ result: waiting, ...more }, causes)).toEqual(expected),
 );
 

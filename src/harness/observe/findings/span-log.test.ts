@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { OWN_SCOPE } from '../../../telemetry/readable-span.ts';
-import { hasFailed } from '../../gate/gate-verdict.ts';
 import { between, callAt, repeat } from '../calls/testing/builders.ts';
 import { Activity } from './activity.ts';
 import { LinkLog } from './link-log.ts';

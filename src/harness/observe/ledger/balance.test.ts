@@ -82,17 +82,20 @@ test.for([
   ['a companion', [...writes(8), ...writes(6, LATE)], {}, { done: 8, missing: 2 }],
   ['a rarer form', [...writes(8), ...writes(5, LATE)], {}, { done: 8, unsure: 2 }],
   ['a form that may fill the gap', [...writes(7), ...writes(5, LATE)], {}, { done: 7, unsure: 3 }],
-])('ten requests with %s', ([, calls, { recorded, effect, others = [], isApproximate = false, failed = 0 }, expected]) => {
-  const ledger = Object.assign(makeLedger({ 'POST /a': ticks(10, 0, 100) }, calls), { isApproximate });
-  ledger.routes[0].failed = failed;
-  expect(balanceEffects([effectOf(calls[0], effect), ...others], ledger, () => recorded)[0]).toMatchObject({
-    expected: 10,
-    missing: 0,
-    unsure: 0,
-    twice: 0,
-    surplus: 0,
-    failed: 0,
-    repeats: 'harmful',
-    ...expected,
-  });
-});
+] as const)(
+  'ten requests with %s',
+  ([, calls, { recorded, effect, others = [], isApproximate = false, failed = 0 }, expected]) => {
+    const ledger = Object.assign(makeLedger({ 'POST /a': ticks(10, 0, 100) }, calls), { isApproximate });
+    ledger.routes[0].failed = failed;
+    expect(balanceEffects([effectOf(calls[0], effect), ...others], ledger, () => recorded)[0]).toMatchObject({
+      expected: 10,
+      missing: 0,
+      unsure: 0,
+      twice: 0,
+      surplus: 0,
+      failed: 0,
+      repeats: 'harmful',
+      ...expected,
+    });
+  },
+);

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import { repeat } from '../calls/testing/builders.ts';
 import { makeMember } from '../findings/testing/evidence.ts';
-import { isActive } from './activity.ts';
 import { findLedgerProblems, listLedgerNotes, observeDrainTime } from './ledger-findings.ts';
 import { describeHalfDone, nameCauses, selectWorst, USE_VERIFY } from './ledger-sentences.ts';
-import { INSERT } from './testing/jobs.ts';
 import { causeOf, effectOf } from './testing/timed-ledger.ts';
 
 const entry = ({ name = 'INSERT a', effect, ...counts } = {}) => ({

@@ -15,7 +15,7 @@ test.for([
   ['a timer of the API', 'POST', writesAt(ticks(50, -200, 200), API), 0, 2_500],
   ['one write of the API', 'POST', writesAt([0], API), 0, 0],
   ['writes of the API after a GET', 'GET', writesAt([-200, -100, 0], API), 0, 0],
-])('settling %s', async ([, method, calls, writes, waitedMs]) => {
+] as const)('settling %s', async ([, method, calls, writes, waitedMs]) => {
   const { watch, clock } = fakeSystem(calls, { [`${method} /a`]: [-1_000] });
   expect([(await runTimers(clock, settleWork(watch))).length, clock.now()]).toEqual([writes, waitedMs]);
 });

@@ -62,7 +62,7 @@ test.for([
   ['some requests fail', [{}, { ...broken, failed: 2 }, {}], { open: FEW }],
   ['it is not sent', [{}, { ...broken, failed: 0, sent: 0 }, {}], { open: FEW }],
   ['it needs an outside server', [{}, { failed: 3, outside: ['pay:443'] }, {}], { open: FEW }],
-])('a route has no shape if %s', ([, course, expected]) => {
+] as const)('a route has no shape if %s', ([, course, expected]) => {
   expect(summarise(course)).toStrictEqual({ ...EMPTY, ...expected });
 });
 

@@ -203,7 +203,7 @@ test.for([
   [1, {}, [], true, 2],
   [100, {}, ['profiled', SKIPPED], false, 2],
   [100, { countsOnly: true }, ['profiled'], false, 0],
-])('a growth to %i ms, with %j', async ([lastMs, options, notes, hasRounds, running]) => {
+] as const)('a growth to %i ms, with %j', async ([lastMs, options, notes, hasRounds, running]) => {
   const grow = (side) => ({
     sizes: [10, 100, 1_000],
     routes: [
@@ -291,7 +291,7 @@ describe('a round', () => {
     ['a clear slowdown', 3, {}, ['base', 'head'], false],
     ['one that may be accepted', 3, { acceptances: [{ benchmark: 'other' }] }, ['base', 'head', 'head', 'base'], true],
     ['whole runs', 1, { restart: true }, [], true],
-  ])('that confirms %s judges memory only on fresh systems', async ([, headMs, options, starts, hasMemory]) => {
+  ] as const)('that confirms %s judges memory only on fresh systems', async ([, headMs, options, starts, hasMemory]) => {
     const turn = (side) => ({
       result: makeResult(
         { requests: [{ count: 1, perSecond: 1 }], memberResources: [makeMember('api', { memoryBytes: 9 })] },
@@ -349,7 +349,7 @@ describe('a rise of CPU time by 20 ms', () => {
       5,
       ['An error ended the comparison of CPU times: HEAD: no start'],
     ],
-  ])('%s', async ([, script, ...expected]) => {
+  ] as const)('%s', async ([, script, ...expected]) => {
     const { experiment, context, seen } = await counted({ serve: computing, ...script });
     expect([
       (await experiment.judgeRouteCpu([], context)).map(({ verdict }) => verdict),
@@ -393,7 +393,7 @@ test.for([
   [{}, [8]],
   [{ restart: true }, []],
   [{ virtualMachine: {} }, [3]],
-])('without a rise of CPU time, the profiled requests with %j are %j', async ([options, expected]) => {
+] as const)('without a rise of CPU time, the profiled requests with %j are %j', async ([options, expected]) => {
   const { experiment, context } = await counted({ serve: () => withCpuMs(1, 10), ...options });
   expect(
     (await experiment.profileRoutes(() => true, { ...context, clock: new VirtualClock() })).map(({ head }) => head.sent),

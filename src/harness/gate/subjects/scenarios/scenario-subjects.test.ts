@@ -102,7 +102,7 @@ describe('a BASE that does not start', () => {
     [{ serve: () => failingWith(1) }, failed('GET /a always fails'), [{ ...NEW[0], counts: [] }]],
     [{ serve: () => [] }, failed('no request could be counted'), []],
     [{ canStart: () => false }, failed('no start'), []],
-  ])('may be accepted, and HEAD is then tried alone (%#)', async ([script, answer, addedRoutes]) => {
+  ] as const)('may be accepted, and HEAD is then tried alone (%#)', async ([script, answer, addedRoutes]) => {
     // BASE gets three attempts. Its later starts have the system of HEAD.
     const { group, summary, running } = await prepare({
       canStart: (side, _, start) => side === 'head' || start >= 3,

@@ -42,7 +42,7 @@ test.for([
   [3, 3, { links: { minMs: 30 } }],
   [3, 3, { use: { kind: 'call' } }],
   [3, 3, { use: { kind: 'call' }, ms: 30 }, EACH],
-])('%i connections for %i requests, with %j', ([opened, requests, more, text]) =>
+] as const)('%i connections for %i requests, with %j', ([opened, requests, more, text]) =>
   expect(detect(opened, requests, more)[0]?.sentence).toBe(text && `\`api\` opens ${text}`),
 );
 

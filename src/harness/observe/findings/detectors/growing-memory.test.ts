@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { second } from '../../../result/parts/operations.ts';
 import { repeat, ticks } from '../../calls/testing/builders.ts';
 import { makeEvidence, makeMember, stepsOf } from '../testing/evidence.ts';
 import { growingMemory } from './growing-memory.ts';

@@ -117,7 +117,7 @@ test.for([
       'The two queries name different tables, so a foreign key or a trigger probably connects them.',
     ],
   ],
-])('a wait behind a transaction with %s', ([locking, workMs, evidence]) => {
+] as const)('a wait behind a transaction with %s', ([locking, workMs, evidence]) => {
   const held = [110, 90, 100].map((ms, at) => between(1_000 * at, 1_000 * at + ms));
   const background = held.flatMap(({ fromMs, toMs }, transaction) =>
     [
@@ -160,7 +160,7 @@ test.for([
     'a lock or in one busy thread',
     'Requests finish one by one, every 10.0ms, although they arrived closer together.',
   ],
-])('a part that requests pass one at a time (%#)', ([inside, more, what, like, text]) => {
+] as const)('a part that requests pass one at a time (%#)', ([inside, more, what, like, text]) => {
   const waiting = ticks(10, 10, 10).map((ms) => stepAt('own', 0, ms));
   expect(
     readAloud(detect({ steps: waiting.slice(-1), spans: [...waiting, ...inside], members: [makeMember('db')], ...more })),

@@ -148,7 +148,7 @@ describe('in a trace', () => {
   test.for([
     [['b', 'c'], '`SELECT b` and `SELECT c`'],
     [['b', 'c', 'd'], '3 other calls'],
-  ])('the slowest statement stands for a loop that also has %j', ([names, text]) => {
+  ] as const)('the slowest statement stands for a loop that also has %j', ([names, text]) => {
     const covers = names.map((name) => `SELECT ${name}`);
     expect(detect([...covers.flatMap((name) => loop(5, 1, asQuery(name), 6)), ...loop(5, 5)])).toMatchObject([
       { subject: 'SELECT a', covers, evidence: expect.arrayContaining([`The same loop also repeats ${text}.`]), isMinor: false },

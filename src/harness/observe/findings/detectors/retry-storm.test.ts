@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { hasFailed } from '../../../gate/gate-verdict.ts';
 import { repeat, ticks } from '../../calls/testing/builders.ts';
 import { asQuery, makeEvidence, readAloud, spanAt, stepAt } from '../testing/evidence.ts';
 import { retryStorm } from './retry-storm.ts';

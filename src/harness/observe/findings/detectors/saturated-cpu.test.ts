@@ -124,7 +124,7 @@ test.for([
   [{ cpu: 0.3 }, 100, 20, { survey: { routes: [{}, { figures: { cpuMs: {} } }] } }],
   [{ cpu: 0.3 }, 100, 20, { survey: { routes: [{}] } }, '30.0ms'],
   [{ cpu: 0.3 }, 100, 20, { calls: { byName: [{ to: 'api', kind: 'statement' }] } }],
-])('a service without spans that uses %j for %i iterations of %i ms, with %j', ([api, count, meanMs, more, took]) => {
+] as const)('a service without spans that uses %j for %i iterations of %i ms, with %j', ([api, count, meanMs, more, took]) => {
   const found = detect({
     api,
     spans: [],
@@ -143,7 +143,7 @@ test.for([
   ['bank', 'call', 'bank:80', []],
   ['bank', 'statement', 'bank', []],
   ['bank', 'statement', 'mysql'],
-])('a busy %s, while requests wait in a %s to %s', ([service, kind, peer, more]) => {
+] as const)('a busy %s, while requests wait in a %s to %s', ([service, kind, peer, more]) => {
   const spans = [
     stepAt('statement', 0, 10),
     stepAt('statement', 0, 20, { service: 'shop', name: 'SELECT b' }),

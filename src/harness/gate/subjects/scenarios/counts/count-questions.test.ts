@@ -37,7 +37,7 @@ test.for([
     readingOf([...makeRequests(2), requestAt(0, 1, { outcome: 'abandoned' })]),
     'Repair that request, or raise its timeout.',
   ],
-])('a route is not counted because %s', ([why, base, head, remedy]) => {
+] as const)('a route is not counted because %s', ([why, base, head, remedy]) => {
   expect(judge(base, head).questions[0]).toEqual({
     ...ASKED,
     figure: 'counts',

@@ -161,7 +161,7 @@ test.for([
   [rise(4, 8), 9, { elapsedMs: 600_000 }, false],
   [inSome(30, 1), 29, {}, true],
   [inSome(30, 1), 30, {}, false],
-])('the confirmation goes on while a suspect lacks requests (%#)', ([first, requests, progress, goesOn]) => {
+] as const)('the confirmation goes on while a suspect lacks requests (%#)', ([first, requests, progress, goesOn]) => {
   const reading = readingOf([...makeRequests(10, { name: 'GET /b' }), ...withCpuMs(requests, 2)]);
   expect(
     planConfirmation(suspect(first)).planMore({ base: reading, head: reading }, { rounds: 399, elapsedMs: 599_999, ...progress }),

@@ -258,7 +258,7 @@ describe('an unread link', () => {
     [[2, 2], [5, 7], 100, {}, undefined],
     [[6, 7], [1, 2], 50, {}, true],
     [[1, 1], [9, 9], 100, { risen: [0] }, undefined],
-  ])(
+  ] as const)(
     'round trips from %j to %j, with %i instead of 100 bytes and %j, are certain: %s',
     ([before, after, bytes, more, isCertain]) => {
       const [trips] = sampleUnreadTraffic(

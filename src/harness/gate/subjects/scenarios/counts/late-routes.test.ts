@@ -1,7 +1,6 @@
 import { assert, expect, test } from 'vitest';
 import { makeRequests, mapOf } from '../../../../observe/calls/testing/builders.ts';
 import { fakeSystem } from '../../../../survey/testing/fakes.ts';
-import { warmUp } from '../joint-turns.ts';
 import { ASKED, failingWith, readingOf, withQueries } from '../testing/counted.ts';
 import { judgeCounts } from './judge-counts.ts';
 import { completeCounts, listUnreached } from './late-routes.ts';

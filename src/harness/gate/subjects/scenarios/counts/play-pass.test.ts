@@ -38,7 +38,7 @@ test.for([
   ['a need for seven', ({ head }) => head.jobs.length < 7, 0, 12, 1],
   ['an endless need', () => true, 0, 768, 1],
   ['slow jobs', () => true, 15_000, 6, 1],
-])('the batches of jobs double, with %s', async ([, needsJobs, jobMs, length, timers]) => {
+] as const)('the batches of jobs double, with %s', async ([, needsJobs, jobMs, length, timers]) => {
   const { running, surroundings, progress, polls } = create({ jobMs });
   const side = { jobs: { length }, workers: { ongoing: { length: timers } }, unpaced: { single: makeRequests(1) } };
   expect(

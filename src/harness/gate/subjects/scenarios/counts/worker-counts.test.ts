@@ -114,7 +114,7 @@ test.for([
   ['a repaired loop', 999, jobs(3, 9), jobs(3, 1), false],
   ['a rare route with jobs', 20, ...repeat(2, () => [...jobs(30, 1), ...other(3, 1)]), false],
   ['a rare route without', 20, ...repeat(2, () => [...jobs(30, 1), ...other(3, 0)]), true],
-])('single jobs that show %s', ([, count, base, head, isKnown]) => {
+] as const)('single jobs that show %s', ([, count, base, head, isKnown]) => {
   const reason = `worker made ${count} calls in HEAD and 10 in BASE, and too few single jobs could be counted to explain that`;
   expect(judge(side([total(10)], base), side([total(count)], head))).toMatchObject([
     { needsMore: !isKnown, question: { ...WORKER, ...(isKnown ? { answer: 'held' } : { answer: 'not answered', reason }) } },

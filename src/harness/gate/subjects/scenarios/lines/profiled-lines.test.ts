@@ -1,12 +1,15 @@
 // The lines of calls to other services, which only a profile can find.
 
-import { mkdirSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { between, callAt, HTTP_CALL, makeRequests, mapOf } from '../../../../observe/calls/testing/builders.ts';
 import { makeFrame } from '../../../../survey/testing/profiled-request.ts';
+import { GatedRepository } from '../../../testing/gated-repository.ts';
 import { ScenarioExperiment } from '../scenario-experiment.ts';
 import { makeShop, scriptSides } from '../testing/scripted-sides.ts';
 import { addLines } from './add-lines.ts';
+
+const repository = new GatedRepository();
+afterAll(() => repository[Symbol.dispose]());
 
 const cause = { kind: 'call', name: 'GET /rates', service: 'bank' };
 const slower = { id: 'shop web: GET /a calls', verdict: 'slower', counted: { route: 'GET /a' }, causes: [cause] };
@@ -20,7 +23,7 @@ async function locate(subject, { stack = [makeFrame('list')], hasTree = true, ..
       profiles: mapOf({ api: { samples: [], waits: [{ ...between(0, 50), stack }] } }),
     });
   const context = scriptSides({ serve, ...script });
-  if (hasTree) for (const side of ['base', 'head']) mkdirSync(context.trees[side].folder);
+  if (hasTree) for (const side of ['base', 'head']) context.trees[side].folder = repository.folder;
   const experiment = new ScenarioExperiment(makeShop(), context);
   const routes = { addedRoutes: [{ findings: [cause] }] };
   const subjects = await addLines([subject, subject], { experiment, routes }, context);
@@ -50,6 +53,6 @@ test.for([
   ['no profilers', {}, { virtualMachine: {} }, [undefined, 0]],
   ['an interrupt', {}, { signal: AbortSignal.abort() }, [undefined, 0]],
   ['a failed start', {}, { canStart: () => false }, [undefined, 1, 'An error ended the search for source lines: HEAD: no start']],
-])('the line, the starts and the notes with %s', async ([, more, options, expected]) =>
+] as const)('the line, the starts and the notes with %s', async ([, more, options, expected]) =>
   expect(await locate({ ...slower, ...more }, options)).toEqual(expected),
 );

@@ -3,7 +3,6 @@ import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
 import { ASKED, failingWith, withQueries } from '../testing/counted.ts';
 import { makeResult, makeShop, scriptSides, TOO_MANY_FAILURES, WEB } from '../testing/scripted-sides.ts';
 import { chooseLoad, readLoadOfBase } from './choose-load.ts';
-import { findLoadOfBase } from './load-of-base.ts';
 
 const OF_BASE = "HEAD's load does not work in BASE, so both commits got BASE's load.";
 const OWN =
@@ -133,7 +132,7 @@ describe('a load without a version of BASE', () => {
       { turn: inBase, planWithout: async () => twoLoads },
       { starts: 4, hasRounds: false },
     ],
-  ])('%s', async ([, web, more, script, expected]) =>
+  ] as const)('%s', async ([, web, more, script, expected]) =>
     expect(await choose(twoLoads, undefined, { serve: serving({ web, more }), ...script })).toMatchObject(expected),
   );
 

@@ -11,7 +11,6 @@ import { sampleRun } from '../../../../result/testing/sample-run.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { validateScenario } from '../../../../scenario/validate.ts';
 import { fakeSystem } from '../../../../survey/testing/fakes.ts';
-import { warmUp } from '../joint-turns.ts';
 import { SideLauncher } from '../side-launcher.ts';
 import { readingOf, withQueries } from './counted.ts';
 import { SHOP } from './simulated-service.ts';
