@@ -7,14 +7,12 @@ import { between } from './testing/builders.ts';
  * timer's beat. Returns the certain and the doubtful count of each request.
  */
 function separate(patterns, { chancePerMs = 0.01, largest = 1, idleBeforeMs = () => 50, ...profile } = {}) {
-  const repeats = patterns
-    .split(',')
-    .map((pattern, at) => ({
-      ...between(0, 10),
-      window: between(0, 50),
-      idleBeforeMs: idleBeforeMs(at),
-      events: pattern.split('').map((letter) => ({ letter, fromMs: letter === 'l' ? 11 : 10 })),
-    }));
+  const repeats = patterns.split(',').map((pattern, at) => ({
+    ...between(0, 10),
+    window: between(0, 50),
+    idleBeforeMs: idleBeforeMs(at),
+    events: pattern.split('').map((letter) => ({ letter, fromMs: letter === 'l' ? 11 : 10 })),
+  }));
   const signal = {
     profile: { isSilent: false, jobEndsAfterMs: 10, chanceWithin: (ms) => chancePerMs * ms, ...profile },
     amountOf: () => 1,
