@@ -9,7 +9,6 @@ import { RouteTable } from '../../../../result/routes/route-table.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { factsOf } from '../../../../systems/registry.ts';
 import { answerSuite } from '../../../../verdict/suite-answers.ts';
-import { BASE_GAP } from '../../../lists/entries-in-force.ts';
 import { type GateLists, makeId } from '../../../lists/listed-ids.ts';
 import type { GateContext } from '../../subject-group.ts';
 import { answerLinks, askAboutRoute } from '../counts/count-questions.ts';
@@ -20,10 +19,10 @@ import type { LoadContext } from '../loads/count-load.ts';
 import { describeNewRoute } from '../loads/new-routes.ts';
 import { answerDeaths } from '../scenario-questions.ts';
 import { sidesOf } from '../scenario-sides.ts';
-import { WITHOUT_BASE_ADVICE } from '../without-base.ts';
 import { chooseTests, type ChosenTests, compareSuiteRuns, hasPassed, pairRuns } from './compare-runs.ts';
 import { pairByStatus } from './judge-suite.ts';
 import { type SuiteRun, SuiteRuns } from './suite-runs.ts';
+import { BASE_GAP, WITHOUT_BASE_ADVICE } from '../../../trees/base-entry.ts';
 
 export interface GatedSuite extends LineSource {
   readonly subjects: readonly GateSubject[];
@@ -36,10 +35,10 @@ type Judgement = Partial<Pick<GatedSuite, 'subjects' | 'answers' | 'routes'>> & 
 /** @throws the signal's reason; like `sidesOf` if HEAD has no system */
 export async function gateSuite(scenario: ValidScenario, given: GateContext & GateLists): Promise<GatedSuite> {
   const { name } = scenario;
-  let whyNoBase: string | undefined;
+  let whyNoBase = given.trees.baseFailure?.message;
   const sides = await sidesOf(scenario, given.trees).catch((error: unknown) => {
     if (!(error instanceof ExpectedError)) throw error;
-    whyNoBase = error.message;
+    whyNoBase ??= error.message;
     return sidesOf(scenario, { ...given.trees, base: given.trees.head });
   });
   const context = { ...given, sides, learnedRoutes: new RouteTable().learned };
