@@ -60,7 +60,7 @@ const KEPT_FIELDS: Listing = {
     member metric name node nodes operation operations part path peer profile profiled removed route scenario service subject tables target
     threshold timed to type variables withMostCalls workload`,
   'paths and addresses':
-    'address endpoint explanationFile file files folder historyFiles metricsFile outside page readFrom runs sentTo survey unread url',
+    'address endpoint explanationFile file files folder historyFiles log metricsFile outside page readFrom runs sentTo survey unread url',
   'the machine and the commits': `architecture base branch commit cpuModel governor harnessVersion head host hostname kernel
     machineName nodeVersion platform ref valgrind`,
   "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
