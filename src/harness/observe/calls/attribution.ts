@@ -148,7 +148,13 @@ class Signals {
     // Each member has a timer of its own.
     const members = profile.isSilent ? [] : [...Map.groupBy(calls, ({ member }) => member).values()];
     const ticks = new Set(members.flatMap((own) => [...new IdleProfile(own, this.#idle).findTicks()]));
-    signal = { profile, amountOf: () => 1, largestIn: profile.indexLargest(() => 1), isTick: (call) => ticks.has(call) };
+    signal = {
+      profile,
+      amountOf: () => 1,
+      largestIn: profile.indexLargest(() => 1),
+      isTick: (call) => ticks.has(call),
+      extras: profile.findExtras(),
+    };
     this.#ofCalls.set(key, signal);
     return signal;
   }

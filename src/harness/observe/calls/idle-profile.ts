@@ -11,6 +11,8 @@ const STRETCH = 1.25;
 /** A call between two calls of a timer leaves a gap of at most half the timer's period. */
 const MIN_SHARE_OF_PERIOD = 0.6;
 const MIN_PERIODS = 3;
+/** The periods of a regular timer differ by up to this share. */
+const MAX_JITTER = 0.1;
 
 export interface TimedEvent {
   readonly fromMs: number;
@@ -75,6 +77,19 @@ export class IdleProfile<Event extends TimedEvent> {
     return new Set(
       this.#all.filter((event, at) => isPeriod(Math.min(gapMs(event, this.#all[at - 1]), gapMs(event, this.#all[at + 1])))),
     );
+  }
+
+  /** Returns the events that lie between two beats of a regular timer. A late beat is none, since its neighbours are two periods apart. */
+  findExtras(): Set<Event> {
+    const spanMs = (from: number, to: number): number => (this.#all[to]?.fromMs ?? NaN) - (this.#all[from]?.fromMs ?? NaN);
+    const gaps = this.isSilent ? [] : this.#all.slice(1).map((_, at) => spanMs(at, at + 1));
+    if (gaps.length < MIN_PERIODS) return new Set();
+    const periodMs = medianOf(gaps);
+    const isPeriod = (ms: number): boolean => Math.abs(ms - periodMs) < MAX_JITTER * periodMs;
+    if (gaps.filter(isPeriod).length < gaps.length / 2) return new Set();
+    const extras = new Set(this.#all.filter((_, at) => isPeriod(spanMs(at - 1, at + 1))));
+    // If the idle system has as many, they are those of a second timer.
+    return 2 * this.#heard.filter(({ event }) => extras.has(event)).length > extras.size ? new Set() : extras;
   }
 
   #findLargest(durationMs: number, amountOf: (event: Event) => number): number {

@@ -29,6 +29,8 @@ export interface Signal<Event extends TimedEvent> {
   readonly largestIn: (durationMs: number) => number;
   /** Whether an event keeps the beat of a timer. */
   readonly isTick: (event: Event) => boolean;
+  /** The events that no regular timer explains. */
+  readonly extras?: ReadonlySet<Event>;
 }
 
 export interface OwnShare<Event> {
@@ -77,7 +79,7 @@ export function separateOwnShare<Event extends TimedEvent>(
 /** Returns undefined unless the lowest count repeats, and the idle system explains every higher one. */
 function findRepeated<Event extends TimedEvent>(
   repeats: readonly Repeat<Event>[],
-  { profile, amountOf, largestIn }: Signal<Event>,
+  { profile, amountOf, largestIn, extras }: Signal<Event>,
 ): OwnShare<Event>[] | undefined {
   const amounts = repeats.map(({ events }) => sum(events, amountOf));
   const lowest = quantileOf(amounts, 0);
@@ -85,6 +87,8 @@ function findRepeated<Event extends TimedEvent>(
   const higher = lengths.filter((_, at) => amounts[at] !== lowest);
   if (repeats.length - higher.length < Math.min(MIN_REQUESTS, repeats.length)) return undefined;
   if (lowest > 0 && profile.chanceWithin(sum(lengths) / lengths.length) ** repeats.length >= MAX_CHANCE_OF_ALL) return undefined;
+  // A rare branch of the route may run the timer's statement.
+  if (lowest === 0 && repeats.some((each) => selectBeforeResponse(each).some((event) => extras?.has(event)))) return undefined;
   if (higher.length > 0) {
     const chance = profile.chanceWithin(largestOf(higher));
     // The number of ways to choose these requests, times the chance for each way, is above the chance of so many.
