@@ -47,6 +47,8 @@ const MAX_DORMANT_CORES = 0.05;
 const MAX_TRAILING_MS = 500;
 /** Beside a request of this length, reading the CPU clocks costs little, and so does a pause beside one of the second. */
 const LONG_REQUEST_MS = { forCpu: 30, forPause: 200 };
+/** So many requests of each route get a CPU time, however quick it is, because only some of them may compute. */
+const METERED_REQUESTS = 60;
 const MAX_HABITS = 5_000;
 
 export class SuiteTurns implements SuiteTraffic {
@@ -89,7 +91,8 @@ export class SuiteTurns implements SuiteTraffic {
   #begin(request: SuiteRequest, group: string | undefined, release: ReleaseTurn): EndRequest {
     const { log, startCpuMeter, findService, clock } = this.#options;
     const habits = this.#findHabits(identify(request));
-    const readCpu = isSampled(++habits.begun) || habits.lastMs >= LONG_REQUEST_MS.forCpu ? startCpuMeter?.() : undefined;
+    const isMetered = ++habits.begun <= METERED_REQUESTS || isSampled(habits.begun) || habits.lastMs >= LONG_REQUEST_MS.forCpu;
+    const readCpu = isMetered ? startCpuMeter?.() : undefined;
     const visit = log.begin({
       service: findService(request.member),
       mayBeFile: group !== undefined,

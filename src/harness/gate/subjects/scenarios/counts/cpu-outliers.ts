@@ -17,6 +17,8 @@ export interface CpuOutliers {
   /** The smallest rise that the team's lists let fail. */
   readonly factor: number;
   readonly route: CountedRoute;
+  /** Whether new systems get the same requests again, as from a test suite. Their number then does not matter. */
+  readonly isReplayed?: boolean;
 }
 
 /** Returns the suspected change, which new systems must confirm. */
@@ -34,10 +36,15 @@ export function suspectOutliers({ route, service, factor }: CpuOutliers): Sample
 
 /** Returns the proven change, with the number of HEAD's requests on all systems. @param again the route on new systems */
 export function confirmOutliers(
-  { route, service, factor }: CpuOutliers,
+  { route, service, factor, isReplayed }: CpuOutliers,
   again: CountedRoute | undefined,
 ): (SampleChange & { readonly requests: number }) | 'cleared' | 'open' {
   if (again === undefined) return 'open';
+  if (isReplayed === true) {
+    const change = suspectOutliers({ route: again, service, factor });
+    if (change === undefined) return 'cleared';
+    return change.risen === undefined ? 'open' : { ...change, requests: listTimes([again], service).after.length };
+  }
   const limitFor = limitBy(factor);
   const isRise = (change: SampleChange | undefined): change is SampleChange =>
     change !== undefined && change.head > limitFor(change.base);

@@ -175,3 +175,13 @@ test('costly requests must take twice as long, or what the lists allow', () => {
   expect(findCpuSuspects('shop', inSome(30, 6, 100), [], [{ benchmark: 'shop', change: '300%' }])).toEqual([]);
   expect([judge(inSome(30, 6), rise(2, 32, 30)), suspect(rise(1_000, 1_300))]).toEqual([[], []]);
 });
+
+test.for([
+  [{ sides: [] }, []],
+  [{}, ['slower']],
+  [{ every: 10, ms: 300 }, ['undecided']],
+])('ten replayed requests with %j decide a suspicion as %j', ([options, verdicts]) => {
+  const [suspect] = findCpuSuspects('shop', withCostly({ length: 10 }), [], []);
+  const replayed = { ...suspect, outliers: { ...suspect.outliers, isReplayed: true } };
+  expect(judgeCpuSuspects([replayed], withCostly({ length: 10, ...options })).map(({ verdict }) => verdict)).toEqual(verdicts);
+});

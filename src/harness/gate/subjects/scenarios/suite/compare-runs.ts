@@ -75,7 +75,9 @@ export async function compareSuiteRuns(
     (rise.head ?? 0) - (rise.base ?? 0) >= Math.max(MIN_CPU_RISE_MS, minChangeMs);
   let counts = judgeEach().flatMap(({ subjects }) => subjects);
   const timed = countsOnly === true ? [] : pairSuccesses(pairRuns(base, head));
-  const suspects = findCpuSuspects(scenario, timed, counts, thresholds).filter(({ record }) => isLarge(record));
+  const suspects = findCpuSuspects(scenario, timed, counts, thresholds)
+    .filter(({ record }) => isLarge(record))
+    .map((each) => ({ ...each, ...(each.outliers && { outliers: { ...each.outliers, isReplayed: true } }) }));
   const judgeWorkers = () => judgeSuiteWorkers(scenario, base, head);
   let cpu: GateSubject[] = [];
   const needsRepeat = (): boolean => {
