@@ -60,7 +60,7 @@ describe('help', () => {
     const lines = out.trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(40);
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
-    expect(lines.filter((line) => line.startsWith('  windtunnel '))).toHaveLength(4);
+    expect(lines.filter((line) => line.startsWith('  windtunnel '))).toHaveLength(5);
     for (const name of COMMANDS) expect(out).toMatch(new RegExp(` ${name}\\b`));
   });
 

@@ -31,10 +31,11 @@ test('a rare route that the budget leaves open does not pass, unless the gap is 
   const short = { seed: 6, base: RARE, head: RARE, budgetMs: 60_000 };
   const { exit, gate } = await simulateGate(short);
   expect(exit).toEqual({ code: 96, reasons: [expect.stringMatching(/r0 p50 is undecided: few samples.* raise --budget/)] });
-  expect(screenOf(gate)).toMatch(/"benchmark": "shop web: r0", "unanswered": true[^]*9 of 10 routes/);
+  expect(screenOf(gate)).toMatch(/"benchmark": "web: r0", "unanswered": true[^]*9 of 10 routes/);
   const withGap = (benchmark: string, more = {}) =>
     simulateGate({ ...short, ...more, gaps: [{ benchmark, unanswered: true, reason: 'rare' }] });
   expect(screenOf((await withGap('shop web: r0')).gate)).toMatch(/\(exit code 0\)[^]*Accepted without an answer: 1 route/);
+  expect((await withGap('web: r0')).exit.code).toBe(0);
   expect((await withGap('shop web: r1')).exit.code).toBe(96);
   expect((await withGap('shop web: ro')).gate.unmatched).toEqual([{ file: 'accepted.json', benchmark: 'shop web: ro' }]);
   expect((await withGap('shop web: r0', { head: { ...RARE, slowdown: 1.8 }, budgetMs: 80_000 })).exit.code).toBe(96);

@@ -6,7 +6,7 @@ import { makeFrame } from '../../../../survey/testing/profiled-request.ts';
 import { GatedRepository } from '../../../testing/gated-repository.ts';
 import { ScenarioExperiment } from '../scenario-experiment.ts';
 import { makeShop, scriptSides } from '../testing/scripted-sides.ts';
-import { addLines } from './add-lines.ts';
+import { addLines, toLineSource } from './add-lines.ts';
 
 const repository = new GatedRepository();
 afterAll(() => repository[Symbol.dispose]());
@@ -26,7 +26,7 @@ async function locate(subject, { stack = [makeFrame('list')], hasTree = true, ..
   if (hasTree) for (const side of ['base', 'head']) context.trees[side].folder = repository.folder;
   const experiment = new ScenarioExperiment(makeShop(), context);
   const routes = { addedRoutes: [{ findings: [cause] }] };
-  const subjects = await addLines([subject, subject], { experiment, routes }, context);
+  const subjects = await addLines([subject, subject], toLineSource({ experiment, routes }), context);
   expect([routes.addedRoutes[0].findings, subjects.length, context.seen.running]).toStrictEqual([[cause], 2, 0]);
   return [subjects[1].causes?.[0].issuedAt, context.seen.starts.length, ...experiment.notes];
 }
