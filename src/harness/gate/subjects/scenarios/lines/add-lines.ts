@@ -36,12 +36,7 @@ export async function addLines(
     if (ofText?.foundBy === 'text') return ofText;
     if (route !== undefined) profiled ??= await profileHead(experiment, context);
     const ofProfile = findInProfiles(cause, profiled?.filter(({ name }) => makeId(name) === makeId(route ?? '')) ?? []);
-    const isRepeated = cause.unit === 'calls' && cause.head > cause.base + 1;
-    return (
-      ofProfile ??
-      ofText ??
-      (isStatement && route !== undefined ? findChangedMention(cause.name, isRepeated, trees, clock) : undefined)
-    );
+    return ofProfile ?? ofText ?? (isStatement && route !== undefined ? findChangedMention(cause.name, trees, clock) : undefined);
   };
   const locate = async (causes: readonly GateCause[], route?: string): Promise<GateCause[]> => {
     const located: GateCause[] = [];

@@ -20,21 +20,20 @@ test.for<[string, string, string, string | undefined]>([
   ['has two old copies', QUERY, `${QUERY}\n${QUERY}`, undefined],
   ['an ORM writes', 'class Item {}', "import { Item } from 'x'\nclass Item {}\nawait order.getItems()", '3 diff'],
   ['two new lines may issue', '', 'Item.find()\norder.items', undefined],
-  ['one of them issues in a loop', '', 'Item.find()\nforeach ($all as $o)\n{\n\n  $o->items();\n}\nItem.count()', '5 diff'],
-  ['one of them issues in a callback', '', 'orders.map((o) => o.getItems())\nItem.find()', '1 diff'],
-  ['two new loops may issue', '', 'a.map(getItems)\nb.map(getItems)', undefined],
 ])('a query that %s', async ([, before, after, expected]) => {
   using repository = new GatedRepository();
   const checkout = repository.folder;
   writeFileSync(join(checkout, 'api.js'), after);
   writeFileSync(join(checkout, 'api.test.js'), QUERY);
-  repository.git('add', '--all');
   mkdirSync(join(checkout, 'base'));
+  // A large project names its main models in hundreds of unchanged files.
+  for (let at = 0; at < 201; at++) for (const side of ['.', 'base']) writeFileSync(join(checkout, side, `${at}.js`), 'item');
+  repository.git('add', '--all', ':!base');
   writeFileSync(join(checkout, 'base/api.js'), before);
   const tree = (folder: string) => ({ folder, project: folder, commit: '', dirty: false });
   const trees = { checkout, base: tree(join(checkout, 'base')), head: tree(checkout) };
   const found =
-    (await findStatementText(STATEMENT, trees, systemClock)) ?? (await findChangedMention(STATEMENT, true, trees, systemClock));
+    (await findStatementText(STATEMENT, trees, systemClock)) ?? (await findChangedMention(STATEMENT, trees, systemClock));
   expect(found && `${found.file}:${found.line} ${found.foundBy}`).toBe(expected && `api.js:${expected}`);
 });
 

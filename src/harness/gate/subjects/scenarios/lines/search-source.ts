@@ -12,7 +12,6 @@ const SOURCE = /\.([cm]?[jt]sx?|py|rb|go|java|kt|scala|cs|php|rs|exs?|sql|xml)$/
 const NOT_PROFILED = /\.(rb|go|cs|php|rs|exs?)$/;
 const NOT_SERVED = /(^|[/._])(tests?|specs?|docs?|migrations?|migrate|fixtures|vendor|node_modules)[/._]/i;
 const COMMENT_OR_IMPORT = /^(\/\/|\/?\*|#|--|import |from \S+ import |use |using )/;
-const LOOP = /^(<\?php )?(for|foreach|while)\b|\bfor \w+ in |(\.|->|array_)(map|flatMap|filter|each|forEach)\b/;
 const PLACEHOLDER = /\?|\$\d+|…|\.{3}/;
 const WORD = /[a-z_]\w*/g;
 const MIN_WORDS = 3;
@@ -27,8 +26,6 @@ interface SourceLine {
   readonly text: string;
   /** Whether BASE's version of the file has no such line. */
   readonly isNew: boolean;
-  /** Whether the line has a loop, or is indented below one. */
-  readonly isInLoop: boolean;
 }
 
 /** Returns the only line at which the statement's text begins, or the only new one among several. */
@@ -38,7 +35,7 @@ export async function findStatementText(statement: string, trees: Trees, clock: 
     .map(listWords)
     .filter(({ length }) => length > 0);
   if (parts.flat().length < MIN_WORDS) return undefined;
-  const found = (await readFilesWith(parts.flat(), trees, clock)).flatMap((lines) => {
+  const found = (await readFilesWith(parts.flat(), 'all', trees, clock)).flatMap((lines) => {
     const places = lines.flatMap((line) => listWords(line.text).map((word) => ({ word, line })));
     const words = places.map(({ word }) => word);
     return places.filter((_, at) => matchesAt(words, at, parts)).map(({ line }) => line);
@@ -52,16 +49,8 @@ export async function findStatementText(statement: string, trees: Trees, clock: 
   );
 }
 
-/**
- * For a query that a library writes: returns the only new line that names its table, or a model of that name.
- * @param isRepeated the only such line in a loop will do too
- */
-export async function findChangedMention(
-  statement: string,
-  isRepeated: boolean,
-  trees: Trees,
-  clock: Clock,
-): Promise<IssuingLine | undefined> {
+/** For a query that a library writes: returns the only new line that names its table, or a model of that name. */
+export async function findChangedMention(statement: string, trees: Trees, clock: Clock): Promise<IssuingLine | undefined> {
   const [, table] = /\b(?:from|into|update)\s+(?:\w+\.)?(\w+)/i.exec(statement.replaceAll(/["`]/g, '')) ?? [];
   const model =
     table
@@ -70,10 +59,11 @@ export async function findChangedMention(
       .at(-1)
       ?.replace(/(ies|s)$/, '') ?? '';
   if (model.length < 3) return undefined;
-  const lines = (await readFilesWith([model], trees, clock)).flat();
-  const mentions = lines.filter(({ isNew, text }) => isNew && text.toLowerCase().includes(model));
-  const inLoops = mentions.filter(({ isInLoop }) => isRepeated && isInLoop);
-  return selectOnly(mentions, 'diff') ?? selectOnly(inLoops, 'diff');
+  const lines = (await readFilesWith([model], 'changed', trees, clock)).flat();
+  return selectOnly(
+    lines.filter(({ isNew, text }) => isNew && text.toLowerCase().includes(model)),
+    'diff',
+  );
 }
 
 /** Whether all changed code is in languages in which no profiler can find the line of a call. */
@@ -112,29 +102,33 @@ function matchesAt(words: readonly string[], start: number, parts: readonly (rea
 }
 
 /** Returns the lines of code of each source file that has all these words. Empty if there are too many to tell them apart. */
-async function readFilesWith(words: readonly string[], { base, head }: Trees, clock: Clock): Promise<SourceLine[][]> {
+async function readFilesWith(
+  words: readonly string[],
+  among: 'all' | 'changed',
+  { base, head }: Trees,
+  clock: Clock,
+): Promise<SourceLine[][]> {
   const patterns = [...new Set(words)].flatMap((word) => ['-e', word]);
   const listed = await git(head.folder, clock, 'grep', '--no-color', '-lziIF', '--all-match', ...patterns);
-  const files = listed?.split('\0').filter(isServedSource) ?? [];
+  const all = listed?.split('\0').filter(isServedSource) ?? [];
+  const isChanged = (file: string): boolean => readSource(join(base.folder, file)) !== readSource(join(head.folder, file));
+  const files = among === 'changed' ? all.filter(isChanged) : all;
   if (files.length > MAX_FILES) return [];
   return files.map((file) => {
-    const before = new Set(readLines(join(base.folder, file)).map(({ text }) => text));
+    const before = new Set(readLines(join(base.folder, file)));
     return readLines(join(head.folder, file))
-      .map(({ text, isInLoop }, at) => ({ file, line: at + 1, text, isInLoop, isNew: !before.has(text) }))
+      .map((text, at) => ({ file, line: at + 1, text, isNew: !before.has(text) }))
       .filter(({ text }) => !COMMENT_OR_IMPORT.test(text));
   });
 }
 
-function readLines(path: string): Pick<SourceLine, 'text' | 'isInLoop'>[] {
-  const source = attempt(() => readFileSync(path, 'utf8')) ?? '';
-  let loopIndent = Infinity;
-  return source
+function readLines(path: string): string[] {
+  return readSource(path)
     .slice(0, MAX_FILE_LENGTH)
     .split('\n')
-    .map((line) => {
-      const text = line.trim();
-      const indent = line.indexOf(text);
-      if (/\w/.test(text) && indent <= loopIndent) loopIndent = LOOP.test(text) ? indent : Infinity;
-      return { text, isInLoop: loopIndent < Infinity };
-    });
+    .map((line) => line.trim());
+}
+
+function readSource(path: string): string {
+  return attempt(() => readFileSync(path, 'utf8')) ?? '';
 }
