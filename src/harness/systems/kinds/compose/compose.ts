@@ -73,6 +73,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
           'needs to know which instance is the leader: give a service the function `role`',
       },
       comesFrom: 'folder',
+      ...(system.app?.tests !== undefined && { hasTests: true }),
       ...(hasComposeFiles(system) ? { needs: ['Docker Compose'] } : { needs: [], whyNoQueries: WHY_NO_QUERIES }),
     };
   },
@@ -84,7 +85,12 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
     if (system.app !== undefined) {
       const folders = [resolve(folder, system.app.cwd)];
       const setup = system.setup?.map(({ command }) => command).join('\n');
-      return { commands: `${system.app.command}\n${JSON.stringify(commands)}`, setup, folders, runsIn: 'host' };
+      return {
+        commands: [system.app.command, system.app.tests, JSON.stringify(commands)].filter(Boolean).join('\n'),
+        setup,
+        folders,
+        runsIn: 'host',
+      };
     }
     const runsIn = services.some(({ build }) => build !== undefined) ? 'build' : 'image';
     return { commands: JSON.stringify(commands), folders: [project.directory], runsIn };
