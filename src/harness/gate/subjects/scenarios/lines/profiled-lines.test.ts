@@ -26,7 +26,7 @@ async function locate(subject, { stack = [makeFrame('list')], hasTree = true, ..
   if (hasTree) for (const side of ['base', 'head']) context.trees[side].folder = repository.folder;
   const experiment = new ScenarioExperiment(makeShop(), context);
   const routes = { addedRoutes: [{ findings: [cause] }] };
-  const subjects = await addLines([subject, subject], toLineSource({ experiment, routes }), context);
+  const subjects = await addLines([subject, subject], toLineSource({ experiment, routes }, context), context);
   expect([routes.addedRoutes[0].findings, subjects.length, context.seen.running]).toStrictEqual([[cause], 2, 0]);
   return [subjects[1].causes?.[0].issuedAt, context.seen.starts.length, ...experiment.notes];
 }
