@@ -180,7 +180,7 @@ test.for([
   [{ sides: [] }, []],
   [{}, ['slower']],
   [{ every: 10, ms: 300 }, ['undecided']],
-])('ten replayed requests with %j decide a suspicion as %j', ([options, verdicts]) => {
+] as const)('ten replayed requests with %j decide a suspicion as %j', ([options, verdicts]) => {
   const [suspect] = findCpuSuspects('shop', withCostly({ length: 10 }), [], []);
   const replayed = { ...suspect, outliers: { ...suspect.outliers, isReplayed: true } };
   expect(judgeCpuSuspects([replayed], withCostly({ length: 10, ...options })).map(({ verdict }) => verdict)).toEqual(verdicts);
