@@ -34,7 +34,7 @@ async function outputOf(args: readonly string[], code: number, env: NodeJS.Proce
 function quote(name: string, args: readonly string[], output: string, parts: readonly RegExp[]): void {
   const chosen = parts.map((part) => known(part.exec(output)?.[0], `the output matches ${part}:\n${output}`).trimEnd());
   const block = new RegExp(`(?<=<!-- ${name} -->\n\`\`\`\n)[^]*?(?=\`\`\`)`);
-  const text = [`$ npx --no-install windtunnel ${args.join(' ')}`, ...chosen, ''].join('\n');
+  const text = [`$ windtunnel ${args.join(' ')}`, ...chosen, ''].join('\n');
   writeFileSync(
     README,
     readFileSync(README, 'utf8').replace(block, () => text),

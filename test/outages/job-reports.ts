@@ -1,4 +1,4 @@
-// Public reports of lost, repeated or delayed jobs, each written anew on the real library. docs/tested.md has the rule of the draw.
+// Public reports of lost, repeated or delayed jobs, each written anew on the real library. README.md has the rule of the draw.
 // `namedBy` was chosen before the first run, so never change it to fit a result.
 
 import type { Outage } from './outages.ts';

@@ -59,7 +59,11 @@ export function anchorsOf(file: string): string[] {
 
 /** The arguments of each `windtunnel` command in a text, up to a comment or an operator of the shell. */
 export function commandsIn(text: string): string[][] {
-  const lines = text.replaceAll('\\\n', ' ').matchAll(/npx --no-install windtunnel ([a-z-](?:'[^'\n]*'|"[^"\n]*"|[^`)\n])*)/g);
+  const lines = text
+    .replaceAll('\\\n', ' ')
+    .matchAll(
+      /(?:npx --no-install |`|[|&] |\$\(|^(?:\$ )?(?:\w+=\S+ )*)windtunnel (?!.*\[options\])([a-z-](?:'[^'\n]*'|"[^"\n]*"|[^`)\n])*)/gm,
+    );
   return [...lines].map(([, line = '']) => {
     const args = [...(line.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [])];
     const end = args.findIndex((arg) => /^(#|\||&|>|2>)/.test(arg));

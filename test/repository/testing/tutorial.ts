@@ -15,6 +15,7 @@ import { blocksOf } from './pages.ts';
 export function followTutorial(folder: string, install: string): number[] {
   const promised: number[] = [];
   let printed = '';
+  let aliases = '';
   for (const { place, language, name, text } of blocksOf('docs/tutorial.md')) {
     const lines = text.trimEnd().split('\n');
     if (name !== undefined) {
@@ -28,7 +29,8 @@ export function followTutorial(folder: string, install: string): number[] {
       for (const line of lines) {
         const code = /# exit code (\d+)$/.exec(line)?.[1];
         if (code !== undefined) promised.push(Number(code));
-        printed = run(line.startsWith('npm install') ? install : line, folder, Number(code ?? 0));
+        if (line.startsWith('alias ')) aliases += `${line}\n`;
+        printed = run(line.startsWith('npm install') ? install : aliases + line, folder, Number(code ?? 0));
       }
     }
   }

@@ -126,11 +126,11 @@ function linkToPages(help: string): string {
   return ON_OTHER_PAGES.reduce((text, [passage, link]) => text.replace(passage, link), help);
 }
 
-/** Indented lines are examples or tables. They become blocks of code, with whole commands. */
+/** Indented lines are examples or tables. They become blocks of code. */
 function notesOf(notes: string): string[] {
   return (notes.match(/(?:^ .*\n?)+|(?:^\S.*\n?)+/gm) ?? []).map((block) => {
     if (!block.startsWith(' ')) return prose(block);
     const lines = block.trimEnd().replaceAll(/^ {1,2}/gm, '');
-    return `\`\`\`\n${lines.replaceAll(/(^|\| |&& |\$\()windtunnel /gm, '$1npx --no-install windtunnel ')}\n\`\`\``;
+    return `\`\`\`\n${lines}\n\`\`\``;
   });
 }
