@@ -3,6 +3,7 @@
 
 import { highMedianOf } from '../../../../../runtime/median.ts';
 import { isCounted } from '../../../../observe/calls/call.ts';
+import { callKey } from '../../../../result/parts/calls.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { type CountedRoute, isCompared, type RouteSide } from '../counts/counted-routes.ts';
 import type { JudgedCounts } from '../counts/judge-counts.ts';
@@ -11,20 +12,32 @@ import type { JudgedCounts } from '../counts/judge-counts.ts';
 const MIN_SIZE_FACTOR = 1.05;
 
 /**
- * Returns the routes of one commit's load for which the other commit makes no call, and sends another response.
+ * Returns the routes of one commit's load for which the other commit makes no call of its own, and sends another response.
  * @param ofOther counts with the other commit's load. The routes that it sends exist there, and are left out
  */
 export function listFallbackRoutes(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
   const other = owner === 'head' ? 'base' : 'head';
   const existing = new Set(ofOther?.routes.filter((route) => route[other].sent > 0).map(({ name }) => name));
+  const common = listCommonCalls((counts?.routes ?? []).map((route) => route[other]));
   return (counts?.routes ?? []).filter(
-    (route) => isCompared(route) && !existing.has(route.name) && makesNoCall(route[other]) && differsInSize(route),
+    (route) => isCompared(route) && !existing.has(route.name) && makesOnly(common, route[other]) && differsInSize(route),
   );
 }
 
-function makesNoCall({ requests }: RouteSide): boolean {
+/** Returns the `callKey`s that most routes with calls have, such as the look-up of a session. A fallback page makes them too. */
+function listCommonCalls(routes: readonly RouteSide[]): Set<string> {
+  const ofRoutes = routes
+    .map(({ requests }) => [...new Set(requests.flatMap(({ calls }) => calls.filter(isCounted).map(callKey)))])
+    .filter(({ length }) => length > 0);
+  const uses = [...Map.groupBy(ofRoutes.flat(), (key) => key)];
+  return new Set(uses.filter(([, { length }]) => length > Math.max(2, ofRoutes.length / 2)).map(([key]) => key));
+}
+
+function makesOnly(keys: ReadonlySet<string>, { requests }: RouteSide): boolean {
   return requests.every(
-    ({ calls, unread }) => !calls.some(isCounted) && [...unread.values()].every((each) => each.roundTrips === 0),
+    ({ calls, unread }) =>
+      calls.filter(isCounted).every((call) => keys.has(callKey(call))) &&
+      [...unread.values()].every((each) => each.roundTrips === 0),
   );
 }
 
