@@ -71,7 +71,7 @@ export interface ComposeFiles {
    * The command that starts an application on this machine, such as 'npm start'. It becomes the service `app`, which gets the
    * requests, and whose calls to the published ports reach the run's own containers.
    */
-  readonly app?: string | HostApp | HostTests;
+  readonly app?: string | HostApp;
   /** Profiles whose services run too. Default: those in COMPOSE_PROFILES. */
   readonly profiles?: readonly string[];
   /** Services that are not started. Other services do not wait for them. */
@@ -106,6 +106,8 @@ export interface ComposeFile extends ComposeFiles {
 }
 
 type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
+/** Released programs expect a command in `ComposeFiles.app`. Tests may have none, so they get their own form of `compose`. */
+type TestOptions = Omit<ProjectOptions, 'app'> & { readonly app: HostTests };
 
 /**
  * The services of a compose file, started for the run and then removed with their volumes. They
@@ -118,12 +120,17 @@ type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
  * ```
  */
 export function compose(file: string, services: ComposeFile['services'], more?: ProjectOptions): ComposeFile;
+export function compose(
+  file: ComposeFiles['file'],
+  services: ComposeFiles['services'],
+  more: TestOptions,
+): Omit<ComposeFiles, 'app'>;
 export function compose(file?: ComposeFiles['file'], services?: ComposeFiles['services'], more?: ProjectOptions): ComposeFiles;
 export function compose(
   file: ComposeFiles['file'] = '.',
   services: ComposeFiles['services'] = {},
-  more: ProjectOptions = {},
-): ComposeFiles {
+  more: ProjectOptions | TestOptions = {},
+): Omit<ComposeFiles, 'app'> {
   return { ...more, kind: 'compose-file', file, services };
 }
 
