@@ -24,14 +24,16 @@ export interface HostApp {
    * 'shared': they change your own files. Default: 'overlay' where that is possible, and otherwise 'copy'.
    */
   readonly files?: 'overlay' | 'copy' | 'shared';
+  /** The command line of the project's tests, which take the place of loads. With it, `compose()` needs no `command`. */
+  readonly tests?: string;
+  /** The tests are stopped if they print nothing and send no request for this long. Default '5m'. */
+  readonly testsTimeout?: Duration;
 }
 
 /** The project's own tests, which run on this machine as an application does. They take the place of the scenario's loads. */
 export interface HostTests extends Partial<HostApp> {
   /** A command line for `sh`, such as 'npx playwright test'. Without `command`, it starts its server, or the compose file has one. */
   readonly tests: string;
-  /** The tests are stopped if they print nothing and send no request for this long. Default '5m'. */
-  readonly testsTimeout?: Duration;
 }
 
 export const hostAppSchema = deferred(() =>
