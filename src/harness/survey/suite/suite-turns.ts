@@ -47,7 +47,7 @@ const MAX_DORMANT_CORES = 0.05;
 const MAX_TRAILING_MS = 500;
 /** Beside a request of this length, reading the CPU clocks costs little, and so does a pause beside one of the second. */
 const LONG_REQUEST_MS = { forCpu: 30, forPause: 200 };
-/** So many requests of each route get a CPU time, however quick it is, because only some of them may compute. */
+/** The number of requests of each route that always get a CPU time, because only some of them may compute. */
 const METERED_REQUESTS = 60;
 const MAX_HABITS = 5_000;
 

@@ -23,7 +23,7 @@ export interface SuiteSurveyOptions
 }
 
 export interface SurveyedSuite {
-  /** Its list `sent` has one request of each route. */
+  /** The list `sent` has one request of each route. */
   readonly reading: SurveyReading;
   /** The number of requests, by the name of their route. */
   readonly counts: ReadonlyMap<string, number>;

@@ -63,7 +63,7 @@ export function fakeSystem(calls: readonly ObservedCall[] = [], earlierRequests 
   const watch = new WorkWatch(options);
   watch.ledger = makeLedger(earlierRequests);
 
-  /** Its requests take no time. @param jobs for each route, the times from a request to the writes of its job */
+  /** Simulated requests take no time. @param jobs for each route, the times from a request to the writes of its job */
   function createSender(jobs: Readonly<Record<string, readonly number[]>>) {
     const names = Object.keys(jobs);
     const sentMs: number[] = [];

@@ -9,7 +9,7 @@ import type { CountedRoute } from './counted-routes.ts';
 const MIN_RISE = { factor: 2, ms: 30 };
 /** One costly request alone raises a suspicion only from this gain on. */
 const MIN_SINGLE_GAIN_MS = 200;
-/** So many requests on new systems clear a suspicion, if none of them is costly. */
+/** The number of requests on new systems that clears a suspicion, if none of them is costly. */
 const CLEARING_REQUESTS = 30;
 
 export interface CpuOutliers {
