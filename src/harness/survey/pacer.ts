@@ -128,7 +128,10 @@ export class Pacer {
         ({ key }) => !this.#endless.has(key) && !(isAbandoned && this.#recurring.has(key)),
       );
       const endMs = findBusyEndMs(heard, busyUntilMs, silenceMs, untilMs);
-      const isQuiet = endMs <= Math.max(busyUntilMs, endedMs + TRAILING_MS);
+      // A loop that follows the response may be between two of its calls.
+      const trailing = heard.filter(({ key, toMs }) => toMs > endedMs && toMs <= endMs && !this.#recurring.has(key));
+      const mayGoOn = trailing.length > 1 && endMs > untilMs - silenceMs;
+      const isQuiet = endMs <= busyUntilMs || (endMs <= endedMs + TRAILING_MS && !mayGoOn);
       if (isQuiet) {
         for (const { key, fromMs } of heard) if (fromMs > endMs) this.#recurring.add(key);
         break;

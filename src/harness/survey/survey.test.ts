@@ -150,6 +150,11 @@ describe.for([false, true])('counts (encrypted: %s)', (isEncrypted) => {
       ['1', '2'],
     ],
     ['a statement right after the response', { routes: [{ ...quick(1), job: { afterMs: 5, statements: 1 } }] }, ['2']],
+    [
+      'a loop that begins with the response, and outlasts the trailing time',
+      { routes: [{ ...quick(1), job: { afterMs: 5, statements: 200 } }, quick(2)] },
+      ['201', '2'],
+    ],
     ['a cache that misses at times', { routes: [{ ...quick(1), more: (round) => 3 * (round % 2) }] }, ['1-4']],
   ])('are exact beside %s', async ([, simulation, expected]) => {
     expect(await count({ ...simulation, isEncrypted })).toEqual(expected);

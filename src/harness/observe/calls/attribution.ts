@@ -5,12 +5,13 @@ import { firstAfter, type Interval, totalMs, unionOf } from '../../../runtime/in
 import { sum } from '../../../runtime/sum.ts';
 import type { UnreadTraffic } from '../../links/call-report.ts';
 import { callKey, linkName } from '../../result/parts/calls.ts';
-import { findIdleTimes, TRAILING_MS, workEndMs } from './background.ts';
+import { findIdleTimes, trailEndMs, TRAILING_MS, workEndMs } from './background.ts';
 import { type Call, CLOCK_SLACK_MS, isCounted, isOfSuite, liesWithin, routeKey, type SentRequest, type Traffic } from './call.ts';
 import { withoutForwarded } from './forwarded-calls.ts';
 import { IdleProfile, type IdleTimes, indexIdleTimes, MAX_CHANCE } from './idle-profile.ts';
 import { MIN_REQUESTS, type OwnShare, type Repeat, type Separated, separateOwnShare, type Signal } from './own-share.ts';
 import { selectReached } from './reach.ts';
+import { addTrailingWork } from './trailing-work.ts';
 
 export { MIN_REQUESTS };
 
@@ -50,7 +51,7 @@ interface AloneRequest extends Omit<Repeat<never>, 'events'> {
 
 /** Returns the requests that were alone, grouped by route. Requests to which a timer has evidently added calls are left out. */
 export function attributeCalls(all: Traffic, minRequests = MIN_REQUESTS): SingleRequest[][] {
-  const traffic = { ...all, calls: withoutForwarded(all.calls) };
+  const traffic = { ...all, requests: addTrailingWork(all), calls: withoutForwarded(all.calls) };
   const steps = (traffic.unread ?? []).map((step) => ({ ...step, fromMs: step.atMs }));
   const idle = indexIdleTimes(findIdleTimes(traffic));
   const routes = [...Map.groupBy(findAloneRequests(traffic, steps, idle), ({ request }) => routeKey(request)).values()].filter(
@@ -95,9 +96,13 @@ function findAloneRequests({ requests, calls, complete }: Traffic, steps: readon
     const nextMs = requests[at + 1]?.fromMs ?? Infinity;
     // Trailing calls of an earlier request do no harm if it had the same route.
     const isAlone = turn !== undefined || (fromMs >= Math.max(busyUntilMs, othersUntilMs + TRAILING_MS) && toMs <= nextMs);
-    const idleFromMs = Math.max(busyUntilMs + TRAILING_MS, idle.starts[0] ?? Infinity);
+    const idleFromMs = Math.max(
+      busyUntilMs + TRAILING_MS,
+      requests[at - 1]?.trailsUntilMs ?? -Infinity,
+      idle.starts[0] ?? Infinity,
+    );
     busyUntilMs = Math.max(busyUntilMs, workEndMs(request));
-    const window = { fromMs, toMs: turn?.at(-1)?.toMs ?? Math.min(toMs + TRAILING_MS, nextMs) };
+    const window = { fromMs, toMs: turn?.at(-1)?.toMs ?? Math.min(trailEndMs(request), nextMs) };
     const recorded = isAlone && request.outcome === 'ok' ? complete.find((each) => liesWithin(window, each)) : undefined;
     if (recorded === undefined) continue;
     const reached = selectReached<Call | Step>(request.service, [

@@ -15,10 +15,13 @@ export function workEndMs({ toMs, outcome, quietFromMs }: SentRequest): number {
   return outcome === 'abandoned' ? (quietFromMs ?? toMs + ABANDONED_MS) : toMs;
 }
 
+/** Returns the time until which a call may be the request's own. */
+export function trailEndMs(request: SentRequest): number {
+  return Math.max(workEndMs(request) + TRAILING_MS, request.trailsUntilMs ?? -Infinity);
+}
+
 export function findIdleTimes({ requests, complete }: Traffic): Interval[] {
-  const busy = unionOf(
-    requests.flatMap((each) => each.turn ?? { fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: workEndMs(each) + TRAILING_MS }),
-  );
+  const busy = unionOf(requests.flatMap((each) => each.turn ?? { fromMs: each.fromMs - CLOCK_SLACK_MS, toMs: trailEndMs(each) }));
   return complete.flatMap((window) => holesOf(window, busy));
 }
 
@@ -36,6 +39,11 @@ export class Background {
       if (call.fromMs > (idle[firstAfter(starts, call.fromMs) - 1]?.toMs ?? -Infinity)) continue;
       this.#idleCalls.set(callKey(call), (this.#idleCalls.get(callKey(call)) ?? 0) + 1);
     }
+  }
+
+  /** The `callKey`s of the calls that were made while no request was in flight. */
+  get keys(): string[] {
+    return [...this.#idleCalls.keys()];
   }
 
   /** Whether the system would have made at least half of these calls in that time without any request. */

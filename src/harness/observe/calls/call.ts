@@ -42,6 +42,10 @@ export interface SentRequest extends Interval {
   readonly service?: string | undefined;
   /** For an abandoned request: the time from which the survey has seen the system quiet. */
   readonly quietFromMs?: number | undefined;
+  /** The time until which calls followed the response without a break, if that is longer than usual. */
+  readonly trailsUntilMs?: number;
+  /** Whether the survey asked for a made-up path in place of the route's own. */
+  readonly isDecoy?: true;
   /** The servers outside the run to which connections were blocked during the request. Only the survey looks. */
   readonly outside?: readonly string[] | undefined;
   /** For a request of a test suite: the times in which it may have begun calls. */
