@@ -55,6 +55,15 @@ export function answerRoute(scenario: string, route: CountedRoute, readings: Pas
       );
 }
 
+/** Answers a route whose counting has ended before its few costly requests could be told from chance. */
+export function answerOutlier(scenario: string, route: CountedRoute): Question {
+  return leaveOpen(
+    { ...askRoute(scenario, route), figure: 'rare requests' },
+    `${route.name} exceeded a count's limit in HEAD, but too rarely in ${plural(route.head.requests.length, 'request')} to rule out chance`,
+    'Let the load reach that branch more often, or shorten its iterations.',
+  );
+}
+
 /** Lists the routes that only the warm-up has sent, such as a login. */
 export function listFirstOnlyRoutes(scenario: string, { base, head }: PassReadings): Question[] {
   const routes = new Map([...base.warmUp, ...head.warmUp].map((route) => [routeKey(route), route]));

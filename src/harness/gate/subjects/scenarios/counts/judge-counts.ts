@@ -6,7 +6,7 @@ import type { GateSubject } from '../../../../result/documents/gate.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
 import type { SurveyReading } from '../../../../survey/survey.ts';
 import type { Threshold } from '../../../lists/thresholds.ts';
-import { answerLinks, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
+import { answerLinks, answerOutlier, answerRoute, listFirstOnlyRoutes, nameRoute } from './count-questions.ts';
 import {
   alwaysFails,
   type CountedRoute,
@@ -50,6 +50,8 @@ interface RouteVerdict {
   readonly route: CountedRoute;
   readonly subjects: readonly GateSubject[];
   readonly isDoubtful: boolean;
+  /** Whether an exact count exceeds the limit, but in too few requests for a row. */
+  readonly hasOutlier: boolean;
 }
 
 /** A range that is open after this many requests stays so. They also clear a suspicion from the requests without pauses. */
@@ -88,6 +90,9 @@ export function judgeCounts(scenario: string, readings: PassReadings, thresholds
     })),
     questions: [
       ...kept.map((route) => answerRoute(scenario, route, readings)),
+      ...judged
+        .filter(({ hasOutlier, subjects }) => hasOutlier && !subjects.some(isFlagged))
+        .map(({ route }) => answerOutlier(scenario, route)),
       ...listFirstOnlyRoutes(scenario, readings),
       ...answerLinks(scenario, readings),
       ...workers.map(({ question }) => question),
@@ -140,7 +145,12 @@ function judgeRoutes(routes: readonly CountedRoute[], context: CountContext): Ro
     const withAll = open.has(routeKey(route)) ? highest?.get(routeKey(route)) : undefined;
     const { subjects, hasOutlier } = withAll === undefined ? judgeRoute(route, context) : judgeRanges(route, withAll, context);
     const mayClose = (each: GateSubject): boolean => !isOpenRange(each) || countRequests(route) < MAX_DOUBTED_REQUESTS;
-    return { route, subjects, isDoubtful: hasOutlier || subjects.some((each) => each.fewSamples === true && mayClose(each)) };
+    return {
+      route,
+      subjects,
+      hasOutlier,
+      isDoubtful: hasOutlier || subjects.some((each) => each.fewSamples === true && mayClose(each)),
+    };
   });
 }
 
@@ -153,7 +163,7 @@ function addSuspicion(verdict: RouteVerdict, rough: ReadonlyMap<string, CountedR
   const judged = judgeRoute(all, context);
   const suspects = judged.subjects.filter(isFlagged).map((each) => ({ ...each, ...UNCONFIRMED }));
   return {
-    route,
+    ...verdict,
     subjects: selectWorstOfEach([...subjects, ...suspects]),
     isDoubtful: verdict.isDoubtful || judged.hasOutlier || suspects.length > 0,
   };
