@@ -178,6 +178,7 @@ Examples:
           loaded.planWithout?.(requests).then((scenario) => scenario && withOverrides(scenario, overrides)),
         findLoadOfBase: (scenario, trees) =>
           findLoadOfBase(inputs, scenario, trees, cleanup).then((ofBase) => ofBase && withOverrides(ofBase, overrides)),
+        isLoadUnversioned: inputs.kind === 'described' && (inputs.traffic?.kind === 'url' || inputs.traffic?.kind === 'openapi'),
         commands,
         headEnvironment: canaryEnvironment,
         injection,

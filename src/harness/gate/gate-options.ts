@@ -35,6 +35,8 @@ export interface GateOptions extends Pick<PlayOptions, 'clock' | 'signal' | 'onP
   readonly planWithout?: ((requests: readonly FailingRequest[]) => Promise<ValidScenario | undefined>) | undefined;
   /** Returns a scenario with BASE's version of its load. Undefined unless the commits differ in it. @throws ExpectedError */
   readonly findLoadOfBase?: (scenario: ValidScenario, trees: Trees) => Promise<ValidScenario | undefined>;
+  /** Whether the load is no file of the commits, so that it may ask BASE for routes that only HEAD has. */
+  readonly isLoadUnversioned?: boolean;
   /** Shell commands of other benchmark runners. */
   readonly commands?: readonly string[];
   /** Environment variables for HEAD's nodes in scenarios. Used to start nodes with known defects. */

@@ -7,6 +7,7 @@ import type { Edge, LinkGap } from '../links/call-report.ts';
 import type { RouteNames } from '../links/route-names.ts';
 import type { SingleStep, StepOrder } from '../load/generators/single-rounds.ts';
 import { attributeCalls, MIN_REQUESTS, type SingleRequest } from '../observe/calls/attribution.ts';
+import { Background } from '../observe/calls/background.ts';
 import { nameTraffic } from '../observe/calls/call-names.ts';
 import type { UnreadLink } from '../observe/calls/call-totals.ts';
 import { attributeInOrder } from '../observe/calls/calls-in-order.ts';
@@ -62,6 +63,8 @@ export interface SurveyReading extends Pick<SurveyLinks, 'routeTable'> {
   readonly single: readonly SingleRequest[];
   /** The requests that a focus has left without pauses. They are in no other list, and their calls are not exact. */
   readonly unpaced?: Pick<SurveyReading, 'sent' | 'single'>;
+  /** The `callKey`s of the calls that were made between requests, by timers or jobs. */
+  readonly idleCalls?: readonly string[];
   /** Whether some requests are missing from `single` because there were too many calls to keep. */
   readonly isTruncated: boolean;
   /** Whether this reading is the first in which some slugs are one route. */
@@ -76,7 +79,7 @@ export interface SurveyReading extends Pick<SurveyLinks, 'routeTable'> {
 }
 
 /** Limits the pauses of a round to the routes that need an exact count. */
-export interface RoundFocus {
+export interface RoundFocus extends Pick<StepOrder, 'decoy'> {
   /** Their `routeKey`s. */
   readonly routes: ReadonlySet<string>;
   /** Whether the other routes get a CPU time too. Reading it can take longer than a request. Default false. */
@@ -206,6 +209,7 @@ export class Survey {
         .flat()
         .map((request) => ({ ...request, profiles: new Map([...samplesOf(request), ...(request.profiles ?? [])]) })),
       ...(unpaced && { unpaced: { sent: unpaced.requests, single: attributeInOrder(unpaced) } }),
+      idleCalls: new Background(traffic).keys,
       isTruncated: this.#log?.isTruncated === true,
       hasLinks,
       hasStatements,
@@ -278,18 +282,22 @@ export class Survey {
     const idleCores = this.#isPaced ? this.#readIdleCores?.() : undefined;
     const endGoProfiles = goProfiler && (await goProfiler.begin());
     const readCpu = this.#log !== undefined && (this.#isPaced || focus?.measuresCpu === true) ? startCpuMeter?.() : undefined;
-    const step = await sender.step({ originMs: this.#originMs, keepsThinkTime });
+    const step = await sender.step({ originMs: this.#originMs, keepsThinkTime, decoy: focus?.decoy });
     const cpuMs = step.requests.length === 1 ? readCpu?.() : undefined;
     const profiles = endGoProfiles && (await endGoProfiles());
     const outside = outsideGuard && (await outsideGuard.take());
-    const requests = step.requests.map((each): SentRequest => ({
-      ...links.describeRequest(each),
-      round: this.#rounds,
-      cpuMs,
-      idleCores,
-      profiles,
-      outside: each.outside ?? outside,
-    }));
+    const requests = step.requests.map((each): SentRequest => {
+      const described = links.describeRequest(each);
+      return {
+        ...described,
+        ...(focus?.decoy !== undefined && focus.routes.has(routeKey(described)) && { isDecoy: true }),
+        round: this.#rounds,
+        cpuMs,
+        idleCores,
+        profiles,
+        outside: each.outside ?? outside,
+      };
+    });
     if (requests.length > 0 && this.#isPaced) this.#readIdleCores = this.#startIdleMeter();
     if (requests.length > 0) this.#pacer.learn(requests);
     if (this.#log === undefined) this.#warmUp.push(...requests);

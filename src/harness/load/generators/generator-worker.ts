@@ -212,7 +212,7 @@ class GeneratorHost {
         const players = { drivers: this.#drivers, started: this.#started, generators: this.#data.share.of, random: this.#random };
         if (message.type === 'repeat-writes')
           return this.#post({ type: 'repeated-writes', writes: await repeatWrites(single, message.order, players, systemClock) });
-        const order = { originMs: message.sharedOriginMs - sharedTimeOffsetMs(), keepsThinkTime: message.keepsThinkTime };
+        const order = { ...message, originMs: message.sharedOriginMs - sharedTimeOffsetMs() };
         return this.#post({ type: 'sent-single', step: await single.step(order, players) });
       }
       case 'cancel-single':

@@ -255,8 +255,8 @@ export class Generators {
   }
 
   /** Carries out one step of `SingleRounds` in the first generator, while no load runs. @throws GeneratorError */
-  async stepSingle({ originMs, keepsThinkTime }: StepOrder): Promise<SingleStep> {
-    const message = { type: 'send-single', sharedOriginMs: originMs + sharedTimeOffsetMs(), keepsThinkTime } as const;
+  async stepSingle({ originMs, ...order }: StepOrder): Promise<SingleStep> {
+    const message = { type: 'send-single', sharedOriginMs: originMs + sharedTimeOffsetMs(), ...order } as const;
     return (await known(this.#threads[0], 'there is a generator').ask(message, 'sent-single')).step;
   }
 

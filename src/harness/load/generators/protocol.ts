@@ -19,7 +19,7 @@ import type { LoadSummary } from '../users/running-load.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
 import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
-import type { SingleStep } from './single-rounds.ts';
+import type { SingleStep, StepOrder } from './single-rounds.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
 import type { Acknowledged } from '../../workloads/acknowledgements.ts';
@@ -82,7 +82,7 @@ export type ToGenerator =
   /** Prepares another `begin`, after the load has ended. With `slices`, that load lasts for their period. */
   | { readonly type: 'reset'; readonly slices?: Slices | undefined }
   /** Carries out one step of `SingleRounds`. It needs the scenario's `countCalls`, and goes to the first generator. */
-  | { readonly type: 'send-single'; readonly sharedOriginMs: number; readonly keepsThinkTime: boolean }
+  | ({ readonly type: 'send-single'; readonly sharedOriginMs: number } & Omit<StepOrder, 'originMs'>)
   | { readonly type: 'repeat-writes'; readonly order: WriteOrder }
   | { readonly type: 'cancel-single' }
   | { readonly type: 'was-blocked'; readonly address: string }

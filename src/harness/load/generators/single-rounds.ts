@@ -10,6 +10,7 @@ import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import type { ConnectOptions, Drivers } from './connect.ts';
 import { type EndedRequest, planRound, SingleRequests } from './single-requests.ts';
 import { SurveyResponses } from '../../workloads/http/survey-responses.ts';
+import type { DecoyTarget } from '../../workloads/http/decoys.ts';
 import { DEADLINE_EXCEEDED } from '../../workloads/http/answer.ts';
 
 /** A longer iteration is cut off. The survey's pauses count only for a load that has been cut off before, as an endless one is. */
@@ -23,6 +24,8 @@ export interface StepOrder {
   readonly originMs: number;
   /** Whether flows pause as long as they say. */
   readonly keepsThinkTime: boolean;
+  /** The route whose requests go to a made-up path. */
+  readonly decoy?: DecoyTarget | undefined;
 }
 
 /** Everything that has ended since the previous step. */
@@ -101,7 +104,8 @@ export class SingleRounds {
    * Lets the waiting request go, or begins a round, in which each load or each choice of a mix runs once. Resolves when the next
    * request waits, or the round is over. Checked loads are left out, because their histories must have every operation.
    */
-  step({ originMs, keepsThinkTime }: StepOrder, players: RoundPlayers): Promise<SingleStep> {
+  step({ originMs, keepsThinkTime, decoy }: StepOrder, players: RoundPlayers): Promise<SingleStep> {
+    this.responses.decoys.target = decoy;
     const [step, release] = [Promise.withResolvers<SingleStep>(), this.#release];
     [this.#step, this.#release, this.#keepsThinkTime] = [step, undefined, keepsThinkTime];
     if (release !== undefined) release();
@@ -163,6 +167,7 @@ export class SingleRounds {
   }
 
   #record(request: EndedRequest): void {
+    this.responses.decoys.endRequest(request);
     const { isEmptyList, wasSent, outside } = this.responses.endRequest(
       request.outcome === 'ok',
       request.code === DEADLINE_EXCEEDED,

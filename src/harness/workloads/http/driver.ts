@@ -110,13 +110,15 @@ export class HttpDriver implements Driver<NumberedAction> {
     made.then((found) => start(found, afterPause(caller, clock.now() - askedMs)), refuse);
   }
 
-  #start(operation: NumberedAction, outgoing: Outgoing, connections: HttpConnections, caller: Caller, timeoutMs: number): void {
+  #start(operation: NumberedAction, given: Outgoing, connections: HttpConnections, caller: Caller, timeoutMs: number): void {
+    const survey = this.#surveyResponses?.();
+    const outgoing = given.withPath(survey?.divert(given));
     if (outgoing.method !== operation.operation) listUnder(outgoing.method, operation);
     if (caller.signal.aborted) {
       answerLater(caller, unanswered(outgoing, CANCELLED, false));
       return;
     }
-    const substitute = this.#surveyResponses?.()?.substitute(outgoing);
+    const substitute = survey?.substitute(outgoing);
     if (substitute === UNAVAILABLE) return answerLater(caller, unanswered(outgoing, `HTTP_${substitute.status}`, false));
     if (substitute !== undefined) return answerLater(caller, { outcome: 'ok' });
     this.#watch(caller.signal);

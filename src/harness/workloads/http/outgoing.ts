@@ -85,6 +85,11 @@ export class Outgoing {
     return !(this.#given.body instanceof Readable);
   }
 
+  /** @param path includes the query. Default: the request stays as it is */
+  withPath(path: string | undefined): Outgoing {
+    return path === undefined ? this : new Outgoing({ ...this.#given, path });
+  }
+
   /** Returns this request as it is sent after redirects. As with curl, another origin gets no credentials. */
   redirectTo({ method, url, keepsBody, isForeign }: RequestTarget): Outgoing {
     const { headers, body } = this.#given;

@@ -6,6 +6,7 @@ import type { KeptResponse, ResponseWatcher, WatchedRequest } from '../response-
 import { isExpected } from './answer.ts';
 import { decompressed } from './decoding.ts';
 import type { AnswerReader, Headers } from './read-exchange.ts';
+import { Decoys } from './decoys.ts';
 import { HangingRoutes } from './hanging-routes.ts';
 
 /** Limits for the responses that are kept to answer repeated reads. */
@@ -18,6 +19,7 @@ export const UNAVAILABLE: KeptResponse = { status: 503, headers: {}, body: Buffe
 
 export class SurveyResponses implements ResponseWatcher {
   readonly hanging: HangingRoutes = new HangingRoutes();
+  readonly decoys: Decoys = new Decoys();
   withholdsDeletions = false;
   replaysReads = false;
   /** Turned off for good if a flow needs fresh responses, as for a token that works only once. */
@@ -32,6 +34,10 @@ export class SurveyResponses implements ResponseWatcher {
 
   beginRound(): void {
     this.#readInRound.clear();
+  }
+
+  divert(outgoing: WatchedRequest): string | undefined {
+    return this.decoys.divert(outgoing);
   }
 
   substitute(outgoing: WatchedRequest): KeptResponse | undefined {

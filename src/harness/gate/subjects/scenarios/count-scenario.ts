@@ -52,7 +52,7 @@ export async function countScenario(
     const { name } = scenario;
     return { summary: { name, measures: [], notCompared: 'unaffected' }, answers: [{ topic: 'scenario', name, answer: 'held' }] };
   }
-  const chosen = await chooseLoad(scenario, ofBase, context);
+  const chosen = await chooseLoad(scenario, ofBase, problem === undefined ? context : { ...context, isLoadUnversioned: true });
   const { experiment, failure } = chosen;
   if (problem !== undefined) experiment.notes.add(problem);
   if (failure !== undefined && experiment.isBroken('base')) {

@@ -11,8 +11,9 @@ import { alwaysFails, type CountedRoute } from '../counts/counted-routes.ts';
 import type { LoadTrial } from '../round-verdict.ts';
 import { answerUntimed } from '../scenario-questions.ts';
 import { type CountedLoad, countLoad, type LoadContext, makeSurroundings } from './count-load.ts';
-import { listFallbackRoutes } from './fallback-routes.ts';
+import { listFallbackRoutes, listSuspects } from './fallback-routes.ts';
 import { type CountsByLoad, listMisfits, type MergedCounts, mergeCounts } from './merge-counts.ts';
+import { probeFallbacks } from './probe-fallbacks.ts';
 
 export interface ChosenLoad extends CountedLoad {
   readonly merged?: MergedCounts;
@@ -62,13 +63,29 @@ async function tryBothLoads(
   context.onNote?.(NOTES.changed);
   const passesTrial = trial.base === undefined || trial.head !== undefined;
   // If HEAD's load works, BASE's only shows the routes that HEAD's no longer sends.
-  const base = await countLoad(ofBase, passesTrial && fits(head, 'head') ? { ...context, countsOnly: true } : context);
-  const fitsBase = passesTrial && fits(head, 'head', base);
-  const byLoad = { head: head.counts, base: base.counts };
+  const surelyFits = passesTrial && fits(head, 'head') && listSuspects(head.counts, 'head').length === 0;
+  const base = await countLoad(ofBase, surelyFits ? { ...context, countsOnly: true } : context);
+  const probe = async (
+    load: ValidScenario,
+    owner: 'base' | 'head',
+    own: CountedLoad,
+    other: CountedLoad,
+  ): Promise<CountedRoute[]> => {
+    const known = listFallbackRoutes(own.counts, owner, other.counts);
+    const suspects = listSuspects(own.counts, owner, other.counts).filter((route) => !known.includes(route));
+    if (suspects.length === 0) return [];
+    await base.experiment[Symbol.asyncDispose]();
+    return probeFallbacks(load, suspects, owner, context);
+  };
+  const added = await probe(scenario, 'head', head, base);
+  const removed = await probe(ofBase, 'base', base, head);
+  const fitsBase = passesTrial && added.length === 0 && fits(head, 'head', base);
+  const byLoad = { head: head.counts, base: base.counts, probed: [...added, ...removed] };
   const open = answerFailuresOfHead(scenario, trial);
   if (
     !fitsBase &&
     head.counts !== undefined &&
+    removed.length === 0 &&
     fits(base, 'base', head) &&
     (await tryRound(base, context)).failsMoreInHead !== true
   ) {
@@ -90,10 +107,14 @@ async function tryBothLoads(
 /** For a load without a version of BASE: drops the requests that always fail there, because they would spoil all rounds. */
 async function reduceLoad(scenario: ValidScenario, first: CountedLoad, context: LoadContext): Promise<ChosenLoad> {
   const dropped: CountedRoute[] = [];
+  const suspects = context.isLoadUnversioned === true ? listSuspects(first.counts, 'head') : [];
+  if (suspects.length > 0) await first.experiment[Symbol.asyncDispose]();
+  const probed = suspects.length === 0 ? [] : await probeFallbacks(scenario, suspects, 'head', context);
   let current = first;
   while (current.counts !== undefined && current.experiment.deaths.length === 0) {
     const failing = current.counts.routes.filter(
-      ({ base, operation }) => alwaysFails(base) && !dropped.some((each) => each.operation === operation),
+      (route) =>
+        (alwaysFails(route.base) || probed.includes(route)) && !dropped.some(({ operation }) => operation === route.operation),
     );
     const replanned =
       failing.length === 0 ? undefined : await context.planWithout?.([...dropped, ...failing].map(describeDropped));
@@ -102,7 +123,12 @@ async function reduceLoad(scenario: ValidScenario, first: CountedLoad, context: 
     await current.experiment[Symbol.asyncDispose]();
     current = await countLoad(replanned, context);
   }
-  const chosen = await timeWithoutMisfits(dropped.length === 0 ? scenario : undefined, current, context);
+  const chosen = await timeWithoutMisfits(
+    dropped.length === 0 ? scenario : undefined,
+    current,
+    current === first ? probed : [],
+    context,
+  );
   const leftOut = dropped.map(describeDropped).map(({ operation, reason }): Question => {
     chosen.experiment.notes.add(`${operation} is left out: ${reason}.`);
     return { topic: 'route', name: makeId(scenario.name, operation), answer: 'outside the scope', reason };
@@ -113,17 +139,22 @@ async function reduceLoad(scenario: ValidScenario, first: CountedLoad, context: 
   return { ...chosen, merged: { ...merged, added, questions: [...merged.questions, ...leftOut] } };
 }
 
-/** @param scenario given if its loads may be dropped one by one, as those of --url */
+/**
+ * @param scenario given if its loads may be dropped one by one, as those of --url
+ * @param probed the routes that get a fallback page in BASE
+ */
 async function timeWithoutMisfits(
   scenario: ValidScenario | undefined,
   head: CountedLoad,
+  probed: readonly CountedRoute[],
   context: LoadContext,
 ): Promise<ChosenLoad> {
   const { counts, experiment } = head;
-  const byLoad = { head: counts };
-  const misfits = counts === undefined || experiment.deaths.length > 0 ? [] : listMisfits(counts, 'head');
-  const trial = misfits.length === 0 ? {} : await tryRound(head, context);
-  if (trial.base === undefined || trial.head !== undefined) return conclude(head, byLoad);
+  const byLoad = { head: counts, probed };
+  const misfits = counts === undefined || experiment.deaths.length > 0 ? [] : [...listMisfits(counts, 'head'), ...probed];
+  if (misfits.length === 0 || !experiment.hasRounds) return conclude(head, byLoad);
+  const trial = await tryRound(head, context);
+  if ((trial.base === undefined && probed.length === 0) || trial.head !== undefined) return conclude(head, byLoad);
   const isKept = (load: string | undefined): boolean => !misfits.some((route) => route.load === load);
   const loads = Object.entries(scenario?.loads ?? {}).filter(([name]) => isKept(name));
   const losesOthers = counts?.routes.some((route) => !isKept(route.load) && !misfits.includes(route));

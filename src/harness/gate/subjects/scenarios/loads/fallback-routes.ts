@@ -12,16 +12,22 @@ import type { JudgedCounts } from '../counts/judge-counts.ts';
 const MIN_SIZE_FACTOR = 1.05;
 
 /**
- * Returns the routes of one commit's load for which the other commit makes no call of its own, and sends another response.
+ * Returns the routes of one commit's load to which the other commit sends another response.
  * @param ofOther counts with the other commit's load. The routes that it sends exist there, and are left out
  */
-export function listFallbackRoutes(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
+export function listSuspects(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
   const other = owner === 'head' ? 'base' : 'head';
   const existing = new Set(ofOther?.routes.filter((route) => route[other].sent > 0).map(({ name }) => name));
-  const common = listCommonCalls((counts?.routes ?? []).map((route) => route[other]));
   return (counts?.routes ?? []).filter(
-    (route) => isCompared(route) && !existing.has(route.name) && makesOnly(common, route[other]) && differsInSize(route),
+    (route) => isCompared(route) && !existing.has(route.name) && differInSize(route.base.requests, route.head.requests),
   );
+}
+
+/** Returns the suspects for which the other commit makes no call of its own. The other suspects need a probe. */
+export function listFallbackRoutes(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
+  const other = owner === 'head' ? 'base' : 'head';
+  const common = listCommonCalls((counts?.routes ?? []).map((route) => route[other]));
+  return listSuspects(counts, owner, ofOther).filter((route) => makesOnly(common, route[other]));
 }
 
 /** Returns the `callKey`s that most routes with calls have, such as the look-up of a session. A fallback page makes them too. */
@@ -41,7 +47,7 @@ function makesOnly(keys: ReadonlySet<string>, { requests }: RouteSide): boolean 
   );
 }
 
-function differsInSize({ base, head }: CountedRoute): boolean {
-  const sizes = [base, head].map(({ requests }) => highMedianOf(requests.flatMap(({ responseBytes }) => responseBytes ?? [])));
+export function differInSize(...samples: readonly RouteSide['requests'][]): boolean {
+  const sizes = samples.map((requests) => highMedianOf(requests.flatMap(({ responseBytes }) => responseBytes ?? [])));
   return Math.max(...sizes) > MIN_SIZE_FACTOR * Math.min(...sizes);
 }

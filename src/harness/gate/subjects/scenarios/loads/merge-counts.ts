@@ -11,7 +11,10 @@ import type { JudgedCounts } from '../counts/judge-counts.ts';
 import { listFallbackRoutes } from './fallback-routes.ts';
 
 /** The counts with HEAD's load on both sides, with BASE's on both, and with each side's own. */
-export type CountsByLoad = { readonly [Load in Side | 'own']?: JudgedCounts | undefined };
+export type CountsByLoad = { readonly [Load in Side | 'own']?: JudgedCounts | undefined } & {
+  /** The routes among these counts for which a probe has found a fallback page in the other commit. */
+  readonly probed?: readonly CountedRoute[];
+};
 
 export interface MergedCounts extends Pick<JudgedCounts, 'changes' | 'losses' | 'questions'> {
   readonly added: readonly CountedRoute[];
@@ -62,11 +65,15 @@ export function mergeCounts(scenario: string, chosen: JudgedCounts, byLoad: Coun
   };
 }
 
-/** Without the other commit's load, nothing shows that it lacks a route. */
-function decideFallbacks(only: Side, byLoad: CountsByLoad): [name: string, Outcome][] {
+/** Returns the routes of one commit's load that get a fallback page in the other. Without the other's load, only a probe tells. */
+function listMissingRoutes(only: Side, byLoad: CountsByLoad): CountedRoute[] {
   const ofOther = byLoad[only === 'head' ? 'base' : 'head'] ?? byLoad.own;
-  if (ofOther === undefined) return [];
-  return listFallbackRoutes(byLoad[only], only, ofOther).map((route) => [route.name, { only, route }]);
+  const probed = byLoad.probed?.filter((route) => byLoad[only]?.routes.includes(route)) ?? [];
+  return ofOther === undefined ? probed : [...probed, ...listFallbackRoutes(byLoad[only], only, ofOther)];
+}
+
+function decideFallbacks(only: Side, byLoad: CountsByLoad): [name: string, Outcome][] {
+  return listMissingRoutes(only, byLoad).map((route) => [route.name, { only, route }]);
 }
 
 function decideRoute(name: string, all: readonly JudgedCounts[], { head, base, own }: CountsByLoad): Outcome | undefined {

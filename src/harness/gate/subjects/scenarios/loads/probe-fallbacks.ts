@@ -1,0 +1,89 @@
+// Recognises a fallback page that makes queries of its own: a made-up path gets the same response with the same queries.
+//
+// The probe has systems of its own, because an unknown path may break a flow halfway, or end a fragile server.
+
+import { createCleanup } from '../../../../../runtime/clean-up.ts';
+import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
+import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
+import { isCounted, routeKey } from '../../../../observe/calls/call.ts';
+import { callKey } from '../../../../result/parts/calls.ts';
+import type { CountingPass } from '../../../../run/turns.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+import { blaming } from '../both-sides.ts';
+import type { CountedRoute } from '../counts/counted-routes.ts';
+import { SideLauncher } from '../side-launcher.ts';
+import { toCountable } from '../turn-plan.ts';
+import { type LoadContext, makeSurroundings } from './count-load.ts';
+import { differInSize } from './fallback-routes.ts';
+
+/** The first request may fill a cache, or meet a timer. */
+const DECOYS = 3;
+/** A flow may send a route in only some iterations. */
+const MAX_ROUNDS = 30;
+
+type DecoyTest = (route: CountedRoute, decoy: SingleRequest) => boolean;
+
+/**
+ * Returns the suspects that only `owner` tells from a made-up path. No other system of the scenario may run.
+ * @param scenario has the load that sends them
+ */
+export async function probeFallbacks(
+  scenario: ValidScenario,
+  suspects: readonly CountedRoute[],
+  owner: Side,
+  context: LoadContext,
+): Promise<CountedRoute[]> {
+  const other = owner === 'head' ? 'base' : 'head';
+  const launcher = new SideLauncher(scenario.name, context);
+  const surroundings = makeSurroundings(context, `count ${scenario.name}`);
+  const countable = toCountable(scenario);
+  const select = async (side: Side, routes: readonly CountedRoute[], test: DecoyTest): Promise<CountedRoute[]> => {
+    if (routes.length === 0 || countable === undefined) return [];
+    await using cleanup = createCleanup();
+    const running = await launcher.start(side, countable, surroundings, cleanup);
+    context.onStep(`${scenario.name}, looking for a fallback page in ${side.toUpperCase()}`);
+    const pass = await blaming(side, surroundings, running.beginPass({ keepsThinkTime: false }));
+    const found: CountedRoute[] = [];
+    for (const route of routes) if (await blaming(side, surroundings, sendDecoys(pass, route, test))) found.push(route);
+    return found;
+  };
+  const hasSizeOf = (side: Side, route: CountedRoute, decoy: SingleRequest): boolean =>
+    !differInSize(route[side].requests, [decoy]);
+  try {
+    const unknown = await select(
+      other,
+      suspects,
+      (route, decoy) =>
+        hasSizeOf(other, route, decoy) && route[other].requests.some((each) => describeCalls(each) === describeCalls(decoy)),
+    );
+    // A route with a parameter, such as /search/WORD, serves made-up paths too. Their response has then changed with the route's.
+    return await select(owner, unknown, (route, decoy) => hasSizeOf(other, route, decoy) && !hasSizeOf(owner, route, decoy));
+  } catch (error) {
+    if (!(error instanceof ExperimentError)) throw error;
+    context.onNote?.(`The search for a fallback page failed, so all routes are compared: ${error.message}`);
+    return [];
+  }
+}
+
+/** Resolves with whether a request to a made-up path succeeded, and passed the test. */
+async function sendDecoys(pass: CountingPass, route: CountedRoute, test: DecoyTest): Promise<boolean> {
+  const key = routeKey(route);
+  const focus = { routes: new Set([key]), decoy: { load: route.load, operation: route.operation } };
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    await pass.playRound(focus);
+    const reading = await pass.read();
+    const parts = [reading, reading.unpaced ?? { sent: [], single: [] }];
+    const decoys = parts.flatMap(({ sent }) => sent).filter((each) => each.isDecoy && routeKey(each) === key);
+    const counted = parts.flatMap(({ single }) => single).filter((each) => each.isDecoy && routeKey(each) === key);
+    if (counted.some((each) => test(route, each))) return true;
+    if (decoys.length >= DECOYS || decoys.length > counted.length) break;
+  }
+  return false;
+}
+
+/** A page that looks its path up runs the same query for a made-up one, but finds no row. */
+function describeCalls({ calls }: SingleRequest): string {
+  const kinds = calls.filter(isCounted).map((call) => `${callKey(call)} ${call.rows === 0}`);
+  return [...new Set(kinds)].sort().join('\n');
+}
