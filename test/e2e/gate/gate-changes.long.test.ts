@@ -1,13 +1,7 @@
 // Gates pull requests that change a load together with its API, or that repair a system.
 
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
-import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
-import { type Gate, gateSchema } from '../../../src/harness/result/documents/gate.ts';
-
-type Files = Readonly<Record<string, string>>;
+import { type Files, gateChange, NIGHTLY } from './gate-change.ts';
 
 /** @param responses by path */
 function makeShop(responses: Readonly<Record<string, unknown>>, iteration: string, setup = ''): Files {
@@ -28,27 +22,6 @@ function makeShop(responses: Readonly<Record<string, unknown>>, iteration: strin
   };
 }
 
-async function gateChange(base: Files, head: Files, exitCode: number, flags = ['--counts-only']): Promise<Gate> {
-  using repository = new GatedRepository();
-  mkdirSync(join(repository.folder, 'results'));
-  for (const files of [base, head]) {
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(repository.folder, name), text);
-    repository.commit({ steps: 1, messages: 1 });
-  }
-  const { out, err } = await windtunnelIn(repository.folder, [
-    'gate',
-    './shop.scenario.ts',
-    '--base=HEAD~1',
-    '--format=json',
-    ...flags,
-  ]);
-  expect(out, err).not.toBe('');
-  const gate = gateSchema.parse(JSON.parse(out));
-  expect(gate.exit.code, gate.exit.reasons.join('\n')).toBe(exitCode);
-  return gate;
-}
-
-const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
 const LARGE = 'x'.repeat(9_000);
 const LIST = { '/items': [{ id: 7 }] };
 const WRAPPED = { '/items': { all: [{ id: 7 }] } };

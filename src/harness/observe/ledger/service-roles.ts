@@ -1,7 +1,7 @@
 // Collects what the traffic of a system shows about its services: which are workers, and which calls need no request.
 
 import type { CallReport, Edge } from '../../links/call-report.ts';
-import { linkName } from '../../result/parts/calls.ts';
+import { callKey, linkName } from '../../result/parts/calls.ts';
 
 /** The commands with which a worker takes a job from Redis without waiting for it. */
 const TAKING_COMMAND = /^(?:[LRSZ]M?POP|[LS]MOVE|[LZ]REM|XREAD|EVAL|FCALL)/;
@@ -10,6 +10,8 @@ export class ServiceRoles {
   readonly serviceOf: (member: string) => string;
   /** The ids of the calls that were made before any request, or that never paused. */
   readonly timers = new Set<string>();
+  /** The `callKey`s of the calls that may be those of jobs, although their service gets requests. */
+  readonly ownJobs = new Set<string>();
   /** The wall time of each service's first connection. */
   readonly connectedMs = new Map<string, number>();
   readonly #links = new Map<string, Edge>();
@@ -48,6 +50,10 @@ export class ServiceRoles {
     if (reached.size === 0 || reached.has(undefined) || reached.has(service)) return false;
     // An application that a proxy reaches by a Unix socket has no such dependency.
     return links.some((own) => own.from === service && links.some(({ from, to }) => to === own.to && from !== service));
+  }
+
+  mayBeOfJob(call: Edge & { readonly name: string }): boolean {
+    return this.ownJobs.has(callKey(call)) || this.isWorker(call.from);
   }
 
   /** Whether several services that nobody calls have open connections. This can be asked before the first request. */

@@ -4,7 +4,7 @@ import { sleep } from '../../../runtime/clock.ts';
 import { largestOf, quantileOf } from '../../../runtime/intervals.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import { wallOffsetMs } from '../../../runtime/wall-offset.ts';
-import type { CallName } from '../../links/call-report.ts';
+import type { ObservedCall } from '../../links/call-report.ts';
 import type { SingleRequest } from '../../observe/calls/attribution.ts';
 import { nameTraffic } from '../../observe/calls/call-names.ts';
 import { routeKey, type SentRequest } from '../../observe/calls/call.ts';
@@ -58,6 +58,19 @@ export class JobSurvey {
     return listWorkerCalls(ledger).some(
       ({ id, write, calls }) => write !== undefined && calls.total >= MIN_CALLS && !ledger.roles.timers.has(id),
     );
+  }
+
+  /** Returns how often each call of the services that get requests was made, by its `callKey`. */
+  countOwnCalls(): Map<string, number> {
+    const { accounts, roles } = this.#options.watch.ledger;
+    return new Map(
+      accounts.filter(({ call }) => !roles.isWorker(call.from)).map(({ call, sent }) => [callKey(call), sent.total]),
+    );
+  }
+
+  /** Treats these calls like a worker's, wherever they follow a response. Call this before `countTotals`. */
+  includeOwnCalls(keys: readonly string[]): void {
+    for (const key of keys) this.#options.watch.ledger.roles.ownJobs.add(key);
   }
 
   /** Waits for the jobs of the earlier survey. Call this before the first round. */
@@ -131,7 +144,7 @@ export class JobSurvey {
       const nowMs = clock.wallTime();
       const report = await links.read();
       if (report === undefined) return;
-      const calls = report.calls.filter((call) => this.#isOfJob(call, polls));
+      const calls = report.calls.filter((call) => this.#isOfJob(call, request, polls));
       this.#log.addReport({ ...report, calls, connections: [] }, clock.wallTime());
       for (const { endMs } of calls) {
         longestMs = Math.max(longestMs, endMs - lastMs, 1);
@@ -151,10 +164,11 @@ export class JobSurvey {
     return skipsReads && isReadRoute(request) ? 0 : this.#firstSilenceMs;
   }
 
-  #isOfJob(call: CallName, polls: ReadonlySet<string>): boolean {
+  #isOfJob(call: ObservedCall, request: SentRequest, polls: ReadonlySet<string>): boolean {
     const { roles } = this.#options.watch.ledger;
     const named = { from: roles.serviceOf(call.from), to: roles.serviceOf(call.to), name: nameCall(call) };
-    return call.role === undefined && !polls.has(callKey(named)) && roles.isWorker(named.from);
+    if (call.role !== undefined || polls.has(callKey(named))) return false;
+    return call.startMs > request.toMs ? roles.mayBeOfJob(named) : roles.isWorker(named.from);
   }
 }
 

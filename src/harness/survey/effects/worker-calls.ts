@@ -22,7 +22,7 @@ const POLL_WATCH_MS = 2_500;
 const RECENT_MS = 2_000;
 
 export function listWorkerCalls({ accounts, roles }: Ledger): CallAccount[] {
-  return accounts.filter(({ call, sent }) => sent.total > 0 && roles.isWorker(call.from));
+  return accounts.filter(({ call, sent }) => sent.total > 0 && roles.mayBeOfJob(call));
 }
 
 /** Waits until the workers are idle. Takes no time without a worker. Resolves with undefined if the links have failed. */

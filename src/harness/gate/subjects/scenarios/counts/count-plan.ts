@@ -6,6 +6,7 @@
 import type { GateSubject } from '../../../../result/documents/gate.ts';
 import type { PassReadings } from './counted-routes.ts';
 import type { JudgedCounts } from './judge-counts.ts';
+import { isLargeRise } from './judge-route.ts';
 import { FULL_PASS, type PassPlan } from './play-pass.ts';
 
 /** The gate without rounds needs no times of single requests. */
@@ -46,6 +47,7 @@ export function planCounting(judge: (readings: PassReadings) => JudgedCounts, ne
       return { rounds: needed - rounds, ms: wanted.ms - elapsedMs, focus };
     },
     needsJobs: (readings) => judge(readings).needs.jobs,
+    hasRisenRoute: (readings) => judge(readings).changes.some((each) => each.verdict !== 'undecided' && isLargeRise(each)),
   };
 }
 

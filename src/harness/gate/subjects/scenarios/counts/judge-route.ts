@@ -95,7 +95,7 @@ export function judgeRoute(route: CountedRoute, context: CountContext, judging: 
 }
 
 /** Whether a count has risen beyond its default limit, even if thresholds.json allows that. */
-function isLargeRise({ counted, base = 0, head = 0 }: GateSubject): boolean {
+export function isLargeRise({ counted, base = 0, head = 0 }: GateSubject): boolean {
   return counted !== undefined && head > countLimit(counted.quantity, base);
 }
 

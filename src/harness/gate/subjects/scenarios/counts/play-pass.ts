@@ -13,7 +13,7 @@ import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming, onBothSides } from '../both-sides.ts';
 import type { RunningSide } from '../running-side.ts';
 import type { PassReading, PassReadings } from './counted-routes.ts';
-import { listPolls } from './worker-counts.ts';
+import { listPolls, suspectOwnJobs } from './worker-counts.ts';
 
 export interface PassSurroundings extends Surroundings {
   readonly onRound?: (text: string) => void;
@@ -36,6 +36,8 @@ export interface PassPlan {
   readonly measuresCpu?: boolean;
   /** Whether more single jobs are needed. Default: workers are not counted. */
   readonly needsJobs?: (readings: PassReadings) => boolean;
+  /** Whether a route's own count has risen, which explains why its service makes more calls. Default false. */
+  readonly hasRisenRoute?: (readings: PassReadings) => boolean;
 }
 
 type Passes = ReadonlyMap<Side, CountingPass>;
@@ -77,7 +79,11 @@ export async function playPassTogether(
   };
   await followPlan(surroundings.clock, { first: plan.first, planMore }, createPlayer(passes, plan, surroundings));
   const ofRequests = known(readings, 'each batch is read');
-  return plan.needsJobs === undefined ? ofRequests : addJobs(ofRequests, passes, plan.needsJobs, surroundings);
+  if (plan.needsJobs === undefined) return ofRequests;
+  const ownJobs = suspectOwnJobs(ofRequests, (side) => passes.get(side)?.jobs?.countOwnCalls());
+  if (ownJobs.length > 0 && plan.hasRisenRoute?.(ofRequests) !== true)
+    for (const { jobs } of passes.values()) jobs?.includeOwnCalls(ownJobs);
+  return addJobs(ofRequests, passes, plan.needsJobs, surroundings);
 }
 
 /** The function that it returns plays one round on both sides. A round with a focus also goes without think time, if that works. */

@@ -36,6 +36,25 @@ export function listPolls({ base, head }: PassReadings): Set<string> {
   return new Set([base, head].flatMap(({ workers }) => workers?.ongoing.map(callKey) ?? []));
 }
 
+/**
+ * A service that gets requests may run their jobs itself. Returns the `callKey`s of its calls between requests, if HEAD makes one
+ * of them far more often. Those of BASE are included, because a query's text may have changed.
+ */
+export function suspectOwnJobs(
+  { base, head }: PassReadings,
+  countOwnCalls: (side: Side) => ReadonlyMap<string, number> | undefined,
+): string[] {
+  const { idleCalls = [] } = head;
+  if (idleCalls.length === 0) return [];
+  const before = countOwnCalls('base');
+  const after = countOwnCalls('head');
+  const hasGrown = (key: string): boolean => {
+    const former = before?.get(key) ?? 0;
+    return (after?.get(key) ?? 0) > Math.max(countLimit('statements', former), former + MAX_JOBS);
+  };
+  return idleCalls.some(hasGrown) ? [...idleCalls, ...(base.idleCalls ?? [])] : [];
+}
+
 export function judgeWorkers(context: CountContext): JudgedWorker[] {
   const { scenario, readings } = context;
   const base = readings.base.workers;
@@ -59,7 +78,9 @@ export function judgeWorkers(context: CountContext): JudgedWorker[] {
       return answer({ ...asked, answer: 'not answered', reason, remedy });
     }
     const idle = SIDES.find((side) => totals[side].length === 0);
-    if (idle !== undefined) {
+    // A new worker has nothing to be compared with, whereas a service of both commits has gained its first job.
+    const getsRequests = readings.base.single.some(({ calls }) => calls.some(({ from }) => from === service));
+    if (idle !== undefined && !(getsRequests && totals.head.length > 0)) {
       const reason = `no calls of ${service} began and ended with the requests in ${idle.toUpperCase()}`;
       return answer({ ...asked, answer: 'outside the scope', reason });
     }
