@@ -63,18 +63,25 @@ export function showRow(
 
 export type RouteContext = Partial<Pick<ScenarioResult, 'configuration' | 'routes'>>;
 
+/** A report asks for these names once for each load, and there may be thousands. */
+const fixedNames = new WeakMap<object, ReadonlyMap<string, string>>();
+
 /**
  * Returns a name such as 'GET /orders' for each load that always sends one HTTP request. Results store such a request under its
  * method alone. The load is added where two have the same route.
  */
-export function showFixedRequests({ configuration = {}, routes }: RouteContext): Map<string, string> {
+export function showFixedRequests({ configuration = {}, routes }: RouteContext): ReadonlyMap<string, string> {
+  const known = fixedNames.get(routes ?? configuration);
+  if (known !== undefined) return known;
   // An older result has no records, and may have secrets.
   const fixed =
     routes?.filter(({ isFixed }) => isFixed) ?? listFixedRoutes(withoutSecrets({ loads: configuration['loads'] }).loads);
   const byName = Map.groupBy(fixed, ({ name }) => name);
-  return new Map(
+  const names = new Map(
     fixed.map(({ load, name }) => [load, byName.get(name)?.length === 1 ? name : `${showUrlNumber(load)}: ${name}`]),
   );
+  fixedNames.set(routes ?? configuration, names);
+  return names;
 }
 
 /** Returns the route of a load that --url made. Those loads are only numbered, so their routes name them better. */
