@@ -115,15 +115,19 @@ export class Pacer {
     return this.#reports.splice(0);
   }
 
-  /** Waits until the services that these requests reached are quiet, and then for `idleMs`. @throws the signal's reason */
-  async pause(requests: readonly SentRequest[], idleMs: number): Promise<Pause> {
+  /**
+   * Waits until the services that these requests reached are quiet, and then for `idleMs`.
+   * @param readOthers runs beside each reading of the links, the last of which ends the pause
+   * @throws the signal's reason
+   */
+  async pause(requests: readonly SentRequest[], idleMs: number, readOthers?: () => Promise<unknown>): Promise<Pause> {
     const endedMs = largestOf(requests.map(({ toMs }) => toMs)) || this.#clock.wallTime() - TRAILING_MS;
     const isAbandoned = requests.some(({ outcome }) => outcome === 'abandoned');
     const [silenceMs, limitMs] = isAbandoned ? [ABANDONED_SILENCE_MS, ABANDONED_MS] : [TRAILING_MS, MAX_BUSY_MS];
     let busyUntilMs = endedMs;
     for (let untilMs = endedMs + silenceMs + idleMs; ; untilMs = busyUntilMs + silenceMs + idleMs) {
       await this.#sleepUntil(untilMs);
-      await this.readLinks();
+      await Promise.all([this.readLinks(), readOthers?.()]);
       const heard = this.#listHeard(requests, this.#reports).filter(
         ({ key }) => !this.#endless.has(key) && !(isAbandoned && this.#recurring.has(key)),
       );

@@ -274,8 +274,6 @@ export class Survey {
   async #step(focus: RoundFocus | undefined): Promise<SingleStep> {
     const keepsThinkTime = focus?.keepsThinkTime ?? this.#keepsThinkTime;
     const { sender, links, startCpuMeter, goProfiler, outsideGuard } = this.#options;
-    // A connection during the pause belongs to a job or a timer.
-    if (outsideGuard !== undefined) await outsideGuard.take();
     // Reading all sockets of the machine is slow, and the first rounds are enough.
     const matching = this.#rounds <= MIN_REQUESTS ? outsideGuard : undefined;
     if (matching !== undefined) await matching.matchClosed();
@@ -321,7 +319,8 @@ export class Survey {
       this.#readIdleCores = this.#startIdleMeter();
       this.#isPaced = true;
     }
-    const { requests, reports } = await this.#pacer.pause(this.#ended, idleMs);
+    // A connection during the pause belongs to a job or a timer.
+    const { requests, reports } = await this.#pacer.pause(this.#ended, idleMs, async () => this.#options.outsideGuard?.take());
     this.#ended = [];
     this.#log.add(requests, reports, this.#options.clock.wallTime());
   }
