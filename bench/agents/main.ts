@@ -30,7 +30,7 @@ Options:
   --rates N,N      operations a second of all agents together (default: 100000,500000,700000)
   --seconds N      how long each rate lasts (default: 20)
   --rounds N       how often each rate is measured (default: 3)
-  --results DIR    where the result is written (default: results/agents)
+  --results DIR    where the result is written (default: bench/agents/results)
   --processes N    processes that host the agents (default: one less than there are cores)
 
 A round ends after the first rate that is too much. The machine should do nothing else meanwhile.
@@ -44,7 +44,7 @@ const { values } = parseArgs({
     rates: { type: 'string', default: '100000,500000,700000' },
     seconds: { type: 'string', default: '20' },
     rounds: { type: 'string', default: '3' },
-    results: { type: 'string', default: join('results', 'agents') },
+    results: { type: 'string', default: join('bench', 'agents', 'results') },
     processes: { type: 'string', default: String(Math.max(1, availableParallelism() - 1)) },
     help: { type: 'boolean', short: 'h' },
   },

@@ -35,7 +35,7 @@ Options:
   --nodes N,N        stores: further sizes of the reference cluster (default: 1,5)
   --warm-up N        seconds of load before a measurement; stores: before the first round (default: generators 2, stores 5)
   --docs             also writes the figures into docs/performance.md
-  --results DIR      where the result is written (default: results/peers)
+  --results DIR      where the result is written (default: bench/peers/results)
 
 The machine should do nothing else meanwhile. The generators take some 25 minutes, and the stores ten.
 `;
@@ -60,7 +60,7 @@ const { values, positionals } = parseArgs({
     nodes: { type: 'string', default: '1,5' },
     'warm-up': { type: 'string' },
     docs: { type: 'boolean' },
-    results: { type: 'string', default: join('results', 'peers') },
+    results: { type: 'string', default: join('bench', 'peers', 'results') },
     help: { type: 'boolean', short: 'h' },
   },
 });

@@ -106,7 +106,7 @@ test.each(['generators', 'stores'])('the part on %s in docs/performance.md is ma
   const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
   const page = read('docs/performance.md');
   const part = page.split(new RegExp(`<!-- /?${subject} -->\n`))[1] ?? '';
-  const [file = 'no result'] = /results\/peers\/\w+\.json/.exec(part) ?? [];
+  const [file = 'no result'] = /bench\/peers\/results\/\w+\.json/.exec(part) ?? [];
   const result = peersSchema.parse(JSON.parse(read(file)));
   expect(withResult(page.replace(part, ''), result, file)).toBe(page);
   expect(part + read('docs/performance.svg')).not.toMatch(/NaN|undefined/);

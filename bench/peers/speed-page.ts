@@ -40,7 +40,7 @@ export function withResult(page: string, result: PeersResult, file: string): str
     const contests = result.contests.filter(({ operation }) => (operation === undefined) === (subject === 'generators'));
     if (contests.length === 0) continue;
     const rates = contests.flatMap(({ loop, operation, n }) => (loop === 'open' && operation === undefined ? [n] : [])).join();
-    const method = `\`npm run bench:peers -- ${subject}${rates && ` --rates ${rates} --rounds ${contests[0]?.peers[0]?.rounds.length}`} --seconds ${seconds}${warmUp} --docs\` wrote this part from [this result](../${file}). All programs share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${contests[0]?.peers[0]?.rounds.length} rounds.`;
+    const method = `\`npm run bench:peers -- ${subject}${rates && ` --rates ${rates} --rounds ${contests[0]?.peers[0]?.rounds.length}`} --seconds ${seconds}${warmUp} --docs\` wrote this part from \`${file}\`. All programs share ${machine.cores} cores (${machine.cpuModel}) and one disk. The figures are medians of ${contests[0]?.peers[0]?.rounds.length} rounds.`;
     const marked = new RegExp(`(?<=<!-- ${subject} -->\n)[^]*(?=<!-- /${subject} -->)`);
     page = page.replace(marked, () => `${method}\n\n${partOf({ ...result, contests })}`);
   }

@@ -169,7 +169,7 @@ describe('commands', () => {
     // Committed results must exist. An id, or `latest`, stands for one of the reader's.
     const results = [...positionals, ...Object.values(options)]
       .map(String)
-      .filter((word) => /^results\/(?!latest)[a-z][\w./-]+$/.test(word));
+      .filter((word) => /^(bench\/\w+\/)?results\/(?!latest)[a-z][\w./-]+$/.test(word));
     expect(results.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 

@@ -8,7 +8,7 @@ import { RULE } from '../../harness/compare/rounds/gate-validation.ts';
 import type { Validation } from '../../harness/result/documents/gate-validation.ts';
 import { windtunnelHere } from '../testing/windtunnel.ts';
 
-const RECORDED = resolve(import.meta.dirname, '../../../results/gate-validation');
+const RECORDED = resolve(import.meta.dirname, '../../../bench/gate/results/gate-validation');
 
 describe('gate --validate --from', () => {
   let folder: string;

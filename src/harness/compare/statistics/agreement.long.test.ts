@@ -30,7 +30,7 @@ function drawn(change: number, scatter: number) {
 }
 
 test('recorded gates find the same changes in fewer rounds', async () => {
-  const folder = resolve(import.meta.dirname, '../../../../results/gate-validation');
+  const folder = resolve(import.meta.dirname, '../../../../bench/gate/results/gate-validation');
   const [oldest = 'none'] = readdirSync(folder).sort();
   const { gates } = await readChecked(join(folder, oldest), validationSchema, 'recorded validation');
   const { early, looks } = judgedBothWays(
