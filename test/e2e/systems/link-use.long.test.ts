@@ -9,14 +9,18 @@ import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 
 const node = (source) => ['node', '-e', `process.on('SIGTERM', () => process.exit()); ${source}`];
-// The API sends the address of its own socket, which the store compares with that of its peer.
+// The API sends both ends of its connection, which the store compares with those of its own. One end is not enough: the kernel
+// may give the API's connection to the link, and the link's connection to the store, the same local port.
 const STORE = node(`http.createServer(({ headers, socket }, response) => {
-  console.log(headers.from === socket.remoteAddress + ':' + socket.remotePort ? 'peer is the API' : 'peer is a link');
+  const ends = [socket.remoteAddress, socket.remotePort, socket.localAddress, socket.localPort].join();
+  console.log(headers.ends === ends ? 'peer is the API' : 'peer is a link');
   response.end();
 }).listen(process.env.PORT ?? 80, process.env.HOST ?? '0.0.0.0')`);
 const API = node(`http.createServer((_, response) => {
   const call = http.request('http://' + process.env.STORE, { agent: false }, (reply) => reply.pipe(response));
-  call.on('socket', (socket) => socket.on('connect', () => call.setHeader('from', socket.localAddress + ':' + socket.localPort).end()));
+  call.on('socket', (socket) => socket.on('connect', () => {
+    call.setHeader('ends', [socket.localAddress, socket.localPort, socket.remoteAddress, socket.remotePort].join()).end();
+  }));
 }).listen(process.env.PORT ?? 80, process.env.HOST ?? '0.0.0.0')`);
 
 const services = (common: string, host: string): string => `{
