@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { needing } from '../../../src/runtime/testing/loud-skips.ts';
+import { nightly } from '../../../src/runtime/testing/nightly.ts';
 import { drawTrial } from '../model/draw-trial.ts';
 import type { Outcome } from '../model/outcome.ts';
 import { findMistakes } from '../oracle/mistakes.ts';
@@ -27,11 +28,13 @@ function listSlowerRows({ gate }: Outcome): string[] | undefined {
     .toSorted();
 }
 
-test.skipIf(!canRun).for([
-  { seed: 50, command: 'counts', runtime: 'node', database: 'redis', exitCode: 94 },
-  { seed: 560, command: 'drain', runtime: 'python-threads', database: 'mysql', exitCode: 0 },
-  { seed: 689, command: 'counts', runtime: 'python-forks', database: 'postgresql', exitCode: 94 },
-])('both players agree on the seed $seed: $command of $runtime with $database', { timeout: 600_000 }, async (expected) => {
+test
+  .skipIf(!canRun)
+  .for([
+    { seed: 50, command: 'counts', runtime: 'node', database: 'redis', exitCode: 94 },
+    { seed: 560, command: 'drain', runtime: 'python-threads', database: 'mysql', exitCode: 0 },
+    ...nightly({ seed: 689, command: 'counts', runtime: 'python-forks', database: 'postgresql', exitCode: 94 }),
+  ])('both players agree on the seed $seed: $command of $runtime with $database', { timeout: 600_000 }, async (expected) => {
   const { seed, command, runtime, database, exitCode } = expected;
   const trial = drawTrial(seed);
   expect(trial).toMatchObject({ command, application: { runtime, database, timers: [] } });
