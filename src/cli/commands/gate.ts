@@ -89,18 +89,15 @@ a fresh system for each commit and runs the whole scenario. The gate judges the 
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
-results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies while BASE's
-version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
-An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. It never expires.
-With the name "BASE", it lets a change pass that adds or repairs the system, and ends with its merge.
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies only until it is merged, that is, while BASE's version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
+An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. Such an entry never expires, unless it has the name "BASE". That name lets a change pass although the system of BASE is missing or does not start, and applies only until the change is merged.
 
 results/thresholds.json raises the smallest change that counts, for the benchmarks that it lists: [{ "benchmark": "orders/*", "change": "10%" }].
 
 results/renamed.json maps the old names of benchmarks to the new ones: [{ "from": "orders/sum", "to": "orders/total" }], or whole suites.
 
 --validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
-and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks. With --instructions it counts ten benchmarks of its own
-instead, in trees that differ in paths, comments and unrelated code. Five of every six comparisons have the same work, and one has 1% more.
+and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks. With --instructions it counts ten built-in benchmarks instead, in checkouts that differ in paths, comments and unrelated code. Five of every six comparisons have the same work, and one has 1% more.
 
 Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
 than 20%, or a route or dependency could not be judged; 1 when something cannot be measured; 105 interrupted.

@@ -49,14 +49,12 @@ const OPTIONS = {
 
 export const history: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `Results are those of runs and of gates. Only the medians of microbenchmarks are scaled by the machine's speed. Results of
-different machines, branches and configurations of a scenario are different series. A patch of the kernel or of Node is only marked.
-Points follow the ancestry of their commits in the repository of the current folder. Change points are found by E-divisive with a permutation
+  notes: `The command reads the results of runs and of gates. Only the medians of microbenchmarks are scaled by the machine's speed. Results of
+different machines, branches and configurations of a scenario are different series. A patch release of the kernel or of Node is marked, but starts no new series. Results are ordered by the ancestry of their commits in the repository of the current folder. Change points are found by E-divisive with a permutation
 test: at most 1 % of series that are pure noise show one. The exit code is 0, unless --since finds a time, rate or size that got more than
 10 % worse, a benchmark's count that rose, or a large rise in the failures or counts of a request.
-That takes 10 results, of which 3 come after the change. A shorter series passes. --since ends with 96 if the recent runs of a longer one
-failed or are missing.
-With FILEs, it shows those instead: results, or files of other benchmark runners in the formats of gate --command. Such a file has the date that it
+Detecting a change takes 10 results, of which 3 come after the change. A shorter series passes. --since ends with 96 if the recent runs of a longer series failed or are missing.
+If you name FILEs, the command shows those instead: results, or files of other benchmark runners in the formats of gate --command. Such a file has the date that it
 states, else the one in its name (20261122T160259Z-eb14d2c.txt, 2026-11-22.txt), else that of its last change.
 The schema of the JSON is results/history.schema.json.
 

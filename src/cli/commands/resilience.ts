@@ -47,17 +47,17 @@ const OPTIONS = {
       defaultText: "each load's own; without one, 10, or a share of the measured capacity for stall, cold-cache and surge",
     },
   }),
-  ...grouped('Rows', {
+  ...grouped('Failure tests', {
     only: {
       multiple: true,
-      placeholder: 'ROWS',
+      placeholder: 'TESTS',
       description:
-        'run only these rows: a service (db), a failure (silent), a caller with both (api:db:silent), or basic for the five short failures; may be repeated',
+        'run only these tests: a service (db), a failure (silent), a caller with both (api:db:silent), or basic for the five short failures; may be repeated',
     },
     skip: {
       multiple: true,
-      placeholder: 'ROWS',
-      description: 'leave out these services or rows, written as for --only; may be repeated',
+      placeholder: 'TESTS',
+      description: 'leave out these services or tests, written as for --only; may be repeated',
     },
     'drop-packets': {
       description:
@@ -65,7 +65,7 @@ const OPTIONS = {
     },
     parallel: {
       placeholder: 'N',
-      description: 'run at most this many rows side by side, each on a system of its own',
+      description: 'run at most this many tests side by side, each on a system of its own',
       defaultText: 'three for each core, or 1 if two systems would share something',
     },
   }),
@@ -95,7 +95,7 @@ const OPTIONS = {
       multiple: true,
       placeholder: 'WEAKNESS',
       description:
-        "do not exit with 99 for this known weakness: hangs, hangs:db or 'hangs:db=GET /orders'; untested:db:reset allows a row to stay untested; may be repeated",
+        "do not exit with 99 for this known weakness: hangs, hangs:db or 'hangs:db=GET /orders'; untested:db:reset allows that failure to stay untested; may be repeated",
     },
   }),
   results: RESULTS_OPTION,
@@ -117,7 +117,7 @@ export const resilience: CommandDefinition<typeof OPTIONS> = {
 
 Each row of the report tests one failure, such as a restart of the database. The failures are ${FAILURES.map(({ name }) => name).join(', ')}.
 
-Exit codes: 99 a weakness was found, 96 a row could not be tested, 0 otherwise.
+Exit codes: 99 a weakness was found, 96 a failure could not be tested, 0 otherwise.
 
 Examples:
   windtunnel resilience ./my.scenario.ts

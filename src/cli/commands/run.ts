@@ -145,7 +145,7 @@ export const run: CommandDefinition<typeof OPTIONS> = {
     'reporter',
     'ui',
   ],
-  notes: `${INPUT_NOTE} A k6 script also runs alone.
+  notes: `${INPUT_NOTE} A k6 script can also run without a SYSTEM.
 
 Examples:
   windtunnel run compose.yaml --openapi /openapi.json

@@ -6,7 +6,10 @@ import { duration, options } from '../options/options.ts';
 import { type Effect, effect } from '../result/parts/ledger.ts';
 
 export interface BackgroundOptions {
-  /** Longest wait for background work after the load. '0s' turns its ledger off. Default '30s', and longer after a fault. */
+  /**
+   * Longest wait for background work after the load. '0s' turns off the counting of background work. Default '30s', and longer
+   * after a fault.
+   */
   readonly drainTimeout?: Duration;
   /** The writes to expect, from `ledger` in the run.json of a healthy run. `resilience` sets them. Default: the run learns them. */
   readonly effects?: readonly unknown[];

@@ -14,7 +14,7 @@ interface LoadBase {
   readonly gracefulStop?: Duration;
   /** Tags of everything that this load measures, which thresholds can select. A request, check or metric can replace them. */
   readonly tags?: Tags;
-  /** Files of CSV, JSON or JSON Lines, by name. The workload's functions get a row of each in `data`. */
+  /** Files of CSV, JSON or JSON Lines, by name. The workload's functions get one record of each file in `data`. */
   readonly data?: Readonly<Record<string, DataFile>>;
   /** Paths of files to upload, by name, from the folder of the scenario. Functions get them in `files`. */
   readonly files?: Readonly<Record<string, string>>;

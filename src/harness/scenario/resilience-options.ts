@@ -11,10 +11,13 @@ export interface ResilienceOptions<Kind extends string = never> {
   readonly optional?: readonly string[];
   /**
    * Known weaknesses that do not fail the command: 'hangs', 'hangs:db', 'hangs:api:db:silent' or 'hangs:db=GET /orders'.
-   * 'untested:db:reset' and 'untested=GET /orders' allow a row or an operation to stay untested.
+   * 'untested:db:reset' and 'untested=GET /orders' allow a failure or an operation to stay untested.
    */
   readonly accept?: readonly string[];
-  /** Further rows by name, each with its faults. The command chooses when the first fault begins, and `at` spaces the others. */
+  /**
+   * Failure tests of your own by name, each with its faults. The command chooses when the first fault begins, and `at` sets how
+   * much later the others do.
+   */
   readonly rows?: Readonly<Record<string, readonly Fault<Kind>[]>>;
 }
 

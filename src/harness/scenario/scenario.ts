@@ -115,7 +115,7 @@ export type ThresholdInput =
 export interface Scenario<Kind extends string = never, Executor extends string = never> {
   /** Name in results, and of its folder there: lower case letters, digits and '-'. */
   readonly name: string;
-  /** A sentence or two: what the scenario teaches, and what one should see. */
+  /** A sentence or two: what the scenario tests, and which result to expect. */
   readonly description: string;
   /**
    * The system under test, from `processes`, `containers`, `compose`, `external`, `kubernetes`,
@@ -196,13 +196,16 @@ export interface Scenario<Kind extends string = never, Executor extends string =
    * other figure includes these requests. Default false.
    */
   readonly countCalls?: boolean;
-  /** Optional dependencies, accepted weaknesses and further rows, for `windtunnel resilience`. See docs/guides/resilience.md. */
+  /**
+   * Optional dependencies, accepted weaknesses and failure tests of your own, for `windtunnel resilience`. See
+   * docs/guides/resilience.md.
+   */
   readonly resilience?: ResilienceOptions<Kind>;
   /** How long a run waits for the jobs of its requests: `{ drainTimeout: '2m' }`. See docs/reference/background-work.md. */
   readonly backgroundWork?: BackgroundOptions;
   /**
-   * Whether to write details.json, with every request and with the traffic between members. Containers then get the switch or
-   * links, as for a network fault. Default false.
+   * Whether to write details.json, with every request and with the traffic between members. Traffic between containers then
+   * passes through Windtunnel, as it does for a network fault. Default false.
    */
   readonly recordDetails?: boolean;
   /**

@@ -16,7 +16,7 @@ export interface CheckedOperation extends RecordedOperation {
 }
 
 /**
- * The result of a check. It passes with undefined, true or an empty list. It is violated with a reason, a list of offending
+ * A check passes if it returns undefined, true or an empty list. A check is violated if it returns a reason, a list of offending
  * operations, false, null, 0 or NaN.
  */
 export type CheckAnswer =

@@ -13,7 +13,7 @@ export interface IterationContext {
   /** An object of this virtual user, empty at first, that lasts from one iteration to the next. */
   // oxlint-disable-next-line typescript/no-explicit-any -- it is whatever the user puts there.
   readonly state: any;
-  /** The current row of each file in the load's `data`, by its name there. Read-only. */
+  /** The current record of each file in the load's `data`, by its name there. Read-only. */
   // oxlint-disable-next-line typescript/no-explicit-any -- only the file knows its columns.
   readonly data: any;
   /** A File for each of the load's `files`, by its name there. */

@@ -14,7 +14,7 @@ const MAX_FILES = 8;
 
 export const corruptFile = defineFault({
   kind: 'corrupt-file',
-  summary: 'SIGKILL, and files of the data folder get flipped bits or are truncated. The member restarts on them afterwards',
+  summary: 'kills the member, and flips bits in its data files or truncates them. The member then restarts on those files',
   provenBy: 'the damaged files, and the offsets in them',
   befalls: 'members',
   needs: ['processes', 'files'],

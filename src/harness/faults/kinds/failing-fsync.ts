@@ -6,7 +6,7 @@ import { defineFault } from '../fault-kind.ts';
 export const failingFsync = defineFault({
   kind: 'failing-fsync',
   summary:
-    'an fsync of new data fails with EIO, and no later one saves that data. A member that ends is started again afterwards',
+    'an fsync of new data fails with EIO, and no later fsync saves that data. A member that ends is started again afterwards',
   provenBy: 'at least one fsync that failed',
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],

@@ -9,7 +9,7 @@ export const join = defineFault({
   kind: 'join',
   summary:
     "adds a member to a service: starts a `spare` or removed member without data, and calls the service's function `join`. The fault is not undone",
-  provenBy: 'the member being stopped before, becoming ready, and `join` succeeding',
+  provenBy: 'the member was not running, then became ready, and `join` succeeded',
   needs: ['membership'],
   options: deferred(() => ({
     /** The member to add. A service name means the first of its members that is not running. */

@@ -21,7 +21,7 @@ const NOTHING_MEASURED: Evidence = {
 
 export const latency = defineNetworkFault({
   kind: 'latency',
-  summary: 'everything takes `delay` longer on its way, and up to `jitter` more',
+  summary: 'delays all traffic by `delay`, plus a random time of up to `jitter`',
   provenBy: 'probe messages on the same path before and during the fault',
   befalls: 'links',
   impact: 'slower',

@@ -3,8 +3,8 @@ import { defineFault } from '../fault-kind.ts';
 
 export const leave = defineFault({
   kind: 'leave',
-  summary: "its service's `leave` runs, the member is stopped, and its data is deleted. Only `join` brings it back",
-  provenBy: 'the member running before, `leave` succeeding, and its process ending',
+  summary: "calls the service's function `leave`, stops the member, and deletes its data. Only `join` brings the member back",
+  provenBy: 'the member was running, `leave` succeeded, and the process ended',
   befalls: 'member',
   needs: ['membership'],
   impact: 'out',

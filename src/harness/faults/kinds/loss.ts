@@ -14,7 +14,7 @@ import { isOnPackets, lostPackets } from '../proofs/packet-evidence.ts';
 export const loss = defineNetworkFault({
   kind: 'loss',
   summary: 'packets are lost and sent again: they come late, and what follows them waits',
-  provenBy: 'how many were lost, by the links or the kernel',
+  provenBy: 'the number of lost packets, as the links or the kernel count them',
   befalls: 'links',
   impact: 'slower',
   options: deferred(() => ({

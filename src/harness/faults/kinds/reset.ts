@@ -9,7 +9,7 @@ import { defineNetworkFault } from '../network/network-fault.ts';
 export const reset = defineNetworkFault({
   kind: 'reset',
   summary: 'connections are reset (RST), once or again and again',
-  provenBy: 'how many connections were reset, by the links or the kernel',
+  provenBy: 'the number of reset connections, as the links or the kernel count them',
   befalls: 'links',
   options: deferred(() => ({
     /** Time between resets. Default: a single reset, when the fault begins. */

@@ -9,7 +9,7 @@ const REJOIN_TIMEOUT_MS = 30_000;
 
 export const wipe = defineFault({
   kind: 'wipe',
-  summary: 'SIGKILL, and the data is deleted. The member restarts with no data afterwards',
+  summary: 'kills the member with SIGKILL, and deletes its data. The member restarts with no data afterwards',
   provenBy: 'how the process ended, and its restart; a Windtunnel node must also catch up',
   // Only one member is wiped, because a system would not recover if several members lost their data.
   befalls: 'member',

@@ -85,7 +85,8 @@ export type RestartPolicy = (typeof RESTART_POLICIES)[number];
 export interface SupervisedService {
   /**
    * Whether a member that ends by itself is started again, as its supervisor would do. 'on-failure': unless its exit code is 0.
-   * An exit before the member is ready then counts as a part of its start. A later one still fails the run. Default 'no'.
+   * An exit before the member is ready then counts as a part of its start. An exit after the member was ready still fails the
+   * run. Default 'no'.
    */
   readonly restart?: RestartPolicy;
 }

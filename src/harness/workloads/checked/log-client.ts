@@ -19,8 +19,9 @@ export interface LogClient {
   /** Puts the value at the end of the log `key`. Resolves with its offset, or undefined if unknown. */
   append(key: string, value: number): Promise<unknown>;
   /**
-   * Resolves with the next records after the offset `after`, or from the beginning if `after` is undefined. Any number of records
-   * is fine. The final read ends at [], once it has every acknowledged record or has waited for `convergeWithin`.
+   * Resolves with the next records after the offset `after`, or from the beginning if `after` is undefined. Any number of
+   * records is fine. The final read ends when `poll` returns an empty list, provided that the read has every acknowledged
+   * record or has waited for `convergeWithin`.
    */
   poll?(key: string, after: number | string | undefined): Promise<readonly LogRecord[]>;
   /**

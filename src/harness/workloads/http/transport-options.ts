@@ -12,7 +12,7 @@ import { tlsOptions, type ValidTls } from '../tls-options.ts';
 export interface HttpTransportOptions {
   /**
    * Maximum connections from each generator to each endpoint. Requests wait for a free one. Default: one for each request in
-   * flight. With HTTP/2, one for every 100 requests, or fewer requests if the server sets a lower limit.
+   * flight. With HTTP/2, one connection carries up to 100 requests at a time, or fewer if the server sets a lower limit.
    */
   readonly connections?: number;
   /** Uses HTTP/2 instead of HTTP/1.1, with or without TLS. Default false. */

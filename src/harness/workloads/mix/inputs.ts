@@ -9,8 +9,8 @@ export type MixChoice = (HttpWorkload | GrpcWorkload | FunctionWorkload) & {
 };
 
 /**
- * Chooses a request or a flow for each operation, at random by weight. The seed repeats the
- * choices. A virtual user keeps its `state` in all of them, and its cookies in all flows.
+ * Chooses a request or a flow for each operation, at random by weight. The same seed gives the same choices. A virtual user
+ * keeps its `state` in all of them, and its cookies in all flows.
  */
 export interface MixWorkload {
   readonly kind: 'mix';

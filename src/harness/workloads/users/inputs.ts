@@ -7,11 +7,11 @@ export interface DataFile {
   /** Path of a CSV, JSON or JSON Lines file, relative to the folder of the scenario. */
   readonly file: string;
   /**
-   * Order of the rows. 'in-turn' begins again after the last row. 'once' uses no row twice, across all generators and agents, and
-   * ends the load after the last. Default 'in-turn'.
+   * Order of the records. 'in-turn' begins again after the last record. 'once' uses no record twice, across all generators and
+   * agents, and ends the load after the last. Default 'in-turn'.
    */
   readonly order?: 'in-turn' | 'random' | 'once';
-  /** Whether each iteration gets a new row, or each virtual user keeps one row. Default 'iteration'. */
+  /** Whether each iteration gets a new record, or each virtual user keeps one record. Default 'iteration'. */
   readonly per?: 'iteration' | 'user';
   /** Format of the file. Default: by its extension, and otherwise 'csv'. */
   readonly format?: 'csv' | 'json' | 'jsonl';
@@ -19,7 +19,7 @@ export interface DataFile {
   readonly encoding?: string;
   /** Columns of CSV whose values become numbers. All others stay text. */
   readonly numbers?: readonly string[];
-  /** Decimal mark of those numbers. It is needed only for values such as 1,234. */
+  /** Decimal mark of the columns in `numbers`. It is needed only for values such as 1,234. */
   readonly decimal?: '.' | ',';
   /** Delimiter of CSV values. Default: comma, semicolon, tab or |, whichever fits. */
   readonly delimiter?: string;

@@ -92,7 +92,9 @@ export interface WebSocketWorkload {
   /** Whether a message ends the operation. Other messages are skipped. `sent` is the message from `send`. */
   // oxlint-disable-next-line typescript/no-explicit-any -- whatever `send` gave.
   readonly until?: (message: WebSocketMessage, sent: any) => unknown;
-  /** Think time after each operation, while the connection stays open. It is not latency. Default: none. */
+  /**
+   * Think time after each operation, while the connection stays open. The pause does not count as response time. Default: none.
+   */
   readonly pause?: Duration;
   /** Time limit of an operation, including its `connect`. Default: the scenario's operationTimeout. */
   readonly timeout?: Duration;

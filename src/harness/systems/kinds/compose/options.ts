@@ -49,7 +49,7 @@ export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role
 export interface SetupCommand {
   /** The service in whose first container the command runs. For `app`, it runs on this machine before the application starts. */
   readonly service: string;
-  /** A command line for `sh`. Plain words need no shell in the image. */
+  /** A command line for `sh`. A command without shell syntax also works in an image that has no shell. */
   readonly command: string;
 }
 
@@ -76,7 +76,10 @@ export interface ComposeFiles {
   readonly profiles?: readonly string[];
   /** Services that are not started. Other services do not wait for them. */
   readonly without?: readonly string[];
-  /** Commands that run one after another before the load, for migrations and seed data. Each must end with 0 in ten minutes. */
+  /**
+   * Commands that run one after another before the load, for migrations and seed data. Each must exit with code 0 within ten
+   * minutes.
+   */
   readonly setup?: readonly SetupCommand[];
   /** Values for the variables in the compose file, besides those of the harness's environment. */
   readonly env?: Readonly<Record<string, string | number | undefined>>;
@@ -86,7 +89,8 @@ export interface ComposeFiles {
   readonly envFile?: string;
   /**
    * 'fixed': the ports that the file publishes keep their numbers, and the run is refused if one is in use. 'free': the run
-   * publishes free ports instead, and leads the file's numbers to them, so it works beside your own project. Default 'fixed'.
+   * publishes free ports instead, and redirects connections from the file's port numbers to them, so it works beside your own
+   * project. Default 'fixed'.
    */
   readonly ports?: 'fixed' | 'free';
   /**

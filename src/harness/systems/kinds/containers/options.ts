@@ -57,8 +57,8 @@ export interface Containers extends ContainerSettings {
 
 /**
  * A system of containers on its own network. Needs a Docker engine. The run starts them in the
- * order in which they need one another, and then removes them with their volumes. The load's paths
- * go to the last service.
+ * order in which they need one another, and then removes them with their volumes.
+ * Requests that name only a path go to the last service.
  * @example
  * ```ts
  * import { containers } from '@windtunnel/harness/scenario';

@@ -10,7 +10,7 @@ import { isOwnNodeHere } from './own-node-here.ts';
 export interface ExternalOptions {
   /**
    * host:port of the members, by service. Several members are called 'api-1', 'api-2' and so on.
-   * Requests by path go to the last service.
+   * Requests that name only a path go to the last service.
    */
   readonly services?: Readonly<Record<string, readonly string[]>>;
   /**

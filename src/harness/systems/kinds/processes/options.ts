@@ -66,14 +66,14 @@ export interface Service extends CommonService<ProcessMember>, SupervisedService
 
 export interface ProcessesSettings {
   /**
-   * 'links': members listen on 127.0.0.1, and reach each other through proxies. 'private': each has
-   * an address of its own and its name as host name, and faults act on packets. That needs Linux,
-   * and has no way to the outside. Default 'links'.
+   * 'links': members listen on 127.0.0.1, and reach each other through proxies. 'private': each has an address of its own and
+   * its name as host name, and faults act on packets. A private network needs Linux, and its members cannot reach outside
+   * servers. Default 'links'.
    */
   readonly network?: 'links' | 'private';
   /**
-   * What survives a power failure without an fsync, if a fault needs simulated disks. 'ext4': names,
-   * and what a member wrote before it was ready. 'strict': neither. Default 'ext4'.
+   * What survives a power failure without an fsync, if a fault needs simulated disks. 'ext4': the creation, renaming and
+   * removal of files, and what a member wrote before it was ready. 'strict': neither. Default 'ext4'.
    */
   readonly diskModel?: 'ext4' | 'strict';
 }
@@ -86,7 +86,7 @@ export interface Processes extends ProcessesSettings {
 
 /**
  * Programs on this machine. The run starts them in dependency order, and
- * stops them at its end. Requests by path go to the last service.
+ * stops them at its end. Requests that name only a path go to the last service.
  * @example
  * ```ts
  * import { processes } from '@windtunnel/harness/scenario';
