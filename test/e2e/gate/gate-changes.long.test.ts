@@ -1,7 +1,7 @@
 // Gates pull requests that change a load together with its API, or that repair a system.
 
 import { expect, test } from 'vitest';
-import { type Files, gateChange, NIGHTLY } from './gate-change.ts';
+import { type Files, gateChange, NIGHTLY } from './testing/gate-change.ts';
 
 /** @param responses by path */
 function makeShop(responses: Readonly<Record<string, unknown>>, iteration: string, setup = ''): Files {

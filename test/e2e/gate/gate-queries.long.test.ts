@@ -1,7 +1,8 @@
 // Gates servers whose queries are easy to give to the wrong owner: those of a fallback page, and those that follow a response.
 
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type Files, gateChange, NIGHTLY } from './gate-change.ts';
+import { type Files, gateChange, NIGHTLY } from './testing/gate-change.ts';
 
 /** @param respond the body of an async function of `url`, which returns the response */
 function makeShop(respond: string, paths: readonly string[], atStart = ''): Files {
@@ -11,21 +12,10 @@ function makeShop(respond: string, paths: readonly string[], atStart = ''): File
         loads: k6Script('./load.js'), system: processes({
           db: { command: ({ data, port }) => ['redis-server', '--bind', '127.0.0.1', '--port', String(port), '--dir', data] },
           api: { command: ['node', 'api.cjs'], env: ({ address }) => ({ DB: address('db') }) } }) });`,
-    'api.cjs': String.raw`const sleep = require('node:timers/promises').setTimeout;
-      const db = require('node:net').connect(process.env.DB.split(':')[1], '127.0.0.1').setNoDelay();
-      const waiting = [];
-      require('node:readline').createInterface(db).on('line', () => waiting.shift()());
-      async function read(table, times = 1) {
-        const key = table + ':1';
-        for (let at = 0; at < times; at++)
-          await new Promise((done) => waiting.push(done) && db.write('*2\r\n$3\r\nGET\r\n$' + key.length + '\r\n' + key + '\r\n'));
-        return table.repeat(100 * times);
-      }
-      const respond = async (url) => { ${respond} };
+    'library.cjs': readFileSync(new URL('testing/shop-library.cjs', import.meta.url), 'utf8'),
+    'api.cjs': `const { poll, read, serve, sleep } = require('./library.cjs');
       ${atStart}
-      require('node:http')
-        .createServer(async ({ url, headers }, response) => response.end(headers.cookie ? await respond(url) : 'Log in'))
-        .listen(process.env.PORT, '127.0.0.1');`,
+      serve(async (url) => { ${respond} });`,
     'load.js': `import http from 'k6/http';
       export const options = { vus: 1, duration: '30s' };
       export default function () {
@@ -74,10 +64,6 @@ test.for([
 );
 
 test('a new timer inside the API is no job', NIGHTLY, async () => {
-  const { subjects } = await gateChange(
-    makeShop(OLD, ['/items']),
-    makeShop(OLD, ['/items'], "setInterval(read, 25, 'flags');"),
-    0,
-  );
+  const { subjects } = await gateChange(makeShop(OLD, ['/items']), makeShop(OLD, ['/items'], "poll('flags');"), 0);
   expect(subjects).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { makeRequests, requestAt } from '../../../../observe/calls/testing/builders.ts';
 import { ASKED, failingWith, readingOf, withQueries } from '../testing/counted.ts';
 import { answerLinks, answerUnseenQueries, listFirstOnlyRoutes } from './count-questions.ts';
+import { judgeCounts } from './judge-counts.ts';
 import { judgeCounts, withoutCounts } from './judge-counts.ts';
 
 const judge = (base, head) => judgeCounts('shop', { base, head }, []);
@@ -118,4 +119,13 @@ test('a link that was not counted says where and why', () => {
     answer: 'not answered',
     reason: 'no queries were counted, because x',
   });
+});
+
+test.for([
+  [12, ['held', 'not answered']],
+  [60, ['held']],
+])('one costly request among %d gives the answers %j', ([requests, expected]) => {
+  const base = readingOf(withQueries(requests, 1), { links: [] });
+  const head = readingOf([...withQueries(requests - 1, 1), ...withQueries(1, 30)], { links: [] });
+  expect(judgeCounts('shop', { base, head }, []).questions.map(({ answer }) => answer)).toEqual(expected);
 });

@@ -3,9 +3,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
-import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
-import { type Gate, gateSchema } from '../../../src/harness/result/documents/gate.ts';
+import { windtunnelIn } from '../../../../src/cli/testing/windtunnel.ts';
+import { GatedRepository } from '../../../../src/harness/gate/testing/gated-repository.ts';
+import { type Gate, gateSchema } from '../../../../src/harness/result/documents/gate.ts';
 
 export type Files = Readonly<Record<string, string>>;
 
