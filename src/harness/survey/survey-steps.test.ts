@@ -133,9 +133,9 @@ test.for([
     stopIfBlocked: async () => heard.stops++,
   };
   const { warmUp } = await create({ change, outsideGuard }).play(ALL, ALL, ALL, ALL);
-  // The guard is asked before and after each step. Sockets are matched up to the third round.
-  expect(heard).toEqual({ takes: 5 * 6, matches: 4 * 6, successes, stops });
-  expect(warmUp.map(({ outside }) => outside)).toEqual([['server4'], ['server6']]);
+  // The guard is asked after each step and each pause. Sockets are matched up to the third round.
+  expect(heard).toEqual({ takes: 5 * 3 + 4 * 2 + 1, matches: 4 * 6, successes, stops });
+  expect(warmUp.map(({ outside }) => outside)).toEqual([['server2'], ['server3']]);
 });
 
 test('an interrupt cancels the sender, and waits for its step', async () => {

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { makeRequests, requestAt } from '../../../../observe/calls/testing/builders.ts';
 import { ASKED, failingWith, readingOf, withQueries } from '../testing/counted.ts';
 import { answerLinks, answerUnseenQueries, listFirstOnlyRoutes } from './count-questions.ts';
-import { judgeCounts } from './judge-counts.ts';
 import { judgeCounts, withoutCounts } from './judge-counts.ts';
 
 const judge = (base, head) => judgeCounts('shop', { base, head }, []);
