@@ -1,6 +1,7 @@
 // Gives calls to the requests that caused them. Time shows that only for a request that was alone in the system. No estimate is
 // subtracted: a call is the request's own, somebody else's, or doubtful.
 
+import { known } from '../../../runtime/assert.ts';
 import { firstAfter, type Interval, totalMs, unionOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { UnreadTraffic } from '../../links/call-report.ts';
@@ -195,15 +196,19 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
     return { link, figure, ...separateOwnShare(repeats, signals.ofLink(link)[figure]) } as const;
   });
   const all: readonly Separated<unknown>[] = [...ofCalls, ...ofLinks];
-  // A surplus that repeats proves nothing about one that came once, which may be a rare timer's.
-  const once = new Set(all.filter(({ surplus = [] }) => surplus.filter(({ amount }) => amount > 0).length === 1));
-  const isOwnOnce = judgeSurplus([...once], requests.length, signals.shares);
-  const isOwnRepeated = judgeSurplus(all, requests.length, signals.shares);
+  // A frequent surplus proves nothing about one that came only a few times, which may be a rare timer's.
+  const countSurplus = ({ surplus = [] }: Separated<unknown>): number => surplus.filter(({ amount }) => amount > 0).length;
+  const judges = new Map<Separated<unknown>, (isBeforeResponse: boolean) => boolean>();
+  for (const limit of [Infinity, 4, 2, 1]) {
+    const group = all.filter((each) => countSurplus(each) <= limit);
+    const judge = judgeSurplus(group, requests.length, signals.shares);
+    for (const each of group) judges.set(each, judge);
+  }
   // Each test sends a route with other data, so its counts need not repeat.
   const areUnlike = isOfSuite(requests.map(({ request }) => request));
   const shareOf = <Event>(separated: Separated<Event>, at: number): OwnShare<Event> => {
     const { shares, surplus } = separated;
-    const isOwnSurplus = areUnlike ? () => true : once.has(separated) ? isOwnOnce : isOwnRepeated;
+    const isOwnSurplus = areUnlike ? () => true : known(judges.get(separated), 'each share has a judge');
     const [{ events = [], doubt = 0 } = {}, more] = [shares[at], surplus?.[at]];
     return { events, doubt: more !== undefined && isOwnSurplus(more.isBeforeResponse) ? doubt - more.amount : doubt };
   };
