@@ -68,7 +68,11 @@ function findRatioOfAttempts(account: CallAccount, ledger: Ledger): Ratio | unde
     return expected.total === attempts.total && followsRequests(expected, attempts);
   });
   const routes = [...new Set(fitting.flat())];
-  return findRatio(attempts.total, routes);
+  const ratio = findRatio(attempts.total, routes);
+  if (ratio !== undefined || routes.length === 0 || attempts.total < MIN_REQUESTS) return ratio;
+  // Several pairs fit, so their routes share the attempts.
+  const times = attempts.total / sum(routes, ({ accepted }) => accepted.total);
+  return { causes: routes.map((route) => toCause(route, times)), isShared: true };
 }
 
 /** A rare route has too few requests for its total to prove anything, so the times of a worker's writes must fit too. */
