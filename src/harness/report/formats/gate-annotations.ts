@@ -2,7 +2,7 @@
 
 import type { GateCause } from '../../result/documents/causes.ts';
 import type { Gate } from '../../result/documents/gate.ts';
-import { plainText } from '../text/blocks/phrase.ts';
+import { plainText } from '../text/layout/phrase.ts';
 import { changeSentence } from '../text/comparison/change.ts';
 import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
 import type { CodePlace } from '../../result/parts/members.ts';

@@ -3,7 +3,7 @@
 import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { gateFindings } from '../text/blocks/gate.ts';
-import { plainText } from '../text/blocks/phrase.ts';
+import { plainText } from '../text/layout/phrase.ts';
 import { causePhrase, type Change, changeSentence } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
 import { gateChanges, WHOLE_LOAD } from '../text/gate/gate-changes.ts';

@@ -14,8 +14,8 @@ import {
   type Outcome,
   type Row,
   type Table,
-} from '../text/blocks/block.ts';
-import { type Phrase, phrase, quote, renderPhrase } from '../text/blocks/phrase.ts';
+} from '../text/layout/block.ts';
+import { type Phrase, phrase, quote, renderPhrase } from '../text/layout/phrase.ts';
 
 /** Formatting rules for one place where GitHub shows Markdown: a pull request comment or a job summary. */
 export interface Destination {

@@ -4,7 +4,7 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { describeGateCoverage } from '../text/gate/gate-coverage.ts';
 import { gateAdvice, gateFindings, gateRemarks } from '../text/blocks/gate.ts';
-import { plainText } from '../text/blocks/phrase.ts';
+import { plainText } from '../text/layout/phrase.ts';
 import type { Change } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
 import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';

@@ -5,7 +5,7 @@ import { formatDuration } from '../../../runtime/duration.ts';
 import type { CheckResult, FaultWindow, GeneratorInstrument, ScenarioResult, SkippedFault } from '../../result/schema.ts';
 import { boundOfLosses, loadsWithoutSuccess, nameOfCheck, promiseWords } from '../../result/evidence.ts';
 import { workloadKind, workloadKinds } from '../../workloads/registry.ts';
-import { markCount, plainTable } from './blocks/block.ts';
+import { markCount, plainTable } from './layout/block.ts';
 import { memberFailureLines, diskTable } from './causes/disks.ts';
 import { failureRows, mostFrequentFailure, phasesOfFailures } from './figures/failures.ts';
 import { figureBlocks } from './blocks/figures.ts';

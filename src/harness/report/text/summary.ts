@@ -1,7 +1,7 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
 import { medianOf } from '../../../runtime/median.ts';
-import { plainTable, type Row } from './blocks/block.ts';
+import { plainTable, type Row } from './layout/block.ts';
 import { dirname } from 'node:path';
 import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
 import { formatBenchmarkCounts } from './figures/benchmark-counts.ts';

@@ -5,7 +5,7 @@ import { wantsColour, widthOf } from '../../../runtime/terminal.ts';
 import { warnOnStandardError } from '../../../telemetry/otel-variables.ts';
 import { screen } from '../../report/formats/screen.ts';
 import { text } from '../../report/formats/text.ts';
-import { GAP } from '../../report/text/blocks/block.ts';
+import { GAP } from '../../report/text/layout/block.ts';
 import { surveyTable } from '../../report/text/blocks/survey.ts';
 import { renderForTerminal } from '../../report/text/layout/terminal-renderer.ts';
 import { createProgress } from '../../report/text/progress.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../../runtime/random.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import { plainText } from '../../../report/text/blocks/phrase.ts';
+import { plainText } from '../../../report/text/layout/phrase.ts';
 import { growthPhrase } from '../../../report/text/comparison/growth-format.ts';
 import type { GateSubject } from '../../../result/documents/gate.ts';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';

@@ -1,7 +1,7 @@
 // Renders a table of the text reports on a page, so that the screen, Markdown and the page share its definition.
 
-import { asMarkedCell, type MarkedCell, type Table } from '../../text/blocks/block.ts';
-import { plainText } from '../../text/blocks/phrase.ts';
+import { asMarkedCell, type MarkedCell, type Table } from '../../text/layout/block.ts';
+import { plainText } from '../../text/layout/phrase.ts';
 import { FEW_MARK } from '../../text/figures/headline.ts';
 import { markup, type Part } from './markup.ts';
 import { dataTable } from './tables.ts';

@@ -1,7 +1,7 @@
 // The top of the pages of `compare`, `history` and the gate: the verdict, the largest change, and the rows.
 
 import { plural } from '../../../../runtime/numbers.ts';
-import { isSeries, type Phrase } from '../../text/blocks/phrase.ts';
+import { isSeries, type Phrase } from '../../text/layout/phrase.ts';
 import {
   byImportance,
   causePhrase,

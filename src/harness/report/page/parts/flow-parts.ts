@@ -3,8 +3,8 @@
 import { formatCount, formatLatency, formatRate, formatShare, formatValue } from '../../../../runtime/numbers.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { markCount, plainTable, type Row } from '../../text/blocks/block.ts';
-import { quote } from '../../text/blocks/phrase.ts';
+import { markCount, plainTable, type Row } from '../../text/layout/block.ts';
+import { quote } from '../../text/layout/phrase.ts';
 import { formatTrendValue } from '../../text/figures/own-metric-lines.ts';
 import { blockTable } from '../html/block-table.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';

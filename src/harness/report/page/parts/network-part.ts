@@ -4,7 +4,7 @@ import { STATUS_CODES } from 'node:http';
 import { formatBytes, formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
-import { markCount, plainTable, type Table } from '../../text/blocks/block.ts';
+import { markCount, plainTable, type Table } from '../../text/layout/block.ts';
 import { timingTable } from '../../text/figures/network-table.ts';
 import { countStatuses } from '../../text/figures/statuses.ts';
 import { pointsOf } from '../charts/scenario-charts.ts';

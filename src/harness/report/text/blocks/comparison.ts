@@ -24,9 +24,9 @@ import {
 import { type Change, changeSentence, changesTable } from '../comparison/change.ts';
 import { comparisonChanges, describeCount, findLeadingChange } from '../comparison/comparison-changes.ts';
 import { plainDeep } from '../layout/text.ts';
-import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from './block.ts';
+import { type Block, GAP, numberColumn, paragraph, type Table, textColumn } from '../layout/block.ts';
 import { countsTable } from './counts.ts';
-import { type Phrase, phrase, quote, series } from './phrase.ts';
+import { type Phrase, phrase, quote, series } from '../layout/phrase.ts';
 
 /** Allocated bytes that differ by less than this share count as unchanged. */
 const ALLOCATION_NOISE = 0.05;

@@ -3,8 +3,8 @@
 import { type CountComparison, perOperation } from '../../../result/documents/comparison.ts';
 import type { Microbenchmark } from '../../../result/schema.ts';
 import { formatBenchmarkCounts } from '../figures/benchmark-counts.ts';
-import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
-import { quote } from './phrase.ts';
+import { type MarkedCell, numberColumn, type Table, textColumn } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 
 const MARKS: Readonly<Record<CountComparison['verdict'], Omit<MarkedCell, 'text'>>> = {
   more: { tone: 'bad', emoji: '❌' },

@@ -10,8 +10,8 @@ import { roundRatio, suggestRatio } from '../gate/gate-format.ts';
 import { gateQuestions } from '../gate/gate-questions.ts';
 import { suggestEntryName, suggestGapName } from '../gate/route-names.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
-import { type Block, drawing, type Paragraph, paragraph } from './block.ts';
-import { phrase, quoteName } from './phrase.ts';
+import { type Block, drawing, type Paragraph, paragraph } from '../layout/block.ts';
+import { phrase, quoteName } from '../layout/phrase.ts';
 
 const MAX_ENTRIES = 10;
 const ACCEPTABLE_TOPICS: ReadonlySet<string> = new Set(['route', 'step', 'link', 'threshold']);

@@ -4,8 +4,8 @@ import { formatBytes, formatLatency, plural } from '../../../../runtime/numbers.
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { AddedRoute, GatedScenario } from '../../../result/documents/gate.ts';
 import { nameCause } from '../comparison/change.ts';
-import { type Paragraph, paragraph } from './block.ts';
-import { type Phrase, phrase, quote, series } from './phrase.ts';
+import { type Paragraph, paragraph } from '../layout/block.ts';
+import { type Phrase, phrase, quote, series } from '../layout/phrase.ts';
 
 const COUNT_TEXTS: Readonly<Record<AddedRoute['counts'][number]['quantity'], (count: number) => string>> = {
   statements: (count) => plural(count, 'query', 'queries'),

@@ -36,11 +36,11 @@ import {
   type Row,
   type Table,
   textColumn,
-} from './block.ts';
+} from '../layout/block.ts';
 import { entryLines, entryRemarks } from './gate-entries.ts';
 import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';
-import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
+import { type Phrase, phrase, quote, quoteName, series } from '../layout/phrase.ts';
 import { isNamedBy } from '../../../result/routes/gate-names.ts';
 import { COUNT_TOPIC } from '../../../verdict/gate-questions.ts';
 

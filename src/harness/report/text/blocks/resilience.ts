@@ -20,8 +20,8 @@ import {
   type Table,
   textColumn,
   type Tone,
-} from './block.ts';
-import { type Phrase, phrase, quote, quoteName } from './phrase.ts';
+} from '../layout/block.ts';
+import { type Phrase, phrase, quote, quoteName } from '../layout/phrase.ts';
 import { describeImitation, describeVariables, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
 import { coverageBlocks } from './coverage.ts';

@@ -6,8 +6,8 @@ import type { SurveyResult } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
 import { explainOrder, isFailing, type RouteRow } from '../figures/route-rows.ts';
-import { asMarkedCell, type Column, numberColumn, type Table } from './block.ts';
-import { plainText } from './phrase.ts';
+import { asMarkedCell, type Column, numberColumn, type Table } from '../layout/block.ts';
+import { plainText } from '../layout/phrase.ts';
 import { listSurveyColumns, MAX_REMARKS, remarkOnRoute } from './survey.ts';
 import { SUITE_LEGEND } from '../figures/suite-sentences.ts';
 

@@ -43,9 +43,9 @@ import {
   OPTIONAL_GAP,
   type Shortening,
   textColumn,
-} from './block.ts';
+} from '../layout/block.ts';
 import { figureBlocks } from './figures.ts';
-import { phrase, quote } from './phrase.ts';
+import { phrase, quote } from '../layout/phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
 import { labelLoad } from '../load-labels.ts';
 import { countInstances } from '../causes/member-format.ts';

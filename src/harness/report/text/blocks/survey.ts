@@ -6,8 +6,8 @@ import type { RouteFigures, SurveyedRoute, SurveyResult } from '../../../result/
 import { toErrorCode } from '../../../result/survey-failures.ts';
 import { formatPerRequest } from '../causes/call-lines.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import { type MarkedCell, numberColumn, type Table, textColumn } from './block.ts';
-import { quote } from './phrase.ts';
+import { type MarkedCell, numberColumn, type Table, textColumn } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { showUrlNumber } from '../../../result/shown-names.ts';
 import { compareWorstRequests } from '../figures/route-rows.ts';
 

@@ -2,8 +2,8 @@
 
 import { formatCount, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { type DataGrowth, findSeries, type GrowthSeries, isGrowing } from '../../../result/parts/data-growth.ts';
-import { type MarkedCell, type Table, textColumn } from '../blocks/block.ts';
-import { quote } from '../blocks/phrase.ts';
+import { type MarkedCell, type Table, textColumn } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { nameShape } from '../../../result/growth-words.ts';

@@ -2,8 +2,8 @@
 
 import type { MemberFailure, ScenarioResult, SimulatedDisksResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatRate, plural } from '../../../../runtime/numbers.ts';
-import { plainTable, type Table } from '../blocks/block.ts';
-import { quote } from '../blocks/phrase.ts';
+import { plainTable, type Table } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import { fold, hang, type Style } from '../layout/text.ts';
 

@@ -2,8 +2,8 @@
 
 import { type Finding, type FindingLink, type OpenQuestion, linkKind } from '../../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import type { Item, List } from '../blocks/block.ts';
-import { quote } from '../blocks/phrase.ts';
+import type { Item, List } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import type { Style } from '../layout/text.ts';
 

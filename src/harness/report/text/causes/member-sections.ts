@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { plainTable, type Table } from '../blocks/block.ts';
-import { quote } from '../blocks/phrase.ts';
+import { plainTable, type Table } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { logTimesWords, resourceRows } from './member-format.ts';
 import { formatShare } from '../../../../runtime/numbers.ts';

@@ -3,7 +3,7 @@
 import { medianOf } from '../../../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../../result/schema.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import { numberColumn, textColumn } from '../blocks/block.ts';
+import { numberColumn, textColumn } from '../layout/block.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import { rule, type Style } from '../layout/text.ts';
 

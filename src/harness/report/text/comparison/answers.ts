@@ -4,8 +4,8 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
-import type { Outcome } from '../blocks/block.ts';
-import { type Phrase, quote } from '../blocks/phrase.ts';
+import type { Outcome } from '../layout/block.ts';
+import { type Phrase, quote } from '../layout/phrase.ts';
 
 /** Maximum number of open questions that a report lists. One failed run leaves many open. */
 const MAX_GAPS = 5;

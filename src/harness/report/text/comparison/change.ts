@@ -10,8 +10,8 @@ import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import type { RouteCount } from '../../../result/documents/gate.ts';
 import { showFigure } from '../../../result/shown-names.ts';
-import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../blocks/block.ts';
-import { type Phrase, phrase, plainText, quote, quoteName } from '../blocks/phrase.ts';
+import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../layout/block.ts';
+import { type Phrase, phrase, plainText, quote, quoteName } from '../layout/phrase.ts';
 
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
 const DIRECTIONS = ['worse', 'failed', 'accepted', 'better', 'small', 'open', 'none'] as const;

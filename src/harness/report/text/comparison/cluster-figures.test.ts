@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { compareRuns } from '../../../compare/recorded/compare.ts';
 import { comparisonSchema } from '../../../result/documents/comparison.ts';
 import { sampleRun } from '../../../result/testing/sample-run.ts';
-import { plainText } from '../blocks/phrase.ts';
+import { plainText } from '../layout/phrase.ts';
 import { openingOf } from './comparison-format.ts';
 import { describeLead } from './comparison-side-by-side.ts';
 

@@ -5,7 +5,7 @@ import { CLOSELY } from '../../../compare/recorded/judge.ts';
 import { type Comparison, type Measurement, VERDICT_WORDS } from '../../../result/documents/comparison.ts';
 import { compareStep, levelsAround } from '../../../compare/trends/regressions.ts';
 import type { Trend } from '../../../result/documents/trends.ts';
-import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../blocks/phrase.ts';
+import { type Phrase, phrase, plainText, quote, quoteName, quoteSentence } from '../layout/phrase.ts';
 import { QUANTITY_WORDS } from './change.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { growthPhrase } from './growth-format.ts';

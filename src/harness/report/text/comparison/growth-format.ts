@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatRate } from '../../../../runtime/numbers.ts';
 import type { Growth } from '../../../result/documents/growth.ts';
-import { type Phrase, phrase, quoteName, series } from '../blocks/phrase.ts';
+import { type Phrase, phrase, quoteName, series } from '../layout/phrase.ts';
 import { showUrlNumber } from '../../../result/shown-names.ts';
 
 /** Describes one growth, such as '`shop` p99 +95ms: 92ms in `pricing: own time in GET /prices`'. */

@@ -4,7 +4,7 @@ import { known } from '../../../../runtime/assert.ts';
 import { plural, formatPercent } from '../../../../runtime/numbers.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
-import { plainText } from '../blocks/phrase.ts';
+import { plainText } from '../layout/phrase.ts';
 import { describeGaps, listRemedies } from './answers.ts';
 import { bar } from '../layout/bars.ts';
 import { stepText } from './comparison-format.ts';

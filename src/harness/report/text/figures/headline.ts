@@ -1,7 +1,7 @@
 // The most important numbers of a scenario: speed and failures before, during and after faults.
 
 import { restsOnFewSamples } from '../../../result/parts/latency.ts';
-import { numberColumn, textColumn, type Row, type Table } from '../blocks/block.ts';
+import { numberColumn, textColumn, type Row, type Table } from '../layout/block.ts';
 import { operationNoun } from './figure-row.ts';
 import type { Headline, Phase, ScenarioResult } from '../../../result/schema.ts';
 import { formatLatency, formatRate, formatShare } from '../../../../runtime/numbers.ts';

@@ -2,8 +2,8 @@
 
 import type { LoadResult, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
-import { markCount, plainTable, type Row, type Table } from '../blocks/block.ts';
-import { quote } from '../blocks/phrase.ts';
+import { markCount, plainTable, type Row, type Table } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { findUrlRoute, theLoad } from '../../../result/shown-names.ts';
 import { labelLoad, type LoadContext } from '../load-labels.ts';
 

@@ -3,8 +3,8 @@
 import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
 import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
 import { restsOnFewSamples } from '../../../result/parts/latency.ts';
-import { plainTable, type Table } from '../blocks/block.ts';
-import { quote } from '../blocks/phrase.ts';
+import { plainTable, type Table } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import { FEW_MARK } from './headline.ts';
 import { countStatuses, statusText } from './statuses.ts';

@@ -4,8 +4,8 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate, formatShare, formatValue, plural } from '../../../../runtime/numbers.ts';
-import type { Item, List } from '../blocks/block.ts';
-import { phrase, quote, series } from '../blocks/phrase.ts';
+import type { Item, List } from '../layout/block.ts';
+import { phrase, quote, series } from '../layout/phrase.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import type { Style } from '../layout/text.ts';
 

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import type { Saturation, ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatLatency, formatRate } from '../../../../runtime/numbers.ts';
-import { numberColumn, textColumn, type Row } from '../blocks/block.ts';
+import { numberColumn, textColumn, type Row } from '../layout/block.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
 import { hang, type Style } from '../layout/text.ts';
 import { showLoad, showOperation } from '../../../result/shown-names.ts';

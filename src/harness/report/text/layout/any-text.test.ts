@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { Random } from '../../../../runtime/random.ts';
-import { type Block, numberColumn, paragraph, textColumn } from '../blocks/block.ts';
+import { type Block, numberColumn, paragraph, textColumn } from './block.ts';
 import { clip } from './fit-screen.ts';
 import { renderForTerminal } from './terminal-renderer.ts';
 import { fitDistinct, fold, hang, layoutOf, shownLength, wrap, wrapFacts } from './text.ts';

@@ -13,8 +13,8 @@ import {
   type Shortening,
   type Table,
   type Tone,
-} from '../blocks/block.ts';
-import { isSeries, type Phrase, plainText } from '../blocks/phrase.ts';
+} from './block.ts';
+import { isSeries, type Phrase, plainText } from './phrase.ts';
 import { clip, fitScreen, fixedLines, LONG_TABLE_ROWS, RANK, type ScreenPart } from './fit-screen.ts';
 import { nameTable } from './name-table.ts';
 import { type Cell, hang, layoutOf, type Paint, rule, type Style, table, type TextOptions } from './text.ts';

@@ -7,7 +7,7 @@ import { parseMetric } from '../../../scenario/thresholds.ts';
 import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import type { Emoji, Marker, Tone } from '../blocks/block.ts';
+import type { Emoji, Marker, Tone } from '../layout/block.ts';
 import { labelMetric } from '../load-labels.ts';
 import { formatObserved, formatScriptValue } from './observed-value.ts';
 import { type Cell, hang, type Style, table } from '../layout/text.ts';

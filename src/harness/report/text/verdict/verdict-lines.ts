@@ -13,7 +13,7 @@ import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '..
 import { ABORTED } from '../../../result/parts/subjects.ts';
 import { formatCount, formatPercent } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { Marker } from '../blocks/block.ts';
+import type { Marker } from '../layout/block.ts';
 import { hang, type Paint, type Style } from '../layout/text.ts';
 import { showLoad } from '../../../result/shown-names.ts';
 

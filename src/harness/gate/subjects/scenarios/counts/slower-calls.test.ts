@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { callAt, requestAt } from '../../../../observe/calls/testing/builders.ts';
-import { plainText } from '../../../../report/text/blocks/phrase.ts';
+import { plainText } from '../../../../report/text/layout/phrase.ts';
 import { causePhrase } from '../../../../report/text/comparison/change.ts';
 import { pairOf } from '../testing/counted.ts';
 import { findSlowerCalls } from './slower-calls.ts';

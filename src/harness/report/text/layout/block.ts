@@ -2,8 +2,8 @@
 // which words. One renderer lays the blocks out for the terminal, another as Markdown, and a third puts tables on the page.
 
 import { formatCount } from '../../../../runtime/numbers.ts';
-import type { ScreenPart } from '../layout/fit-screen.ts';
-import type { Style } from '../layout/text.ts';
+import type { ScreenPart } from './fit-screen.ts';
+import type { Style } from './text.ts';
 import type { Phrase } from './phrase.ts';
 
 export type Block = Outcome | Sides | Heading | Alarm | Paragraph | List | Table | Gap | Drawing;
