@@ -7,7 +7,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HistoryHeader } from '../history/event.ts';
 import { DELIVERIES } from '../history/promises.ts';
-import { countedWords } from '../report/text/scenario-sections.ts';
+import { countedWords } from '../report/text/sections/checks.ts';
 import { checkFile } from './check-file.ts';
 import { promiseOf } from './strongest.ts';
 import { verdictOn } from './testing/interleave.ts';

@@ -1,7 +1,8 @@
 // Each cause beside the things that look like it. The real services are in examples/slow-shop.
 
 import { describe, expect, test } from 'vitest';
-import { findingLines } from '../../report/text/causes/finding-lines.ts';
+import { terminalLines } from '../../report/text/layout/terminal-renderer.ts';
+import { findingSection } from '../../report/text/causes/finding-lines.ts';
 import { styleOf } from '../../report/text/layout/text.ts';
 import { diagnosis } from '../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -9,7 +10,7 @@ import { SpanLog } from './span-log.ts';
 import { diagnosed, type MadeRequest, places } from './testing/made-run.ts';
 
 const kinds = (result: ScenarioResult) => diagnosis.parse(result.diagnosis).findings.map(({ kind }) => kind);
-const said = (result: ScenarioResult) => findingLines(result, styleOf(false), 10_000).join('\n');
+const said = (result: ScenarioResult) => terminalLines(findingSection(result).blocks, styleOf(false), 10_000).join('\n');
 const quick = (request: MadeRequest) => request.own(0.5).sql('SELECT * FROM carts WHERE id = 7', 3);
 /** The rest of a stall of 400 ms, which begins every two seconds. */
 const stallAt = (ms: number) => Math.max(0, 400 - ((ms + 500) % 2_000));

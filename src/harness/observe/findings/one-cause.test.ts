@@ -1,13 +1,14 @@
 // One cause gets one finding, and a sound service gets none for something that only looks like a cause.
 
 import { describe, expect, test } from 'vitest';
-import { findingLines } from '../../report/text/causes/finding-lines.ts';
+import { terminalLines } from '../../report/text/layout/terminal-renderer.ts';
+import { findingSection } from '../../report/text/causes/finding-lines.ts';
 import { styleOf } from '../../report/text/layout/text.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { diagnosed, type MadeRequest, places } from './testing/made-run.ts';
 
 const kinds = (result: ScenarioResult) => result.diagnosis?.findings.map(({ kind }) => kind);
-const said = (result: ScenarioResult) => findingLines(result, styleOf(false), 10_000).join('\n');
+const said = (result: ScenarioResult) => terminalLines(findingSection(result).blocks, styleOf(false), 10_000).join('\n');
 const looping = (each: (request: MadeRequest) => unknown) =>
   diagnosed((request) => Array.from({ length: 30 }, () => each(request)), { rate: 4 });
 const database = (text?: string) => ({

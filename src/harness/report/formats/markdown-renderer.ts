@@ -14,8 +14,13 @@ import {
   type Outcome,
   type Row,
   type Table,
+  type Fact,
+  type Section,
+  type Verbatim,
+  paragraph,
+  selectBlocks,
 } from '../text/layout/block.ts';
-import { type Phrase, phrase, quote, renderPhrase } from '../text/layout/phrase.ts';
+import { type Phrase, phrase, quote, renderPhrase, capitalise, plainText } from '../text/layout/phrase.ts';
 
 /** Formatting rules for one place where GitHub shows Markdown: a pull request comment or a job summary. */
 export interface Destination {
@@ -63,13 +68,30 @@ const MARKERS: Readonly<Record<Marker, string>> = {
   '▸': '**Finding:** ',
 };
 
-type Shown = Exclude<Block, Gap | Drawing>;
+type Shown = Exclude<Block, Gap | Drawing | Section | Verbatim>;
+
+/** Replaces each section by its title and its blocks. */
+function flatten(blocks: readonly Block[], to: Destination): Shown[] {
+  return selectBlocks(blocks, 'markdown').flatMap((block): Shown[] => {
+    if (block.kind === 'gap' || block.kind === 'drawing' || block.kind === 'verbatim') return [];
+    if (block.kind === 'alarm') return [block, ...flatten(block.below ?? [], to)];
+    if (block.kind !== 'section') return [block];
+    const inner = flatten(block.blocks, to);
+    const title =
+      block.subtitle === undefined ? paragraph(capitalise(block.title)) : paragraph(block.subtitle, { label: block.title });
+    return renderBlocks(inner, to).length === 0 ? inner : [title, ...inner];
+  });
+}
+
+function listParagraphs(blocks: readonly Block[] = []): Phrase[] {
+  return selectBlocks(blocks, 'markdown').flatMap((block) =>
+    block.kind === 'paragraph' && plainText(block.text) !== '' ? [block.text] : [],
+  );
+}
 
 /** Returns the title, the blocks that are not folded, the folded rows of tables, and the footer. Ends in a newline. */
 export function renderMarkdown(blocks: readonly Block[], to: Destination): string {
-  const shown = blocks
-    .filter((block) => block.kind !== 'gap' && block.kind !== 'drawing')
-    .filter(({ only }) => only !== 'terminal');
+  const shown = flatten(blocks, to);
   const placed = Map.groupBy(shown, (block) => (block.kind === 'outcome' ? 'title' : (block.place ?? 'body')));
   const renderPlace = (place: 'title' | 'top' | 'body' | 'footer'): string[] => renderBlocks(placed.get(place) ?? [], to);
   const footer = renderPlace('footer').join(' ');
@@ -121,12 +143,18 @@ function renderLists(lists: readonly List[], to: Destination): string[] {
   const lines = lists.flatMap((list) =>
     list.items
       .slice(0, to.maxRows)
-      .flatMap(({ text, marker = list.marker, body, paragraphs = [], detail }) => [
+      .flatMap(({ text, marker = list.marker, body, paragraphs = [], detail, facts = [], below }) => [
         `- ${MARKERS[marker]}${escape(text, to)}`,
-        ...[body, ...paragraphs, detail].flatMap((below) => (below === undefined ? [] : `  - ${escape(below, to)}`)),
+        ...[body, ...paragraphs, detail, ...facts.map(labelFact), ...listParagraphs(below)].flatMap((each) =>
+          each === undefined ? [] : `  - ${escape(each, to)}`,
+        ),
       ]),
   );
   return [lines.join('\n'), ...leftOut(sum(lists, ({ items }) => Math.max(0, items.length - to.maxRows)))];
+}
+
+function labelFact({ label, text }: Fact): Phrase | undefined {
+  return plainText(text) === '' ? undefined : phrase`${label}: ${text}`;
 }
 
 /** Returns a collapsed section for each title under which table rows are folded. Several tables may share a section. */
@@ -151,7 +179,7 @@ function renderTable(table: Table, section: string | undefined, to: Destination)
   const body = rows.slice(0, maxRows).map((row) => renderCells(row, footnotes, to));
   const isCrowded = rows.some(({ details = [] }) => details.length > 0);
   const isUsed = (_: string, at: number): boolean => {
-    const isFilled = body.some((cells) => cells[at] !== '');
+    const isFilled = body.some((cells) => (cells[at] ?? '') !== '');
     return columns[at]?.isSecondary === true ? isFilled && !isCrowded : isFilled || heads[at] !== '';
   };
   // The caption goes below the rows that are not folded. If all rows are in one folded section, the caption goes there.
@@ -164,11 +192,12 @@ function renderTable(table: Table, section: string | undefined, to: Destination)
   ];
 }
 
-function renderCells({ cells, note, details = [] }: Row, footnotes: readonly string[], to: Destination): string[] {
+function renderCells({ cells, note, details = [], below }: Row, footnotes: readonly string[], to: Destination): string[] {
   const footnote = footnotes.indexOf(note?.text ?? '') + 1;
-  const remarks = [...details, ...(note?.text === undefined || footnote > 0 ? [] : [quote(note.text)])];
-  const added = [footnote > 0 ? ` (${footnote})` : '', ...remarks.map((remark, at) => [at === 0 ? ': ' : '; ', remark])];
-  return cells.map(asMarkedCell).map(({ text, tone, emoji }, at) => {
+  const remarks = [...details, ...listParagraphs(below), ...(note?.text === undefined || footnote > 0 ? [] : [quote(note.text)])];
+  const colon = plainText(asMarkedCell(cells.at(-1) ?? '').text) === '' ? '' : ': ';
+  const added = [footnote > 0 ? ` (${footnote})` : '', ...remarks.map((remark, at) => [at === 0 ? colon : '; ', remark])];
+  return cells.map(asMarkedCell).map(({ text, tone, mark, emoji = mark?.emoji ?? mark?.symbol }, at) => {
     const content = escape(at === cells.length - 1 ? [text, added] : text, to);
     return `${emoji === undefined ? '' : `${emoji} `}${tone === 'strong' ? `**${content}**` : content}`;
   });
@@ -176,10 +205,6 @@ function renderCells({ cells, note, details = [] }: Row, footnotes: readonly str
 
 function leftOut(count: number): string[] {
   return count > 0 ? [`The page has ${formatCount(count)} more.`] : [];
-}
-
-function capitalise(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 function escape(text: Phrase, to: Destination): string {

@@ -20,8 +20,9 @@ import { overlays, type Side } from './charts/comparison-charts.ts';
 import { renderDocument } from './html/document.ts';
 import { KEY_FIGURES, leadingFigures, wholeOf } from './parts/key-figures.ts';
 import { type Markup, markup } from './html/markup.ts';
-import { changeSummary, phraseMarkup } from './parts/change-parts.ts';
-import { blockTable } from './html/block-table.ts';
+import { changeSummary } from './parts/change-parts.ts';
+import { blockTable } from './html/page-renderer.ts';
+import { phraseMarkup } from './html/phrase-markup.ts';
 
 /**
  * Renders the comparison page. All text from results is escaped.

@@ -4,7 +4,6 @@ import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { describeGateCoverage } from '../text/gate/gate-coverage.ts';
 import { gateAdvice, gateFindings, gateRemarks } from '../text/blocks/gate.ts';
-import { plainText } from '../text/layout/phrase.ts';
 import type { Change } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
 import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
@@ -14,8 +13,9 @@ import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
 import { markup } from './html/markup.ts';
-import { changeSummary, phraseMarkup } from './parts/change-parts.ts';
+import { changeSummary } from './parts/change-parts.ts';
 import { routeCpuPart } from './parts/route-cpu-part.ts';
+import { blockParts } from './html/page-renderer.ts';
 
 /** Text from the result cannot become markup or script. */
 export function renderGatePage(original: Gate): string {
@@ -40,9 +40,7 @@ export function renderGatePage(original: Gate): string {
     ],
     sides: ['base', 'head'],
   });
-  const remarks = gateRemarks(gate)
-    .filter(({ text }) => plainText(text) !== '')
-    .map(({ label, text }) => markup`<p>${label !== undefined && markup`<strong>${label}:</strong> `}${phraseMarkup(text)}</p>`);
+  const remarks = blockParts(gateRemarks(gate));
   const body =
     markup`<header class="page"><h1><span>Windtunnel</span> Gate</h1><ul class="facts"><li>${gate.id}</li></ul></header>
 <main id="comparison">${summary}${gate.scenarios?.map(routeCpuPart)}

@@ -17,7 +17,7 @@ import { renderDocument } from './html/document.ts';
 import { type Markup, markup, type Part } from './html/markup.ts';
 import { marked, matrixPart } from './resilience-matrix.ts';
 import { describeCoverage } from '../../verdict/questions.ts';
-import { withNames } from './parts/findings-part.ts';
+import { withNames } from './html/phrase-markup.ts';
 
 /**
  * Text from the result cannot become markup or script.

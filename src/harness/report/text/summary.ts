@@ -1,24 +1,23 @@
 // The terminal summary of a run: the measurements in k6's order, the verdicts, and what to do next.
 
-import { medianOf } from '../../../runtime/median.ts';
-import { plainTable, type Row } from './layout/block.ts';
 import { dirname } from 'node:path';
-import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
-import { formatBenchmarkCounts } from './figures/benchmark-counts.ts';
-import type { Microbenchmark, Run } from '../../result/schema.ts';
+import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { headlineTable } from './figures/headline.ts';
-import { terminalLines } from './layout/terminal-renderer.ts';
 import { type NextStep, nextSteps } from './verdict/next-steps.ts';
-import { formatBytes, formatCount, formatRate, formatShare, plural, instructionsText } from '../../../runtime/numbers.ts';
+import { formatBytes, plural } from '../../../runtime/numbers.ts';
 import { observerSection } from './causes/observer-section.ts';
 import { outcomeOf } from './verdict/outcome.ts';
 import { reasonsOf } from './verdict/reasons.ts';
-import { scenarioSections } from './scenario-sections.ts';
-import { hang, joinSections, layoutOf, plainDeep, rule, type Style, table, type TextOptions, wrapFacts } from './layout/text.ts';
-import { fit } from '../../../runtime/plain-text.ts';
-import { verdictLines } from './verdict/verdict-lines.ts';
-import { describeCoverage } from '../../verdict/questions.ts';
-import { explainSpread, explainUnsettled, formatMedian } from './figures/benchmark-spread.ts';
+import { layoutOf, plainDeep, type Style, table, type TextOptions } from './layout/text.ts';
+import { type Block, GAP, drawing, paragraph, section, sentenceList, separate } from './layout/block.ts';
+import { commitText, runOutcome } from './blocks/run.ts';
+import { countSection, listTimed, timeSection } from './sections/microbenchmarks.ts';
+import { coverageBlocks } from './blocks/coverage.ts';
+import { fixedLines } from './layout/fit-screen.ts';
+import { quote, series } from './layout/phrase.ts';
+import { renderForTerminal } from './layout/terminal-renderer.ts';
+import { verdictTable } from './verdict/verdict-lines.ts';
+import { wholeScenario } from './blocks/whole-scenario.ts';
 
 export interface SummaryOptions extends TextOptions {
   /** Path of the result, as shown to the user. */
@@ -32,23 +31,22 @@ export interface SummaryOptions extends TextOptions {
 /** Returns text that ends in a newline. Text from the run cannot contain terminal escapes. */
 export function renderSummary(original: Run, options: SummaryOptions): string {
   const run = plainDeep(original);
-  const { style, width } = layoutOf(options);
-  return joinSections([
-    heading(run, style, width),
-    ...run.scenarios.map((scenario) => scenarioSections(scenario, style, width, dirname(plainDeep(options.path)))),
-    microbenchmarks(
-      run.microbenchmarks.filter((each) => !isCountOnly(each)),
-      style,
-      width,
-    ),
-    countedBenchmarks(run.microbenchmarks.filter(isCountOnly), style, width),
-    observerSection(run.observerCost, style, width),
-    verdicts(run, style, width),
-    ending(run, plainDeep({ ...options, next: options.next ?? nextSteps(run) }), style, width),
+  const { width } = layoutOf(options);
+  const files = plainDeep({ ...options, next: options.next ?? nextSteps(run) });
+  const blocks = separate([
+    heading(run),
+    ...run.scenarios.map((scenario) => wholeScenario(scenario, dirname(files.path), width)),
+    timeSection(listTimed(run)),
+    countSection(run),
+    observerSection(run.observerCost),
+    section('verdicts', run.scenarios.flatMap(verdicts), { titleIn: 'rule' }),
+    [runOutcome(run), sentenceList('-', outcomeOf(run).reasons), ...coverageBlocks(run.questions)],
+    drawing((style) => [fixedLines(ending(files, style, width))]),
   ]);
+  return renderForTerminal([GAP, ...blocks], options);
 }
 
-function heading({ id, profile, status, unfinished, environment: on }: Run, style: Style, width: number): string[] {
+function heading({ id, profile, status, unfinished, environment: on }: Run): Block[] {
   const facts = [
     on.cpuModel,
     plural(on.cores, 'core'),
@@ -61,100 +59,27 @@ function heading({ id, profile, status, unfinished, environment: on }: Run, styl
     ...(on.git === undefined ? [] : [commitText(on.git)]),
   ];
   const title = [`windtunnel ${id}`, ...(profile === undefined ? [] : [`profile ${profile}`])].join(' · ');
+  const blocks: Block[] = [
+    paragraph(quote(title), { indent: 0, tone: 'strong' }),
+    paragraph(series(facts.map(quote), ' ·'), { indent: 0, tone: 'faint' }),
+  ];
+  if (unfinished === true)
+    blocks.push({ kind: 'alarm', label: 'UNFINISHED', text: 'the run was killed, or is still running; this is all it saved' });
+  else if (status === 'interrupted')
+    blocks.push({ kind: 'alarm', label: 'INTERRUPTED', text: 'this is what had been measured until then' });
+  return blocks;
+}
+
+function verdicts(scenario: ScenarioResult): Block[] {
   return [
-    style.strong(fit(title, width)),
-    ...wrapFacts(facts, ' ·', width).map(style.faint),
-    ...(unfinished === true
-      ? [`${style.alarm(' UNFINISHED ')} ${style.bad('the run was killed, or is still running; this is all it saved')}`]
-      : []),
-    ...(status === 'interrupted' && unfinished !== true
-      ? [`${style.alarm(' INTERRUPTED ')} ${style.bad('this is what had been measured until then')}`]
-      : []),
+    { kind: 'heading', text: quote(scenario.name), facts: [] },
+    ...reasonsOf(scenario).map((sentence) => paragraph(quote(sentence), { indent: 4 })),
+    headlineTable(scenario),
+    verdictTable(scenario),
   ];
 }
 
-/** Describes a commit, such as 'commit eb14d2c on main with changes'. */
-export function commitText({ commit, branch, dirty }: { commit: string; branch?: string | undefined; dirty: boolean }): string {
-  const where = branch === undefined ? '' : ` on ${branch}`;
-  return `commit ${commit.slice(0, 7)}${where}${dirty ? ' with changes' : ''}`;
-}
-
-function microbenchmarks(all: readonly Microbenchmark[], style: Style, width: number): string[] {
-  if (all.length === 0) return [];
-  const isCounted = all.some(({ instructions }) => instructions !== undefined);
-  const heads = ['median', '±', 'ops/s', 'samples', 'heap/op', ...(isCounted ? ['instructions/op'] : [])];
-  const rows = all.map((each): Row['cells'] => {
-    const { id, nanoseconds, samples, operationsPerSecond = 0, heapBytesPerOperation } = each;
-    if (each.status === 'idle') return [`  ${id}`, { text: 'no work', tone: 'faint' }];
-    if (each.status === 'failed' || nanoseconds === undefined)
-      return [
-        { text: `✗ ${id}`, tone: 'bad' },
-        { text: 'failed', tone: 'bad' },
-      ];
-    return [
-      `  ${id}`,
-      { text: formatMedian(each), tone: 'strong' },
-      formatShare(spreadOf(nanoseconds)),
-      formatRate(operationsPerSecond),
-      formatCount(samples),
-      heapBytesPerOperation === undefined ? '–' : formatBytes(heapBytesPerOperation),
-      ...(isCounted ? [countedText(each)] : []),
-    ];
-  });
-  const failures = all.filter(({ status }) => status === 'failed');
-  const uncounted = [...Map.groupBy(all, ({ notCounted }) => notCounted)].flatMap(([why, of]) =>
-    why === undefined ? [] : hang('  ', `not counted: ${of.map(({ id }) => id).join(', ')}: ${why}`, width).map(style.doubtful),
-  );
-  return [
-    rule('microbenchmarks', style, width),
-    ...terminalLines([plainTable('', heads, rows)], style, width),
-    ...uncounted,
-    ...failures.flatMap(({ id, error }) => hang('    ', `${id}: ${error ?? 'no reason given'}`, width).map(style.bad)),
-    `  ${style.faint(explainSpread(all))}`,
-    ...explainUnsettled(all).flatMap((text) => hang('  ', text, width).map(style.doubtful)),
-    ...(all.some(({ status }) => status === 'idle')
-      ? hang(
-          '  ',
-          'no work: a call takes as long as one that does nothing. Perhaps it was optimised away: return its result.',
-          width,
-        ).map(style.faint)
-      : []),
-  ];
-}
-
-export function countedText({ instructions }: Microbenchmark): string {
-  return instructions === undefined ? '–' : instructionsText(medianOf(instructions));
-}
-
-/** Returns the wider half of the median's 95 % interval, as a share of the median. */
-export function spreadOf({ median, interval95: [low, high] }: NonNullable<Microbenchmark['nanoseconds']>): number {
-  return Math.max(high - median, median - low) / median;
-}
-
-function countedBenchmarks(all: readonly Microbenchmark[], style: Style, width: number): string[] {
-  if (all.length === 0) return [];
-  return [
-    rule('counts per operation', style, width),
-    ...all.flatMap((each) => [`  ${style.strong(fit(each.id, width - 2))}`, ...hang('    ', formatBenchmarkCounts(each), width)]),
-  ];
-}
-
-function verdicts({ scenarios }: Run, style: Style, width: number): string[] {
-  if (scenarios.length === 0) return [];
-  return [
-    rule('verdicts', style, width),
-    ...scenarios.flatMap((scenario) => [
-      `  ${style.strong(fit(scenario.name, width - 2))}`,
-      ...reasonsOf(scenario).flatMap((sentence) => hang('    ', sentence, width)),
-      ...terminalLines([headlineTable(scenario)], style, width),
-      ...verdictLines(scenario, style, width),
-    ]),
-  ];
-}
-
-function ending(run: Run, { path, page, next = [] }: SummaryOptions, style: Style, width: number): string[] {
-  const { passed, words, reasons } = outcomeOf(run);
-  const outcome = passed ? style.good(`✓ ${words}`) : style.bad(`✗ ${words}`);
+function ending({ path, page, next = [] }: SummaryOptions, style: Style, width: number): string[] {
   const indent = 2 + 'result  '.length;
   const whole = next.map(({ command, why }) => [
     { text: command, paint: style.strong },
@@ -167,10 +92,6 @@ function ending(run: Run, { path, page, next = [] }: SummaryOptions, style: Styl
     ? whole.flatMap((cells) => cells.map(({ text, paint }) => ' '.repeat(indent) + paint(text)))
     : table(whole, { align: 'll', indent, width });
   return [
-    `  ${outcome} ${style.faint(`(exit code ${run.exit.code})`)}`,
-    ...reasons.flatMap((reason) => hang('    - ', reason, width)),
-    ...hang('  ', describeCoverage(run.questions), width).map(style.faint),
-    '',
     `  ${style.faint('result')}  ${path}`,
     ...(page === undefined ? [] : [`  ${style.faint('page')}    ${page}`]),
     ...lines.map((line, at) => (at === 0 ? `  ${style.faint('next')}    ${line.slice(10)}` : line)),

@@ -72,7 +72,7 @@ describe.skipIf(!isThereChromium)('the members of a run, in a browser', { timeou
     await expect
       .poll(() => chart.locator('tbody tr').allInnerTexts(), WITHIN)
       .toEqual(['1s\t0.50\t0.25', '2s\t–\t0.75', '3s\t1.00\t0.75']);
-    expect(await page.locator('.logged pre').textContent()).toBe(`${HARM}\n  at b`);
+    expect(await page.locator('[id$="-logs"] pre').textContent()).toBe(`${HARM}\n  at b`);
 
     const widths = () =>
       page.locator('.d3-flame-graph rect').evaluateAll((all) => all.map((each) => Number(each.getAttribute('width'))));

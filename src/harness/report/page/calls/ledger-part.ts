@@ -8,8 +8,8 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { memberCharts } from '../charts/scenario-charts.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
-import { withNames } from '../parts/findings-part.ts';
 import type { ScenarioContext } from '../parts/scenario-context.ts';
+import { withNames } from '../html/phrase-markup.ts';
 
 const COLUMNS: readonly SortableColumn<LedgerEntry>[] = [
   {

@@ -35,3 +35,7 @@ function render(part: Part): string {
 export function embeddedJson(value: unknown): Markup {
   return new Markup(JSON.stringify(value).replaceAll('<', String.raw`\u003c`));
 }
+
+export function isEmpty(content: Part): boolean {
+  return markup`${content}`.text === '';
+}

@@ -1,7 +1,7 @@
 // The top of the pages of `compare`, `history` and the gate: the verdict, the largest change, and the rows.
 
 import { plural } from '../../../../runtime/numbers.ts';
-import { isSeries, type Phrase } from '../../text/layout/phrase.ts';
+import type { Phrase } from '../../text/layout/phrase.ts';
 import {
   byImportance,
   causePhrase,
@@ -14,8 +14,8 @@ import {
 } from '../../text/comparison/change.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
-import { withNames } from './findings-part.ts';
 import { outcomeBanner } from './overview.ts';
+import { phraseMarkup } from '../html/phrase-markup.ts';
 
 const BAR_WIDTH = 160;
 
@@ -50,13 +50,6 @@ ${
   markup`<section class="card changes">${shown.length > 0 && markup`<h2>Changes <span class="note">the worst first</span></h2>${changeTable('Changes', shown, sides)}`}
 ${folded.length > 0 && (shown.length > 0 ? markup`<details>${rest}</details>` : markup`<details open>${rest}</details>`)}</section>`
 }`;
-}
-
-export function phraseMarkup(text: Phrase): Part {
-  if (typeof text === 'string') return text;
-  if ('quoted' in text && text.hasNames === true) return withNames(text.quoted);
-  if ('quoted' in text) return text.isName ? markup`<code>${text.quoted}</code>` : text.quoted;
-  return isSeries(text) ? text.series.map((each, at) => [at > 0 && ', ', phraseMarkup(each)]) : text.map(phraseMarkup);
 }
 
 function changeTable(caption: string, changes: readonly Change[], sides: ChangeSummary['sides']): Markup {

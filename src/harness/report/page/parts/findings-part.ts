@@ -1,11 +1,12 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
 import { linkWords } from '../../text/causes/finding-lines.ts';
-import { type Finding, type FindingLink, piecesOf, linkKind } from '../../../result/parts/findings.ts';
+import { type Finding, type FindingLink, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
+import { withNames } from '../html/phrase-markup.ts';
 
 /** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
@@ -70,9 +71,4 @@ function targetsOf(link: FindingLink, number: number): string[] {
   const section = linkKind(link) !== link.to ? linkKind(link) : { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
   const own = link.to === 'chart' ? FIGURES[link.chart] : link.member;
   return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
-}
-
-/** Renders the names in backticks as `<code>` elements. */
-export function withNames(sentence: string): Part {
-  return piecesOf(sentence).map(({ text, isName }) => (isName ? markup`<code>${text}</code>` : text));
 }

@@ -6,9 +6,9 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { markCount, plainTable, type Row } from '../../text/layout/block.ts';
 import { quote } from '../../text/layout/phrase.ts';
 import { formatTrendValue } from '../../text/figures/own-metric-lines.ts';
-import { blockTable } from '../html/block-table.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
+import { blockTable } from '../html/page-renderer.ts';
 
 export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): Part {
   if (ownMetrics.length + streams.length === 0) return undefined;

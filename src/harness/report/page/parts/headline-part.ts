@@ -2,8 +2,8 @@
 
 import { headlineTable } from '../../text/figures/headline.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { blockTable } from '../html/block-table.ts';
-import { type Part } from '../html/markup.ts';
+import type { Part } from '../html/markup.ts';
+import { blockTable } from '../html/page-renderer.ts';
 
 export function headlinePart(scenario: ScenarioResult): Part {
   return blockTable(`${scenario.name} in short`, headlineTable(scenario));

@@ -1,13 +1,10 @@
 // Shows the median of each microbenchmark and the spread of its samples.
 
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare } from '../../../../runtime/numbers.ts';
-import { countedText, spreadOf } from '../../text/summary.ts';
-import { formatBenchmarkCounts } from '../../text/figures/benchmark-counts.ts';
-import { isCountOnly } from '../../../result/parts/microbenchmarks.ts';
+import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Microbenchmark, Run } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
-import { dataTable, numberColumns, type Row } from '../html/tables.ts';
-import { explainSpread, explainUnsettled, formatMedian } from '../../text/figures/benchmark-spread.ts';
+import { blockParts, sectionPart } from '../html/page-renderer.ts';
+import { countSection, listTimed, timeSection } from '../../text/sections/microbenchmarks.ts';
 
 type Nanoseconds = NonNullable<Microbenchmark['nanoseconds']>;
 
@@ -17,51 +14,15 @@ const MAX_SPREAD = 4;
 const WIDTH = 240;
 const HEIGHT = 18;
 
-export function microPart({ microbenchmarks: all }: Run): Part {
-  if (all.length === 0) return undefined;
-  const isCounted = all.some(({ instructions }) => instructions !== undefined);
-  const columns = [
-    { head: 'benchmark' },
-    ...numberColumns(['median', '±']),
-    { head: `spread, ${MIN_SPREAD} to ${MAX_SPREAD} times the median` },
-    ...numberColumns(['min', 'p75', 'p99', 'max', 'ops/s', 'heap/op', 'samples', ...(isCounted ? ['instructions/op'] : [])]),
-  ];
+export function microPart(run: Run): Part {
+  if (run.microbenchmarks.length === 0) return undefined;
+  const timed = listTimed(run);
+  const charts = timed.map(({ id, nanoseconds }) => nanoseconds && drawing(id, nanoseconds));
+  const chartColumn = { at: 3, head: `spread, ${MIN_SPREAD} to ${MAX_SPREAD} times the median`, charts };
   return markup`<section id="microbenchmarks" aria-labelledby="micro-title"><h2 id="micro-title">Microbenchmarks</h2>
-${dataTable(
-  'Microbenchmarks',
-  columns,
-  all.map((each) => row(each, isCounted)),
-)}
-<p class="note">A sample is the mean of a batch of operations. ${[explainSpread(all), ...explainUnsettled(all)].join('. ')}. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p></section>`;
-}
-
-function row(benchmark: Microbenchmark, isCounted: boolean): Row {
-  const { id, status, error, nanoseconds: ns, samples, operationsPerSecond = 0, heapBytesPerOperation } = benchmark;
-  if (isCountOnly(benchmark))
-    return { cells: [id, 'counted'], below: markup`<p class="note">Per operation: ${formatBenchmarkCounts(benchmark)}</p>` };
-  if (status === 'idle') return { cells: [id, 'no work'], below: markup`<p class="reason">${error ?? ''}</p>` };
-  if (status === 'failed' || ns === undefined)
-    return {
-      mood: 'bad',
-      cells: [id, markup`<strong class="bad">✗ failed</strong>`],
-      below: markup`<p class="reason">${error ?? 'no reason given'}</p>`,
-    };
-  return {
-    cells: [
-      id,
-      markup`<strong>${formatMedian(benchmark)}</strong>`,
-      formatShare(spreadOf(ns)),
-      drawing(id, ns),
-      formatNanoseconds(ns.min),
-      formatNanoseconds(ns.p75),
-      ns.p99 === undefined ? '–' : formatNanoseconds(ns.p99),
-      formatNanoseconds(ns.max),
-      formatRate(operationsPerSecond),
-      heapBytesPerOperation === undefined ? '–' : formatBytes(heapBytesPerOperation),
-      formatCount(samples),
-      ...(isCounted ? [countedText(benchmark)] : []),
-    ],
-  };
+${blockParts(timeSection(timed).blocks, 'Microbenchmarks', { chartColumn })}
+${timed.length > 0 && markup`<p class="note">A sample is the mean of a batch of operations. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p>`}
+${sectionPart(countSection(run))}</section>`;
 }
 
 function drawing(id: string, { median, min, max, p75, p99, mad }: Nanoseconds): Markup {

@@ -4,16 +4,16 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatBytes, plural } from '../../../../runtime/numbers.ts';
 import { outcomeOf } from '../../text/verdict/outcome.ts';
-import { commitText } from '../../text/summary.ts';
 import { type ShownVerdict, verdictsOf } from '../../text/verdict/verdict-lines.ts';
 import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf, scenarioId, type Stop } from '../html/anchors.ts';
-import { withNames } from './findings-part.ts';
 import { KEY_FIGURES, leadingFigures } from './key-figures.ts';
 import { type RunningState, runningBoard } from './live-part.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { overloadNote } from './overload-note.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
+import { commitText } from '../../text/blocks/run.ts';
+import { withNames } from '../html/phrase-markup.ts';
 
 /** Shows the run's id, commit, time and machine. `isRunning` says whether the run is still in progress. */
 export function pageHeader({ id, profile, startedAt, finishedAt, environment: on }: Run, isRunning: boolean): Markup {

@@ -13,11 +13,11 @@ import type { StatementTexts } from '../calls/statement-texts.ts';
 import { warmUpLegend } from '../../text/figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK, percentileText } from '../../text/figures/headline.ts';
 import { countStatuses, statusText } from '../../text/figures/statuses.ts';
-import { withHangingMark } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import { type SortableColumn, sortableTable } from '../html/sortable-table.ts';
 import { dataTable } from '../html/tables.ts';
 import { describeSuite } from '../../text/figures/suite-sentences.ts';
+import { withHangingMark } from '../html/page-renderer.ts';
 
 export const TITLES = { request: 'Requests', iteration: 'Iterations', operation: 'Operations' } as const;
 

@@ -1,15 +1,15 @@
 // Shows the members' resource use, as a table and as charts on the run's clock.
 
 import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
-import type { MemberFigure, MemberResources } from '../../../result/parts/members.ts';
+import { type MemberFigure, type MemberResources, machineUse } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { resourceTable } from '../../text/causes/member-sections.ts';
 import { anchorOf } from '../html/anchors.ts';
 import type { ChartData, ChartSeries } from '../client/chart-data.ts';
-import { blockTable } from '../html/block-table.ts';
 import { markup, type Part } from '../html/markup.ts';
 import type { ScenarioContext } from './scenario-context.ts';
 import { seriesStyle } from '../charts/shades.ts';
+import { blockTable } from '../html/page-renderer.ts';
 
 interface Drawing {
   readonly title: string;

@@ -2,11 +2,11 @@
 
 import { commandLine, nextSteps } from '../../text/verdict/next-steps.ts';
 import { formatBytes } from '../../../../runtime/numbers.ts';
-import { commitText } from '../../text/summary.ts';
 import type { Run } from '../../../result/schema.ts';
 import type { FileLink } from '../html/file-link.ts';
 import { type Markup, markup } from '../html/markup.ts';
 import { figures } from '../html/tables.ts';
+import { commitText } from '../../text/blocks/run.ts';
 
 /** Shows the run's details, environment and commands. While `isRunning`, it suggests no next steps. */
 export function runPart(run: Run, link: FileLink, isRunning: boolean): Markup {

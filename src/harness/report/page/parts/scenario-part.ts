@@ -1,40 +1,26 @@
 // A scenario on the page. Its first screen has the figures, and then the findings or the table of requests.
 
-import { formatDuration } from '../../../../runtime/duration.ts';
-import { mostFrequentFailure } from '../../text/figures/failures.ts';
-import { noSuccessWords } from '../../text/figures/loads-table.ts';
-import { formatCount, formatRate } from '../../../../runtime/numbers.ts';
-import { describeWarnings } from '../../text/verdict/reason-sentences.ts';
 import { reasonsOf } from '../../text/verdict/reasons.ts';
-import { boundOfLosses, loadsWithoutSuccess } from '../../../result/evidence.ts';
-import { redirectedLoads } from '../../text/figures/redirects.ts';
-import { conditionWords } from '../../text/scenario-sections.ts';
 import { operationNoun, subjectNoun } from '../../text/figures/figure-row.ts';
 import { asRequests } from '../../text/figures/request-view.ts';
-import { unsteadyLoads, warmUpWords } from '../../text/figures/steadiness.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { StatementTexts } from '../calls/statement-texts.ts';
 import { callsPart } from '../calls/calls-part.ts';
 import { anchorOf, scenarioId, type Stop } from '../html/anchors.ts';
 import type { ChartData } from '../client/chart-data.ts';
-import { checkPart } from './check-part.ts';
-import { memberFailurePart, diskPart } from './disk-part.ts';
-import { faultPart } from './fault-part.ts';
-import { findingsPart, hasTrouble, openQuestionPart, withNames } from './findings-part.ts';
+import { findingsPart, hasTrouble, openQuestionPart } from './findings-part.ts';
 import { ownMetricsPart } from './flow-parts.ts';
 import { headlinePart } from './headline-part.ts';
+import { byteCharts } from '../charts/traffic-charts.ts';
 import { heatMapPart } from '../charts/heat-map.ts';
 import { keyFigures } from './key-figures.ts';
-import { logPart } from './log-part.ts';
-import { type Markup, markup, type Part } from '../html/markup.ts';
-import { errorPart, instrumentTable, latencyPart, loadsPart, saturationPart, thresholdPart } from './measurement-parts.ts';
+import { type Markup, markup, type Part, isEmpty } from '../html/markup.ts';
 import { memberMetricsPart } from './member-metrics-part.ts';
 import { operationsPart } from '../charts/operation-charts.ts';
 import { stopList, unaskedPart } from './overview.ts';
 import { profilePart } from './profile-part.ts';
 import { resourcePart } from './resource-part.ts';
 import { failedRequestPart, nameRequestPart, requestPart, TITLES } from './request-part.ts';
-import { networkPart } from './network-part.ts';
 import { iterationPart, timePart } from './time-part.ts';
 import {
   fsyncCharts,
@@ -45,18 +31,30 @@ import {
   saturationCharts,
 } from '../charts/scenario-charts.ts';
 import type { ScenarioContext } from './scenario-context.ts';
-import { figures } from '../html/tables.ts';
 import { pathPart, type ShownTraces, shownTraces, tracePart } from '../traces/trace-part.ts';
 import { violationPart } from './violation-part.ts';
-import { describeLinkCost } from '../../text/figures/link-cost.ts';
 import { ledgerPart } from '../calls/ledger-part.ts';
 import { growthPart } from '../calls/growth-part.ts';
-import { warnOfEmptyLists } from '../../text/causes/data-growth.ts';
-import { describeOutsideServers } from '../../text/causes/outside-servers.ts';
-import { describeConditions } from '../../text/figures/run-conditions.ts';
+import { blockParts, sectionPart } from '../html/page-renderer.ts';
+import { checkSection } from '../../text/sections/checks.ts';
+import { describeSetting, totalSection } from '../../text/sections/totals.ts';
+import { diskSection } from '../../text/sections/disks.ts';
+import { errorSection } from '../../text/sections/errors.ts';
+import { faultSection } from '../../text/sections/faults.ts';
+import { generatorSection } from '../../text/sections/generator.ts';
+import { groupsOf } from '../../text/figures/latency-table.ts';
+import { latencySection } from '../../text/sections/latency.ts';
+import { loadsTable } from '../../text/figures/loads-table.ts';
+import { logSection } from '../../text/sections/logs.ts';
+import { memberAlarms, scenarioAlarms } from '../../text/sections/alarms.ts';
+import { networkSection } from '../../text/sections/network.ts';
+import { saturationSection } from '../../text/sections/saturation.ts';
+import { section } from '../../text/layout/block.ts';
+import { thresholdSection } from '../../text/sections/thresholds.ts';
+import { withNames } from '../html/phrase-markup.ts';
 
-/** Further warnings are folded, so that the table of routes stays near the top. */
-const MAX_WARNINGS = 3;
+/** With more rows than this, the table of latencies leaves single routes to the table of routes. */
+const MAX_LATENCY_ROWS = 60;
 
 /** A scenario's HTML, and the sections that it has. */
 export interface ScenarioPart {
@@ -76,29 +74,30 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
     ['calls', 'Calls', callsPart(scenario)],
     ['background', 'Background work', ledgerPart(scenario, context)],
     ['paths', 'Where the time went', pathPart(scenario)],
-    ['errors', 'Errors', [failedRequestPart(scenario), errorPart(scenario)]],
-    ['faults', 'Faults', !isUnderWay && faultPart(scenario)],
-    ['logs', 'Logs', logPart(scenario, link)],
+    ['errors', 'Errors', [failedRequestPart(scenario), sectionPart(errorSection(scenario))]],
+    ['faults', 'Faults', !isUnderWay && sectionPart(faultSection(scenario))],
+    ['logs', 'Logs', sectionPart(logSection(scenario), { link })],
     ['resources', 'Resources', resourcePart(scenario, context)],
     ['profile', 'Profiles', profilePart(scenario, link, context.number)],
     ['saturation', 'Saturation', kneePart(scenario, context)],
-    ['thresholds', 'Thresholds', thresholdPart(scenario)],
-    ['checks', 'Checks', checkPart(scenario, link)],
+    ['thresholds', 'Thresholds', sectionPart(thresholdSection(scenario))],
+    ['checks', 'Checks', sectionPart(checkSection(scenario), { link })],
     ['metrics', 'Own metrics', ownMetricsPart(scenario)],
     ['network', 'Network', networkPart(scenario, context)],
     ['operations', subjectNoun(scenario) === 'request' ? 'By request' : 'By operation', operationsPart(scenario, context)],
     ['iterations', TITLES[operationNoun(scenario)], iterationPart(scenario, context, traces.kept)],
     ['latency', 'Latency', [heatMapSection(requests, context), latencyPart(scenario), percentilePart(requests, context)]],
     ['members', 'Service metrics', memberMetricsPart(scenario, context)],
-    ['disks', 'Disks', diskPart(scenario, drawn(fsyncCharts(scenario, context.group), context))],
+    ['disks', 'Disks', sectionPart(diskSection(scenario), { charts: drawn(fsyncCharts(scenario, context.group), context) })],
     ['traces', 'Traces', tracePart(scenario, link, context.traces, traces)],
     ['instrument', 'Load generator', !isUnderWay && instrumentPart(scenario, context)],
     [
       'totals',
       'Totals',
       [
-        scenario.survey?.suite === undefined && totalsPart(scenario),
-        loadsPart(scenario),
+        sectionPart(totalSection(scenario)),
+        blockParts([describeSetting(scenario)]),
+        sectionPart(section('loads', [loadsTable(scenario)])),
         !isUnderWay && unaskedPart(scenario, context.number),
         openQuestionPart(scenario),
         repeatPart(scenario, context.again),
@@ -136,17 +135,13 @@ export function scenarioPart(scenario: ScenarioResult, given: Omit<ScenarioConte
   const html = markup`<section id="${id}" class="scenario" aria-labelledby="${`${id}-title`}"><div class="title"><h2 id="${`${id}-title`}">${scenario.name}</h2>
 <p class="description">${scenario.description}</p></div>
 ${!isAlone && stopList(stops)}
-${memberFailurePart(scenario)}
-${!isUnderWay && alarms(scenario)}
+${blockParts(memberAlarms(scenario))}
+${!isUnderWay && blockParts(scenarioAlarms(scenario))}
 ${keyFigures(scenario)}
 ${isTableFirst ? [table, lead] : [lead, table]}
 ${!isStoryFirst && card('story', story)}
 ${cards}</section>`;
   return { html, stops };
-}
-
-function isEmpty(content: Part): boolean {
-  return markup`${content}`.text === '';
 }
 
 /** Shows the effect of the faults, and which requests failed or were slow. */
@@ -156,73 +151,6 @@ function storyPart(scenario: ScenarioResult): Part {
   const phases = scenario.faults.length > 0 && headlinePart(scenario);
   if (reasons.length === 0 && isEmpty(phases)) return undefined;
   return markup`<h3>What happened</h3><ul class="story">${reasons.map((sentence) => markup`<li>${withNames(sentence)}</li>`)}</ul>${phases}`;
-}
-
-function alarms(scenario: ScenarioResult): Part {
-  const { status, statusReason, invalid } = scenario;
-  const notes = [...describeOutsideServers(scenario), ...warnOfEmptyLists(scenario), ...(scenario.notes ?? [])];
-  const warnings = [...describeConditions(scenario), ...describeWarnings(scenario)].map(
-    (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>warning</strong> ${withNames(sentence)}</p></div>`,
-  );
-  const unsteady = unsteadyLoads(scenario);
-  return [
-    // If only the thresholds of a k6 script count, a warning below says the same.
-    scenario.script?.onlyThresholds !== true &&
-      loadsWithoutSuccess(scenario).map((silent) => {
-        const why = mostFrequentFailure(scenario, silent.load);
-        return markup`<div class="alarm" role="note"><p><strong>failed</strong> ${noSuccessWords(silent, scenario)}</p>${why !== undefined && markup`<p>${why}</p>`}</div>`;
-      }),
-    status !== 'complete' &&
-      markup`<div class="alarm" role="note"><p><strong>${status}</strong> not all of this scenario was run</p>${statusReason !== undefined && reasonParts(statusReason)}</div>`,
-    invalid.length > 0 &&
-      markup`<div class="alarm" role="note"><p><strong>invalid</strong> do not use the numbers of this scenario:</p><ul>${invalid.map((reason) => markup`<li>${reason}</li>`)}</ul></div>`,
-    warnings.slice(0, MAX_WARNINGS),
-    warnings.length > MAX_WARNINGS &&
-      markup`<details><summary class="note">${warnings.length - MAX_WARNINGS} more</summary>${warnings.slice(MAX_WARNINGS)}</details>`,
-    notes.length > 0 &&
-      markup`<div class="alarm doubtful" role="note"><p><strong>notes</strong> on what was not seen or kept:</p><ul>${notes.map((note) => markup`<li>${note}</li>`)}</ul></div>`,
-    describeLinkCost(scenario).map(
-      (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>overhead</strong> ${sentence}</p></div>`,
-    ),
-    redirectedLoads(scenario).map(
-      (sentence) => markup`<div class="alarm doubtful" role="note"><p><strong>redirected</strong> ${sentence}</p></div>`,
-    ),
-    unsteady.length > 0 &&
-      markup`<div class="alarm doubtful" role="note"><p><strong>not steady</strong> response times drifted, so the figures depend on the length of the run:</p><ul>${unsteady.map((sentence) => markup`<li>${sentence}</li>`)}</ul></div>`,
-  ];
-}
-
-function totalsPart(scenario: ScenarioResult): Markup {
-  const { totals, target, nodes, seed, durationMs, operationsLost: lost } = scenario;
-  const doubtful = (count: number) => (count > 0 ? 'doubtful' : '');
-  const conditions = conditionWords(totals);
-  return markup`<section class="part"><h3>Totals${operationNoun(scenario) === 'iteration' && ' of iterations'}</h3>${figures([
-    ['ok per second', formatRate(totals.okPerSecond)],
-    ['scheduled', formatCount(totals.scheduled)],
-    ['started', formatCount(totals.started)],
-    ['ok', formatCount(totals.ok)],
-    ['fail', formatCount(totals.fail)],
-    ['info, maybe applied', formatCount(totals.info), doubtful(totals.info)],
-    ['dropped', formatCount(totals.dropped), doubtful(totals.dropped)],
-    [
-      'operations lost',
-      lost === undefined ? undefined : `${boundOfLosses(scenario.checks)}${formatCount(lost)}`,
-      lost === 0 ? '' : 'bad',
-    ],
-    ['duration', formatDuration(durationMs)],
-    ['warm-up', warmUpWords(scenario)],
-    ['instances', nodes.length === 0 ? undefined : String(nodes.length)],
-    ['system', scenario.memberNetwork === 'private' ? `${target}, on a private network` : target],
-    ['seed', String(seed)],
-  ])}${conditions !== undefined && markup`<p class="note">${conditions}</p>`}</section>`;
-}
-
-/**
- * Shows a status reason: its first line as a sentence, and any further lines, which are a program's output, as preformatted text.
- */
-function reasonParts(reason: string): Markup {
-  const [sentence, ...output] = reason.split('\n');
-  return markup`<p>${sentence}</p>${output.length > 0 && markup`<pre tabindex="0" role="region" aria-label="Output">${output.join('\n')}</pre>`}`;
 }
 
 function drawn(all: readonly ChartData[], { charts }: ScenarioContext, note?: string): Markup[] {
@@ -243,15 +171,28 @@ function percentilePart(scenario: ScenarioResult, context: ScenarioContext): Par
   return gallery('Percentiles', drawn(percentileCharts(scenario), context, 'of what succeeded'));
 }
 
-function kneePart({ saturation }: ScenarioResult, context: ScenarioContext): Part {
-  return saturation && saturationPart(saturation, drawn(saturationCharts(saturation), context));
+function latencyPart(scenario: ScenarioResult): Part {
+  const all = groupsOf(scenario);
+  return sectionPart(
+    latencySection(all.length > MAX_LATENCY_ROWS ? all.filter(({ group }) => group === 'phase' || group === 'load') : all),
+  );
+}
+
+function networkPart(scenario: ScenarioResult, context: ScenarioContext): Part {
+  if (scenario.network?.some((load) => load.bytesSent + load.bytesReceived + load.connections > 0) !== true) return undefined;
+  const charts = drawn(byteCharts(scenario, pointsOf(scenario, context.mostPoints), context.group), context, 'bytes a second');
+  return sectionPart(networkSection(scenario), { charts });
+}
+
+function kneePart(scenario: ScenarioResult, context: ScenarioContext): Part {
+  const { saturation } = scenario;
+  return saturation && sectionPart(saturationSection(scenario), { charts: drawn(saturationCharts(saturation), context) });
 }
 
 function instrumentPart(scenario: ScenarioResult, context: ScenarioContext): Part {
   if (scenario.totals.started === 0) return undefined;
   const charts = drawn(instrumentCharts(scenario, pointsOf(scenario, context.mostPoints), context.group), context);
-  return markup`<section class="part"><h3>Load generator <span class="note">whether Windtunnel itself sent the load on time</span></h3>
-${instrumentTable(scenario.instrument)}<div class="columns">${charts}</div></section>`;
+  return sectionPart({ ...generatorSection(scenario), subtitle: 'whether Windtunnel itself sent the load on time' }, { charts });
 }
 
 function repeatPart({ configuration }: ScenarioResult, again: string): Markup {

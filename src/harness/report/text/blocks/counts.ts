@@ -1,8 +1,6 @@
-// The tables of deterministic counts, for runs, comparisons and gates.
+// The tables of deterministic counts, for comparisons and gates.
 
 import { type CountComparison, perOperation } from '../../../result/documents/comparison.ts';
-import type { Microbenchmark } from '../../../result/schema.ts';
-import { formatBenchmarkCounts } from '../figures/benchmark-counts.ts';
 import { type MarkedCell, numberColumn, type Table, textColumn } from '../layout/block.ts';
 import { quote } from '../layout/phrase.ts';
 
@@ -31,16 +29,5 @@ export function countsTable(counts: readonly CountComparison[], all: boolean): T
       note: { name: benchmark, text: accepted ?? reason },
       foldedUnder: verdict === 'same' ? `Counts that are the same (${counts.length - changed.length})` : undefined,
     })),
-  };
-}
-
-/** Lists a run's benchmarks of the kind 'count'. The screen has no room for them. */
-export function countedBenchmarksTable(all: readonly Microbenchmark[]): Table {
-  const foldedUnder = `Counted benchmarks: ${all.length}`;
-  return {
-    kind: 'table',
-    only: 'markdown',
-    columns: [textColumn('benchmark'), textColumn('per operation')],
-    rows: all.map((each) => ({ cells: [quote(each.id), quote(formatBenchmarkCounts(each))], foldedUnder })),
   };
 }

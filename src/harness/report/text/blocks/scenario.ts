@@ -21,17 +21,8 @@ import { briefReasonsOf, faultDoubts } from '../verdict/reasons.ts';
 import { redirectedLoads } from '../figures/redirects.ts';
 import { describeLinkCost } from '../figures/link-cost.ts';
 import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts';
-import { saturationTable } from '../figures/saturation-table.ts';
 import { unsteadyLoads } from '../figures/steadiness.ts';
-import { fold, type Style } from '../layout/text.ts';
-import {
-  askedThresholds,
-  observedText,
-  type ShownThreshold,
-  thresholdMarks,
-  thresholdNote,
-  thresholdRows,
-} from '../verdict/threshold-table.ts';
+import { fold } from '../layout/text.ts';
 import { askedVerdicts } from '../verdict/verdict-lines.ts';
 import {
   type Block,
@@ -39,10 +30,9 @@ import {
   GAP,
   type List,
   type Marker,
-  numberColumn,
   OPTIONAL_GAP,
   type Shortening,
-  textColumn,
+  sentenceList,
 } from '../layout/block.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from '../layout/phrase.ts';
@@ -52,6 +42,8 @@ import { countInstances } from '../causes/member-format.ts';
 import { describeOutsideServers } from '../causes/outside-servers.ts';
 import { describeSlowRoutes } from '../causes/slow-routes.ts';
 import { describeConditions } from '../figures/run-conditions.ts';
+import { briefThresholds } from '../sections/thresholds.ts';
+import { saturationSection } from '../sections/saturation.ts';
 
 /** Maximum screen lines for one sentence, and for a violation's explanation or a program's output. */
 const MAX_SENTENCE_LINES = 3;
@@ -79,12 +71,13 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { kind: 'heading', text: quote(scenario.name), facts: scenarioFacts(scenario) },
     ...alarm(scenario),
     OPTIONAL_GAP,
-    ...figures(scenario),
+    ...figureBlocks(scenario, shortFigures(scenario)),
+    saturationSection(scenario),
     ...(scenario.dataGrowth === undefined ? [] : [GAP, growthTable(scenario.dataGrowth)]),
     { ...sentences('!', describeConditions(scenario), { rank: RANK.verdict, keep: 3 }), tone: 'doubtful' },
     { ...sentences('!', describeLinkCost(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     OPTIONAL_GAP,
-    ...thresholds(scenario),
+    ...briefThresholds(scenario),
     sentences('·', describeLeftOut(scenario), { rank: RANK.cause, keep: 1 }),
     verdicts(scenario),
     { ...sentences('!', describeOutsideServers(scenario), { rank: RANK.cause, keep: 2 }), tone: 'doubtful' },
@@ -119,7 +112,7 @@ function describeLeftOut({ name: own, leftOut = [], configuration }: ScenarioRes
 }
 
 function sentences(marker: Marker, texts: readonly string[], shortening: Shortening): List {
-  return { kind: 'list', marker, items: texts.map((text) => ({ text: quote(text) })), maxLines: MAX_SENTENCE_LINES, shortening };
+  return { ...sentenceList(marker, texts), maxLines: MAX_SENTENCE_LINES, shortening };
 }
 
 /** Returns the duration, seed, members and traffic, the most important first. */
@@ -153,62 +146,6 @@ function alarm({ status, invalid }: ScenarioResult): Block[] {
   if (invalid.length > 0)
     return [{ kind: 'alarm', label: 'INVALID', text: 'do not use these numbers', pointer: 'the reasons are below' }];
   return status === 'complete' ? [] : [{ kind: 'alarm', label: status.toUpperCase(), text: 'not all of it was run' }];
-}
-
-function figures(scenario: ScenarioResult): Block[] {
-  return [
-    ...figureBlocks(scenario, shortFigures(scenario)),
-    drawing((style, width) => {
-      const lines = saturationTable(scenario, style, width);
-      return [{ rank: RANK.figure, items: lines.length === 0 ? [] : [lines] }];
-    }),
-  ];
-}
-
-/**
- * Markdown gets a table of thresholds. The screen gets the same rows as the whole summary. If the screen is full, the thresholds
- * that held are the first to be dropped, unless a k6 script is judged by them.
- */
-function thresholds(scenario: ScenarioResult): Block[] {
-  const asked = askedThresholds(scenario);
-  const missedFirst = asked.toSorted((a, b) => Number(a.passed) - Number(b.passed));
-  return [
-    drawing((style, width) => thresholdScreenParts(asked, scenario, style, width)),
-    {
-      kind: 'table',
-      only: 'markdown',
-      columns: [textColumn('threshold'), numberColumn('observed'), textColumn('note')],
-      rows: missedFirst.map((each) => ({
-        cells: [
-          { text: quote(`${each.label} ${each.threshold}`), emoji: thresholdMarks(each).emoji },
-          observedText(each),
-          quote(thresholdNote(each) ?? ''),
-        ],
-      })),
-    },
-  ];
-}
-
-function thresholdScreenParts(
-  asked: readonly ShownThreshold[],
-  { script, invalid }: ScenarioResult,
-  style: Style,
-  width: number,
-): ScreenPart[] {
-  const rows = thresholdRows(asked, style, width, script !== undefined);
-  const held = rows.filter((_, at) => asked[at]?.passed === true);
-  const missed = rows.filter((_, at) => asked[at]?.passed === false);
-  const others = (count: number, all: readonly unknown[]): string =>
-    plural(count, count < all.length ? 'more threshold' : 'threshold');
-  return [
-    {
-      rank: script ? RANK.cause : RANK.detail,
-      items: held,
-      more: (count) =>
-        `    ${style.good('✓')} ${others(count, held)} held${invalid.length > 0 ? ' on these invalid numbers' : ''}`,
-    },
-    { rank: RANK.verdict, items: missed, keep: 1, more: (count) => style.bad(`    ✗ ${others(count, missed)} did not hold`) },
-  ];
 }
 
 function verdicts(scenario: ScenarioResult): List {

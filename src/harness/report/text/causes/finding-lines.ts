@@ -2,18 +2,16 @@
 
 import { type Finding, type FindingLink, type OpenQuestion, linkKind } from '../../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import type { Item, List } from '../layout/block.ts';
+import { type Item, type List, type Section, section } from '../layout/block.ts';
 import { quote } from '../layout/phrase.ts';
-import { terminalLines } from '../layout/terminal-renderer.ts';
-import type { Style } from '../layout/text.ts';
 
 /** The whole summary prints findings beyond this number without their evidence. */
 const MAX_IN_FULL = 3;
 
-/** Returns the findings with their evidence, then the open questions. Empty if there are neither. */
-export function findingLines({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>, style: Style, width: number): string[] {
+/** Lists the findings with their evidence, and then the open questions. */
+export function findingSection({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>): Section {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
-  return terminalLines([findingList(findings, MAX_IN_FULL, Infinity), openQuestionList(notKnown)], style, width);
+  return section('findings', [findingList(findings, MAX_IN_FULL, Infinity), openQuestionList(notKnown)]);
 }
 
 /** Lists the findings. Only the first `maxInFull` of them get their evidence, and the first `maxSentences` their sentence. */

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { plainTable, type Table } from '../layout/block.ts';
+import { plainTable, type Table, type Section, paragraph, section, textColumn } from '../layout/block.ts';
 import { quote } from '../layout/phrase.ts';
 import { RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { logTimesWords, resourceRows } from './member-format.ts';
@@ -14,7 +14,6 @@ import { listProfiles, type OwnFunction } from '../../../result/parts/members.ts
 import { describeFlatProfile } from './flat-profile.ts';
 
 const MAX_FUNCTIONS = 3;
-const MAX_PATTERNS = 5;
 const MAX_ON_SCREEN = 2;
 
 export function resourceTable(scenario: ScenarioResult): Table {
@@ -26,43 +25,21 @@ export function resourceTable(scenario: ScenarioResult): Table {
   );
 }
 
-/**
- * Lists only errors that coincide with a fault, failures or a slow period.
- * @param folder folder of run.json
- */
-export function logLines({ logPatterns = [] }: ScenarioResult, style: Style, width: number, folder: string): string[] {
-  const shown = logPatterns.filter(({ around }) => around !== undefined).slice(0, MAX_PATTERNS);
-  if (shown.length === 0) return [];
-  const files = new Set(shown.flatMap(({ file }) => (file === undefined ? [] : [join(folder, file)])));
-  return [
-    `  ${style.strong('logged')}`,
-    ...shown.flatMap((each) => [
-      fit(`    ${each.member}: ${each.pattern}`, width),
-      ...hang('      ', logTimesWords(each), width).map(style.faint),
-    ]),
-    ...[...files].flatMap((file) => hang('    ', file, width).map(style.faint)),
-  ];
-}
-
-export function hottestLines(result: ScenarioResult, style: Style, width: number): string[] {
+export function hottestSection(result: ScenarioResult): Section {
   const profiles = listProfiles(result);
-  if (profiles.length === 0) return [];
-  const names = Math.max(...profiles.map(({ member }) => member.length));
-  return [
-    `  ${style.strong('hottest functions')}`,
-    ...profiles.flatMap((profile) =>
-      listHottest(profile)
-        .slice(0, MAX_FUNCTIONS)
-        .map((each, at) => {
-          const share = formatShare(each.share).padStart(6);
-          return fit(
-            `    ${(at === 0 ? profile.member : '').padEnd(names)} ${share}  ${each.name}  ${describePlace(each)}`.trimEnd(),
-            width,
-          );
-        }),
-    ),
-    ...profiles.flatMap((profile) => describeFlatProfile(profile).slice(0, 1)).flatMap((text) => hang('    ', text, width)),
-  ];
+  const rows = profiles.flatMap((profile) =>
+    listHottest(profile)
+      .slice(0, MAX_FUNCTIONS)
+      .map((each, at) => ({
+        cells: [at === 0 ? profile.member : '', formatShare(each.share), each.name, describePlace(each)].map(quote),
+      })),
+  );
+  return section('hottest functions', [
+    { kind: 'table', indent: 4, asList: 'wrap', columns: ['service', 'share', 'function', 'place'].map(textColumn), rows },
+    ...profiles
+      .flatMap((profile) => describeFlatProfile(profile).slice(0, 1))
+      .map((text) => paragraph(quote(text), { indent: 4 })),
+  ]);
 }
 
 /** Returns the screen's lines on members: each member's hottest function, and the errors that coincide with a problem. */

@@ -3,12 +3,10 @@
 import { medianOf } from '../../../../runtime/median.ts';
 import { type ObserverCost, OBSERVER_WORDS, type RatioEstimate } from '../../../result/schema.ts';
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
-import { numberColumn, textColumn } from '../layout/block.ts';
-import { terminalLines } from '../layout/terminal-renderer.ts';
-import { rule, type Style } from '../layout/text.ts';
+import { numberColumn, textColumn, type Section, section } from '../layout/block.ts';
 
-export function observerSection(cost: ObserverCost | undefined, style: Style, width: number): string[] {
-  if (cost === undefined) return [];
+export function observerSection(cost: ObserverCost | undefined): Section {
+  if (cost === undefined) return section('observer cost', []);
   const columns = [textColumn(), numberColumn('ok/s'), textColumn('change')];
   const rows = cost.observers.map(({ observer, okPerSecond, toOff }) => [
     OBSERVER_WORDS[observer],
@@ -17,10 +15,9 @@ export function observerSection(cost: ObserverCost | undefined, style: Style, wi
   ]);
   const confidence = cost.observers.find(({ toOff }) => toOff !== undefined)?.toOff?.okPerSecond.confidence ?? 0;
   const note = `Medians of ${cost.rounds} rounds. Each change compares runs of the same round, with ${formatShare(confidence)} intervals.`;
-  return [
-    rule('observer cost', style, width),
-    ...terminalLines([{ kind: 'table', columns, rows: rows.map((cells) => ({ cells })), caption: note }], style, width),
-  ];
+  return section('observer cost', [{ kind: 'table', columns, rows: rows.map((cells) => ({ cells })), caption: note }], {
+    titleIn: 'rule',
+  });
 }
 
 /** Formats a ratio with its interval, such as '+1.2% (-0.3 to +12)'. */

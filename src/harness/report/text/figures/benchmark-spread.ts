@@ -10,11 +10,6 @@ export function formatMedian({ nanoseconds, unsettled }: Microbenchmark): string
   return nanoseconds === undefined ? '–' : `${unsettled ? UNSETTLED_MARK : ''}${formatNanoseconds(nanoseconds.median)}`;
 }
 
-/** Returns a text such as '8.10us to 11.0us'. */
-export function formatSpread({ nanoseconds }: Microbenchmark): string {
-  return nanoseconds?.interval95.map((ns) => formatNanoseconds(ns)).join(' to ') ?? '–';
-}
-
 export function explainSpread(all: readonly Microbenchmark[]): string {
   return all.some(({ repeatMedians = [] }) => repeatMedians.length > 1)
     ? '± covers the 95% intervals of the medians of all repeats'

@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
 import { latencyOf } from '../../../result/parts/latency.ts';
-import type { Outcome, Phase, ScenarioResult, Statistic } from '../../../result/schema.ts';
-import { groupsOf, latencyTable, numbers } from './latency-table.ts';
+import type { Outcome, Phase, Statistic } from '../../../result/schema.ts';
+import { terminalLines } from '../layout/terminal-renderer.ts';
+import { latencySection } from '../sections/latency.ts';
+import { groupsOf, numbers } from './latency-table.ts';
 import { styleOf } from '../layout/text.ts';
 
 function step(operation: string, outcome: Outcome, count: number, phase: Phase = 'baseline'): Statistic {
@@ -41,7 +43,7 @@ test('an operation that always fails has a row, also in the warm-up and with a l
   const labels = groupsOf({ statistics }).flatMap(({ group, label }) => (group === 'operation' ? [label] : []));
   expect(labels).toEqual(['look', 'login (warmup)', 'pay (3 failed)', `${long} (7 failed)`]);
   for (const width of [72, 80, 120, 140]) {
-    const lines = latencyTable({ statistics } as ScenarioResult, styleOf(false), width);
+    const lines = terminalLines([latencySection(groupsOf({ statistics }), width)], styleOf(false), width);
     expect(lines.join('\n')).toContain('(7 failed)');
     expect(lines.filter((line) => line.length > width)).toEqual([]);
   }

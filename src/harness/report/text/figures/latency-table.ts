@@ -7,17 +7,7 @@ import { formatCount, formatLatency } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { FLOW_NAME } from './figure-row.ts';
 import { FEW_LEGEND, FEW_MARK } from './headline.ts';
-import { type Cell, shownLength, type Style, table, wrap } from '../layout/text.ts';
 import { labelLoad, type LoadContext } from '../load-labels.ts';
-
-/**
- * Width in characters that the table needs besides its labels: with response and service time side by side, and with only one of
- * them.
- */
-const BESIDE_LABELS = { both: 110, one: 62 } as const;
-const SHORTEST_LABEL = 'baseline'.length;
-
-const INDENT = 2;
 
 const NOTE = 'times are of successes only, and exclude the warm-up unless a row says warmup';
 const LOWER_BOUND = '≥ marks a lower bound, because dropped requests would have waited longer';
@@ -41,22 +31,6 @@ export interface Group {
   readonly failed?: number;
   /** Whether the times are only a lower bound, because the generator dropped arrivals that would have made them longer. */
   readonly isLowerBound: boolean;
-}
-
-/** Returns the latency tables of a scenario. Empty if nothing was measured. */
-export function latencyTable(scenario: ScenarioResult, style: Style, width: number): string[] {
-  // The table of requests has a row for each route already, except in results of older versions.
-  const groups = groupsOf(scenario).filter(({ group }) => group !== 'request' || scenario.requests === undefined);
-  if (groups.length === 0) return [];
-  const note = wrap(noteOf(groups), width - INDENT).map((line) => `${' '.repeat(INDENT)}${style.faint(line)}`);
-  const longestLabel = Math.max(SHORTEST_LABEL, ...groups.map(({ label }) => label.length));
-  if (width >= BESIDE_LABELS.both + longestLabel) return [...sideBySide(groups, style, width), ...note];
-  return [
-    ...titled('response time', labelled('responseTime', groups, style, width), style),
-    '',
-    ...titled('service time', labelled('serviceTime', groups, style, width), style),
-    ...note,
-  ];
 }
 
 /** Groups successful operations, in the order of the table. */
@@ -127,52 +101,10 @@ function named(group: string, name: string, own: readonly Statistic[]): Omit<Gro
   return { group, label: `${name} ${remark}`, remark, statistics, failed };
 }
 
-function sideBySide(groups: readonly Group[], style: Style, width: number): string[] {
-  const left = labelled('responseTime', groups, style, width);
-  const right = table([heads(groups, style), ...groups.map((group) => numbers(group, 'serviceTime', groups))], {
-    align: 'rrrrr',
-    indent: 0,
-    width,
-  });
-  const leftWidth = Math.max(...left.map(shownLength));
-  const rightWidth = Math.max(...right.map(shownLength));
-  const names = `${'response time'.padStart(leftWidth - INDENT - 'latency'.length)}    ${'service time'.padStart(rightWidth)}`;
-  const lines = left.map((line, at) => `${line}${' '.repeat(leftWidth - shownLength(line))}    ${right[at] ?? ''}`);
-  return [`${' '.repeat(INDENT)}${style.strong('latency')}${style.faint(names)}`, ...lines];
-}
-
-/** Returns a table with one of the two times. */
-function labelled(time: Time, groups: readonly Group[], style: Style, width: number): string[] {
-  const rows = groups.flatMap((group, at): (Cell | string)[][] => {
-    const { label, remark = '' } = group;
-    // If the label is too long, put its remark on a separate row, so that the remark is not cut off.
-    const isSplit = remark !== '' && label.length > width - BESIDE_LABELS.one;
-    const row = [
-      // Only the first group of each kind shows the kind.
-      { text: group.group === groups[at - 1]?.group ? '' : group.group, paint: style.faint },
-      isSplit ? label.slice(0, -remark.length - 1) : label,
-      formatCount(countOf(group.statistics)),
-      ...numbers(group, time, groups),
-    ];
-    return isSplit ? [row, ['', remark]] : [row];
-  });
-  const head = ['', '', { text: 'count', paint: style.faint }, ...heads(groups, style)];
-  return table([head, ...rows], { align: 'llrrrrrr', indent: INDENT, width, elastic: 1 });
-}
-
-/** Replaces the empty start of the first line by a title. */
-function titled(title: string, [head = '', ...lines]: readonly string[], style: Style): string[] {
-  return [`${' '.repeat(INDENT)}${style.strong(title)}${head.slice(INDENT + title.length)}`, ...lines];
-}
-
 /** Returns the percentiles that get a column. In most runs p99.9 rests on a few samples, and would only repeat the maximum. */
 export function listPercentiles(groups: readonly Group[]): (typeof SHOWN_PERCENTILES)[number][] {
   const mostSamples = Math.max(1, ...groups.map(({ statistics }) => countOf(statistics)));
   return SHOWN_PERCENTILES.filter(([, p]) => p <= 99 || !restsOnFewSamples(mostSamples, p));
-}
-
-function heads(groups: readonly Group[], style: Style): Cell[] {
-  return [...listPercentiles(groups).map(([name]) => name), 'max'].map((text) => ({ text, paint: style.faint }));
 }
 
 /** Formats the times of one of the table's `groups`. */

@@ -6,8 +6,6 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate, formatShare, formatValue, plural } from '../../../../runtime/numbers.ts';
 import type { Item, List } from '../layout/block.ts';
 import { phrase, quote, series } from '../layout/phrase.ts';
-import { terminalLines } from '../layout/terminal-renderer.ts';
-import type { Style } from '../layout/text.ts';
 
 interface OwnFigure {
   /** ✓ or ✗ for a check, · for all else. */
@@ -33,12 +31,6 @@ export function ownFigureList(scenario: ScenarioResult): List {
     tone: symbol === '✗' ? 'bad' : undefined,
   }));
   return { kind: 'list', marker: '·', items };
-}
-
-/** Returns a section of the whole summary. Empty if the scenario has no checks, metrics or streams. */
-export function ownMetricSection(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const lines = terminalLines([ownFigureList(scenario)], style, width);
-  return lines.length === 0 ? [] : [`  ${style.strong('checks and metrics of flows')}`, ...lines];
 }
 
 function symbolOf(metric: OwnMetric): OwnFigure['symbol'] {

@@ -1,12 +1,14 @@
 // A report is a list of blocks. The functions that build the lists for a run, a gate and a comparison decide what is said, and in
-// which words. One renderer lays the blocks out for the terminal, another as Markdown, and a third puts tables on the page.
+// which words. One renderer lays the blocks out for the terminal, another as Markdown, and a third as HTML.
 
 import { formatCount } from '../../../../runtime/numbers.ts';
 import type { ScreenPart } from './fit-screen.ts';
 import type { Style } from './text.ts';
-import type { Phrase } from './phrase.ts';
+import { type Phrase, quoteSentence } from './phrase.ts';
 
-export type Block = Outcome | Sides | Heading | Alarm | Paragraph | List | Table | Gap | Drawing;
+export type Block = Outcome | Sides | Heading | Section | Alarm | Paragraph | Verbatim | List | Table | Gap | Drawing;
+
+export type Medium = 'terminal' | 'markdown' | 'page';
 
 /** A colour of the terminal, by its meaning. */
 export type Tone = Exclude<keyof Style, 'alarm'>;
@@ -15,8 +17,8 @@ export type Tone = Exclude<keyof Style, 'alarm'>;
 export type Emoji = '✅' | '❌' | '⚠️' | '❔' | '☑️';
 
 interface Placed {
-  /** Default: both formats show the block. */
-  readonly only?: 'terminal' | 'markdown' | undefined;
+  /** Default: all media show the block. */
+  readonly only?: Medium | undefined;
   /**
    * Position of the block in Markdown, where the most important facts must be at the top. The terminal keeps the order of the
    * list. A paragraph in 'title' or 'footer' is joined into the single line of the title or footer.
@@ -28,6 +30,8 @@ interface Placed {
 export interface Shortening extends Pick<ScreenPart, 'rank' | 'keep' | 'explains'> {
   /** Describes the items that were left out, such as '3 more warnings'. */
   readonly more?: (count: number) => string;
+  /** The colour of that description below a table. Default: faint. */
+  readonly tone?: Tone;
 }
 
 /** The verdict of the whole report. It is the title in Markdown. */
@@ -54,6 +58,29 @@ export interface Heading extends Placed {
   readonly facts: readonly string[];
 }
 
+/** The blocks of one topic. A section whose blocks show nothing is left out. */
+export interface Section extends Placed {
+  readonly kind: 'section';
+  /** The title, in lower case. The page and Markdown capitalise it. */
+  readonly title: string;
+  readonly subtitle?: Phrase;
+  /** The terminal draws the title in a horizontal line, or leaves it to the section's table. Default: on a line of its own. */
+  readonly titleIn?: 'rule' | 'table';
+  readonly blocks: readonly Block[];
+}
+
+/** Lines that keep their breaks and spaces, such as a program's output. Markdown leaves them out. */
+export interface Verbatim extends Placed {
+  readonly kind: 'verbatim';
+  /** The name for screen readers. */
+  readonly label: string;
+  readonly lines: readonly string[];
+  /** Spaces before each line in the terminal. Default 6. */
+  readonly indent?: number;
+  /** Whether the page shows only the label, until the reader opens it. */
+  readonly isFolded?: boolean;
+}
+
 /** A warning that readers must not miss. */
 export interface Alarm extends Placed {
   readonly kind: 'alarm';
@@ -63,6 +90,9 @@ export interface Alarm extends Placed {
    * Text that says where in the terminal output the details are. Markdown leaves it out, because its blocks have another order.
    */
   readonly pointer?: string;
+  /** Default: bad. */
+  readonly tone?: 'bad' | 'doubtful';
+  readonly below?: readonly Block[];
 }
 
 /** A paragraph of text. It is left out if its text is empty. */
@@ -72,7 +102,7 @@ export interface Paragraph extends Placed {
   /** A label that is shown before the text, such as 'only in HEAD'. */
   readonly label?: string;
   readonly tone?: Tone | undefined;
-  /** Spaces before each line in the terminal. Default 2. A label starts at the margin. */
+  /** Spaces before each line in the terminal. Default 2. With a label, the default is 0. */
   readonly indent?: number;
   readonly shortening?: Shortening;
 }
@@ -88,6 +118,8 @@ export interface List extends Placed {
   readonly maxLines?: number;
   /** The same for the `detail` of an item. */
   readonly maxDetailLines?: number;
+  /** The page folds the items beyond this number. Default: no limit. */
+  readonly maxUnfolded?: number;
   readonly shortening?: Shortening;
 }
 
@@ -105,6 +137,17 @@ export interface Item {
   readonly paragraphs?: readonly Phrase[];
   /** Faint text below the item and its body. */
   readonly detail?: Phrase | undefined;
+  /** Labelled texts below the item. A fact without text is left out. */
+  readonly facts?: readonly Fact[];
+  readonly below?: readonly Block[];
+  /** Whether the page shows only `text`, until the reader opens the item. */
+  readonly isFolded?: boolean;
+}
+
+export interface Fact {
+  readonly label: string;
+  readonly text: Phrase;
+  readonly tone?: Tone | undefined;
 }
 
 /** A table. If it has no rows, it is left out together with its title and caption. */
@@ -117,6 +160,11 @@ export interface Table extends Placed {
   readonly caption?: string;
   /** Whether the first column has names of benchmarks, which the terminal never cuts. */
   readonly keepsNames?: boolean;
+  /**
+   * Makes the terminal print the rows as a list, without headings. If they are too wide, 'stack' gives each first cell a line of
+   * its own, and 'wrap' wraps the last cell.
+   */
+  readonly asList?: 'stack' | 'wrap';
   /** Whether the first column's heading names the whole table. The terminal emphasises it. */
   readonly isNamed?: boolean;
   /** The position of the column that the terminal cuts if the rows are too wide. Default 0. */
@@ -134,6 +182,12 @@ export interface Table extends Placed {
 export interface Column {
   readonly head: string;
   readonly align: 'left' | 'right';
+  /** Common heading of neighbouring columns. Markdown leaves it out. */
+  readonly above?: string | undefined;
+  /** Default: all media show the column. */
+  readonly only?: Medium;
+  /** Minimum width in a table that the terminal wraps. */
+  readonly minWidth?: number;
   /** The table column is left out if the terminal is narrower than this many characters. */
   readonly minScreenWidth?: number;
   /** Markdown leaves the column out if rows have details, which need the room. */
@@ -151,12 +205,27 @@ export interface Row {
   readonly foldedUnder?: string | undefined;
   /** The phase of a scenario, whose colour the page gives the row. */
   readonly phase?: string;
+  /** Blocks across the whole table. Markdown adds their paragraphs to the last cell. */
+  readonly below?: readonly Block[];
+  /** Replaces the table's `shortening`. The terminal keeps the rows that share this object together. */
+  readonly shortening?: Shortening | undefined;
 }
 
 export interface MarkedCell {
   readonly text: Phrase;
   readonly tone?: Tone | undefined;
   readonly emoji?: Emoji | undefined;
+  readonly mark?: Mark | undefined;
+}
+
+/** A symbol before the text of a cell. */
+export interface Mark {
+  readonly symbol: Marker;
+  readonly tone: Tone;
+  /** Replaces the symbol in Markdown. */
+  readonly emoji?: Emoji;
+  /** Replaces the symbol for screen readers. */
+  readonly word?: string;
 }
 
 /** An empty line in the terminal. */
@@ -166,7 +235,7 @@ export interface Gap {
   readonly isOptional?: boolean;
 }
 
-/** Lines that are laid out for the terminal only. Markdown leaves them out. */
+/** Lines that are laid out for the terminal only. They are charts, or commands that must not wrap. */
 export interface Drawing {
   readonly kind: 'drawing';
   readonly draw: (style: Style, width: number) => readonly ScreenPart[];
@@ -177,6 +246,31 @@ export const OPTIONAL_GAP: Gap = { kind: 'gap', isOptional: true };
 
 export function paragraph(text: Phrase, options: Omit<Paragraph, 'kind' | 'text'> = {}): Paragraph {
   return { kind: 'paragraph', text, ...options };
+}
+
+export function section(title: string, blocks: readonly Block[], options: Pick<Section, 'subtitle' | 'titleIn'> = {}): Section {
+  return { kind: 'section', title, blocks, ...options };
+}
+
+/** Lists sentences that come from a result. */
+export function sentenceList(marker: Marker, sentences: readonly string[]): List {
+  return { kind: 'list', marker, items: sentences.map((text) => ({ text: quoteSentence(text) })) };
+}
+
+/** Returns the blocks that a medium shows. Their tables have only the columns for that medium. */
+export function selectBlocks(blocks: readonly Block[], medium: Medium): Block[] {
+  return blocks
+    .filter((block) => (block.kind === 'gap' || block.kind === 'drawing' ? 'terminal' : (block.only ?? medium)) === medium)
+    .map((block) => (block.kind === 'table' ? selectColumns(block, ({ only = medium }) => only === medium) : block));
+}
+
+export function selectColumns(whole: Table, isShown: (column: Column) => boolean): Table {
+  const shown = whole.columns.map(isShown);
+  return {
+    ...whole,
+    columns: whole.columns.filter((_, at) => shown[at]),
+    rows: whole.rows.map((row) => ({ ...row, cells: row.cells.filter((_, at) => shown[at]) })),
+  };
 }
 
 export function drawing(draw: Drawing['draw']): Drawing {
@@ -204,4 +298,9 @@ export function markCount(count: number, tone: Tone): MarkedCell {
 
 export function asMarkedCell(cell: Phrase | MarkedCell): MarkedCell {
   return typeof cell === 'object' && 'text' in cell ? cell : { text: cell };
+}
+
+/** Puts an empty line after each part. The terminal prints adjacent empty lines once. */
+export function separate(parts: readonly (Block | readonly Block[])[]): Block[] {
+  return parts.flatMap((part) => [part, GAP].flat());
 }

@@ -9,10 +9,13 @@ export interface Quote {
   readonly isName: boolean;
   /** Whether the text has names in backticks. */
   readonly hasNames?: boolean;
+  /** Path of a file from the folder of the result. A page shows a link to it instead of the text. */
+  readonly file?: string;
 }
 
 export interface Series {
   readonly series: readonly Phrase[];
+  readonly separator: ',' | ' ·';
 }
 
 /** Marks text that comes from a result, such as a server's message. Markdown shows it as code. */
@@ -30,9 +33,13 @@ export function quoteSentence(sentence: string): Quote {
   return { ...quote(sentence), hasNames: true };
 }
 
-/** Joins items with commas. The terminal prefers to break lines between the items. */
-export function series(items: readonly Phrase[]): Series {
-  return { series: items };
+export function quoteFile(file: string, shownPath = file): Quote {
+  return { ...quote(shownPath), file };
+}
+
+/** Joins items. The terminal prefers to break lines between them. */
+export function series(items: readonly Phrase[], separator: Series['separator'] = ','): Series {
+  return { series: items, separator };
 }
 
 /** A template tag, as in phrase`${quote(id)} is slower`. */
@@ -47,7 +54,7 @@ export function isSeries(text: Phrase): text is Series {
 /** Makes a string of a phrase. `renderPart` gets each of our own strings and each quote. */
 export function renderPhrase(text: Phrase, renderPart: (part: string | Quote) => string): string {
   if (typeof text === 'string' || 'quoted' in text) return renderPart(text);
-  const [parts, separator] = isSeries(text) ? [text.series, ', '] : [text, ''];
+  const [parts, separator] = isSeries(text) ? [text.series, `${text.separator} `] : [text, ''];
   return parts.map((part) => renderPhrase(part, renderPart)).join(separator);
 }
 
@@ -57,4 +64,8 @@ export function plainText(text: Phrase): string {
     if (typeof part === 'string') return part;
     return part.isName ? `\`${part.quoted}\`` : part.quoted;
   });
+}
+
+export function capitalise(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }

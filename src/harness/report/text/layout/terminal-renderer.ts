@@ -3,7 +3,6 @@
 import { fit, plain } from '../../../../runtime/plain-text.ts';
 import {
   type Alarm,
-  asMarkedCell,
   type Block,
   type Heading,
   type Item,
@@ -12,12 +11,14 @@ import {
   type Paragraph,
   type Shortening,
   type Table,
-  type Tone,
+  type Section,
+  selectBlocks,
 } from './block.ts';
-import { isSeries, type Phrase, plainText } from './phrase.ts';
+import type { Phrase } from './phrase.ts';
 import { clip, fitScreen, fixedLines, LONG_TABLE_ROWS, RANK, type ScreenPart } from './fit-screen.ts';
-import { nameTable } from './name-table.ts';
-import { type Cell, hang, layoutOf, type Paint, rule, type Style, table, type TextOptions } from './text.ts';
+import { layoutOf, type Paint, rule, type Style, type TextOptions, fold } from './text.ts';
+import { alignRows } from './terminal-table.ts';
+import { paintWith, safeText, wrapAfter } from './terminal-phrase.ts';
 
 /**
  * Renders blocks for the terminal, as text that ends in a newline.
@@ -30,15 +31,13 @@ export function renderForTerminal(blocks: readonly Block[], options: TextOptions
   return `${withSingleGaps.join('\n').trimEnd()}\n`;
 }
 
-/**
- * Renders blocks without shortening them. The full summary uses this for the parts that it shares with the one-screen summary.
- */
-export function terminalLines(blocks: readonly Block[], style: Style, width: number): string[] {
-  return fitScreen(layOut(blocks, style, width), Infinity);
+function layOut(blocks: readonly Block[], style: Style, width: number): ScreenPart[] {
+  return selectBlocks(blocks, 'terminal').flatMap((block) => layOutBlock(block, style, width));
 }
 
-function layOut(blocks: readonly Block[], style: Style, width: number): ScreenPart[] {
-  return blocks.flatMap((block) => ('only' in block && block.only === 'markdown' ? [] : layOutBlock(block, style, width)));
+/** Renders blocks without shortening them. */
+export function terminalLines(blocks: readonly Block[] | undefined, style: Style, width: number): string[] {
+  return fitScreen(layOut(blocks ?? [], style, width), Infinity);
 }
 
 function layOutBlock(block: Block, style: Style, width: number): readonly ScreenPart[] {
@@ -52,7 +51,11 @@ function layOutBlock(block: Block, style: Style, width: number): readonly Screen
     case 'heading':
       return [fixedLines([headingLine(block, style, width)])];
     case 'alarm':
-      return [fixedLines([alarmLine(block, style, width)])];
+      return [fixedLines([alarmLine(block, style, width), ...terminalLines(block.below, style, width)])];
+    case 'section':
+      return layOutSection(block, style, width);
+    case 'verbatim':
+      return [fixedLines(block.lines.flatMap((line) => fold(' '.repeat(block.indent ?? 6) + plain(line), width)))];
     case 'paragraph':
       return [layOutParagraph(block, style, width)];
     case 'list':
@@ -77,13 +80,22 @@ function headingLine({ text, facts }: Heading, style: Style, width: number): str
   return `  ${style.strong(name)}  ${style.faint(fitting.join(' · '))}`.trimEnd();
 }
 
-function alarmLine({ label, text, pointer }: Alarm, style: Style, width: number): string {
-  const words = pointer === undefined ? text : `${text}; ${pointer}`;
-  return `  ${style.alarm(` ${label} `)} ${style.bad(fit(words, width - label.length - 5))}`;
+function layOutSection({ title, subtitle = '', titleIn, blocks }: Section, style: Style, width: number): ScreenPart[] {
+  const parts = layOut(blocks, style, width);
+  if (parts.every(({ items }) => items.length === 0)) return [];
+  if (titleIn === 'table') return parts;
+  if (titleIn === 'rule') return [fixedLines([rule(plain(title), style, width)]), ...parts];
+  const line = `  ${style.strong(title)} ${style.faint(fit(safeText(subtitle), width - title.length - 3))}`;
+  return [fixedLines([line.trimEnd()]), ...parts];
 }
 
-function layOutParagraph({ text, label, tone, indent = 2, shortening }: Paragraph, style: Style, width: number): ScreenPart {
-  const lead = label === undefined ? ' '.repeat(indent) : `${label}  `;
+function alarmLine({ label, text, pointer, tone = 'bad' }: Alarm, style: Style, width: number): string {
+  const words = pointer === undefined ? text : `${text}; ${pointer}`;
+  return `  ${style.alarm(` ${label} `)} ${style[tone](fit(words, width - label.length - 5))}`.trimEnd();
+}
+
+function layOutParagraph({ text, label, tone, indent, shortening }: Paragraph, style: Style, width: number): ScreenPart {
+  const lead = label === undefined ? ' '.repeat(indent ?? 2) : `${' '.repeat(indent ?? 0)}${label}  `;
   const lines = wrapAfter(lead, text, width).map(paintWith(tone, style));
   return screenPart(lines.length === 0 ? [] : [lines], shortening, (more) => lead + more);
 }
@@ -94,7 +106,8 @@ function layOutList(list: List, style: Style, width: number): ScreenPart {
 }
 
 function itemLines(item: Item, list: List, style: Style, width: number): string[] {
-  const { text, marker = list.marker, tone = list.tone, markerTone, body = '', paragraphs = [], detail = '' } = item;
+  const { text, marker = list.marker, tone = list.tone, markerTone, body = '', paragraphs = [], detail = '', facts = [] } = item;
+  const labelWidth = Math.max(0, ...facts.map(({ label }) => `${label}: `.length));
   const lines = clip(wrapAfter(`    ${marker} `, text, width), list.maxLines ?? Infinity, width);
   const paintMarker = (line: string, at: number): string =>
     at === 0 ? line.replace(marker, paintWith(markerTone, style)) : line;
@@ -103,34 +116,28 @@ function itemLines(item: Item, list: List, style: Style, width: number): string[
     ...wrapAfter('      ', body, width),
     ...paragraphs.flatMap((each) => wrapAfter('      ', each, width)),
     ...clip(wrapAfter('      ', detail, width), list.maxDetailLines ?? Infinity, width).map(style.faint),
+    ...facts.flatMap((fact) =>
+      wrapAfter(`      ${`${fact.label}:`.padEnd(labelWidth)}`, fact.text, width).map(paintWith(fact.tone, style)),
+    ),
+    ...terminalLines(item.below, style, width),
   ];
 }
 
 function layOutTable(block: Table, style: Style, width: number): ScreenPart[] {
-  const { title, columns, rows, caption = '', indent = 2, shortening } = block;
+  const { title, rows, caption = '', indent = 2, shortening } = block;
   if (rows.length === 0) return [];
-  const fits = (_: unknown, at: number): boolean => (columns[at]?.minScreenWidth ?? 0) <= width;
-  const shown = columns.filter(fits);
-  const heads = shown.map(({ head }, at): Cell => ({
-    text: head,
-    paint: at === 0 && block.isNamed === true ? style.strong : style.faint,
-  }));
-  const cells = rows.map((row) =>
-    row.cells
-      .filter(fits)
-      .map(asMarkedCell)
-      .map(({ text, tone }): Cell => ({ text: safeText(text), paint: paintWith(tone, style) })),
-  );
-  const align = shown.map((column) => (column.align === 'left' ? 'l' : 'r')).join('');
-  const [all, layout] = [[heads, ...cells], { align, indent, width, elastic: block.elasticColumn ?? 0 }];
-  const [head = [], ...items] = block.keepsNames === true ? nameTable(all, layout) : table(all, layout).map((line) => [line]);
+  const [head = [], ...lines] = alignRows(block, style, width);
+  const items = lines.map((own, at) => [...own, ...terminalLines(rows[at]?.below, style, width)]);
   const fixedRows = shortening?.fixedRows ?? rows.length;
   const margin = ' '.repeat(indent);
+  const groups = Map.groupBy(items, (_, at) => rows[at]?.shortening ?? (at < fixedRows ? undefined : shortening));
   const toLines = (text: Phrase): string[] => wrapAfter(margin, text, width).map(style.faint);
   return [
     fixedLines(title === undefined ? [] : ['', rule(safeText(title), style, width)]),
-    { rank: RANK.fixed, head, items: items.slice(0, fixedRows) },
-    screenPart(items.slice(fixedRows), shortening, (more) => style.faint(margin + more)),
+    { rank: RANK.fixed, head, items: groups.get(undefined) ?? [] },
+    ...[...groups].flatMap(([how, own]) =>
+      how ? screenPart(own, how, (more) => style[how.tone ?? 'faint'](margin + more)) : [],
+    ),
     { rank: rows.length - fixedRows > LONG_TABLE_ROWS ? RANK.detail : RANK.fixed, keep: 1, items: rowNotes(block).map(toLines) },
     fixedLines(toLines(caption)),
   ];
@@ -148,17 +155,4 @@ function rowNotes({ rows, nameRows = (names) => names.join(', ') }: Table): stri
 function screenPart(items: ScreenPart['items'], shortening: Shortening | undefined, moreLine: Paint): ScreenPart {
   const { rank = RANK.fixed, keep = 0, more, explains } = shortening ?? {};
   return { rank, items, keep, explains, ...(more !== undefined && { more: (count) => moreLine(more(count)) }) };
-}
-
-function wrapAfter(lead: string, text: Phrase, width: number): string[] {
-  return hang(lead, isSeries(text) ? text.series.map(safeText) : safeText(text), width);
-}
-
-/** Removes escapes and control characters, so that a result cannot control the terminal. */
-function safeText(text: Phrase): string {
-  return plain(plainText(text));
-}
-
-function paintWith(tone: Tone | undefined, style: Style): Paint {
-  return tone === undefined ? (text) => text : style[tone];
 }

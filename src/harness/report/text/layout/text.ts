@@ -152,8 +152,8 @@ function cutWord(word: string, width: number): string {
  * Wraps text after `first`, and indents the following lines to the same column. If `first` leaves less than a quarter of the
  * width, both are folded as one line.
  */
-export function hang(first: string, text: string | readonly string[], width: number): string[] {
-  const wrapTo = (room: number): string[] => (typeof text === 'string' ? wrap(text, room) : wrapFacts(text, ',', room));
+export function hang(first: string, text: string | readonly string[], width: number, separator = ','): string[] {
+  const wrapTo = (room: number): string[] => (typeof text === 'string' ? wrap(text, room) : wrapFacts(text, separator, room));
   if (first.length > width * 0.75) return wrapTo(Infinity).flatMap((line) => fold(first + line, width));
   const rest = ' '.repeat(first.length);
   return wrapTo(width - first.length).map((line, at) => `${at === 0 ? first : rest}${line}`);

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { tracedRun } from '../../../observe/traces/testing/traced-run.ts';
 import { reasonsOf } from './reasons.ts';
-import { operationFacts } from '../scenario-sections.ts';
+import { operationFacts } from '../sections/faults.ts';
 
 const of = (change: (scenario: ScenarioResult) => void = () => {}) => {
   const { scenario } = tracedRun();

@@ -11,8 +11,8 @@ import { describeFailedSubjects } from '../figures/fault-cost.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import { FEW_MARK, percentileText, phaseWords } from '../figures/headline.ts';
 import { formatCount, formatShare, namesInShort } from '../../../../runtime/numbers.ts';
-import { kneeWords } from '../figures/saturation-table.ts';
 import { labelLoad } from '../load-labels.ts';
+import { kneeWords } from '../figures/knee.ts';
 
 /**
  * Returns at most one sentence on each of these topics: faults, fsyncs, an outage, failures, and speed. The sentence on speed

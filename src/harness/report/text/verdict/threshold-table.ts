@@ -1,4 +1,4 @@
-// Table of a scenario's thresholds with observed values and notes.
+// The marks, observed values and notes in the table of a scenario's thresholds.
 
 import { isAboutFailures } from '../../../result/evidence.ts';
 import { metricNameOf } from '../../../result/metric-names.ts';
@@ -7,19 +7,13 @@ import { parseMetric } from '../../../scenario/thresholds.ts';
 import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import type { Emoji, Marker, Tone } from '../layout/block.ts';
 import { labelMetric } from '../load-labels.ts';
 import { formatObserved, formatScriptValue } from './observed-value.ts';
-import { type Cell, hang, type Style, table } from '../layout/text.ts';
+import type { Mark } from '../layout/block.ts';
 
 export interface ShownThreshold extends ThresholdResult {
   /** The metric as screens name it. */
   readonly label: string;
-}
-
-export function thresholdTable(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const all = shownThresholds(scenario);
-  return all.length === 0 ? [] : [`  ${style.strong('thresholds')}`, ...thresholdRows(all, style, width).flat()];
 }
 
 /**
@@ -47,51 +41,15 @@ export function askedThresholds(scenario: ScenarioResult): ShownThreshold[] {
 }
 
 /** Returns the marks that show whether a threshold held, was missed, or could not be decided. */
-export function thresholdMarks({ passed, undecided, onlyWarns }: ThresholdResult): { symbol: Marker; tone: Tone; emoji: Emoji } {
-  if (passed) return { symbol: '✓', tone: 'good', emoji: '✅' };
-  if (onlyWarns === true) return { symbol: '!', tone: 'doubtful', emoji: '⚠️' };
-  return undecided === true ? { symbol: '?', tone: 'doubtful', emoji: '❔' } : { symbol: '✗', tone: 'bad', emoji: '❌' };
-}
-
-/** Returns the lines of each threshold. In a script, a failed request does not fail its iteration, which needs a remark. */
-export function thresholdRows(all: readonly ShownThreshold[], style: Style, width: number, isScript = false): string[][] {
-  const rows = all.map((result): Cell[] => {
-    const { label, threshold, passed, aborted } = result;
-    const { symbol, tone } = thresholdMarks(result);
-    const paint = style[tone];
-    return [
-      {
-        text: `${symbol} ${label}`,
-        paint: passed ? (text) => style.good(text.slice(0, 1)) + text.slice(1) : paint,
-      },
-      { text: threshold },
-      { text: observedText(result), paint },
-      aborted ? { text: 'ended the run', paint: style.bad } : { text: remark(result, isScript), paint: style.faint },
-    ];
-  });
-  // Metrics often differ only at the end, so a long metric name gets its own line instead of being cut.
-  const longest = (column: number) => Math.max(...rows.map((row) => row[column]?.text.length ?? 0));
-  const isTight = 4 + longest(0) + 2 + longest(1) + 2 + longest(2) + 2 + longest(3) > width;
-  const lines = isTight
-    ? rows.map(([metric, ...values]) => [
-        ...table([[metric as Cell]], { align: 'l', width }),
-        ...table([values], { align: 'lll', indent: 8, width }),
-      ])
-    : table(rows, { align: 'llrl', width }).map((line) => [line]);
-  const notes = all.map((result) => hang('        ', thresholdNote(result) ?? '', width).map(style.faint));
-  return lines.map((line, at) => [...line, ...(notes[at] ?? [])]);
-}
-
-function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult, isScript: boolean): string {
-  if (isDefault === true && metric === 'operations_failed')
-    return isScript ? 'default, of iterations' : 'default limit on failures';
-  if (isDefault === true) return 'default';
-  if (metric !== 'operations_failed' || threshold !== NO_SUCCESS) return '';
-  // The user may have meant rate<1%, which would have failed.
-  if (passed && (observed ?? 0) >= 0.01) return '1 means 100%, not 1%';
-  // Label the default threshold that requires at least one success. Next to a stricter threshold on failures, it would otherwise
-  // look like a mistake.
-  return 'one must succeed';
+export function thresholdMarks({
+  passed,
+  undecided,
+  onlyWarns,
+}: Pick<ThresholdResult, 'passed' | 'undecided' | 'onlyWarns'>): Mark {
+  if (passed) return { symbol: '✓', tone: 'good', emoji: '✅', word: 'held' };
+  if (onlyWarns === true) return { symbol: '!', tone: 'doubtful', emoji: '⚠️', word: 'warning' };
+  if (undecided === true) return { symbol: '?', tone: 'doubtful', emoji: '❔', word: 'undecided' };
+  return { symbol: '✗', tone: 'bad', emoji: '❌', word: 'not held' };
 }
 
 /** Formats a threshold's observed value, such as '250ms', or '≥250ms' if only a bound is known. */

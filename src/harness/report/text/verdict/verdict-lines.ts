@@ -13,9 +13,9 @@ import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '..
 import { ABORTED } from '../../../result/parts/subjects.ts';
 import { formatCount, formatPercent } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import type { Marker } from '../layout/block.ts';
-import { hang, type Paint, type Style } from '../layout/text.ts';
+import { type Marker, type Row, type Table, textColumn } from '../layout/block.ts';
 import { showLoad } from '../../../result/shown-names.ts';
+import { quoteSentence } from '../layout/phrase.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
 type Verdict = NonNullable<Verdicts[keyof Verdicts]>;
@@ -47,8 +47,6 @@ export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly 
   incomparable: { symbol: '?', mood: 'doubtful' },
 };
 
-const VERDICT_WIDTH = 'inconclusive'.length;
-
 /** Returns all verdicts of a scenario. `nodes?` appears only if the nodes reported events. */
 export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
   const { fast, correct, nodes, explained, changed } = scenario.verdicts;
@@ -70,17 +68,12 @@ export function askedVerdicts(scenario: ScenarioResult): Pick<ShownVerdict, 'sym
   return [{ ...VERDICT_MARKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
 }
 
-export function verdictLines(scenario: ScenarioResult, style: Style, width: number): string[] {
-  return verdictsOf(scenario).flatMap((verdict) => line(verdict, style, width));
-}
-
-function line({ question, verdict, symbol, mood, words }: ShownVerdict, style: Style, width: number): string[] {
-  const lead = `    ${question.padEnd('explained?'.length)}  ${symbol} `;
-  const first = `${lead}${verdict.padEnd(VERDICT_WIDTH)}  `;
-  const [head = first, ...rest] = hang(first, words, width);
-  const paint: Paint = style[mood];
-  const painted = `${lead.slice(0, -2)}${paint(head.slice(lead.length - 2, first.length))}${style.faint(head.slice(first.length))}`;
-  return [painted, ...rest.map((text) => style.faint(text))];
+export function verdictTable(scenario: ScenarioResult): Table {
+  const rows = verdictsOf(scenario).map(({ question, verdict, symbol, mood: tone, words }): Row => ({
+    cells: [question, { text: verdict, tone, mark: { symbol, tone } }, { text: quoteSentence(words), tone: 'faint' }],
+  }));
+  const columns = [textColumn('question'), { ...textColumn('verdict'), minWidth: '? inconclusive'.length }, textColumn('reason')];
+  return { kind: 'table', indent: 4, asList: 'wrap', columns, rows };
 }
 
 function fastWords(scenario: ScenarioResult): string {

@@ -1,14 +1,14 @@
-// Table of network times and bytes.
+// The network times, bytes and statuses of requests.
 
-import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
-import { formatBytes, formatCount, formatLatency, plural } from '../../../../runtime/numbers.ts';
+import { STATUS_CODES } from 'node:http';
+import { formatBytes, formatCount, formatLatency, plural, formatShare } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
 import { restsOnFewSamples } from '../../../result/parts/latency.ts';
-import { plainTable, type Table } from '../layout/block.ts';
-import { quote } from '../layout/phrase.ts';
-import { terminalLines } from '../layout/terminal-renderer.ts';
-import { FEW_MARK } from './headline.ts';
-import { countStatuses, statusText } from './statuses.ts';
-import { type Style, wrapFacts } from '../layout/text.ts';
+import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
+import { FEW_MARK } from '../figures/headline.ts';
+import { countStatuses, statusText } from '../figures/statuses.ts';
+import { plainTable, type Table, type Block, type Section, markCount, paragraph, section } from '../layout/block.ts';
+import { quote, series } from '../layout/phrase.ts';
 import { labelLoad } from '../load-labels.ts';
 
 const NETWORK_PARTS = [
@@ -19,7 +19,7 @@ const NETWORK_PARTS = [
   ['body', 'body'],
 ] as const satisfies readonly (readonly [keyof NetworkResult, string])[];
 
-export function timingTable(scenario: ScenarioResult): Table {
+function timingTable(scenario: ScenarioResult): Table {
   const { network = [] } = scenario;
   const rows = network.flatMap((load) =>
     NETWORK_PARTS.flatMap(([part, name]) => {
@@ -33,13 +33,27 @@ export function timingTable(scenario: ScenarioResult): Table {
   return plainTable('network', ['count', 'mean', 'p50', 'p95', 'p99', 'max'], rows);
 }
 
-/** Returns the table of network times. Empty for a scenario without HTTP or gRPC requests. */
-export function networkTable(scenario: ScenarioResult, style: Style, width: number): string[] {
+export function networkSection(scenario: ScenarioResult): Section {
   const { network = [] } = scenario;
-  return [
-    ...terminalLines([timingTable(scenario)], style, width),
-    ...network.flatMap((load) => wrapFacts(factsOf(load, scenario), ' ·', width - 2).map((line) => `  ${line}`)),
+  const blocks: Block[] = [
+    timingTable(scenario),
+    ...network.map((load) => paragraph(series(factsOf(load, scenario).map(quote), ' ·'))),
+    { ...statusTable(network), only: 'page' },
   ];
+  return section('network', blocks, { titleIn: 'table' });
+}
+
+function statusTable(network: readonly NetworkResult[]): Table {
+  const counts = countStatuses(network.flatMap(({ statuses = [] }) => statuses));
+  const all = sum(counts, ({ ok, failed }) => ok + failed);
+  const rows = counts.map(({ status, ok, failed }) => [
+    status === undefined ? 'no HTTP response' : `${status} ${STATUS_CODES[status] ?? ''}`,
+    formatCount(ok + failed),
+    formatShare((ok + failed) / all),
+    formatCount(ok),
+    markCount(failed, 'bad'),
+  ]);
+  return plainTable('status', ['count', 'share', 'accepted', 'failed'], rows);
 }
 
 function networkPercentile(times: NonNullable<NetworkResult['connect']>, name: 'p50' | 'p95' | 'p99'): string {

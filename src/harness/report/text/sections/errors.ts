@@ -1,0 +1,41 @@
+// The errors of a scenario, by load, code and phase.
+
+import { formatCount } from '../../../../runtime/numbers.ts';
+import { sum } from '../../../../runtime/sum.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import { failureRows, phasesOfFailures } from '../figures/failures.ts';
+import { operationNoun } from '../figures/figure-row.ts';
+import { type Row, type Section, numberColumn, paragraph, section, textColumn } from '../layout/block.ts';
+import { quote } from '../layout/phrase.ts';
+import { labelLoad } from '../load-labels.ts';
+
+/** Labels that say whether an operation with this outcome was applied. */
+const CERTAINTY = { ok: 'ok, applied', fail: 'fail, not applied', info: 'info, maybe applied' };
+
+/** @param maxCodes the number of error codes that are listed for each load */
+export function errorSection(scenario: ScenarioResult, maxCodes = Infinity): Section {
+  const ofLoads = [...Map.groupBy(failureRows(scenario), ({ load }) => load).values()];
+  const shown = ofLoads.flatMap((own) => own.slice(0, maxCodes));
+  const others = sum(
+    ofLoads.flatMap((own) => own.slice(maxCodes)),
+    ({ count }) => count,
+  );
+  const phases = phasesOfFailures(shown);
+  const rows = shown.map(({ load, code, outcome, count, phases: counts, sample = '', stack }, at): Row => ({
+    cells: [
+      load === undefined || load === shown[at - 1]?.load ? '' : quote(labelLoad(load, scenario)),
+      quote(code),
+      { text: CERTAINTY[outcome], tone: outcome === 'info' ? 'doubtful' : 'faint' },
+      formatCount(count),
+      ...phases.map((phase) => formatCount(counts.get(phase) ?? 0)),
+    ],
+    below: [
+      paragraph(quote(sample), { indent: 8, tone: 'faint' }),
+      { kind: 'verbatim', only: 'page', label: 'where it was thrown', lines: stack?.split('\n') ?? [], isFolded: true },
+    ],
+  }));
+  const columns = [...['load', 'code', 'outcome'].map(textColumn), ...['all', ...phases].map(numberColumn)];
+  const caption = others === 0 ? '' : `and ${formatCount(others)} errors with rarer codes, which run.json and the page list`;
+  const title = operationNoun(scenario) === 'iteration' ? 'failed iterations' : 'errors';
+  return section(title, [{ kind: 'table', indent: 4, elasticColumn: 1, columns, rows, caption }]);
+}

@@ -1,0 +1,74 @@
+// The thresholds of a scenario, with their observed values and notes.
+
+import { plural } from '../../../../runtime/numbers.ts';
+import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
+import { type Row, type Section, type Shortening, type Table, numberColumn, paragraph, section, textColumn } from '../layout/block.ts';
+import { RANK } from '../layout/fit-screen.ts';
+import { quote } from '../layout/phrase.ts';
+import { type ShownThreshold, askedThresholds, observedText, shownThresholds, thresholdMarks, thresholdNote } from '../verdict/threshold-table.ts';
+
+export function thresholdSection(scenario: ScenarioResult): Section {
+  return section('thresholds', [toTable(shownThresholds(scenario).map((each) => toRow(each, scenario)))]);
+}
+
+/**
+ * Returns the thresholds of the short report. If the screen is full, those that held are the first to be dropped, unless a k6
+ * script is judged by them.
+ */
+export function briefThresholds(scenario: ScenarioResult): Table[] {
+  const { held = [], missed = [] } = Object.groupBy(askedThresholds(scenario), ({ passed }) => (passed ? 'held' : 'missed'));
+  const others = (count: number, all: readonly unknown[]): string =>
+    plural(count, count < all.length ? 'more threshold' : 'threshold');
+  const ofHeld: Shortening = {
+    rank: scenario.script ? RANK.cause : RANK.detail,
+    tone: 'good',
+    more: (count) => `✓ ${others(count, held)} held${scenario.invalid.length > 0 ? ' on these invalid numbers' : ''}`,
+  };
+  const ofMissed: Shortening = {
+    rank: RANK.verdict,
+    keep: 1,
+    tone: 'bad',
+    more: (count) => `✗ ${others(count, missed)} did not hold`,
+  };
+  const heldRows = held.map((each) => ({ ...toRow(each, scenario), shortening: ofHeld }));
+  const missedRows = missed.map((each) => ({ ...toRow(each, scenario), shortening: ofMissed }));
+  // A terminal shows its last lines, and Markdown its first.
+  return [
+    { ...toTable([...heldRows, ...missedRows]), only: 'terminal' },
+    { ...toTable([...missedRows, ...heldRows]), only: 'markdown' },
+  ];
+}
+
+/** Metrics often differ only at the end, so a long name gets its own line instead of being cut. */
+function toTable(rows: readonly Row[]): Table {
+  const columns = [textColumn('metric'), textColumn('threshold'), numberColumn('observed'), textColumn()];
+  return { kind: 'table', indent: 4, asList: 'stack', columns, rows };
+}
+
+function toRow(result: ShownThreshold, { script }: ScenarioResult): Row {
+  const { label, threshold, passed, aborted } = result;
+  const mark = thresholdMarks(result);
+  return {
+    cells: [
+      { text: quote(label), mark, tone: passed ? undefined : mark.tone },
+      quote(threshold),
+      { text: observedText(result), tone: mark.tone },
+      aborted ? { text: 'ended the run', tone: 'bad' } : { text: remark(result, script !== undefined), tone: 'faint' },
+    ],
+    below: [paragraph(quote(thresholdNote(result) ?? ''), { indent: 8, tone: 'faint' })],
+  };
+}
+
+/** In a script, a failed request does not fail its iteration, which needs a remark. */
+function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult, isScript: boolean): string {
+  if (isDefault === true && metric === 'operations_failed')
+    return isScript ? 'default, of iterations' : 'default limit on failures';
+  if (isDefault === true) return 'default';
+  if (metric !== 'operations_failed' || threshold !== NO_SUCCESS) return '';
+  // The user may have meant rate<1%, which would have failed.
+  if (passed && (observed ?? 0) >= 0.01) return '1 means 100%, not 1%';
+  // Label the default threshold that requires at least one success. Next to a stricter threshold on failures, it would otherwise
+  // look like a mistake.
+  return 'one must succeed';
+}
