@@ -79,7 +79,8 @@ for (const [shop, cases] of Object.entries(CASES)) {
         expect(new Set(findings.map((each) => each.kind)), shown).toEqual(new Set(kind === undefined ? [] : [kind]));
         if (sentence === undefined) return;
         expect(findings[0]?.sentence, shown).toMatch(sentence);
-        expect(command.out().replaceAll(/\s+/g, ' ')).toContain(findings[0]?.sentence.slice(0, 40));
+        for (const part of ['headline', 'conclusion', 'remedy'] as const)
+ expect(command.out().replaceAll(/\s+/g, '')).toContain(findings[0]?.[part]?.replaceAll(/\s+/g, ''));
       });
   });
 }

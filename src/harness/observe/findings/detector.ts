@@ -16,6 +16,8 @@ export interface Detector {
   readonly kind: string;
   /** The words with which a finding's headline begins, such as 'Slow query'. */
   readonly title: string;
+  /** The usual fix, as a sentence. */
+  readonly remedy: string;
   /**
    * Whether the detector also runs for the phases `fault` and `recovery`. Most do not, because the fault explains slowness there.
    */
@@ -68,6 +70,10 @@ export interface Detection {
   readonly needsLinks?: boolean;
   /** Replaces the detector's title. */
   readonly title?: string;
+  /** Replaces the detector's remedy. */
+  readonly remedy?: string;
+  /** The sentence of the evidence that names the source line, or says how to find it. Default: the line that issues the call. */
+  readonly place?: string;
   /** The size of the problem for the headline, such as '24 times'. */
   readonly figure?: string;
   /** The conclusion, without a full stop. The share of `steps` is appended to it. */

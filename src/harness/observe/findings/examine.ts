@@ -12,7 +12,7 @@ import { findRoutes, writeHeadline } from './headline.ts';
 import type { Found } from './merge-findings.ts';
 import { isReached } from './reach.ts';
 import type { Sample } from './samples.ts';
-import { describeCallSites } from './survey-samples.ts';
+import { describeCallSites, findCallSites } from './survey-samples.ts';
 
 /**
  * Runs the detectors on one sample. `left` has the steps that no detector accounted for.
@@ -50,6 +50,8 @@ function foundOf(detector: Detector, detection: Detection, sample: Sample, resul
   const cost = share === undefined ? '' : `: ${percent(share)} of ${sample.words}`;
   const waiting = detector.isQueue === true && !isDisturbed(sample) ? findWaitingRoute(result, load, subject) : undefined;
   const routes = findRoutes(detection, sample, result);
+  const [site] = findCallSites(detection, sample, result);
+  const place = detection.place ?? (site && `It is issued in ${site.code}.`);
   const finding: Finding = {
     kind: detector.kind,
     headline: writeHeadline(detector, detection, sample, share),
@@ -62,6 +64,9 @@ function foundOf(detector: Detector, detection: Detection, sample: Sample, resul
         ? []
         : routeWords(detection, result, share === undefined ? waiting?.name : (links.route ?? waiting?.name))),
     ],
+    conclusion: `${sentence}${whereWords(sample, result)}.`,
+    ...(place !== undefined && { place }),
+    remedy: detection.remedy ?? detector.remedy,
     link,
     ...(service !== '' && { service }),
     ...(load !== '' && { load }),

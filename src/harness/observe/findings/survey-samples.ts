@@ -29,7 +29,11 @@ export function listSurveySamples(result: ScenarioResult): Sample[] {
 }
 
 /** Returns a sentence for each line that issues the detection's call. Another route may issue the same call elsewhere. */
-export function describeCallSites({ service, subject }: Detection, { links }: Sample, { survey }: ScenarioResult): string[] {
+export function describeCallSites(detection: Detection, sample: Sample, result: ScenarioResult): string[] {
+  return findCallSites(detection, sample, result).map(({ route, code }) => `${named(route)} issues it in ${code}.`);
+}
+
+export function findCallSites({ service, subject }: Detection, { links }: Sample, { survey }: ScenarioResult): { route: string; code: string }[] {
   const routes = (survey?.routes ?? []).filter(({ name }) => links?.route === undefined || name === links.route);
   return routes
     .flatMap(({ name: route, figures }) =>
@@ -37,7 +41,7 @@ export function describeCallSites({ service, subject }: Detection, { links }: Sa
         .filter(({ from, name }) => from === service && name === subject)
         .map(({ place, caller }) => {
           const from = caller === undefined ? '' : `, called from ${describeCode(caller, named)}`;
-          return `${named(route)} issues it in ${describeCode(place, named)}${from}.`;
+          return { route, code: describeCode(place, named) + from };
         }),
     )
     .slice(0, MAX_LISTED);

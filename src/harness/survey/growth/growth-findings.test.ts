@@ -32,6 +32,7 @@ test('a failure comes before a loop, and both say where they are', () => {
       headline: 'A query for each row in GET /a: 20 queries at size 1,000',
       sentence: 'The number of queries of `GET /a` grows with `a` and `b`, because `api` repeats `queriesQuery`.',
       evidence: ['Measured queries: 1 at size 10, 2 at size 100, 20 at size 1,000.', 'Fetch all rows with one query.'],
+      remedy: 'Fetch all rows with one query.',
     },
   ]);
 });

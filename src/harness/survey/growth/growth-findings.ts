@@ -44,6 +44,7 @@ function toFinding(cause: GrowthCause, route: RouteGrowth, sizes: readonly numbe
     headline: `${title} in ${route.name}: ${cost}`,
     sentence: `${sentence}.`,
     evidence: [`Measured ${nameSeries(series)}: ${describePoints(sizes, series)}.`, advice],
+    remedy: advice,
     ...locate(route, service),
     ...(isMinor === true && { minor: true }),
   };

@@ -14,6 +14,7 @@ const MAX_USUAL = 0.15;
 export const blockedThread: Detector = {
   kind: 'blocked-thread',
   title: 'Blocked thread',
+  remedy: 'Split that work up, or move it to another thread.',
   detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => stallsOf(member, evidence)),
 };
 
@@ -45,6 +46,7 @@ function stallsOf(member: MemberResources, evidence: Evidence): Detection[] {
       service,
       figure: `up to ${time(longestMs)}`,
       sentence: `${named(service)} computes for up to ${time(longestMs)} at a stretch${hot.clause}, and serves no request meanwhile`,
+      place: hot.evidence,
       evidence: [
         'Its traces show no progress in that time, while one of its threads was busy.',
         ...(isCollectorKnown ? [] : ['Garbage collection could also be the cause: the service sends no metrics about it.']),

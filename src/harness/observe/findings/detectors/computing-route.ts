@@ -15,6 +15,7 @@ const NO_PROFILE =
 export const computingRoute: Detector = {
   kind: 'saturated-cpu',
   title: 'Slow code',
+  remedy: 'Speed up that code, or cache its result.',
   sources: ['survey'],
   describeGroup: ({ length }) =>
     `The service also uses much CPU time in ${plural(length, 'other route')}. The table of routes has their CPU times.`,
@@ -36,6 +37,7 @@ function describe({ service, cpuMs, minCpuMs, functions }: RouteComputing, { mem
     ...(hot !== undefined && { subject: `${hot.name} ${hot.file} ${hot.name === '(anonymous)' ? hot.line : ''}` }),
     figure: `${time(cpuMs)} of CPU${hot === undefined || hot.share <= 0.5 ? '' : `, mostly in ${named(hot.name === '(anonymous)' && hot.file !== undefined ? placeOf(hot) : hot.name).slice(1, -1)}`}`,
     sentence: `${named(service)} computes for ${time(cpuMs)} in each request${clause ?? ''}`,
+    ...(functions === undefined && { remedy: NO_PROFILE }),
     evidence: [
       `That is the median CPU time of one request without other load (minimum ${time(minCpuMs)}).`,
       ...(shares ?? [NO_PROFILE]),

@@ -24,6 +24,7 @@ const POOL_SETTINGS: readonly (readonly [RegExp, string])[] = [
 export const connectionPerRequest: Detector = {
   kind: 'connection-per-request',
   title: 'Connections not reused',
+  remedy: 'Share one pool among the requests, and let it keep its idle connections.',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -46,15 +47,17 @@ function detectionOf(opened: readonly Call[], evidence: Evidence): Detection[] {
   const setting = all.some(({ protocol }) => SQL_PROTOCOLS.has(protocol)) ? findPoolSetting(service, evidence) : undefined;
   const perRequest = opened.length / requests;
   const often = perRequest >= 0.9 ? 'for each request' : `for ${Math.round(10 * perRequest)} in 10 requests`;
+const remedy = `${connectionPerRequest.remedy}${setting === undefined ? '' : ` ${setting}`}`;
   return [
     {
       service,
       subject: `connections to ${to}`,
       peer: to,
       sentence: `${named(service)} opens ${perRequest >= 1.5 ? `${Math.round(perRequest)} new connections` : 'a new connection'} to ${named(to)} ${often}`,
-      evidence: [
+      remedy,
+evidence: [
         `It opened ${plural(opened.length, 'connection')} for ${plural(requests, 'request')}. Each handshake takes ${time(quantileOf(opened.map(lengthOf), 0.5))} here, and longer across a network.`,
-        `Share one pool among the requests, and let it keep its idle connections.${setting === undefined ? '' : ` ${setting}`}`,
+        remedy,
       ],
       steps,
       totalMs: totalMs(opened),

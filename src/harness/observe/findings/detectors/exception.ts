@@ -18,6 +18,7 @@ const FOLDERS = /(?<=^|\()(file:\/\/)?\/[^()]*\//;
 export const exception: Detector = {
   kind: 'exception',
   title: 'Error',
+  remedy: 'Fix that error, or handle it.',
   duringFaults: true,
   detect(evidence) {
     if (evidence.sample.group !== 'failed' || evidence.areFailuresExplained) return [];

@@ -34,6 +34,7 @@ const GAVE_UP =
 export const exhaustedPool: Detector = {
   kind: 'exhausted-pool',
   title: 'Exhausted pool',
+  remedy: 'Speed up the query that holds the connections, or enlarge the pool.',
   sources: ['spans', 'links'],
   duringFaults: true,
   isQueue: true,

@@ -33,6 +33,7 @@ const COLLECTOR = /^(\(garbage collector\)|runtime\.(gc|scanobject|greyobject|fi
 export const gcPauses: Detector = {
   kind: 'gc-pauses',
   title: 'Garbage collection',
+  remedy: 'Allocate less, or give the service a larger heap.',
   detect: (evidence) =>
     (evidence.result.memberResources ?? []).flatMap((member) => {
       const pauses = pausesOf(member, evidence);
@@ -55,13 +56,15 @@ function pressureOf(member: MemberResources, evidence: Evidence): Detection[] {
   if (cpu < 0.1 || (!isHeldUp && runnableMs < costOf(own, sample) / 2)) return [];
   const steps = isHeldUp ? stepsHeldUpBy(service, evidence) : own;
   if (!matters(steps, sample)) return [];
+const remedy = 'Allocate less for each request, or let the heap grow with GOGC or GOMEMLIMIT.';
   return [
     {
       service,
       sentence: `${named(service)} is slowed by garbage collection, which takes ${percent(share)} of its CPU time`,
-      evidence: [
+      remedy,
+evidence: [
         `A request costs it ${time(requestMs)} of CPU. The collector runs concurrently, and requests that allocate memory must do some of its work.`,
-        'Allocate less for each request, or let the heap grow with GOGC or GOMEMLIMIT.',
+        remedy,
       ],
       steps,
       link: { to: 'chart', chart: 'cpu', member: member.member },

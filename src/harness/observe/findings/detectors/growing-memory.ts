@@ -26,6 +26,7 @@ const LAZY_COLLECTORS = ['java', 'dotnet'];
 export const growingMemory: Detector = {
   kind: 'growing-memory',
   title: 'Growing memory',
+  remedy: 'Confirm it with a longer `--duration`, and look for a leak or an unlimited cache.',
   detect(evidence) {
     const { result, activity, sample } = evidence;
     // Leave out databases, which are meant to grow with their data. A service has spans, or at

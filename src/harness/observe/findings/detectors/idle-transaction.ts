@@ -23,6 +23,7 @@ const MIN_IDLE_SHARE = 0.02;
 export const idleTransaction: Detector = {
   kind: 'idle-transaction',
   title: 'Idle transaction',
+  remedy: 'End the transaction before the slow work, or begin it afterwards.',
   sources: ['links'],
   describeGroup(others) {
     const listed = others.slice(0, MAX_LISTED).map(({ subject = '' }) => named(subject));
@@ -67,7 +68,7 @@ function detectionOf(own: readonly IdleTime[], all: readonly IdleTime[], evidenc
       sentence: `${named(service)} leaves a transaction idle for ${time(quantileOf(own.map(lengthOf), 0.5))} after ${named(name)}`,
       evidence: [
         `That is the median of ${plural(own.length, 'transaction')} in ${named(to)}. Each holds its connection and its locks meanwhile.`,
-        'End the transaction before the slow work, or begin it afterwards.',
+        idleTransaction.remedy,
       ],
       steps: [],
       totalMs: totalMs(own),

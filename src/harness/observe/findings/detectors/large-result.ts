@@ -14,6 +14,7 @@ const MIN_BYTES = 2 ** 20;
 export const largeResult: Detector = {
   kind: 'large-result',
   title: 'Large result',
+  remedy: 'Filter or paginate in the database, and select fewer columns.',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -32,15 +33,17 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
   const median = (value: (call: Call) => number): number => quantileOf(own.map(value), 0.5);
   const [rows, bytes] = [median((call) => call.rows ?? 0), formatBytes(median((call) => call.responseBytes))];
   const steps = stepsOfCalls(own, evidence);
+const remedy = `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`;
   return {
     service,
     subject: name,
     peer: to,
     figure: rows > 1 ? plural(rows, 'row') : bytes,
     sentence: `${named(service)} fetches ${rows > 1 ? `${plural(rows, 'row')} (${bytes})` : bytes} with ${named(name)}`,
-    evidence: [
+    remedy,
+evidence: [
       `That is the median of ${plural(own.length, 'result')}. Each takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,
-      `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`,
+      remedy,
     ],
     // Links do not see the decoding, so a small share would understate the cost.
     steps: matters(steps, evidence.sample) ? steps : [],

@@ -30,6 +30,7 @@ const WRITES = /\b(UPDATE|DELETE|INSERT|MERGE|REPLACE|findAndModify)\b/i;
 export const lock: Detector = {
   kind: 'lock',
   title: 'Lock contention',
+  remedy: 'Hold the lock for less time, or avoid updating the same row in every request.',
   sources: ['spans', 'links'],
   isQueue: true,
   detect: (evidence) => [

@@ -55,6 +55,7 @@ interface Loop extends Repetition {
 export const nPlusOne: Detector = {
   kind: 'n-plus-one',
   title: 'N+1 query',
+  remedy: advise('statement'),
   sources: ['spans', 'links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -196,7 +197,7 @@ function detectionOf(same: readonly Loop[], { sample }: Evidence): Detection[] {
       isMinor,
       covers: first.others,
       peer: steps.find((step) => step.name === name)?.call?.to,
-      ...(kind === 'call' && { title: 'N+1 call' }),
+      ...(kind === 'call' && { title: 'N+1 call', remedy: advise(kind) }),
       figure: plural(calls, 'time'),
       sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${calls} times ${whose}`,
       evidence: [
@@ -240,7 +241,7 @@ function withoutRoute({ calls, sent, areRoutesKnown }: NonNullable<Sample['links
         minCalls: MIN_CALLS,
         isMinor,
         peer: to,
-        ...(kind === 'call' && { title: 'N+1 call' }),
+        ...(kind === 'call' && { title: 'N+1 call', remedy: advise(kind) }),
         figure: `${plural(average, 'time')} for each request`,
         sentence: `${named(service)} ${kind === 'statement' ? 'runs' : 'calls'} ${named(name)} ${average} times for each request, on average`,
         evidence: [

@@ -7,6 +7,7 @@ import { named, time } from '../format.ts';
 export const refusedConnections: Detector = {
   kind: 'refused-connections',
   title: 'Refused connections',
+  remedy: 'Check that the dependency runs, and that the service has its right address.',
   sources: ['links'],
   holdsWithoutLinks: true,
   detect(evidence) {
@@ -17,15 +18,17 @@ export const refusedConnections: Detector = {
       const calls = sample.links?.calls.filter((call) => call.from === from) ?? [];
       const otherMs = sample.meanMs - totalMs(calls) / sizeOf(sample);
       if (otherMs < Math.max(noiseMs(evidence), MIN_SHARE * sample.meanMs)) return [];
+const remedy = `Check that ${named(to)} listens on that port. If it is optional, turn off the retries of its client.`;
       return [
         {
           service: from,
           subject: `refusals of ${to}`,
           peer: to,
           sentence: `${named(to)} refuses the connections of ${named(from)}, which probably retries while requests wait`,
-          evidence: [
+          remedy,
+evidence: [
             `The port was closed for most of the load, and calls do not account for ${time(otherMs)} of ${sample.words}.`,
-            `Check that ${named(to)} listens on that port. If it is optional, turn off the retries of its client.`,
+            remedy,
           ],
           steps: [],
           // A link refuses as its member does, so it sees only the first attempt.

@@ -18,6 +18,7 @@ const MIN_RETRIES = 10;
 export const retryStorm: Detector = {
   kind: 'retry-storm',
   title: 'Retry storm',
+  remedy: 'Limit the retries, and back off between them.',
   duringFaults: true,
   detect(evidence) {
     const failed = evidence.sample.requests.flatMap(({ trace }) => failedCallsOf(trace.spans));

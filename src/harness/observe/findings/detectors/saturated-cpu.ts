@@ -20,6 +20,7 @@ const GLOBAL_LOCKS = ['python', 'ruby'];
 export const saturatedCpu: Detector = {
   kind: 'saturated-cpu',
   title: 'High CPU use',
+  remedy: 'Reduce the work for each request, or give the service more processes or CPU.',
   detect: (evidence) => (evidence.result.memberResources ?? []).flatMap((member) => detectionOf(member, evidence)),
 };
 
@@ -46,6 +47,7 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
       ...(limit === undefined && { title: computingRoute.title, figure: `${time(requestMs)} of CPU` }),
       service,
       sentence: `${named(service)} ${limit === undefined ? `computes for ${time(requestMs)} in each ${noun}` : 'has no CPU left'}${hot.clause}`,
+      place: hot.evidence,
       evidence: [
         limit ?? `It used ${meanOf(member, 'cpu', [sample.during]).toFixed(2)} cores on average.`,
         ...(limit !== undefined && requestMs > 0 ? [`A request costs it ${time(requestMs)} of CPU.`] : []),

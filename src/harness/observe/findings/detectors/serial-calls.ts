@@ -26,6 +26,7 @@ interface SlowCall extends Group {
 export const serialCalls: Detector = {
   kind: 'serial-calls',
   title: 'Sequential calls',
+  remedy: 'Make independent calls at the same time.',
   sources: ['spans', 'links'],
   detect(evidence) {
     const slow = groupsOf(evidence.steps, ['call', 'statement']).flatMap((group) => asSlowCall(group, evidence));

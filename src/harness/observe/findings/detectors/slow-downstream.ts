@@ -7,6 +7,7 @@ import { named } from '../format.ts';
 export const slowDownstream: Detector = {
   kind: 'slow-downstream',
   title: 'Slow call',
+  remedy: 'Look for the cause in the called service, or cache its response.',
   sources: ['spans', 'links'],
   detect(evidence) {
     const called = evidence.steps.filter(({ kind, caller }) => kind === 'own' && caller !== undefined);

@@ -7,6 +7,7 @@ import { named } from '../format.ts';
 export const slowStatement: Detector = {
   kind: 'slow-statement',
   title: 'Slow query',
+  remedy: 'Run `EXPLAIN` on the query, and look for a missing index.',
   sources: ['spans', 'links'],
   detect: (evidence) =>
     groupsOf(evidence.steps, ['statement']).flatMap((group) => {

@@ -7,6 +7,7 @@ import { named } from '../format.ts';
 export const slowStep: Detector = {
   kind: 'slow-step',
   title: 'Slow step',
+  remedy: 'Speed up that step, or move it out of the request.',
   detect: (evidence) =>
     groupsOf(evidence.steps, ['internal', 'connect', 'timing']).flatMap((group) => {
       const { service, name, steps, worst } = group;

@@ -23,6 +23,7 @@ const WORKER_OR_LOOP =
 export const tooFewWorkers: Detector = {
   kind: 'too-few-workers',
   title: 'Too few workers',
+  remedy: 'Add workers or threads, or remove the blocking call.',
   isQueue: true,
   detect: (evidence) => groupsOf(evidence.steps, ['queue'], 'service').flatMap((group) => detectionOf(group, evidence)),
 };

@@ -1,6 +1,6 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
-import { linkWords } from '../../text/causes/finding-lines.ts';
+import { linkWords, listEvidence } from '../../text/causes/finding-lines.ts';
 import { type Finding, type FindingLink, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
@@ -49,10 +49,12 @@ function questionList({ diagnosis }: ScenarioResult): Markup | false {
 }
 
 export function findingItem(
-  { headline, sentence, evidence, link }: Finding,
+  finding: Finding,
   isOpen: boolean,
   target: string | undefined,
 ): Markup {
+  const { headline, sentence, link } = finding;
+  const evidence = listEvidence(finding);
   const list =
     evidence.length > 0 && markup`<ul class="evidence">${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
   const words = link.to === 'trace' ? 'a trace that shows it' : linkWords(link);

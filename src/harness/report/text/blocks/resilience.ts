@@ -9,18 +9,7 @@ import { piecesOf } from '../../../result/parts/findings.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { hang } from '../layout/text.ts';
-import {
-  type Block,
-  drawing,
-  type Emoji,
-  GAP,
-  type Item,
-  type Outcome,
-  paragraph,
-  type Table,
-  textColumn,
-  type Tone,
-} from '../layout/block.ts';
+import { type Block, drawing, type Emoji, GAP, type Item, type Outcome, paragraph, type Table, textColumn, type Tone } from '../layout/block.ts';
 import { type Phrase, phrase, quote, quoteName } from '../layout/phrase.ts';
 import { describeImitation, describeVariables, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
@@ -150,11 +139,11 @@ export function untestedRows({ rows, problem }: Resilience): { readonly rows: st
 
 /**
  * @param width of the terminal. A matrix that is wider is shown as a list. Default: no limit
- * @param isBrief whether a row of that list gets one line if it would need many, which leaves room for the findings
+ * @param isBrief leaves out the evidence, and gives a row of that list one line if it would need many
  */
 export function resilienceBlocks(result: Resilience, page: string | undefined, width = Infinity, isBrief = false): Block[] {
   const groups = groupWeaknesses(result);
-  const items = groups.map(weaknessItem);
+  const items = groups.map((group) => weaknessItem(group, isBrief));
   return [
     GAP,
     { kind: 'heading', text: quote(result.scenario), facts: resilienceFacts(result) },
@@ -184,15 +173,17 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
   ];
 }
 
-function weaknessItem(group: WeaknessGroup): Item {
+function weaknessItem(group: WeaknessGroup, isBrief: boolean): Item {
   const { first, rows, operations } = group;
   const shown = oneOfEachKind(group);
   const sentences = withNames(shown.map(({ sentence }) => sentence).join(' '));
   const reach = operations.length > shown.length ? `${plural(operations.length, 'operation')} in ` : '';
   const where = phrase` (${reach}${quote(rows.map(({ id }) => id).join(', '))})`;
   if (first.isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', sentences, where] };
+  const remedy = `Remedy: ${first.remedy}`;
+  if (isBrief) return { markerTone: 'bad', text: [sentences, where], paragraphs: [remedy] };
   const evidence = [...new Set(shown.flatMap((each) => each.evidence))].map((text) => text.replaceAll('`', ''));
-  const paragraphs = [...evidence.map((text) => phrase`Evidence: ${quote(text)}`), `Remedy: ${first.remedy}`];
+  const paragraphs = [...evidence.map((text) => phrase`Evidence: ${quote(text)}`), remedy];
   return { markerTone: 'bad', text: [sentences, where], paragraphs, detail: describeImitation(group) || undefined };
 }
 

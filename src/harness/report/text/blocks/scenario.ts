@@ -12,7 +12,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { callSentences } from '../causes/call-lines.ts';
 import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { shortFigures } from '../figures/figures.ts';
-import { findingList, openQuestionList } from '../causes/finding-lines.ts';
+import { openQuestionList, briefFindings } from '../causes/finding-lines.ts';
 import { clip, LONG_TABLE_ROWS, RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { memberScreenParts } from '../causes/member-sections.ts';
 import { ownFigureList } from '../figures/own-metric-lines.ts';
@@ -24,16 +24,7 @@ import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts'
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { fold } from '../layout/text.ts';
 import { askedVerdicts } from '../verdict/verdict-lines.ts';
-import {
-  type Block,
-  drawing,
-  GAP,
-  type List,
-  type Marker,
-  OPTIONAL_GAP,
-  type Shortening,
-  sentenceList,
-} from '../layout/block.ts';
+import { type Block, drawing, GAP, type List, type Marker, OPTIONAL_GAP, type Shortening, sentenceList } from '../layout/block.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from '../layout/phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
@@ -49,8 +40,6 @@ import { saturationSection } from '../sections/saturation.ts';
 const MAX_SENTENCE_LINES = 3;
 const MAX_EVIDENCE_LINES = 4;
 const MAX_QUOTED_LINES = 12;
-/** With more findings than this, all but the first are only headlines. */
-const MAX_WHOLE_FINDINGS = 2;
 
 /** Names the pass from which a scenario's times are, by its option `passes`. */
 const PASS_WORDS = new Map<unknown, string>([
@@ -201,7 +190,7 @@ function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): List[
     `${plural(count, count < diagnosis.findings.length ? 'more finding' : 'finding')} on the page`;
   return [
     {
-      ...findingList(diagnosis.findings, diagnosis.findings.length > MAX_WHOLE_FINDINGS ? 1 : Infinity),
+      ...briefFindings(diagnosis.findings),
       ...((survey?.routes.length ?? 0) > LONG_TABLE_ROWS && { maxDetailLines: MAX_EVIDENCE_LINES }),
       shortening: { rank: RANK.cause, keep: 1, more },
     },

@@ -5,24 +5,39 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { type Item, type List, type Section, section } from '../layout/block.ts';
 import { quote } from '../layout/phrase.ts';
 
-/** The whole summary prints findings beyond this number without their evidence. */
-const MAX_IN_FULL = 3;
+/** The short report has only the headlines of further findings. */
+const MAX_IN_BRIEF = 2;
 
 /** Lists the findings with their evidence, and then the open questions. */
 export function findingSection({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>): Section {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
-  return section('findings', [findingList(findings, MAX_IN_FULL, Infinity), openQuestionList(notKnown)]);
+  return section('findings', [{ kind: 'list', marker: '▸', items: findings.map(describeInFull) }, openQuestionList(notKnown)]);
 }
 
-/** Lists the findings. Only the first `maxInFull` of them get their evidence, and the first `maxSentences` their sentence. */
-export function findingList(findings: readonly Finding[], maxInFull = Infinity, maxSentences = maxInFull): List {
-  const items = findings.map((finding, at): Item => ({
-    text: quote(finding.headline ?? finding.sentence),
-    tone: 'strong',
-    body: finding.headline === undefined || at >= maxSentences ? undefined : quote(finding.sentence),
-    detail: at < maxInFull ? quote(evidenceText(finding)) : undefined,
-  }));
+export function briefFindings(findings: readonly Finding[]): List {
+  const items = findings.map((finding, at) => (at < MAX_IN_BRIEF ? describeInBrief(finding) : toHeadline(finding)));
   return { kind: 'list', marker: '▸', items };
+}
+
+function toHeadline({ headline, sentence }: Finding): Item {
+  return { text: quote(headline ?? sentence), tone: 'strong' };
+}
+
+function describeInFull(finding: Finding): Item {
+  const body = finding.headline === undefined ? undefined : quote(finding.sentence);
+  return { ...toHeadline(finding), body, detail: quote(evidenceText(finding)) };
+}
+
+/** A finding without a remedy keeps its evidence, which then says what to do. */
+function describeInBrief(finding: Finding): Item {
+  const { sentence, conclusion = sentence, place, remedy } = finding;
+  if (remedy === undefined) return describeInFull(finding);
+  return { ...toHeadline(finding), paragraphs: [conclusion, place, remedy].filter((text) => text !== undefined).map(quote) };
+}
+
+/** Returns the evidence, and the remedy unless the evidence has it. */
+export function listEvidence({ evidence, remedy }: Finding): string[] {
+  return remedy === undefined || evidence.some((text) => text.includes(remedy)) ? evidence : [...evidence, remedy];
 }
 
 /** Lists the open questions, each with what to add to the next run to answer it. */
@@ -31,8 +46,9 @@ export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
   return { kind: 'list', marker: '?', tone: 'doubtful', items };
 }
 
-function evidenceText({ evidence, link }: Finding): string {
-  return [...evidence, `See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`].join(' ');
+function evidenceText(finding: Finding): string {
+  const { link } = finding;
+  return [...listEvidence(finding), `See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`].join(' ');
 }
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;
