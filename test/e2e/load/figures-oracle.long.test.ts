@@ -104,7 +104,9 @@ test.for(['threads', ...nightly('an agent')])("the figures of %s agree with a re
       expect(row[`p${p}`]).toBeGreaterThan(known(times[Math.ceil((times.length * p) / 100) - 1], 'a time') * 0.99);
 
     const { p50, p95, p99, max } = known(row.responseTime, 'times');
-    const shown = [String(own.length), formatRate(row.perSecond), ...[p50, p95, p99, max].map((ms) => formatLatency(ms))];
+    // A percentile that is merely the maximum is shown as a dash.
+    const tail = [times.length < 20 ? undefined : p95, times.length < 100 ? undefined : p99];
+    const shown = [String(own.length), formatRate(row.perSecond), ...[p50, ...tail, max].map((ms) => formatLatency(ms))];
     const line = run
       .out()
       .split('\n')

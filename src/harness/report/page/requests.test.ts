@@ -44,7 +44,7 @@ test('the page of a flow leads with its requests, and calls iterations by that n
 test('the page has statuses, bytes and the times of connections', () => {
   const { words, valuesOf } = pageOf();
   expect(words).toContain('received 3 MiB sent 2 KiB connections 12');
-  expect(words).toContain('connect 12 2.00ms 1.00ms† 3.00ms†');
+  expect(words).toContain('connect 12 2.00ms 1.00ms† – –');
   expect(words).toContain('200 OK 1,435 95.7% 1,435 0 404 Not Found 50 3.33% 50 0 503 Service Unavailable 15 1.00% 0 15');
   expect(valuesOf('Transfer')).toEqual([1_048_600, 2_097_200].map((bytes) => expect.closeTo(bytes, -4) as number));
 });

@@ -45,3 +45,9 @@ export function restsOnFewSamples(samples: number, percentile: PercentileName | 
 
 export const PERCENTILES = { p50: 50, p90: 90, p95: 95, p99: 99, p999: 99.9 } as const;
 export type PercentileName = keyof typeof PERCENTILES;
+
+/** Whether a percentile of so many samples is merely their maximum, as the p95 of three is. Reports leave it out. */
+export function isMerelyMaximum(samples: number, percentile: PercentileName | number): boolean {
+  const p = typeof percentile === 'number' ? percentile : PERCENTILES[percentile];
+  return samples > 0 && p > 50 && samples * (100 - p) < 100;
+}

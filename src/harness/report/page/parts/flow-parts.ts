@@ -5,7 +5,7 @@ import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/part
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { markCount, plainTable, type Row } from '../../text/layout/block.ts';
 import { quote } from '../../text/layout/phrase.ts';
-import { formatTrendValue } from '../../text/figures/own-metric-lines.ts';
+import { formatTrendValue, omitMaxima } from '../../text/figures/own-metric-lines.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
 import { blockTable } from '../html/page-renderer.ts';
@@ -41,7 +41,8 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
 
 const TREND = ['min', 'mean', 'p50', 'p95', 'p99', 'max'] as const;
 
-function trendCells(figures: TrendFigures, format: (value: number) => string): string[] {
+function trendCells(all: TrendFigures, format: (value: number) => string): string[] {
+ const figures = omitMaxima(all);
   return [formatCount(figures.count), ...TREND.map((name) => (figures[name] === undefined ? '–' : format(figures[name])))];
 }
 

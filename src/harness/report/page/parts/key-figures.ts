@@ -8,7 +8,7 @@ import { asRequests } from '../../text/figures/request-view.ts';
 import { percentileOf } from '../../text/figures/seconds.ts';
 import { mergeTimes } from '../../../compare/figures/request-rows.ts';
 import type { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import { percentilesMs } from '../../../result/parts/latency.ts';
+import { percentilesMs, isMerelyMaximum } from '../../../result/parts/latency.ts';
 import type { Headline, ScenarioResult, Second } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { pointsOf } from '../charts/scenario-charts.ts';
@@ -57,6 +57,7 @@ function percentileFigure(name: 'p50' | 'p95' | 'p99', note: KeyFigure['note']):
     note(entry, noun) {
       if (entry.max === undefined) return 'nothing succeeded';
       if (entry.dropped > 0) return 'dropped requests were not timed';
+      if (isMerelyMaximum(entry.timed ?? 0, name)) return `too few responses; the slowest took ${formatLatency(entry.max)}`;
       return entry[name] === undefined ? 'too few responses: this is the slowest' : note(entry, noun);
     },
     ofSecond: (second) => percentileOf(second, name) ?? second.max,

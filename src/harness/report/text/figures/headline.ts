@@ -1,6 +1,6 @@
 // The most important numbers of a scenario: speed and failures before, during and after faults.
 
-import { restsOnFewSamples } from '../../../result/parts/latency.ts';
+import { restsOnFewSamples, isMerelyMaximum } from '../../../result/parts/latency.ts';
 import { numberColumn, textColumn, type Row, type Table } from '../layout/block.ts';
 import { operationNoun } from './figure-row.ts';
 import type { Headline, Phase, ScenarioResult } from '../../../result/schema.ts';
@@ -83,6 +83,7 @@ export function percentileText(
 ): string {
   const ms = entry[name];
   if (ms === undefined) return dropped > 0 || max === undefined ? '–' : `≤${formatLatency(max)}`;
+  if (isMerelyMaximum(timed, name)) return '–';
   return `${dropped > 0 ? '≥' : ''}${formatLatency(ms)}${restsOnFewSamples(timed, name) ? FEW_MARK : ''}`;
 }
 

@@ -1,7 +1,7 @@
 // Latencies of successful operations, by phase, load and operation, with the numbers of failures.
 
 import { LatencyHistogram } from '../../../result/statistics/histogram.ts';
-import { restsOnFewSamples, SHOWN_PERCENTILES } from '../../../result/parts/latency.ts';
+import { restsOnFewSamples, SHOWN_PERCENTILES, isMerelyMaximum } from '../../../result/parts/latency.ts';
 import { PHASES, type ScenarioResult, type Statistic } from '../../../result/schema.ts';
 import { formatCount, formatLatency } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
@@ -117,7 +117,7 @@ export function numbers({ statistics, isLowerBound }: Group, time: Time, groups:
   const bound = isLowerBound ? '≥' : '';
   const percentiles = listPercentiles(groups).map(([, p]) => {
     const isFew = restsOnFewSamples(merged.count, p);
-    if (isFew && p > 99) return '–';
+    if ((isFew && p > 99) || isMerelyMaximum(merged.count, p)) return '–';
     return `${bound}${formatLatency(Math.min(maxMs, merged.nearestRank(p) / 1_000))}${isFew ? FEW_MARK : ''}`;
   });
   return [...percentiles, bound + formatLatency(maxMs)];

@@ -6,6 +6,7 @@ import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate, formatShare, formatValue, plural } from '../../../../runtime/numbers.ts';
 import type { Item, List } from '../layout/block.ts';
 import { phrase, quote, series } from '../layout/phrase.ts';
+import { isMerelyMaximum } from '../../../result/parts/latency.ts';
 
 interface OwnFigure {
   /** ✓ or ✗ for a check, · for all else. */
@@ -40,7 +41,7 @@ function symbolOf(metric: OwnMetric): OwnFigure['symbol'] {
 
 function factsOf(metric: OwnMetric): string[] {
   if (metric.kind === 'counter') return [formatValue(metric.sum), `${formatRate(metric.perSecond)}/s`];
-  if (metric.kind === 'trend') return [plural(metric.count, 'value'), ...trendFacts(metric)];
+  if (metric.kind === 'trend') return [plural(metric.count, 'value'), ...trendFacts(omitMaxima(metric))];
   const { kind, passed, count } = metric;
   const share = count === 0 ? '' : ` (${formatShare(passed / count)})`;
   return [`${formatCount(passed)} of ${formatCount(count)} ${kind === 'check' ? 'passed' : 'true'}${share}`];
@@ -67,7 +68,14 @@ function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamR
 }
 
 /** Formats p50 and p95. With too few values for a percentile, the mean or the maximum is shown instead. */
-function timeWords({ p50, p95, mean, max }: TrendFigures): string {
+function timeWords(figures: TrendFigures): string {
+ const { p50, p95, mean, max } = omitMaxima(figures);
   const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
   return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;
+}
+
+/** Removes the percentiles that would only repeat the maximum. */
+export function omitMaxima<T extends TrendFigures>(figures: T): T {
+  const keep = (name: 'p95' | 'p99'): number | undefined => (isMerelyMaximum(figures.count, name) ? undefined : figures[name]);
+  return { ...figures, p95: keep('p95'), p99: keep('p99') };
 }

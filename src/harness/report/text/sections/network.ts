@@ -3,7 +3,7 @@
 import { STATUS_CODES } from 'node:http';
 import { formatBytes, formatCount, formatLatency, plural, formatShare } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { restsOnFewSamples } from '../../../result/parts/latency.ts';
+import { restsOnFewSamples, isMerelyMaximum } from '../../../result/parts/latency.ts';
 import type { NetworkResult, ScenarioResult } from '../../../result/schema.ts';
 import { FEW_MARK } from '../figures/headline.ts';
 import { countStatuses, statusText } from '../figures/statuses.ts';
@@ -57,6 +57,7 @@ function statusTable(network: readonly NetworkResult[]): Table {
 }
 
 function networkPercentile(times: NonNullable<NetworkResult['connect']>, name: 'p50' | 'p95' | 'p99'): string {
+  if (isMerelyMaximum(times.count ?? 0, name)) return '–';
   return formatLatency(times[name]) + (restsOnFewSamples(times.count ?? 0, name) ? FEW_MARK : '');
 }
 

@@ -10,9 +10,10 @@ import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { describeFailedSubjects } from '../figures/fault-cost.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import { FEW_MARK, percentileText, phaseWords } from '../figures/headline.ts';
-import { formatCount, formatShare, namesInShort } from '../../../../runtime/numbers.ts';
+import { formatCount, formatShare, namesInShort, formatLatency } from '../../../../runtime/numbers.ts';
 import { labelLoad } from '../load-labels.ts';
 import { kneeWords } from '../figures/knee.ts';
+import { isMerelyMaximum } from '../../../result/parts/latency.ts';
 
 /**
  * Returns at most one sentence on each of these topics: faults, fsyncs, an outage, failures, and speed. The sentence on speed
@@ -148,6 +149,7 @@ function slownessWords(scenario: ScenarioResult, needsCause: boolean): string | 
 
 /** A sentence has no legend, so it says 'about' where a table has a mark. */
 function p99Words(entry: Headline): string {
+  if (isMerelyMaximum(entry.timed ?? 0, 'p99')) return `at most ${formatLatency(entry.max)}`;
   const text = percentileText(entry, 'p99');
   return text.endsWith(FEW_MARK) ? `about ${text.replace(FEW_MARK, '')}` : text;
 }
