@@ -35,7 +35,7 @@ export function ownFigureList(scenario: ScenarioResult): List {
 }
 
 function symbolOf(metric: OwnMetric): OwnFigure['symbol'] {
-  if (metric.kind !== 'check') return '·';
+  if (metric.kind !== 'check' || metric.count === 0) return '·';
   return metric.passed === metric.count ? '✓' : '✗';
 }
 

@@ -1,7 +1,7 @@
 // The thresholds of a scenario, with their observed values and notes.
 
 import { plural } from '../../../../runtime/numbers.ts';
-import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
 import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
 import { type Row, type Section, type Shortening, type Table, numberColumn, paragraph, section, textColumn } from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
@@ -17,13 +17,13 @@ export function thresholdSection(scenario: ScenarioResult): Section {
  * script is judged by them.
  */
 export function briefThresholds(scenario: ScenarioResult): Table[] {
-  const { held = [], missed = [] } = Object.groupBy(askedThresholds(scenario), ({ passed }) => (passed ? 'held' : 'missed'));
+  const { held = [], unjudged = [], missed = [] } = Object.groupBy(askedThresholds(scenario), classify);
   const others = (count: number, all: readonly unknown[]): string =>
     plural(count, count < all.length ? 'more threshold' : 'threshold');
   const ofHeld: Shortening = {
     rank: scenario.script ? RANK.cause : RANK.detail,
     tone: 'good',
-    more: (count) => `✓ ${others(count, held)} held${scenario.invalid.length > 0 ? ' on these invalid numbers' : ''}`,
+    more: (count) => `✓ ${others(count, held)} held`,
   };
   const ofMissed: Shortening = {
     rank: RANK.verdict,
@@ -31,13 +31,19 @@ export function briefThresholds(scenario: ScenarioResult): Table[] {
     tone: 'bad',
     more: (count) => `✗ ${others(count, missed)} did not hold`,
   };
-  const heldRows = held.map((each) => ({ ...toRow(each, scenario), shortening: ofHeld }));
-  const missedRows = missed.map((each) => ({ ...toRow(each, scenario), shortening: ofMissed }));
+  const ofUnjudged: Shortening = { ...ofHeld, tone: 'doubtful', more: (count) => `? ${others(count, unjudged)} not judged` };
+  const toRows = (all: readonly ShownThreshold[], shortening: Shortening): Row[] => all.map((each) => ({ ...toRow(each, scenario), shortening }));
+  const groups = [toRows(held, ofHeld), toRows(unjudged, ofUnjudged), toRows(missed, ofMissed)];
   // A terminal shows its last lines, and Markdown its first.
   return [
-    { ...toTable([...heldRows, ...missedRows]), only: 'terminal' },
-    { ...toTable([...missedRows, ...heldRows]), only: 'markdown' },
+    { ...toTable(groups.flat()), only: 'terminal' },
+    { ...toTable(groups.toReversed().flat()), only: 'markdown' },
   ];
+}
+
+function classify({ passed, isUnjudged }: ShownThreshold): 'held' | 'unjudged' | 'missed' {
+ if (isUnjudged) return 'unjudged';
+ return passed ? 'held' : 'missed';
 }
 
 /** Metrics often differ only at the end, so a long name gets its own line instead of being cut. */
@@ -61,7 +67,8 @@ function toRow(result: ShownThreshold, { script }: ScenarioResult): Row {
 }
 
 /** In a script, a failed request does not fail its iteration, which needs a remark. */
-function remark({ metric, threshold, isDefault, passed, observed }: ThresholdResult, isScript: boolean): string {
+function remark({ metric, threshold, isDefault, passed, observed, isUnjudged }: ShownThreshold, isScript: boolean): string {
+  if (isUnjudged) return 'not judged';
   if (isDefault === true && metric === 'operations_failed')
     return isScript ? 'default, of iterations' : 'default limit on failures';
   if (isDefault === true) return 'default';

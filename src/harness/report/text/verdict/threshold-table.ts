@@ -4,6 +4,8 @@ import { isAboutFailures } from '../../../result/evidence.ts';
 import { metricNameOf } from '../../../result/metric-names.ts';
 import type { ScenarioResult, ThresholdResult } from '../../../result/schema.ts';
 import { parseMetric } from '../../../scenario/thresholds.ts';
+import { answerScenario } from '../../../verdict/scenario-answers.ts';
+import { ScenarioTopics } from '../../../verdict/scenario-topics.ts';
 import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -14,6 +16,8 @@ import type { Mark } from '../layout/block.ts';
 export interface ShownThreshold extends ThresholdResult {
   /** The metric as screens name it. */
   readonly label: string;
+  /** Whether the value is within the limit, but the verdict does not count that as a pass. */
+  readonly isUnjudged: boolean;
 }
 
 /**
@@ -21,7 +25,12 @@ export interface ShownThreshold extends ThresholdResult {
  * warm-up and thresholds do not.
  */
 export function shownThresholds(scenario: ScenarioResult): ShownThreshold[] {
-  const thresholds = scenario.thresholds.map((each) => ({ ...each, label: labelMetric(each.metric, scenario) }));
+  const topics = new ScenarioTopics(scenario.name);
+  const answers = Map.groupBy(answerScenario(scenario, [scenario], () => ''), ({ name }) => name);
+  const thresholds = scenario.thresholds.map((each) => {
+    const hasPassed = answers.get(topics.threshold(each).name)?.every(({ answer }) => answer === 'passed') === true;
+    return { ...each, label: labelMetric(each.metric, scenario), isUnjudged: each.passed && each.onlyWarns !== true && !hasPassed };
+  });
   if (!scenario.statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
   return thresholds.map((each) =>
     each.note === undefined || /[{,]\s*phase\s*:/.test(each.metric) || each.note.includes('warm-up')
@@ -41,12 +50,9 @@ export function askedThresholds(scenario: ScenarioResult): ShownThreshold[] {
 }
 
 /** Returns the marks that show whether a threshold held, was missed, or could not be decided. */
-export function thresholdMarks({
-  passed,
-  undecided,
-  onlyWarns,
-}: Pick<ThresholdResult, 'passed' | 'undecided' | 'onlyWarns'>): Mark {
-  if (passed) return { symbol: '✓', tone: 'good', emoji: '✅', word: 'held' };
+export function thresholdMarks({ passed, undecided, onlyWarns, isUnjudged }: Partial<ShownThreshold>): Mark {
+  if (isUnjudged === true) return { symbol: '?', tone: 'doubtful', emoji: '❔', word: 'not judged' };
+  if (passed === true) return { symbol: '✓', tone: 'good', emoji: '✅', word: 'held' };
   if (onlyWarns === true) return { symbol: '!', tone: 'doubtful', emoji: '⚠️', word: 'warning' };
   if (undecided === true) return { symbol: '?', tone: 'doubtful', emoji: '❔', word: 'undecided' };
   return { symbol: '✗', tone: 'bad', emoji: '❌', word: 'not held' };

@@ -1,21 +1,15 @@
 // Describes the verdicts of a scenario, with evidence.
 
-import {
-  CHECK_FAILED,
-  isAboutNodes,
-  loadsWithCheck,
-  nameOfChecks,
-  promiseWords,
-  unexplainedPaths,
-} from '../../../result/evidence.ts';
+import { CHECK_FAILED, isAboutNodes, loadsWithCheck, nameOfChecks, promiseWords, unexplainedPaths } from '../../../result/evidence.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
 import { ABORTED } from '../../../result/parts/subjects.ts';
-import { formatCount, formatPercent } from '../../../../runtime/numbers.ts';
+import { formatCount, formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { type Marker, type Row, type Table, textColumn } from '../layout/block.ts';
 import { showLoad } from '../../../result/shown-names.ts';
 import { quoteSentence } from '../layout/phrase.ts';
+import { shownThresholds } from './threshold-table.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
 type Verdict = NonNullable<Verdicts[keyof Verdicts]>;
@@ -49,9 +43,9 @@ export const VERDICT_MARKS: Record<Verdict, { readonly symbol: Marker; readonly 
 
 /** Returns all verdicts of a scenario. `nodes?` appears only if the nodes reported events. */
 export function verdictsOf(scenario: ScenarioResult): ShownVerdict[] {
-  const { fast, correct, nodes, explained, changed } = scenario.verdicts;
+  const { correct, nodes, explained, changed } = scenario.verdicts;
   return [
-    { question: 'fast?', verdict: fast, ...VERDICT_MARKS[fast], words: fastWords(scenario) },
+    showSpeed(scenario),
     { question: 'correct?', verdict: correct, ...VERDICT_MARKS[correct], words: correctWords(scenario) },
     ...(nodes === undefined
       ? []
@@ -74,6 +68,14 @@ export function verdictTable(scenario: ScenarioResult): Table {
   }));
   const columns = [textColumn('question'), { ...textColumn('verdict'), minWidth: '? inconclusive'.length }, textColumn('reason')];
   return { kind: 'table', indent: 4, asList: 'wrap', columns, rows };
+}
+
+function showSpeed(scenario: ScenarioResult): ShownVerdict {
+  const { fast } = scenario.verdicts;
+  const unjudged = fast === 'passed' ? shownThresholds(scenario).filter(({ isUnjudged }) => isUnjudged).length : 0;
+  if (unjudged === 0) return { question: 'fast?', verdict: fast, ...VERDICT_MARKS[fast], words: fastWords(scenario) };
+  const words = [`${plural(unjudged, 'threshold')} could not be judged`, ...successWords(scenario)].join('; ');
+  return { question: 'fast?', verdict: 'unknown', ...VERDICT_MARKS.unknown, words };
 }
 
 function fastWords(scenario: ScenarioResult): string {
