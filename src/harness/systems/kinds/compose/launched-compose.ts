@@ -41,13 +41,7 @@ export interface LaunchedCompose {
   readonly movedPorts: Readonly<Record<string, string>>;
 }
 
-const printedNotes = new Set<string>();
 
-/** The gate launches the same project in every round. */
-export function printNoteOnce(note: string): void {
-  if (!printedNotes.has(note)) process.stderr.write(`windtunnel: ${note}\n`);
-  printedNotes.add(note);
-}
 
 /** Treats the application's port as a published one, so that a load that names it cannot reach the user's own copy. */
 export function addApp(launched: LaunchedCompose, app: ServiceOutline | undefined): LaunchedCompose {
