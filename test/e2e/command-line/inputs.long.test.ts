@@ -47,7 +47,7 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
     expect(new Set(read('results/*/*/api.log').match(/\/\w+ \d{3}$/gm))).toEqual(new Set(['/books 200', '/authors 200']));
     // The survey goes on with the system of the trial, which alone has refused a request.
     expect(read('results/*/survey/*/api.log')).toContain('/audits 403');
-    expect(output).toMatch(/survey: one request alone[^]*GET \/books/);
+    expect(output).toMatch(/ p50 .* alone[^]*GET \/books/);
   });
 
   test('resilience tests those operations, with the scenario that init writes', { tags: 'nightly' }, async () => {

@@ -68,14 +68,15 @@ async function run(expectedCode: number, args: string[] = [], env: Record<string
 const callsByRoute = ({ survey }) => Object.fromEntries(survey.routes.map(({ name, figures }) => [name, figures.calls.max]));
 
 test('the survey reads calls on one system, and another is timed without links', async () => {
-  const { result, err, summary, served, peers } = await run(0);
+  const { result, out, err, summary, served, peers } = await run(0);
   expect([peers('survey/shop'), peers('shop')]).toEqual([['peer is a link'], ['peer is the API']]);
   expect(result.linkUse).toEqual({ used: false });
   expect(callsByRoute(result)).toEqual({ 'GET /list': 3, 'GET /one': 1 });
   expect(result.thresholds).toContainEqual(expect.objectContaining({ metric: 'calls', observed: 3, passed: true }));
   expect(result.calls.dependencies).toMatchObject([{ from: 'api', to: 'store', calls: 2 * result.survey.ownSystem.requests }]);
   expect([served('shop'), result.requests[0].count, summary, err.match(/visit/g)?.length]).toEqual([10, 10, '10', 5]);
-  expect(err).toMatch(/survey: one request alone[^]*GET \/list[^]*visit/);
+  expect(out).toMatch(/ alone .* calls[^]*GET \/list .* 3\b/);
+  expect((err + out).match(/^ +GET \/list {2}/gm), 'one table of routes').toHaveLength(1);
 });
 
 test("the threshold on calls fails by the survey's count", { tags: 'nightly' }, async () => {

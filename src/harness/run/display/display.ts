@@ -1,6 +1,5 @@
 // The interface through which a run shows its progress, its summary and its messages.
 
-import type { SurveyResult } from '../../result/parts/survey.ts';
 import type { Run } from '../../result/schema.ts';
 import type { ScenarioProgress } from '../run-options.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -23,8 +22,6 @@ export interface ProgressDisplay {
   note(text: string): void;
   /** Shows the current step. `share` is how much of it is done, from 0 to 1. */
   step(text: string, share?: number): void;
-  /** Shows the survey's table, which stays. */
-  showSurvey(survey: SurveyResult): void;
   beginLoad(scenario: ValidScenario): void;
   updateLoad(progress: ScenarioProgress): void;
   /** Removes the current step or load. May be called at any time. */

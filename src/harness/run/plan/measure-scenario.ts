@@ -63,7 +63,6 @@ export async function measureScenario(
         shown = fitted;
         if (note !== undefined) progress.note(note);
       },
-      onSurvey: (survey) => progress.showSurvey(survey),
       requests,
       print: (text, stream) => {
         progress.end();

@@ -5,27 +5,21 @@ import { showFixedRequests } from '../../../result/shown-names.ts';
 import { type Figures, timesLegend, warmUpLegend } from '../figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK } from '../figures/headline.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import {
-  type Block,
-  type MarkedCell,
-  numberColumn,
-  paragraph,
-  type Shortening,
-  type Table,
-  textColumn,
-} from '../layout/block.ts';
+import { type Block, type MarkedCell, numberColumn, paragraph, type Shortening, type Table, textColumn } from '../layout/block.ts';
 import { type Phrase, quote } from '../layout/phrase.ts';
 import { addSurveyColumns, describeHiddenRows } from './routes.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
 import { describeSuite, SUITE_LEGEND } from '../figures/suite-sentences.ts';
 import { surveyTable } from './survey.ts';
+import { isAboutFailures } from '../../../result/evidence.ts';
 
 /** Findings and warnings cannot push this many routes off the screen. */
 const MIN_SHOWN_ROUTES = 8;
 const BOUND_LEGEND = '≤ too few responses for this percentile, so this is the slowest one';
 
-export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[]): Block[] {
+/** @param isBrief leaves out the legends that would not change how a reader takes the figures */
+export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[], isBrief = false): Block[] {
   if (scenario.survey?.suite !== undefined) return suiteBlocks(scenario.survey);
   const values = tables.flatMap(({ rows }) => rows.flatMap((row) => row.values));
   const has = (mark: string): boolean => values.some((text) => text.includes(mark));
@@ -38,8 +32,8 @@ export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[
       keep: Number(scenario.survey !== undefined),
       explains: tables.length === 1 ? FEW_MARK : undefined,
     }),
-    legend(quote(timesLegend(scenario)), { rank: RANK.figure }),
-    legend(warmUpLegend(scenario), { rank: RANK.figure }),
+    legend(isBrief && scenario.thresholds.every(isAboutFailures) ? '' : quote(timesLegend(scenario)), { rank: RANK.figure }),
+    legend(warmUpLegend(scenario, isBrief), { rank: RANK.figure }),
   ];
 }
 

@@ -6,15 +6,7 @@ import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
-import {
-  byImportance,
-  causePhrase,
-  type Change,
-  changeSentence,
-  changesTable,
-  findLargest,
-  listNames,
-} from '../comparison/change.ts';
+import { byImportance, causePhrase, type Change, changeSentence, changesTable, findLargest, listNames } from '../comparison/change.ts';
 import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
 import { makeIdShortener } from '../gate/route-names.ts';
@@ -25,18 +17,7 @@ import { adviceText, findMargin, gateCounts, injectionText, methodText, treeText
 import { gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
-import {
-  type Block,
-  drawing,
-  GAP,
-  type Item,
-  numberColumn,
-  type Paragraph,
-  paragraph,
-  type Row,
-  type Table,
-  textColumn,
-} from '../layout/block.ts';
+import { type Block, drawing, GAP, type Item, numberColumn, type Paragraph, paragraph, type Row, type Table, textColumn } from '../layout/block.ts';
 import { entryLines, entryRemarks } from './gate-entries.ts';
 import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';
@@ -55,7 +36,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     { kind: 'sides', base: treeText(gate.base), head: treeText(gate.head), place: 'top' },
     changesTable(
       'gate',
-      changes.filter((each) => !surplus.has(each)),
+      changes.filter((each) => !surplus.has(each) && !isInvisible(each)),
       foldedText(changes),
       largest,
     ),
@@ -69,6 +50,11 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
     ...verdict(gate, changes, path),
   ];
+}
+
+/** Whether a change passes, has no cause, and is too small to show in its rounded values. The page has such rows. */
+function isInvisible({ direction, base, head, causes = [] }: Change): boolean {
+  return direction === 'small' && base.text === head.text && causes.length === 0;
 }
 
 /** More routes with hardly a sample are probably one route with a value in its path. The table leaves the others out. */
@@ -304,7 +290,7 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
     ),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal' }),
     paragraph(quote(injectionText(gate) ?? ''), { place: 'top', tone: 'doubtful' }),
-    paragraph(methodText(gate), { place: 'footer', tone: 'faint' }),
+    paragraph(methodText(gate, true), { place: 'footer', tone: 'faint' }),
     // The paths are not wrapped, so that they can be copied.
     drawing((style) => [
       fixedLines(path === undefined ? [] : [path, path.replace(/json$/, 'html')].map((each) => `  ${style.faint(each)}`)),

@@ -9,11 +9,12 @@ import { outcomeOf } from '../verdict/outcome.ts';
 import { slowestLink, tracePlaces } from '../causes/path-table.ts';
 import { plainDeep, type Style } from '../layout/text.ts';
 import { afterBench, benchLegend } from './bench.ts';
-import { type Block, drawing, GAP, type List, OPTIONAL_GAP, paragraph, type Outcome } from '../layout/block.ts';
+import { type Block, drawing, type List, OPTIONAL_GAP, paragraph, type Outcome } from '../layout/block.ts';
 import { phrase, quote } from '../layout/phrase.ts';
 import { scenarioBlocks } from './scenario.ts';
 import { coverageBlocks } from './coverage.ts';
 import { briefMicrobenchmarks } from '../sections/microbenchmarks.ts';
+import { joinScenarios } from './shared-caveats.ts';
 
 /** The files of a run, as shown to the user. */
 export interface RunFiles {
@@ -36,8 +37,7 @@ export function runBlocks(original: Run, files?: RunFiles): Block[] {
   return [
     ...briefMicrobenchmarks(run),
     ...(isBench ? [drawing((style, width) => [benchLegend(run, style, width)])] : []),
-    ...run.scenarios.flatMap((scenario) => [GAP, ...scenarioBlocks(scenario, dirname(path))]),
-    GAP,
+    ...joinScenarios(run.scenarios.map((scenario) => scenarioBlocks(scenario, dirname(path)))),
     ...verdict(run),
     OPTIONAL_GAP,
     drawing((style) => [places(run, path, page, style), ...(isBench ? [afterBench(run, style)] : [])]),

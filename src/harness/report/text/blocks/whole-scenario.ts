@@ -14,7 +14,7 @@ import { otherNamesHint } from '../figures/request-remarks.ts';
 import { asRequests } from '../figures/request-view.ts';
 import { describeSuite } from '../figures/suite-sentences.ts';
 import { timelineChart } from '../figures/timeline-chart.ts';
-import { type Block, type Section, drawing, paragraph, section, separate } from '../layout/block.ts';
+import { type Block, type Section, drawing, paragraph, section, separate, sentenceList } from '../layout/block.ts';
 import { fixedLines } from '../layout/fit-screen.ts';
 import { quote } from '../layout/phrase.ts';
 import { memberAlarms, scenarioAlarms } from '../sections/alarms.ts';
@@ -31,6 +31,8 @@ import { thresholdSection } from '../sections/thresholds.ts';
 import { describeSetting, totalSection } from '../sections/totals.ts';
 import { figureBlocks } from './figures.ts';
 import { surveyTable } from './survey.ts';
+import { callSentences } from '../causes/call-lines.ts';
+import { describeSlowRoutes } from '../causes/slow-routes.ts';
 
 const MAX_ERROR_CODES = 20;
 
@@ -54,6 +56,7 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
     section('checks and metrics of flows', [ownFigureList(scenario)]),
     section(`${subjectNoun(scenario)}s`, requests === undefined ? [] : figureBlocks(scenario, [requestFigures(scenario)])),
     { ...surveyTable(survey), indent: 2 },
+    sentenceList('·', [...describeSlowRoutes(scenario), ...callSentences(scenario)]),
     { ...growthTable(dataGrowth), indent: 2 },
     survey?.suite ? describeSuite(survey).map(toParagraph) : totalSection(scenario),
     loadsTable(scenario),

@@ -19,7 +19,7 @@ export function describeCallCount({ calls }: RouteCalls): string {
 }
 
 /** Returns one sentence on the requests with the most calls, and one for each dependency. */
-export function callSentences(scenario: ScenarioResult): string[] {
+export function callSentences(scenario: ScenarioResult, onlyFailing = false): string[] {
   const { calls, survey, steps = [], requests: requestRows = [] } = scenario;
   const dependencies = calls?.dependencies.filter((each) => each.calls > 0) ?? [];
   if (calls === undefined || dependencies.length === 0) return [];
@@ -38,7 +38,7 @@ export function callSentences(scenario: ScenarioResult): string[] {
   return [
     // The table of routes has the survey's counts.
     ...(counts.length > 0 && survey === undefined ? [counts.join('; ')] : []),
-    ...dependencies.map(({ from, to, calls: count, errors, meanMs }) => {
+    ...dependencies.filter(({ errors }) => errors > 0 || !onlyFailing).map(({ from, to, calls: count, errors, meanMs }) => {
       const [worst] = calls.byName
         .filter((each) => each.from === from && each.to === to && each.errors > 0)
         .sort((a, b) => b.errors - a.errors);

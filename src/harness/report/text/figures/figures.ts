@@ -89,7 +89,7 @@ export function timesLegend({ thresholds, script }: ScenarioResult): string {
 const NOTABLY_SLOWER_MS = 100;
 
 /** Says how many requests of the warm-up the times leave out, and names the slowest if it stands out. Empty if there are none. */
-export function warmUpLegend(scenario: ScenarioResult): string {
+export function warmUpLegend(scenario: ScenarioResult, onlyIfSlow = false): string {
   const ok = asRequests(scenario).statistics.filter(({ outcome }) => outcome === 'ok');
   const { warmUp = [], later = [] } = Object.groupBy(ok, ({ phase }) => (phase === 'warmup' ? 'warmUp' : 'later'));
   const slowestOf = (all: readonly Statistic[]): number => all.reduce((ms, each) => Math.max(ms, each.responseTime.max), 0);
@@ -97,6 +97,7 @@ export function warmUpLegend(scenario: ScenarioResult): string {
   const count = scenario.requests?.[0]?.inWarmUp ?? (later.length === 0 ? 0 : countOf(warmUp));
   if (count === 0) return '';
   const isSlow = hiddenMs >= Math.max(2 * shownMs, shownMs + NOTABLY_SLOWER_MS);
+  if (onlyIfSlow && !isSlow) return '';
   const slowest = isSlow ? `, of which the slowest took ${formatLatency(hiddenMs)}` : '';
   return `the times leave out the warm-up: ${plural(count, subjectNoun(scenario))}${slowest}`;
 }

@@ -3,15 +3,7 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import {
-  type Gate,
-  GATE_WORDS,
-  type GatedScenario,
-  type GateRatios,
-  type GateSubject,
-  shownValues,
-  findRatioToAccept,
-} from '../../../result/documents/gate.ts';
+import { type Gate, GATE_WORDS, type GatedScenario, type GateRatios, type GateSubject, shownValues, findRatioToAccept } from '../../../result/documents/gate.ts';
 import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */
@@ -235,7 +227,8 @@ export function unaffectedTexts({ subjects }: Gate): string[] {
   return [...suites].flatMap(([suite, all]) => (all.length === 1 ? all : [`${suite} (${all.length})`]));
 }
 
-export function methodText(gate: Gate): string {
+/** @param isBrief leaves out the explanation of rounds, which is the same for every gate */
+export function methodText(gate: Gate, isBrief = false): string {
   const hasGrowth = gate.scenarios?.some(({ dataGrowth }) => dataGrowth !== undefined) === true;
   const setUp =
     gate.setUpSeconds === undefined
@@ -256,7 +249,7 @@ export function methodText(gate: Gate): string {
     ...(gate.scenarios?.map((each, _, all) =>
       scenarioText(each, all.length === 1 && !has('microbenchmark') && !has('command')),
     ) ?? (has('scenario') ? ['Scenarios: fresh systems of either side in turn, at the same load.'] : [])),
-    ...(timed.length === 0
+    ...(timed.length === 0 || isBrief
       ? []
       : ['A round measures each commit once. Most verdicts need 10 to 30 rounds, and a rerun must confirm a slowdown.']),
     ...(gate.subjects.some(({ unaffected }) => unaffected)

@@ -20,7 +20,7 @@ import { isMerelyMaximum } from '../../../result/parts/latency.ts';
  * describes the slow requests, or the knee (the highest sustained rate) of a rising load.
  * @param leftOut topics that the caller does not show
  */
-export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures' | 'unexplained slowness')[] = []): string[] {
+export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures' | 'knee' | 'unexplained slowness')[] = []): string[] {
   const { saturation, diagnosis } = scenario;
   const isExplained = diagnosis?.findings.some(({ link, minor }) => minor === undefined && linkKind(link) === 'calls') === true;
   const needsCause = isExplained || leftOut.includes('unexplained slowness');
@@ -29,13 +29,14 @@ export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures
     neverSyncedWords(scenario),
     outageWords(scenario),
     leftOut.includes('failures') ? undefined : failureWords(scenario),
-    saturation === undefined ? slownessWords(scenario, needsCause) : `knee: ${kneeWords(saturation)}`,
+    saturation === undefined ? slownessWords(scenario, needsCause) : undefined,
+ saturation === undefined || leftOut.includes('knee') ? undefined : `knee: ${kneeWords(saturation)}`,
   ].filter((sentence) => sentence !== undefined);
 }
 
-/** Like `reasonsOf`, for the screen. Leaves out failures, which the screen lists itself, and slowness without a known cause. */
+/** Like `reasonsOf`, for the screen. Leaves out failures and the knee, which it shows anyway, and unexplained slowness. */
 export function briefReasonsOf(scenario: ScenarioResult): string[] {
-  return reasonsOf(scenario, ['failures', 'unexplained slowness']);
+  return reasonsOf(scenario, ['failures', 'knee', 'unexplained slowness']);
 }
 
 /**
