@@ -303,8 +303,8 @@ function injectionOf(invocation: GateInvocation): Injection | undefined {
 }
 
 /**
- * Creates the progress display. On a terminal it redraws one line. In a log it writes the first step at once, and then a line
- * every ten seconds, also while one step lasts for minutes.
+ * Creates the progress display. On a terminal it redraws one line. In a log it writes the first step at once, and then at most
+ * one new step every ten seconds.
  */
 function gateProgress() {
   const stream = process.stderr;

@@ -176,12 +176,22 @@ describe('elsewhere', () => {
     expect(writes).toEqual(['steady  10.0s/25.0s\n', 'steady  20.0s/25.0s\n', 'checking (5.0s)\n']);
   });
 
-  test('a long step is repeated with its age, so that nothing is silent for more than ten seconds', () => {
+  test('a long step is printed once', () => {
     const { writes, progress } = logged();
     progress.step('building');
     clock.advance(30_000);
     progress.end();
-    expect(writes).toEqual(['building (10.0s)\n', 'building (20.0s)\n', 'building (30.0s)\n']);
+    expect(writes).toEqual(['building (10.0s)\n']);
+  });
+
+  test('work without a known end gets a line only when its step changes', () => {
+    const { writes, progress } = logged();
+    progress.begin('gate', 0);
+    for (const [at, phase] of ['starting', 'starting', 'counting'].entries()) {
+      clock.advance(10_000);
+      progress.update({ elapsedMs: (at + 1) * 10_000, phase });
+    }
+    expect(writes).toEqual(['gate  10.0s  starting\n', 'gate  30.0s  counting\n']);
   });
 
   test('verbose, there is one line a second, and nothing that moves the cursor', () => {

@@ -166,6 +166,7 @@ class LoggedProgress implements Progress {
   readonly #isVerbose: boolean;
   #work: Work | undefined;
   #dueMs: number;
+  #lastContent: string | undefined;
   #cancelStep: Cancel | undefined;
 
   constructor({ stream, clock, colour, isVerbose = false }: ProgressOptions) {
@@ -186,23 +187,18 @@ class LoggedProgress implements Progress {
     if (this.#work === undefined || this.#clock.now() < this.#dueMs) return;
     const { title, totalMs } = this.#work;
     const facts = factsOf(state, totalMs, this.#style).map(({ text, paint }) => paint?.(text) ?? text);
-    this.#print([title, timeOf(state, totalMs), ...facts].join('  '));
+    // The time is news only while it approaches a known end.
+    const content = [title, Math.min(state.elapsedMs, totalMs), ...facts].join();
+    this.#print([title, timeOf(state, totalMs), ...facts].join('  '), content);
   }
 
   step(text: string, share?: number): void {
     this.end();
     const startMs = this.#clock.now();
-    const isPrinted = this.#isVerbose || this.#dueMs <= startMs;
-    if (isPrinted) this.#print(plain(text));
-    const printLater = (waitMs: number): void => {
-      this.#cancelStep = this.#clock.scheduleBackground(waitMs, () => {
-        this.#print(plain(text) + ageOf(this.#clock.now() - startMs));
-        printLater(LINE_MS);
-      });
-    };
-    // Schedule lines only for a step without a `share`. Steps with a share follow each other quickly, and a timer would disturb
-    // what they measure.
-    if (share === undefined) printLater(isPrinted ? LINE_MS : this.#dueMs - startMs);
+    const print = (): void => this.#print(plain(text) + ageOf(this.#clock.now() - startMs), text);
+    if (this.#isVerbose || this.#dueMs <= startMs) print();
+    // Steps with a share follow each other quickly, and a timer would disturb what they measure.
+    else if (share === undefined) this.#cancelStep = this.#clock.scheduleBackground(this.#dueMs - startMs, print);
   }
 
   note(text: string): void {
@@ -214,7 +210,10 @@ class LoggedProgress implements Progress {
     this.#cancelStep?.();
   }
 
-  #print(line: string): void {
+  /** Prints a line unless the last one had the same `content`, which is the line without its clock. */
+  #print(line: string, content: string): void {
+    if (content === this.#lastContent) return;
+    this.#lastContent = content;
     this.#dueMs = this.#clock.now() + (this.#isVerbose ? VERBOSE_LINE_MS : LINE_MS);
     this.#stream.write(`${line}\n`);
   }
