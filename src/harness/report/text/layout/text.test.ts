@@ -116,3 +116,8 @@ test('without colour a style adds nothing, with it nothing to nothing', () => {
   expect(Object.values(styleOf(false)).map((paint) => paint('x'))).toEqual(Array(6).fill('x'));
   expect(styleOf(true).alarm('')).toBe('');
 });
+
+test('wide characters take two columns of a table', () => {
+  const rows = [['/商品', '1'], ['/items', '2']];
+  expect(table(rows, { align: 'lr', indent: 0, width: 80 })).toEqual(['/商品   1', '/items  2']);
+});

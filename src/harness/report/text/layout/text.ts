@@ -3,6 +3,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { fit, plain } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
+import { onDemand } from '../../../../runtime/on-demand.ts';
 
 const LINES = ['explanation', 'statusReason', 'example'];
 
@@ -84,7 +85,7 @@ function sgr(on: string, off: string): Paint {
  * instead of their ends.
  */
 export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
-  const shown = new Map(texts.map((text) => [text, fit(text, width)]));
+  const shown = new Map(texts.map((text) => [text, fitColumns(text, width)]));
   const separate = (all: readonly string[]) => {
     for (const alike of Map.groupBy(all, (text) => shown.get(text)).values()) {
       const [first = ''] = alike;
@@ -127,7 +128,7 @@ function fill(pieces: readonly string[], width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const piece of pieces.filter((each) => each !== '')) {
-    if (line !== '' && line.length + 1 + piece.length > width) {
+    if (line !== '' && Math.max(line.length + piece.length, shownLength(line + piece)) >= width) {
       lines.push(line);
       line = '';
     }
@@ -193,7 +194,7 @@ export function table(
   { align, indent = 4, width, elastic = 0 }: { align: string; indent?: number; width: number; elastic?: number },
 ): string[] {
   const cells = rows.map((row) => row.map((cell): Cell => (typeof cell === 'string' ? { text: cell } : cell)));
-  const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => row[column]?.text.length ?? 0)));
+  const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => shownLength(row[column]?.text ?? ''))));
   const excess = indent + sum(widths) + 2 * (widths.length - 1) - width;
   if (excess > 0) widths[elastic] = Math.max(8, (widths[elastic] ?? 0) - excess);
   const names = fitDistinct(
@@ -203,8 +204,8 @@ export function table(
   return cells.map((row) => {
     const parts = row.map(({ text, paint = identity }, column) => {
       const columnWidth = widths[column] ?? 0;
-      const shown = (column === elastic ? names.get(text) : undefined) ?? fit(text, columnWidth);
-      const space = ' '.repeat(columnWidth - shown.length);
+      const shown = fitColumns((column === elastic ? names.get(text) : undefined) ?? text, columnWidth);
+      const space = ' '.repeat(Math.max(0, columnWidth - shownLength(shown)));
       // The last column needs no padding.
       if (align[column] === 'r') return space + paint(shown);
       return column === row.length - 1 ? paint(shown) : paint(shown) + space;
@@ -213,7 +214,18 @@ export function table(
   });
 }
 
-/** Length of a line without its colour codes. */
+const loadStringWidth = onDemand<(text: string) => number>('string-width');
+/** Combining marks, and scripts and emoji that may take two columns. Most reports have none, and never load the library. */
+const UNEVEN = /[\p{M}\p{Emoji_Presentation}\u1100-\u115f\u2e80-\u{10ffff}]/u;
+
+/** Returns the number of terminal columns that a line takes. */
 export function shownLength(line: string): number {
-  return stripVTControlCharacters(line).length;
+  return UNEVEN.test(line) ? loadStringWidth()(line) : stripVTControlCharacters(line).length;
+}
+
+/** Like `fit`, but counts terminal columns. */
+function fitColumns(text: string, width: number): string {
+  let shown = text;
+  for (let length = width; length > 0 && shownLength(shown) > width; length--) shown = fit(text, length);
+  return shown;
 }
