@@ -80,7 +80,7 @@ for (const [shop, cases] of Object.entries(CASES)) {
         if (sentence === undefined) return;
         expect(findings[0]?.sentence, shown).toMatch(sentence);
         for (const part of ['headline', 'conclusion', 'remedy'] as const)
- expect(command.out().replaceAll(/\s+/g, '')).toContain(findings[0]?.[part]?.replaceAll(/\s+/g, ''));
+          expect(command.out().replaceAll(/\s+/g, '')).toContain(findings[0]?.[part]?.replaceAll(/\s+/g, ''));
       });
   });
 }

@@ -66,7 +66,8 @@ const KEPT_FIELDS: Listing = {
   "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
     protocols recoveryUnknown remedy runtime startedAt strongest summary symptoms topic what words wouldTell`,
   "the user's reason in accepted.json": 'accepted',
-  'hidden before the text was cut or quoted': 'at command conclusion evidence example headline library pattern place sentence text title',
+  'hidden before the text was cut or quoted':
+    'at command conclusion evidence example headline library pattern place sentence text title',
 };
 
 const namesIn = (listing: Listing): string[] => Object.values(listing).join(' ').split(/\s+/).sort();

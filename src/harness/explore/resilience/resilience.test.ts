@@ -457,9 +457,7 @@ describe('results', () => {
   test('the failure, the evidence and the remedy each begin a line', async () => {
     const result = await resultOf(['silent'], during('orders', HANGS));
     expect((await render('screen', result)).match(/^ +(Evidence|Remedy|This test)/gm)).toEqual(['      Remedy']);
-    expect(await render('text', result)).toMatch(
-      /^ +Evidence: \d+ of [^]*^ +Remedy: Set a [^]*^ +This test simulates a frozen/m,
-    );
+    expect(await render('text', result)).toMatch(/^ +Evidence: \d+ of [^]*^ +Remedy: Set a [^]*^ +This test simulates a frozen/m);
   });
 
   test('an untested row has no tick, and is an error in JUnit', async () => {

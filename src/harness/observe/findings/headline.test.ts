@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findingList } from '../../report/text/causes/finding-lines.ts';
+import { briefFindings } from '../../report/text/causes/finding-lines.ts';
 import { renderForTerminal } from '../../report/text/layout/terminal-renderer.ts';
 import { MadeTraffic } from './testing/made-traffic.ts';
 
@@ -9,7 +9,7 @@ const findingsOf = (traffic) => traffic.diagnose().diagnosis.findings;
 
 test('the headline has the cause, the route and the cost, and the query stands below it', () => {
   const findings = findingsOf(new MadeTraffic().requests('GET /orders', 400, loop(30)));
-  const [first, second] = renderForTerminal([findingList(findings)], { width: 100, colour: false }).split('\n');
+  const [first, second] = renderForTerminal([briefFindings(findings)], { width: 100, colour: false }).split('\n');
   expect(first).toMatch(/^ {4}▸ N\+1 query in GET \/orders: 30 times, \d+% of its time$/);
   expect(second).toContain(ITEM);
 });

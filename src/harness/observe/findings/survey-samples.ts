@@ -33,7 +33,11 @@ export function describeCallSites(detection: Detection, sample: Sample, result: 
   return findCallSites(detection, sample, result).map(({ route, code }) => `${named(route)} issues it in ${code}.`);
 }
 
-export function findCallSites({ service, subject }: Detection, { links }: Sample, { survey }: ScenarioResult): { route: string; code: string }[] {
+export function findCallSites(
+  { service, subject }: Detection,
+  { links }: Sample,
+  { survey }: ScenarioResult,
+): { route: string; code: string }[] {
   const routes = (survey?.routes ?? []).filter(({ name }) => links?.route === undefined || name === links.route);
   return routes
     .flatMap(({ name: route, figures }) =>

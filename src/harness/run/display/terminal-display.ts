@@ -15,7 +15,6 @@ import { makeReport } from './make-report.ts';
 /** Labels of the phases that the progress line shows. During a fault, the line shows the fault's name. */
 const PHASE_WORDS: Partial<Record<Phase, string>> = { warmup: 'warm-up', recovery: 'recovery' };
 
-
 export interface TerminalOptions {
   /** Prints every step and the whole summary. Default: one screen. */
   readonly isVerbose?: boolean | undefined;

@@ -63,6 +63,8 @@ export async function measureScenario(
         shown = fitted;
         if (note !== undefined) progress.note(note);
       },
+      // The summary shows the survey, beside the times under load.
+      onSurvey() {},
       requests,
       print: (text, stream) => {
         progress.end();

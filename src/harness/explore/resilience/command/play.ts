@@ -46,6 +46,13 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
   let hasSpans = false;
   let hasRows = false;
   let drain = '';
+  let lastStage: string | undefined;
+  const sayNewStage = (): void => {
+    const all = [...running.values()];
+    const stage = all[0] && `${all[0].folder} ${readStage(all[0].folder)}`;
+    if (stage !== lastStage) say(describeRunning(all, common.clock.now()) + drain);
+    lastStage = stage;
+  };
   return {
     async play(variant, path, durationMs) {
       hasRows ||= (variant.faults ?? []).length > 0;
@@ -53,10 +60,7 @@ export async function createPlayer({ folder, say, ...common }: PlayerOptions): P
       if (effects.length > 0) drain = `; the wait for jobs adds at most ${drainTimeout}`;
       // Tracing costs CPU time in every run, so rows are traced only if the survey has shown that somebody would gain from it.
       const keepsTraces = !hasRows || hasSpans || answers?.jaeger === true;
-      if (running.size === 0)
-        cancelProgress = every(common.clock, PROGRESS_EVERY_MS, () =>
-          say(describeRunning([...running.values()], common.clock.now()) + drain),
-        );
+      if (running.size === 0) cancelProgress = every(common.clock, PROGRESS_EVERY_MS, sayNewStage);
       running.set(path, { folder: join(folder, path), startMs: common.clock.now(), durationMs });
       try {
         const played = await playVariant(variant, {

@@ -75,9 +75,9 @@ function detectionOf(own: readonly Call[], batches: readonly Call[], evidence: E
   if (servers.length > 0 && cpuMs < (own.length * MIN_BLOCKING_MS) / 4) return [];
   const waiting = blocked.filter((call) => call.name !== name);
   const [longest] = waiting.toSorted((a, b) => lengthOf(waitOf(b)) - lengthOf(waitOf(a)));
-const remedy = /^KEYS/i.test(name)
-          ? 'Keep the wanted keys in a set, or use SCAN outside the requests.'
-          : 'Let each command work on a small part of the data.';
+  const remedy = /^KEYS/i.test(name)
+    ? 'Keep the wanted keys in a set, or use SCAN outside the requests.'
+    : 'Let each command work on a small part of the data.';
   return [
     {
       service,
@@ -88,7 +88,7 @@ const remedy = /^KEYS/i.test(name)
       figure: time(totalMs(own) / own.length),
       sentence: `${named(service)} blocks ${named(to)} with ${named(name)}, which takes ${time(totalMs(own) / own.length)}`,
       remedy,
-evidence: [
+      evidence: [
         `Redis runs one command at a time. This one ran ${plural(own.length, 'time')}, for ${percent(Math.min(1, totalMs(unionOf(running)) / lengthOf(sample.during)))} of the measured time.`,
         ...(longest === undefined ? [] : [`${named(longest.name)} waited up to ${time(lengthOf(waitOf(longest)))} behind it.`]),
         remedy,

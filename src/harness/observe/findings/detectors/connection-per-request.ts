@@ -47,7 +47,7 @@ function detectionOf(opened: readonly Call[], evidence: Evidence): Detection[] {
   const setting = all.some(({ protocol }) => SQL_PROTOCOLS.has(protocol)) ? findPoolSetting(service, evidence) : undefined;
   const perRequest = opened.length / requests;
   const often = perRequest >= 0.9 ? 'for each request' : `for ${Math.round(10 * perRequest)} in 10 requests`;
-const remedy = `${connectionPerRequest.remedy}${setting === undefined ? '' : ` ${setting}`}`;
+  const remedy = `${connectionPerRequest.remedy}${setting === undefined ? '' : ` ${setting}`}`;
   return [
     {
       service,
@@ -55,7 +55,7 @@ const remedy = `${connectionPerRequest.remedy}${setting === undefined ? '' : ` $
       peer: to,
       sentence: `${named(service)} opens ${perRequest >= 1.5 ? `${Math.round(perRequest)} new connections` : 'a new connection'} to ${named(to)} ${often}`,
       remedy,
-evidence: [
+      evidence: [
         `It opened ${plural(opened.length, 'connection')} for ${plural(requests, 'request')}. Each handshake takes ${time(quantileOf(opened.map(lengthOf), 0.5))} here, and longer across a network.`,
         remedy,
       ],

@@ -56,13 +56,13 @@ function pressureOf(member: MemberResources, evidence: Evidence): Detection[] {
   if (cpu < 0.1 || (!isHeldUp && runnableMs < costOf(own, sample) / 2)) return [];
   const steps = isHeldUp ? stepsHeldUpBy(service, evidence) : own;
   if (!matters(steps, sample)) return [];
-const remedy = 'Allocate less for each request, or let the heap grow with GOGC or GOMEMLIMIT.';
+  const remedy = 'Allocate less for each request, or let the heap grow with GOGC or GOMEMLIMIT.';
   return [
     {
       service,
       sentence: `${named(service)} is slowed by garbage collection, which takes ${percent(share)} of its CPU time`,
       remedy,
-evidence: [
+      evidence: [
         `A request costs it ${time(requestMs)} of CPU. The collector runs concurrently, and requests that allocate memory must do some of its work.`,
         remedy,
       ],

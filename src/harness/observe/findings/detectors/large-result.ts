@@ -33,7 +33,7 @@ function detectionOf(own: readonly Call[], evidence: Evidence): Detection {
   const median = (value: (call: Call) => number): number => quantileOf(own.map(value), 0.5);
   const [rows, bytes] = [median((call) => call.rows ?? 0), formatBytes(median((call) => call.responseBytes))];
   const steps = stepsOfCalls(own, evidence);
-const remedy = `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`;
+  const remedy = `Let ${named(to)} filter or aggregate the data, or fetch one page of it.`;
   return {
     service,
     subject: name,
@@ -41,7 +41,7 @@ const remedy = `Let ${named(to)} filter or aggregate the data, or fetch one page
     figure: rows > 1 ? plural(rows, 'row') : bytes,
     sentence: `${named(service)} fetches ${rows > 1 ? `${plural(rows, 'row')} (${bytes})` : bytes} with ${named(name)}`,
     remedy,
-evidence: [
+    evidence: [
       `That is the median of ${plural(own.length, 'result')}. Each takes ${time(median(lengthOf))} to arrive, and the service then has to decode it.`,
       remedy,
     ],

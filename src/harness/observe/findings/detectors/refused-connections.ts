@@ -18,7 +18,7 @@ export const refusedConnections: Detector = {
       const calls = sample.links?.calls.filter((call) => call.from === from) ?? [];
       const otherMs = sample.meanMs - totalMs(calls) / sizeOf(sample);
       if (otherMs < Math.max(noiseMs(evidence), MIN_SHARE * sample.meanMs)) return [];
-const remedy = `Check that ${named(to)} listens on that port. If it is optional, turn off the retries of its client.`;
+      const remedy = `Check that ${named(to)} listens on that port. If it is optional, turn off the retries of its client.`;
       return [
         {
           service: from,
@@ -26,7 +26,7 @@ const remedy = `Check that ${named(to)} listens on that port. If it is optional,
           peer: to,
           sentence: `${named(to)} refuses the connections of ${named(from)}, which probably retries while requests wait`,
           remedy,
-evidence: [
+          evidence: [
             `The port was closed for most of the load, and calls do not account for ${time(otherMs)} of ${sample.words}.`,
             remedy,
           ],

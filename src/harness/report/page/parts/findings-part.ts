@@ -48,11 +48,7 @@ function questionList({ diagnosis }: ScenarioResult): Markup | false {
   return items.length > 0 && markup`<h3>Not known</h3><ul class="findings">${items}</ul>`;
 }
 
-export function findingItem(
-  finding: Finding,
-  isOpen: boolean,
-  target: string | undefined,
-): Markup {
+export function findingItem(finding: Finding, isOpen: boolean, target: string | undefined): Markup {
   const { headline, sentence, link } = finding;
   const evidence = listEvidence(finding);
   const list =

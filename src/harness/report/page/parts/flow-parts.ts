@@ -42,7 +42,7 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
 const TREND = ['min', 'mean', 'p50', 'p95', 'p99', 'max'] as const;
 
 function trendCells(all: TrendFigures, format: (value: number) => string): string[] {
- const figures = omitMaxima(all);
+  const figures = omitMaxima(all);
   return [formatCount(figures.count), ...TREND.map((name) => (figures[name] === undefined ? '–' : format(figures[name])))];
 }
 

@@ -5,7 +5,15 @@ import { showFixedRequests } from '../../../result/shown-names.ts';
 import { type Figures, timesLegend, warmUpLegend } from '../figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK } from '../figures/headline.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import { type Block, type MarkedCell, numberColumn, paragraph, type Shortening, type Table, textColumn } from '../layout/block.ts';
+import {
+  type Block,
+  type MarkedCell,
+  numberColumn,
+  paragraph,
+  type Shortening,
+  type Table,
+  textColumn,
+} from '../layout/block.ts';
 import { type Phrase, quote } from '../layout/phrase.ts';
 import { addSurveyColumns, describeHiddenRows } from './routes.ts';
 import { plural } from '../../../../runtime/numbers.ts';

@@ -6,7 +6,15 @@ import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
 import { isBlocking } from '../../../verdict/questions.ts';
-import { byImportance, causePhrase, type Change, changeSentence, changesTable, findLargest, listNames } from '../comparison/change.ts';
+import {
+  byImportance,
+  causePhrase,
+  type Change,
+  changeSentence,
+  changesTable,
+  findLargest,
+  listNames,
+} from '../comparison/change.ts';
 import { describeCount } from '../comparison/comparison-changes.ts';
 import { type GateChange, gateChanges, isQuiet, reasonsBeyondRows } from '../gate/gate-changes.ts';
 import { makeIdShortener } from '../gate/route-names.ts';
@@ -17,7 +25,18 @@ import { adviceText, findMargin, gateCounts, injectionText, methodText, treeText
 import { gateQuestions, judgeGate } from '../gate/gate-questions.ts';
 import { growthPhrase } from '../comparison/growth-format.ts';
 import { plainDeep, rule } from '../layout/text.ts';
-import { type Block, drawing, GAP, type Item, numberColumn, type Paragraph, paragraph, type Row, type Table, textColumn } from '../layout/block.ts';
+import {
+  type Block,
+  drawing,
+  GAP,
+  type Item,
+  numberColumn,
+  type Paragraph,
+  paragraph,
+  type Row,
+  type Table,
+  textColumn,
+} from '../layout/block.ts';
 import { entryLines, entryRemarks } from './gate-entries.ts';
 import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';

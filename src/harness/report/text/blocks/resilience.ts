@@ -9,7 +9,18 @@ import { piecesOf } from '../../../result/parts/findings.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { hang } from '../layout/text.ts';
-import { type Block, drawing, type Emoji, GAP, type Item, type Outcome, paragraph, type Table, textColumn, type Tone } from '../layout/block.ts';
+import {
+  type Block,
+  drawing,
+  type Emoji,
+  GAP,
+  type Item,
+  type Outcome,
+  paragraph,
+  type Table,
+  textColumn,
+  type Tone,
+} from '../layout/block.ts';
 import { type Phrase, phrase, quote, quoteName } from '../layout/phrase.ts';
 import { describeImitation, describeVariables, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';

@@ -24,7 +24,16 @@ import { otherNamesHint, repeatedRequests } from '../figures/request-remarks.ts'
 import { unsteadyLoads } from '../figures/steadiness.ts';
 import { fold } from '../layout/text.ts';
 import { askedVerdicts } from '../verdict/verdict-lines.ts';
-import { type Block, drawing, GAP, type List, type Marker, OPTIONAL_GAP, type Shortening, sentenceList } from '../layout/block.ts';
+import {
+  type Block,
+  drawing,
+  GAP,
+  type List,
+  type Marker,
+  OPTIONAL_GAP,
+  type Shortening,
+  sentenceList,
+} from '../layout/block.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from '../layout/phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
@@ -81,7 +90,9 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     }),
     ...findings(scenario),
     sentences('·', describeSlowRoutes(scenario).slice(0, 1), { rank: RANK.cause, keep: 1 }),
-    sentences('·', callSentences(scenario, scenario.survey !== undefined), { rank: hasSurvey(scenario) ? RANK.figure : RANK.aside }),
+    sentences('·', callSentences(scenario, scenario.survey !== undefined), {
+      rank: hasSurvey(scenario) ? RANK.figure : RANK.aside,
+    }),
     drawing((style, width) => memberScreenParts(scenario, style, width, folder)),
     sentences('!', [...unsteady, ...listNotes(scenario), ...skipped], notes),
     drawing((_, width) => quotations(scenario, width, folder)),

@@ -5,7 +5,9 @@ import { plainText } from '../layout/phrase.ts';
 
 /** Keeps a legend where it first appears, and moves the warnings of all scenarios below the last one. */
 export function joinScenarios(reports: readonly (readonly Block[])[]): Block[] {
-  const [first = [], ...others] = reports.map((blocks) => blocks.filter(isWarningList).flatMap(({ items }) => items.map(({ text }) => plainText(text))));
+  const [first = [], ...others] = reports.map((blocks) =>
+    blocks.filter(isWarningList).flatMap(({ items }) => items.map(({ text }) => plainText(text))),
+  );
   const shared = new Set(first.filter((text) => others.length > 0 && others.every((own) => own.includes(text))));
   const legends = new Set<string>();
   const joined = reports

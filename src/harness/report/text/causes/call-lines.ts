@@ -38,16 +38,18 @@ export function callSentences(scenario: ScenarioResult, onlyFailing = false): st
   return [
     // The table of routes has the survey's counts.
     ...(counts.length > 0 && survey === undefined ? [counts.join('; ')] : []),
-    ...dependencies.filter(({ errors }) => errors > 0 || !onlyFailing).map(({ from, to, calls: count, errors, meanMs }) => {
-      const [worst] = calls.byName
-        .filter((each) => each.from === from && each.to === to && each.errors > 0)
-        .sort((a, b) => b.errors - a.errors);
-      const [mean, failed] = [
-        meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
-        `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${shortenStatement(worst.name)}\``}`,
-      ];
-      return `${from} → ${to}: ${plural(count, 'call')}${where}${mean}${errors > 0 ? failed : ''}`;
-    }),
+    ...dependencies
+      .filter(({ errors }) => errors > 0 || !onlyFailing)
+      .map(({ from, to, calls: count, errors, meanMs }) => {
+        const [worst] = calls.byName
+          .filter((each) => each.from === from && each.to === to && each.errors > 0)
+          .sort((a, b) => b.errors - a.errors);
+        const [mean, failed] = [
+          meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
+          `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${shortenStatement(worst.name)}\``}`,
+        ];
+        return `${from} → ${to}: ${plural(count, 'call')}${where}${mean}${errors > 0 ? failed : ''}`;
+      }),
   ];
 }
 

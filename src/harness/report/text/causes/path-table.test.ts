@@ -140,7 +140,8 @@ describe('where the time went', () => {
 });
 
 test('the verdict says whether the slowest requests are explained', () => {
-  const said = (of: ScenarioResult) => terminalLines([verdictTable(of)], styleOf(false), 200).find((line) => line.includes('explained?'));
+  const said = (of: ScenarioResult) =>
+    terminalLines([verdictTable(of)], styleOf(false), 200).find((line) => line.includes('explained?'));
   expect(said(scenario)).toMatch(/✓ complete +timeline, fault windows and complete traces of 29 of the slowest requests$/);
   const verdicts = { ...scenario.verdicts, explained: 'partial' as const };
   expect(said({ ...scenario, verdicts })).toMatch(/are incomplete: n1 was killed at 10\.0s before it had sent its last spans$/);

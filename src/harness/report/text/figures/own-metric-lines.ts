@@ -69,7 +69,7 @@ function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamR
 
 /** Formats p50 and p95. With too few values for a percentile, the mean or the maximum is shown instead. */
 function timeWords(figures: TrendFigures): string {
- const { p50, p95, mean, max } = omitMaxima(figures);
+  const { p50, p95, mean, max } = omitMaxima(figures);
   const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
   return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;
 }

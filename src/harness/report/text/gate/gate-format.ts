@@ -3,7 +3,15 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
-import { type Gate, GATE_WORDS, type GatedScenario, type GateRatios, type GateSubject, shownValues, findRatioToAccept } from '../../../result/documents/gate.ts';
+import {
+  type Gate,
+  GATE_WORDS,
+  type GatedScenario,
+  type GateRatios,
+  type GateSubject,
+  shownValues,
+  findRatioToAccept,
+} from '../../../result/documents/gate.ts';
 import { changeText, QUANTITY_WORDS, SMALL_CHANGE } from '../comparison/change.ts';
 
 /** Minimum confidence for an interval to be shown. An interval from fewer than four rounds would look more certain than it is. */

@@ -118,6 +118,9 @@ test('without colour a style adds nothing, with it nothing to nothing', () => {
 });
 
 test('wide characters take two columns of a table', () => {
-  const rows = [['/商品', '1'], ['/items', '2']];
+  const rows = [
+    ['/商品', '1'],
+    ['/items', '2'],
+  ];
   expect(table(rows, { align: 'lr', indent: 0, width: 80 })).toEqual(['/商品   1', '/items  2']);
 });

@@ -5,7 +5,16 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
 import { boundOfLosses, nameOfCheck, promiseWords } from '../../../result/evidence.ts';
 import type { ScenarioResult, CheckResult } from '../../../result/schema.ts';
-import { type Block, type Column, type MarkedCell, type Row, type Section, paragraph, section, textColumn } from '../layout/block.ts';
+import {
+  type Block,
+  type Column,
+  type MarkedCell,
+  type Row,
+  type Section,
+  paragraph,
+  section,
+  textColumn,
+} from '../layout/block.ts';
 import { phrase, quote, quoteFile, quoteName, series } from '../layout/phrase.ts';
 import { commandLine } from '../verdict/next-steps.ts';
 import { VERDICT_MARKS } from '../verdict/verdict-lines.ts';

@@ -1,12 +1,32 @@
 // The times and counts of a run's microbenchmarks.
 
 import { medianOf } from '../../../../runtime/median.ts';
-import { formatBytes, formatCount, formatNanoseconds, formatRate, formatShare, instructionsText } from '../../../../runtime/numbers.ts';
+import {
+  formatBytes,
+  formatCount,
+  formatNanoseconds,
+  formatRate,
+  formatShare,
+  instructionsText,
+} from '../../../../runtime/numbers.ts';
 import { type Microbenchmark, isCountOnly } from '../../../result/parts/microbenchmarks.ts';
 import type { Run } from '../../../result/schema.ts';
 import { formatBenchmarkCounts } from '../figures/benchmark-counts.ts';
 import { explainSpread, explainUnsettled, formatMedian } from '../figures/benchmark-spread.ts';
-import { type Block, type Column, GAP, type Paragraph, type Row, type Section, type Table, numberColumn, paragraph, section, selectColumns, textColumn } from '../layout/block.ts';
+import {
+  type Block,
+  type Column,
+  GAP,
+  type Paragraph,
+  type Row,
+  type Section,
+  type Table,
+  numberColumn,
+  paragraph,
+  section,
+  selectColumns,
+  textColumn,
+} from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { quote, quoteSentence } from '../layout/phrase.ts';
 

@@ -5,7 +5,16 @@ import { formatCount, formatLatency, formatRate, plural } from '../../../../runt
 import type { ScenarioResult, Saturation } from '../../../result/schema.ts';
 import { showLoad, showOperation } from '../../../result/shown-names.ts';
 import { kneeWords } from '../figures/knee.ts';
-import { type Block, type Column, type Row, type Section, numberColumn, paragraph, section, textColumn } from '../layout/block.ts';
+import {
+  type Block,
+  type Column,
+  type Row,
+  type Section,
+  numberColumn,
+  paragraph,
+  section,
+  textColumn,
+} from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { phrase, quote, series } from '../layout/phrase.ts';
 import { thresholdMarks } from '../verdict/threshold-table.ts';

@@ -3,10 +3,26 @@
 import { plural } from '../../../../runtime/numbers.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { NO_SUCCESS } from '../../../verdict/default-thresholds.ts';
-import { type Row, type Section, type Shortening, type Table, numberColumn, paragraph, section, textColumn } from '../layout/block.ts';
+import {
+  type Row,
+  type Section,
+  type Shortening,
+  type Table,
+  numberColumn,
+  paragraph,
+  section,
+  textColumn,
+} from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { quote } from '../layout/phrase.ts';
-import { type ShownThreshold, askedThresholds, observedText, shownThresholds, thresholdMarks, thresholdNote } from '../verdict/threshold-table.ts';
+import {
+  type ShownThreshold,
+  askedThresholds,
+  observedText,
+  shownThresholds,
+  thresholdMarks,
+  thresholdNote,
+} from '../verdict/threshold-table.ts';
 
 export function thresholdSection(scenario: ScenarioResult): Section {
   return section('thresholds', [toTable(shownThresholds(scenario).map((each) => toRow(each, scenario)))]);
@@ -32,7 +48,8 @@ export function briefThresholds(scenario: ScenarioResult): Table[] {
     more: (count) => `✗ ${others(count, missed)} did not hold`,
   };
   const ofUnjudged: Shortening = { ...ofHeld, tone: 'doubtful', more: (count) => `? ${others(count, unjudged)} not judged` };
-  const toRows = (all: readonly ShownThreshold[], shortening: Shortening): Row[] => all.map((each) => ({ ...toRow(each, scenario), shortening }));
+  const toRows = (all: readonly ShownThreshold[], shortening: Shortening): Row[] =>
+    all.map((each) => ({ ...toRow(each, scenario), shortening }));
   const groups = [toRows(held, ofHeld), toRows(unjudged, ofUnjudged), toRows(missed, ofMissed)];
   // A terminal shows its last lines, and Markdown its first.
   return [
@@ -42,8 +59,8 @@ export function briefThresholds(scenario: ScenarioResult): Table[] {
 }
 
 function classify({ passed, isUnjudged }: ShownThreshold): 'held' | 'unjudged' | 'missed' {
- if (isUnjudged) return 'unjudged';
- return passed ? 'held' : 'missed';
+  if (isUnjudged) return 'unjudged';
+  return passed ? 'held' : 'missed';
 }
 
 /** Metrics often differ only at the end, so a long name gets its own line instead of being cut. */

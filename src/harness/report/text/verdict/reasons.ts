@@ -20,7 +20,10 @@ import { isMerelyMaximum } from '../../../result/parts/latency.ts';
  * describes the slow requests, or the knee (the highest sustained rate) of a rising load.
  * @param leftOut topics that the caller does not show
  */
-export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures' | 'knee' | 'unexplained slowness')[] = []): string[] {
+export function reasonsOf(
+  scenario: ScenarioResult,
+  leftOut: readonly ('failures' | 'knee' | 'unexplained slowness')[] = [],
+): string[] {
   const { saturation, diagnosis } = scenario;
   const isExplained = diagnosis?.findings.some(({ link, minor }) => minor === undefined && linkKind(link) === 'calls') === true;
   const needsCause = isExplained || leftOut.includes('unexplained slowness');
@@ -30,7 +33,7 @@ export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures
     outageWords(scenario),
     leftOut.includes('failures') ? undefined : failureWords(scenario),
     saturation === undefined ? slownessWords(scenario, needsCause) : undefined,
- saturation === undefined || leftOut.includes('knee') ? undefined : `knee: ${kneeWords(saturation)}`,
+    saturation === undefined || leftOut.includes('knee') ? undefined : `knee: ${kneeWords(saturation)}`,
   ].filter((sentence) => sentence !== undefined);
 }
 

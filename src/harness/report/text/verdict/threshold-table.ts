@@ -26,10 +26,13 @@ export interface ShownThreshold extends ThresholdResult {
  */
 export function shownThresholds(scenario: ScenarioResult): ShownThreshold[] {
   const topics = new ScenarioTopics(scenario.name);
-  const answers = Map.groupBy(answerScenario(scenario, [scenario], () => ''), ({ name }) => name);
+  const answers = Map.groupBy(
+    answerScenario(scenario, [scenario], () => ''),
+    ({ name }) => name,
+  );
   const thresholds = scenario.thresholds.map((each) => {
-    const hasPassed = answers.get(topics.threshold(each).name)?.every(({ answer }) => answer === 'passed') === true;
-    return { ...each, label: labelMetric(each.metric, scenario), isUnjudged: each.passed && each.onlyWarns !== true && !hasPassed };
+    const isOpen = answers.get(topics.threshold(each).name)?.some(({ answer }) => answer === 'not answered') === true;
+    return { ...each, label: labelMetric(each.metric, scenario), isUnjudged: each.passed && isOpen };
   });
   if (!scenario.statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
   return thresholds.map((each) =>

@@ -1,6 +1,13 @@
 // Describes the verdicts of a scenario, with evidence.
 
-import { CHECK_FAILED, isAboutNodes, loadsWithCheck, nameOfChecks, promiseWords, unexplainedPaths } from '../../../result/evidence.ts';
+import {
+  CHECK_FAILED,
+  isAboutNodes,
+  loadsWithCheck,
+  nameOfChecks,
+  promiseWords,
+  unexplainedPaths,
+} from '../../../result/evidence.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import type { CheckedOperations, CheckResult, Failure, ScenarioResult } from '../../../result/schema.ts';
 import { ABORTED } from '../../../result/parts/subjects.ts';

@@ -41,8 +41,6 @@ export interface LaunchedCompose {
   readonly movedPorts: Readonly<Record<string, string>>;
 }
 
-
-
 /** Treats the application's port as a published one, so that a load that names it cannot reach the user's own copy. */
 export function addApp(launched: LaunchedCompose, app: ServiceOutline | undefined): LaunchedCompose {
   if (app === undefined) return launched;
