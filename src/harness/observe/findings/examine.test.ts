@@ -17,6 +17,8 @@ test('a finding has its share and its best trace, and leaves the other steps', (
     [
       {
         kind: 'lock',
+        conclusion: '`api` waits for a lock in `lock`.',
+        remedy: 'Hold the lock for less time, or avoid updating the same row in every request.',
         headline: 'Lock contention in api: 60% of p99',
         sentence: '`api` waits for a lock in `lock`: 60% of p99.',
         evidence: ['That took up to 40.0ms, with 1 waiting at once.', WAITS],
@@ -43,6 +45,8 @@ test('a finding on a link without a cost has no share', () => {
   ).toStrictEqual([
     {
       kind: 'large-result',
+      conclusion: '`api` fetches 5,000 rows (20 B) with `SELECT a`.',
+      remedy: 'Let `db` filter or aggregate the data, or fetch one page of it.',
       headline: 'Large result in api: 5,000 rows',
       sentence: '`api` fetches 5,000 rows (20 B) with `SELECT a`.',
       evidence: [expect.any(String), expect.any(String), 'This call is made for `GET /a`.'],

@@ -59,7 +59,7 @@ describe('what it says', () => {
       'invalid do not use the numbers of this scenario',
       'aborted not all of this scenario was run',
       'NOT PROVEN no observed effect',
-      'It ended the run.',
+      '1.2s ended the run',
       'fail, not applied 32',
       'info, maybe applied 23',
       'PoolClosedError: the pool is closed',
@@ -71,14 +71,14 @@ describe('what it says', () => {
   test('fields of newer results are shown when they are there', () => {
     const said = words(troubled);
     for (const phrase of [
-      '2,478 due until 18.0s 55 failed (2.22%) unavailable for 655ms',
+      '2,478 due until 18.0s, 55 failed (2.22%), unavailable for 655ms',
       'p99 back within 20% of its baseline (12.0ms or less) 3.2s after the fault ended',
       'effect of both',
       'operations lost 2',
-      'by phase load code outcome count fault registers unavailable fail, not applied 32 32 nobody leads',
-      'pause of n3 12.0s n3 was down',
-      'Knee: 800/s: the highest step that held',
-      '✗ not held: 1,600/s 1,600 1,210',
+      'load code outcome all fault registers unavailable fail, not applied 32 32 nobody leads',
+      'pause of n3 at 12.0s skipped: n3 was down',
+      'knee: 800/s: the highest step that held',
+      '✗ not held: 1,600 1,600 1,210',
       'leader-crash/explanation.txt',
     ])
       expect(said).toContain(phrase);

@@ -43,7 +43,7 @@ test('the page of a flow leads with its requests, and calls iterations by that n
 
 test('the page has statuses, bytes and the times of connections', () => {
   const { words, valuesOf } = pageOf();
-  expect(words).toContain('received 3 MiB sent 2 KiB connections 12');
+  expect(words).toMatch(/2 KiB sent · 3 MiB received · .* · 12 connections made/);
   expect(words).toContain('connect 12 2.00ms 1.00ms† – –');
   expect(words).toContain('200 OK 1,435 95.7% 1,435 0 404 Not Found 50 3.33% 50 0 503 Service Unavailable 15 1.00% 0 15');
   expect(valuesOf('Transfer')).toEqual([1_048_600, 2_097_200].map((bytes) => expect.closeTo(bytes, -4) as number));
@@ -60,8 +60,8 @@ test('the screen, the summary and Markdown have the rows of the page', () => {
     expect(words).toContain('requests 1,500 150 1.00% 20.0ms 40.0ms 60.0ms 80.0ms iterations 750 75 2.00% 110ms');
     expect(words).toContain('GET / 750 75 0% 9.00ms 18.0ms 27.0ms† 36.0ms');
     expect(words).toContain('† fewer than 10 responses were slower');
-    expect(words).toContain('the times leave out the warm-up: 30 requests');
   }
+  expect(renderSummary(run, OPTIONS)).toContain('the times leave out the warm-up: 30 requests');
 });
 
 test('dropped arrivals make the times of iterations a lower bound, but not those of requests', () => {

@@ -78,7 +78,6 @@ describe('the screen', () => {
 
                count  ok/s  failed     p50     p95     p99     max
           all  9,000   500      0%  3.52ms  6.61ms  10.0ms  29.8ms
-          the times leave out the warm-up: 500 operations
 
           ✓ operations_failed  rate<0.01  0%
 
@@ -99,7 +98,7 @@ describe('the screen', () => {
       'INVALID',
       'p(50)<0',
       'more thresholds did not hold',
-      '29 thresholds held',
+      '? 29 thresholds not judged',
       'finding',
       'failed with',
       'reason 0',
@@ -142,7 +141,7 @@ describe('the screen', () => {
     const run = { ...sampleRun(), command: ['bench'] };
     for (const each of run.microbenchmarks) each.unsettled = 'warming up';
     for (const each of run.scenarios) Object.assign(each, { machineFit: { size: 'minimal', rateShare: 0.1 } });
-    expect(screenOf(run)).toMatch(/~\S+s  \S+s to \S+s; did not settle: warming up[^]*--load-size minimal/);
+    expect(screenOf(run)).toMatch(/~\S+s +[\d.]+%[^]*~ did not settle \(warming up[^]*--load-size minimal/);
   });
 
   test('of bench leads to the command that runs only the microbenchmarks', () => {
@@ -252,7 +251,7 @@ describe('the screen', () => {
       { ...ok, phase: 'baseline', responseTime: { ...ok.responseTime, max: laterMs } },
     ];
     expect(/the times leave out the warm-up.*/.exec(screenOf(httpRun({ statistics })))?.[0]).toBe(
-      `the times leave out the warm-up: 334 operations${isSaid ? ', of which the slowest took 1.0s' : ''}`,
+      isSaid ? 'the times leave out the warm-up: 334 operations, of which the slowest took 1.0s' : undefined,
     );
   });
 

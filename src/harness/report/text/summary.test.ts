@@ -63,10 +63,13 @@ describe('the summary', () => {
 
   test('with colour says the same as without', () => {
     for (const width of [80, 120]) {
-      for (const run of [sampleRun(), troubledRun()]) {
+      for (const [run, mark] of [
+        [sampleRun(), '\u001b[32m✓'],
+        [troubledRun(), '\u001b[31m✗'],
+      ] as const) {
         const coloured = summaryOf(run, width, true);
         expect(stripVTControlCharacters(coloured)).toBe(summaryOf(run, width));
-        expect(coloured).toContain('\u001b[32m✓');
+        expect(coloured).toContain(mark);
       }
     }
   });
@@ -194,7 +197,7 @@ describe('the summary', () => {
         .reduce((sum, { count }) => sum + count, 0)
         .toLocaleString('en');
     const text = summaryOf({ ...run, scenarios: run.scenarios.map((each) => ({ ...each, statistics })) }, 120);
-    expect(summaryOf(run, 120)).not.toMatch(/^ +load (?!generator$)/m);
+    expect(summaryOf(run, 120)).not.toMatch(/^ +load (?!generator$| +code)/m);
     expect(text).toMatch(
       new RegExp(`^ +writers \\(\\d+ failed\\) +${counted('writers', 'baseline', 'fault', 'recovery', 'after')} `, 'm'),
     );

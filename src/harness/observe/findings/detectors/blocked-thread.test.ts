@@ -10,6 +10,7 @@ test('a stall in which the thread computes', () => {
   expect(detect({ language: 'ruby', steps: [...steps, stepAt('own', 0, 100, { service: 'bank' })] })).toEqual([
     {
       service: 'api',
+      place: expect.stringMatching(/^A CPU profile would name the function/),
       figure: 'up to 100ms',
       sentence: '`api` computes for up to 100ms at a stretch, and serves no request meanwhile',
       steps,

@@ -14,6 +14,7 @@ test('a route without a profile', () => {
   expect(detect({}, { api: {}, members: [makeMember('db')] })).toEqual([
     {
       service: 'api',
+      remedy: expect.stringMatching(/^To find the function, profile/),
       subject: 'p99',
       figure: '60.0ms of CPU',
       sentence: SENTENCE,

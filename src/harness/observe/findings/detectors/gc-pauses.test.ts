@@ -42,6 +42,7 @@ test('a concurrent collector', () => {
   expect(detect({ gcCpuShare: 0.4, cpu: 0.1 }, { steps: [...inCode, elsewhere, stepAt('call', 0, 9)] })).toEqual([
     {
       service: 'api',
+      remedy: expect.stringContaining('GOGC'),
       sentence: '`api` is slowed by garbage collection, which takes 40% of its CPU time',
       steps: inCode,
       link: { to: 'chart', chart: 'cpu', member: 'api-1' },

@@ -16,6 +16,7 @@ test('refusals may explain the time outside calls', () => {
   expect(detect(70, 100)).toEqual([
     {
       service: 'api',
+      remedy: expect.stringMatching(/^Check that `cache` listens/),
       subject: 'refusals of cache',
       peer: 'cache',
       sentence: '`cache` refuses the connections of `api`, which probably retries while requests wait',

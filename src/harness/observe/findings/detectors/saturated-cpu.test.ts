@@ -53,6 +53,7 @@ test('a service at its limit names what else may matter', () => {
   expect(detect({ api: FULL, language: 'go', result: useMachine(4, 4) })).toEqual([
     {
       service: 'api',
+      place: PROFILE,
       sentence: '`api` has no CPU left',
       steps: own,
       link,
@@ -82,6 +83,7 @@ test('a service that computes accounts for the steps in its own code', () => {
   expect(detect({ api: { cpu: 0.15 }, steps, spans: served(50, 30), sample: { noun: 'iteration' } })).toEqual([
     {
       service: 'api',
+      place: PROFILE,
       title: 'Slow code',
       figure: '30.0ms of CPU',
       sentence: '`api` computes for 30.0ms in each request',

@@ -1,5 +1,7 @@
 // Fits text into a number of lines, by leaving out what matters least.
 
+import { fitWidth } from './text.ts';
+
 /** Priority of a part of the screen. Parts of a lower rank are shortened first. */
 export const RANK = { space: 0, aside: 1, detail: 2, figure: 3, cause: 4, verdict: 5, fixed: Infinity } as const;
 
@@ -66,5 +68,5 @@ function linesOf({ items, head = [], more }: ScreenPart, count: number): string[
 /** Keeps the first `maxLines` lines, and ends the last with '…' if lines were dropped. */
 export function clip(lines: readonly string[], maxLines: number, width: number): string[] {
   if (lines.length <= maxLines) return [...lines];
-  return lines.slice(0, maxLines).map((line, at) => (at < maxLines - 1 ? line : `${line.slice(0, width - 1).toWellFormed()}…`));
+  return lines.slice(0, maxLines).map((line, at) => (at < maxLines - 1 ? line : fitWidth(`${line}…`, width)));
 }

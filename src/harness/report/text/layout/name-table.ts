@@ -23,10 +23,10 @@ export function nameTable([head = [], ...rows]: readonly Row[], { align, indent,
     table([head, ...rows.map((row, at) => [names[at] ?? '', ...row.slice(1)])], { align, indent, width: Infinity });
   const room = width - Math.max(...layOut([]).map(shownLength));
   const whole = rows.map((row) => textOf(row[0]));
-  const prefix = whole.every(({ length }) => length <= room) ? '' : commonPrefix(whole);
+  const prefix = whole.every((name) => shownLength(name) <= room) ? '' : commonPrefix(whole);
   const names = whole.map((name) => name.slice(prefix.length));
-  const above = [prefix && `Names begin with ${prefix}`, ...names.map((name) => (name.length <= room ? '' : name))];
-  return layOut(names.map((name) => (name.length <= room ? name : ''))).map((line, at) => [
+  const above = [prefix && `Names begin with ${prefix}`, ...names.map((name) => (shownLength(name) <= room ? '' : name))];
+  return layOut(names.map((name) => (shownLength(name) <= room ? name : ''))).map((line, at) => [
     ...(above[at] ? fold(' '.repeat(indent) + above[at], width) : []),
     line,
   ]);

@@ -1,6 +1,6 @@
 // Lays out the blocks of a report for the terminal.
 
-import { fit, plain } from '../../../../runtime/plain-text.ts';
+import { plain } from '../../../../runtime/plain-text.ts';
 import {
   type Alarm,
   type Block,
@@ -16,7 +16,7 @@ import {
 } from './block.ts';
 import type { Phrase } from './phrase.ts';
 import { clip, fitScreen, fixedLines, LONG_TABLE_ROWS, RANK, type ScreenPart } from './fit-screen.ts';
-import { layoutOf, type Paint, rule, type Style, type TextOptions, fold } from './text.ts';
+import { layoutOf, type Paint, rule, type Style, type TextOptions, fold, fitWidth, shownLength } from './text.ts';
 import { alignRows } from './terminal-table.ts';
 import { paintWith, safeText, wrapAfter } from './terminal-phrase.ts';
 
@@ -74,9 +74,9 @@ function outcomeLine({ symbol, tone, words, exitCode }: Outcome, style: Style): 
 }
 
 function headingLine({ text, facts }: Heading, style: Style, width: number): string {
-  const name = fit(safeText(text), width - 2);
-  const room = width - 4 - name.length;
-  const fitting = facts.filter((_, at) => facts.slice(0, at + 1).join(' · ').length <= room);
+  const name = fitWidth(safeText(text), width - 2);
+  const room = width - 4 - shownLength(name);
+  const fitting = facts.filter((_, at) => shownLength(facts.slice(0, at + 1).join(' · ')) <= room);
   return `  ${style.strong(name)}  ${style.faint(fitting.join(' · '))}`.trimEnd();
 }
 
@@ -85,13 +85,13 @@ function layOutSection({ title, subtitle = '', titleIn, blocks }: Section, style
   if (parts.every(({ items }) => items.length === 0)) return [];
   if (titleIn === 'table') return parts;
   if (titleIn === 'rule') return [fixedLines([rule(plain(title), style, width)]), ...parts];
-  const line = `  ${style.strong(title)} ${style.faint(fit(safeText(subtitle), width - title.length - 3))}`;
+  const line = `  ${style.strong(title)} ${style.faint(fitWidth(safeText(subtitle), width - title.length - 3))}`;
   return [fixedLines([line.trimEnd()]), ...parts];
 }
 
 function alarmLine({ label, text, pointer, tone = 'bad' }: Alarm, style: Style, width: number): string {
   const words = pointer === undefined ? text : `${text}; ${pointer}`;
-  return `  ${style.alarm(` ${label} `)} ${style[tone](fit(words, width - label.length - 5))}`.trimEnd();
+  return `  ${style.alarm(` ${label} `)} ${style[tone](fitWidth(words, width - label.length - 5))}`.trimEnd();
 }
 
 function layOutParagraph({ text, label, tone, indent, shortening }: Paragraph, style: Style, width: number): ScreenPart {

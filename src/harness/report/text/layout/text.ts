@@ -72,8 +72,8 @@ export function joinSections(sections: readonly (readonly string[])[]): string {
 
 /** Returns a horizontal line with a title. */
 export function rule(name: string, style: Style, width: number): string {
-  const shown = fit(name, width - 8);
-  return `${style.faint('──')} ${style.strong(shown)} ${style.faint('─'.repeat(Math.max(2, width - shown.length - 4)))}`;
+  const shown = fitWidth(name, width - 8);
+  return `${style.faint('──')} ${style.strong(shown)} ${style.faint('─'.repeat(Math.max(2, width - shownLength(shown) - 4)))}`;
 }
 
 function sgr(on: string, off: string): Paint {
@@ -85,7 +85,7 @@ function sgr(on: string, off: string): Paint {
  * instead of their ends.
  */
 export function fitDistinct(texts: readonly string[], width: number): Map<string, string> {
-  const shown = new Map(texts.map((text) => [text, fitColumns(text, width)]));
+  const shown = new Map(texts.map((text) => [text, fitWidth(text, width)]));
   const separate = (all: readonly string[]) => {
     for (const alike of Map.groupBy(all, (text) => shown.get(text)).values()) {
       const [first = ''] = alike;
@@ -93,11 +93,11 @@ export function fitDistinct(texts: readonly string[], width: number): Map<string
       let shared = 0;
       while (alike.every((text) => text[shared] === first[shared])) shared++;
       for (const text of alike) {
-        const head = fit(text, Math.ceil(width / 3));
-        const room = width - head.length;
+        const head = fitWidth(text, Math.ceil(width / 3));
+        const room = width - measure(head);
         // Show the position at which the texts differ, and as much of the text before it as fits.
         const from = Math.min(shared, Math.max(...alike.map(({ length }) => length)) - room);
-        shown.set(text, head + fit(text.slice(from).toWellFormed(), room));
+        shown.set(text, head + fitWidth(text.slice(from).toWellFormed(), room));
       }
       if (new Set(alike.map((text) => shown.get(text))).size > 1) separate(alike);
     }
@@ -106,7 +106,7 @@ export function fitDistinct(texts: readonly string[], width: number): Map<string
   // Append '#1', '#2' and so on to the texts that are still equal.
   for (const alike of Map.groupBy(shown.keys(), (text) => shown.get(text)).values())
     for (const [at, text] of alike.length === 1 ? [] : alike.entries())
-      shown.set(text, `${fit(shown.get(text) ?? '', width - `#${at + 1}`.length)}#${at + 1}`);
+      shown.set(text, `${fitWidth(shown.get(text) ?? '', width - `#${at + 1}`.length)}#${at + 1}`);
   return shown;
 }
 
@@ -119,7 +119,7 @@ export function wrap(text: string, width: number): string[] {
 export function wrapFacts(facts: readonly string[], separator: string, width: number): string[] {
   const pieces = facts.map((fact, at) => (at === facts.length - 1 ? fact : `${fact}${separator}`));
   return fill(
-    pieces.flatMap((piece) => (piece.length > width ? piece.split(/\s+/) : [piece])),
+    pieces.flatMap((piece) => (exceeds(piece, width) ? piece.split(/\s+/) : [piece])),
     width,
   );
 }
@@ -128,12 +128,12 @@ function fill(pieces: readonly string[], width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const piece of pieces.filter((each) => each !== '')) {
-    if (line !== '' && Math.max(line.length + piece.length, shownLength(line + piece)) >= width) {
+    if (line !== '' && measure(`${line} ${piece}`) > width) {
       lines.push(line);
       line = '';
     }
     line = line === '' ? piece : `${line} ${piece}`;
-    while (line.length > Math.max(0, width)) {
+    while (exceeds(line, Math.max(0, width))) {
       const head = cutWord(line, width);
       lines.push(head);
       line = line.slice(head.length);
@@ -144,7 +144,8 @@ function fill(pieces: readonly string[], width: number): string[] {
 
 /** Returns the start of a word that is too long. It has at least one character, and splits no surrogate pair. */
 function cutWord(word: string, width: number): string {
-  const end = Math.max(1, Math.floor(width));
+  let end = Math.max(1, Math.floor(width));
+  while (end > 1 && exceeds(word.slice(0, end), width)) end--;
   const splitsPair = (word.codePointAt(end - 1) ?? 0) > 0xffff;
   return word.slice(0, splitsPair ? end - 1 || 2 : end);
 }
@@ -155,9 +156,9 @@ function cutWord(word: string, width: number): string {
  */
 export function hang(first: string, text: string | readonly string[], width: number, separator = ','): string[] {
   const wrapTo = (room: number): string[] => (typeof text === 'string' ? wrap(text, room) : wrapFacts(text, separator, room));
-  if (first.length > width * 0.75) return wrapTo(Infinity).flatMap((line) => fold(first + line, width));
-  const rest = ' '.repeat(first.length);
-  return wrapTo(width - first.length).map((line, at) => `${at === 0 ? first : rest}${line}`);
+  if (measure(first) > width * 0.75) return wrapTo(Infinity).flatMap((line) => fold(first + line, width));
+  const rest = ' '.repeat(measure(first));
+  return wrapTo(width - measure(first)).map((line, at) => `${at === 0 ? first : rest}${line}`);
 }
 
 /**
@@ -165,13 +166,13 @@ export function hang(first: string, text: string | readonly string[], width: num
  * at most half of the width.
  */
 export function fold(line: string, width: number): string[] {
-  if (line.length <= width) return [line];
+  if (!exceeds(line, width)) return [line];
   const ownIndent = line.length - line.trimStart().length;
   const lines: string[] = [];
   for (let rest = line.trim(); rest !== '';) {
     const indent = Math.max(0, Math.min(ownIndent + (lines.length === 0 ? 0 : 2), Math.floor(width / 2)));
     const room = width - indent;
-    const space = rest.length <= room ? rest.length : rest.lastIndexOf(' ', room);
+    const space = exceeds(rest, room) ? rest.lastIndexOf(' ', cutWord(rest, room).length) : rest.length;
     // A marker such as '-' stays with the long word after it.
     const head = space > 2 ? rest.slice(0, space) : cutWord(rest, room);
     lines.push(' '.repeat(indent) + head.trimEnd());
@@ -194,7 +195,7 @@ export function table(
   { align, indent = 4, width, elastic = 0 }: { align: string; indent?: number; width: number; elastic?: number },
 ): string[] {
   const cells = rows.map((row) => row.map((cell): Cell => (typeof cell === 'string' ? { text: cell } : cell)));
-  const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => shownLength(row[column]?.text ?? ''))));
+  const widths = Array.from(align, (_, column) => Math.max(0, ...cells.map((row) => measure(row[column]?.text ?? ''))));
   const excess = indent + sum(widths) + 2 * (widths.length - 1) - width;
   if (excess > 0) widths[elastic] = Math.max(8, (widths[elastic] ?? 0) - excess);
   const names = fitDistinct(
@@ -204,7 +205,7 @@ export function table(
   return cells.map((row) => {
     const parts = row.map(({ text, paint = identity }, column) => {
       const columnWidth = widths[column] ?? 0;
-      const shown = fitColumns((column === elastic ? names.get(text) : undefined) ?? text, columnWidth);
+      const shown = fitWidth((column === elastic ? names.get(text) : undefined) ?? text, columnWidth);
       const space = ' '.repeat(Math.max(0, columnWidth - shownLength(shown)));
       // The last column needs no padding.
       if (align[column] === 'r') return space + paint(shown);
@@ -223,9 +224,18 @@ export function shownLength(line: string): number {
   return UNEVEN.test(line) ? loadStringWidth()(line) : stripVTControlCharacters(line).length;
 }
 
+/** Returns the room that wrapping allows for a text. A character without width counts too, so that lines stay bounded. */
+function measure(text: string): number {
+  return UNEVEN.test(text) ? Math.max(text.length, shownLength(text)) : text.length;
+}
+
+function exceeds(text: string, width: number): boolean {
+  return text.length > width || measure(text) > width;
+}
+
 /** Like `fit`, but counts terminal columns. */
-function fitColumns(text: string, width: number): string {
-  let shown = text;
-  for (let length = width; length > 0 && shownLength(shown) > width; length--) shown = fit(text, length);
+export function fitWidth(text: string, width: number): string {
+  let shown = fit(text, width);
+  for (let length = shown.length - 1; length > 0 && measure(shown) > width; length--) shown = fit(text, length);
   return shown;
 }

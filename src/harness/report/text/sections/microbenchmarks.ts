@@ -11,7 +11,6 @@ import {
 } from '../../../../runtime/numbers.ts';
 import { type Microbenchmark, isCountOnly } from '../../../result/parts/microbenchmarks.ts';
 import type { Run } from '../../../result/schema.ts';
-import { formatBenchmarkCounts } from '../figures/benchmark-counts.ts';
 import { explainSpread, explainUnsettled, formatMedian } from '../figures/benchmark-spread.ts';
 import {
   type Block,
@@ -28,7 +27,7 @@ import {
   textColumn,
 } from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import { quote, quoteSentence } from '../layout/phrase.ts';
+import { quote, quoteSentence, series } from '../layout/phrase.ts';
 
 const MAX_KEPT_ROWS = 16;
 
@@ -133,6 +132,15 @@ function listNotes(timed: readonly Microbenchmark[]): Paragraph[] {
 function countTable({ microbenchmarks }: Run): Table {
   const rows = microbenchmarks
     .filter(isCountOnly)
-    .map((each) => ({ cells: [quote(each.id), quote(formatBenchmarkCounts(each))] }));
+    .map((each) => ({ cells: [quote(each.id), series(listCounts(each).map(quote))] }));
   return { kind: 'table', asList: 'wrap', columns: [textColumn('benchmark'), textColumn('per operation')], rows };
+}
+
+/** Lists a benchmark's counts for one operation, such as '5.1 virtual ms' and '3 syncs'. */
+function listCounts({ counts }: Microbenchmark): string[] {
+  if (counts === undefined) return [];
+  const { operations, tolerances } = counts;
+  return Object.entries(counts.counted).map(
+    ([name, counted]) => `${perOperation({ counted, operations }, tolerances?.[name])} ${name}`,
+  );
 }
