@@ -119,3 +119,12 @@ test('a link that was not counted says where and why', () => {
     reason: 'no queries were counted, because x',
   });
 });
+
+test.for([
+  [12, ['held', 'not answered']],
+  [60, ['held']],
+])('one costly request among %d gives the answers %j', ([requests, expected]) => {
+  const base = readingOf(withQueries(requests, 1), { links: [] });
+  const head = readingOf([...withQueries(requests - 1, 1), ...withQueries(1, 30)], { links: [] });
+  expect(judgeCounts('shop', { base, head }, []).questions.map(({ answer }) => answer)).toEqual(expected);
+});
