@@ -10,6 +10,7 @@ import {
   instructionsText,
 } from '../../../../runtime/numbers.ts';
 import { type Microbenchmark, isCountOnly } from '../../../result/parts/microbenchmarks.ts';
+import { perOperation } from '../../../result/documents/comparison.ts';
 import type { Run } from '../../../result/schema.ts';
 import { explainSpread, explainUnsettled, formatMedian } from '../figures/benchmark-spread.ts';
 import {
