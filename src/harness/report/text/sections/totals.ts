@@ -44,7 +44,7 @@ export function describeSetting(scenario: ScenarioResult): Paragraph {
     // An external system has no member count, because only its address is known.
     ...(nodes.length === 0 ? [] : [countInstances(nodes)]),
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
-    ...(scenario.memberNetwork === 'private' ? ['private network'] : []),
+    ...(scenario.memberNetwork === 'private' ? ['on a private network'] : []),
     `seed ${seed}`,
     formatDuration(durationMs),
     ...(warmUp === undefined ? [] : [warmUp]),
