@@ -16,7 +16,7 @@ const READERS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/(^|\/)gate([/.]|-questions)/, ['gate']],
   [/^workloads\/grpc\//, ['grpc']],
   [/^inputs\/openapi\//, ['run', 'resilience', 'hunt', 'gate', 'init']],
-  [/^(inputs|run|survey|load|workloads|verdict|observe|report\/text\/(verdict|figures|blocks))\//, ['run']],
+  [/^(inputs|run|survey|load|workloads|verdict|observe|report\/text\/(verdict|figures|blocks|sections))\//, ['run']],
 ];
 
 /** Only a user who has written a scenario or a script can get the sentences of these files. */

@@ -61,7 +61,7 @@ describe('what it says', () => {
       'NOT PROVEN no observed effect',
       '1.2s ended the run',
       'fail, not applied 32',
-      'info, maybe applied 23',
+      'ok/s fail info dropped 12,500 12,460 12,405 495.4 32 23 40',
       'PoolClosedError: the pool is closed',
       'npx --no-install windtunnel run leader-crash --seed 4712',
     ])
@@ -92,9 +92,9 @@ describe('what it says', () => {
       for (const name of Object.keys(part)) delete (part as Record<string, unknown>)[name];
       Object.assign(part, Object.fromEntries(kept));
     }
-    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'by phase'])
+    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'all fault'])
       expect(words(older)).not.toContain(phrase);
-    expect(words(older)).toContain('start to new leader 412ms start to first write 655ms');
+    expect(words(older)).toContain('start to new leader 412ms, start to first write 655ms');
     expect(words(older)).toContain('No heat map of the response times');
     expect(words(sample)).not.toContain('No heat map');
   });

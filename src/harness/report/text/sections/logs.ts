@@ -28,7 +28,7 @@ export function logSection({ logPatterns = [] }: ScenarioResult, folder = ''): S
       ],
     };
   });
-  return section('logged', [
+  return section('logs', [
     {
       kind: 'list',
       marker: '-',

@@ -25,6 +25,7 @@ export function totalSection(scenario: ScenarioResult): Section {
   const heads = columns.map(([head]) => head);
   const blocks = [
     plainTable(title, heads, [['', ...columns.map(([, cell]) => cell)]]),
+    paragraph(all.info === 0 ? '' : 'info: the operation failed, but may have been applied', { only: 'page', tone: 'faint' }),
     paragraph(conditionWords(all) ?? '', { indent: 4, tone: 'faint' }),
   ];
   return section('totals', blocks, { titleIn: 'table' });
