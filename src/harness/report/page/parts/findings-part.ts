@@ -1,11 +1,12 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
-import { linkWords } from '../../text/causes/finding-lines.ts';
-import { type Finding, type FindingLink, piecesOf, linkKind } from '../../../result/parts/findings.ts';
+import { linkWords, listEvidence } from '../../text/causes/finding-lines.ts';
+import { type Finding, type FindingLink, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
+import { withNames } from '../html/phrase-markup.ts';
 
 /** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
@@ -47,11 +48,9 @@ function questionList({ diagnosis }: ScenarioResult): Markup | false {
   return items.length > 0 && markup`<h3>Not known</h3><ul class="findings">${items}</ul>`;
 }
 
-export function findingItem(
-  { headline, sentence, evidence, link }: Finding,
-  isOpen: boolean,
-  target: string | undefined,
-): Markup {
+export function findingItem(finding: Finding, isOpen: boolean, target: string | undefined): Markup {
+  const { headline, sentence, link } = finding;
+  const evidence = listEvidence(finding);
   const list =
     evidence.length > 0 && markup`<ul class="evidence">${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
   const words = link.to === 'trace' ? 'a trace that shows it' : linkWords(link);
@@ -70,9 +69,4 @@ function targetsOf(link: FindingLink, number: number): string[] {
   const section = linkKind(link) !== link.to ? linkKind(link) : { chart: 'resources', profile: 'profile', log: 'logs' }[link.to];
   const own = link.to === 'chart' ? FIGURES[link.chart] : link.member;
   return [`${section}-${own}`, section].map((name) => anchorOf(number, name));
-}
-
-/** Renders the names in backticks as `<code>` elements. */
-export function withNames(sentence: string): Part {
-  return piecesOf(sentence).map(({ text, isName }) => (isName ? markup`<code>${text}</code>` : text));
 }

@@ -3,12 +3,12 @@
 import { formatCount, formatLatency, formatRate, formatShare, formatValue } from '../../../../runtime/numbers.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
-import { markCount, plainTable, type Row } from '../../text/blocks/block.ts';
-import { quote } from '../../text/blocks/phrase.ts';
-import { formatTrendValue } from '../../text/figures/own-metric-lines.ts';
-import { blockTable } from '../html/block-table.ts';
+import { markCount, plainTable, type Row } from '../../text/layout/block.ts';
+import { quote } from '../../text/layout/phrase.ts';
+import { formatTrendValue, omitMaxima } from '../../text/figures/own-metric-lines.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { dataTable, numberColumns } from '../html/tables.ts';
+import { blockTable } from '../html/page-renderer.ts';
 
 export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: ScenarioResult): Part {
   if (ownMetrics.length + streams.length === 0) return undefined;
@@ -41,7 +41,8 @@ export function ownMetricsPart({ ownMetrics = [], streams = [], loads = [] }: Sc
 
 const TREND = ['min', 'mean', 'p50', 'p95', 'p99', 'max'] as const;
 
-function trendCells(figures: TrendFigures, format: (value: number) => string): string[] {
+function trendCells(all: TrendFigures, format: (value: number) => string): string[] {
+  const figures = omitMaxima(all);
   return [formatCount(figures.count), ...TREND.map((name) => (figures[name] === undefined ? '–' : format(figures[name])))];
 }
 

@@ -10,16 +10,20 @@ import { type FailureRow, failureRows } from '../figures/failures.ts';
 import { describeFailedSubjects } from '../figures/fault-cost.ts';
 import { operationNoun } from '../figures/figure-row.ts';
 import { FEW_MARK, percentileText, phaseWords } from '../figures/headline.ts';
-import { formatCount, formatShare, namesInShort } from '../../../../runtime/numbers.ts';
-import { kneeWords } from '../figures/saturation-table.ts';
+import { formatCount, formatShare, namesInShort, formatLatency } from '../../../../runtime/numbers.ts';
 import { labelLoad } from '../load-labels.ts';
+import { kneeWords } from '../figures/knee.ts';
+import { isMerelyMaximum } from '../../../result/parts/latency.ts';
 
 /**
  * Returns at most one sentence on each of these topics: faults, fsyncs, an outage, failures, and speed. The sentence on speed
  * describes the slow requests, or the knee (the highest sustained rate) of a rising load.
  * @param leftOut topics that the caller does not show
  */
-export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures' | 'unexplained slowness')[] = []): string[] {
+export function reasonsOf(
+  scenario: ScenarioResult,
+  leftOut: readonly ('failures' | 'knee' | 'unexplained slowness')[] = [],
+): string[] {
   const { saturation, diagnosis } = scenario;
   const isExplained = diagnosis?.findings.some(({ link, minor }) => minor === undefined && linkKind(link) === 'calls') === true;
   const needsCause = isExplained || leftOut.includes('unexplained slowness');
@@ -28,13 +32,14 @@ export function reasonsOf(scenario: ScenarioResult, leftOut: readonly ('failures
     neverSyncedWords(scenario),
     outageWords(scenario),
     leftOut.includes('failures') ? undefined : failureWords(scenario),
-    saturation === undefined ? slownessWords(scenario, needsCause) : `knee: ${kneeWords(saturation)}`,
+    saturation === undefined ? slownessWords(scenario, needsCause) : undefined,
+    saturation === undefined || leftOut.includes('knee') ? undefined : `knee: ${kneeWords(saturation)}`,
   ].filter((sentence) => sentence !== undefined);
 }
 
-/** Like `reasonsOf`, for the screen. Leaves out failures, which the screen lists itself, and slowness without a known cause. */
+/** Like `reasonsOf`, for the screen. Leaves out failures and the knee, which it shows anyway, and unexplained slowness. */
 export function briefReasonsOf(scenario: ScenarioResult): string[] {
-  return reasonsOf(scenario, ['failures', 'unexplained slowness']);
+  return reasonsOf(scenario, ['failures', 'knee', 'unexplained slowness']);
 }
 
 /**
@@ -148,6 +153,7 @@ function slownessWords(scenario: ScenarioResult, needsCause: boolean): string | 
 
 /** A sentence has no legend, so it says 'about' where a table has a mark. */
 function p99Words(entry: Headline): string {
+  if (isMerelyMaximum(entry.timed ?? 0, 'p99')) return `at most ${formatLatency(entry.max)}`;
   const text = percentileText(entry, 'p99');
   return text.endsWith(FEW_MARK) ? `about ${text.replace(FEW_MARK, '')}` : text;
 }
