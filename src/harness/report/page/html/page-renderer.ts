@@ -17,7 +17,7 @@ import {
 } from '../../text/layout/block.ts';
 import { capitalise, plainText } from '../../text/layout/phrase.ts';
 import type { FileLink } from './file-link.ts';
-import { Markup, type Part, isEmpty, markup } from './markup.ts';
+import { type Markup, type Part, isEmpty, markup } from './markup.ts';
 import { phraseMarkup } from './phrase-markup.ts';
 import { dataTable } from './tables.ts';
 

@@ -1,7 +1,7 @@
 // Shows the members' resource use, as a table and as charts on the run's clock.
 
 import { formatBytes, formatCount, plural } from '../../../../runtime/numbers.ts';
-import { type MemberFigure, type MemberResources, machineUse } from '../../../result/parts/members.ts';
+import type { MemberFigure, MemberResources } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { resourceTable } from '../../text/causes/member-sections.ts';
 import { anchorOf } from '../html/anchors.ts';
