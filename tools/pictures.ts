@@ -1,11 +1,13 @@
 // Runs three examples, and puts their output into README.md and their pictures into docs/. Arguments choose some of them:
 // report, matrix or jaeger. The runs need PostgreSQL, Redis, Jaeger, Chromium, pngquant and `npm ci --prefix examples`.
+// bench=FOLDER takes the result of an `npm run bench` that you have run on a quiet machine.
 
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startChromium } from '../src/harness/report/page/testing/chromium.ts';
+import { readRun } from '../src/harness/result/storage/files.ts';
 import { known } from '../src/runtime/assert.ts';
 import { EXIT } from '../src/runtime/exit-code.ts';
 import { isLoopback } from '../src/runtime/loopback.ts';
@@ -31,10 +33,10 @@ async function outputOf(args: readonly string[], code: number, env: NodeJS.Proce
 }
 
 /** Replaces the README's code block after the comment `name` with the command and the chosen parts of its output. */
-function quote(name: string, args: readonly string[], output: string, parts: readonly RegExp[]): void {
+function quote(name: string, command: string, output: string, parts: readonly RegExp[]): void {
   const chosen = parts.map((part) => known(part.exec(output)?.[0], `the output matches ${part}:\n${output}`).trimEnd());
   const block = new RegExp(`(?<=<!-- ${name} -->\n\`\`\`\n)[^]*?(?=\`\`\`)`);
-  const text = [`$ windtunnel ${args.join(' ')}`, ...chosen, ''].join('\n');
+  const text = [`$ ${command}`, ...chosen, ''].join('\n');
   writeFileSync(
     README,
     readFileSync(README, 'utf8').replace(block, () => text),
@@ -51,6 +53,7 @@ async function photograph(name: string, url: string, text: string, height: numbe
     ({ hostname }) => hostname !== '' && !isLoopback(hostname),
     (route) => route.abort(),
   );
+  tab.setDefaultTimeout(120_000);
   await tab.goto(url);
   await tab.getByText(text).first().waitFor();
   await tab.screenshot({ path, style: '.anticon { visibility: hidden }' });
@@ -67,7 +70,7 @@ function findPage(pattern: string): string {
 const PICTURES: Readonly<Record<string, () => Promise<void>>> = {
   async report() {
     const args = ['run', 'examples/postgres/durability.scenario.ts'];
-    quote('crash', args, await outputOf(args, EXIT.violated), [
+    quote('crash', `windtunnel ${args.join(' ')}`, await outputOf(args, EXIT.violated), [
       /^ +violated: .*\n(?: .*\n)*? +event .*$/m,
       /^ +✗ correctness violated.*$/m,
     ]);
@@ -76,7 +79,9 @@ const PICTURES: Readonly<Record<string, () => Promise<void>>> = {
 
   async matrix() {
     const args = ['resilience', 'examples/fragile-shop/shop.scenario.ts', '--only', 'db:basic'];
-    quote('matrix', args, await outputOf(args, EXIT.thresholds, { WEAKNESS: 'hangs' }), [/^ +GET .*\n(?: .*\n)+/m]);
+    quote('matrix', `windtunnel ${args.join(' ')}`, await outputOf(args, EXIT.thresholds, { WEAKNESS: 'hangs' }), [
+      /^ +GET .*\n(?: .*\n)+/m,
+    ]);
     await photograph('matrix', findPage('resilience/*/report.html'), 'GET /orders', 334);
   },
 
@@ -91,9 +96,38 @@ const PICTURES: Readonly<Record<string, () => Promise<void>>> = {
   },
 };
 
+/** Makes a result of `npm run bench` the baseline, with which a test compares the README. */
+async function showBench(folder: string): Promise<void> {
+  copyFileSync(join(folder, 'run.json'), join(ROOT, 'results/baseline/run.json'));
+  const page = join(results, 'bench.html');
+  const screen = await outputOf(['report', folder, '--reporter', 'screen', '--reporter', `html=${page}`], EXIT.passed);
+  quote('bench', 'npm run bench', screen, [/^ {2}bad-network .*\n(?: .*\n)+/m, /^ {2}✓ passed.*$/m]);
+  const { faults, traces } = known(
+    (await readRun(folder)).scenarios.find(({ name }) => name === 'bad-network'),
+    'bad-network ran',
+  );
+  const { startMs, endMs } = known(
+    faults.find(({ kind }) => kind === 'partition'),
+    'the network was partitioned',
+  );
+  const affected =
+    traces?.list.filter(
+      (each) => each.missing === undefined && each.startMs + each.responseMs > startMs && each.startMs < endMs,
+    ) ?? [];
+  const ids = affected.toSorted((a, b) => b.responseMs - a.responseMs).map(({ traceId }) => `trace-${traceId}`);
+  const html = readFileSync(page, 'utf8');
+  const id = known(
+    ids.find((each) => html.includes(` id="${each}"`)),
+    'the page has a trace of the partition',
+  );
+  await photograph('trace', `${pathToFileURL(page).href}#${id}`, 'bad-network', 470);
+}
+
 try {
-  const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PICTURES);
-  for (const name of names) await known(PICTURES[name], `${name} is one of ${Object.keys(PICTURES).join(', ')}`)();
+  for (const arg of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PICTURES)) {
+    if (arg.startsWith('bench=')) await showBench(resolve(arg.slice('bench='.length)));
+    else await known(PICTURES[arg], `${arg} is one of ${Object.keys(PICTURES).join(', ')}`)();
+  }
 } finally {
   rmSync(results, { recursive: true, force: true });
 }

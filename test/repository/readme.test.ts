@@ -3,6 +3,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT, readRepositoryFile } from './testing/pages.ts';
+import { renderScreen } from '../../src/harness/report/text/screen.ts';
+import { surveyedRun } from '../../src/harness/report/page/testing/surveyed-run.ts';
+import { renderSummary } from '../../src/harness/report/text/summary.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 
 const readme = readRepositoryFile('README.md');
@@ -19,4 +22,20 @@ test.each(['autocannon', 'wrk'])('the README compares with %s as docs/performanc
       readRepositoryFile('docs/performance.md'),
     ) ?? [];
   expect(readme).toMatch(new RegExp(`${ratio} times as many [a-z ]*as ${peer}`));
+});
+
+const OPTIONS = { colour: false, width: 100, path: 'run.json' };
+const shownAfter = (name: string) => readme.split(`<!-- ${name} -->`)[1]?.split('```')[1] ?? '';
+
+test("the README's partition has only lines of the screen of results/baseline", async () => {
+  const screen = renderScreen(await readRun(join(ROOT, 'results', 'baseline')), OPTIONS);
+  expect(shownAfter('bench')).toMatch(/partition of the leader[^]*✓ passed/);
+  expect(screen.split('\n')).toEqual(expect.arrayContaining(shownAfter('bench').trim().split('\n').slice(1)));
+});
+
+test("the README's survey has the table and the headline of `report`", () => {
+  for (const text of [shownAfter('survey'), renderSummary(surveyedRun(3), OPTIONS)]) {
+    expect(text).toMatch(/survey: one request alone +time +CPU +queries +repeats/);
+    expect(text).toMatch(/▸ N\+1 query in GET \S+: \d+ times/);
+  }
 });
