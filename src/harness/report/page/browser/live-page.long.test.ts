@@ -136,7 +136,7 @@ describe.skipIf(!isThereChromium)('the page of a run under way', { timeout: 120_
     await page.waitForSelector('.over');
     expect(await page.locator('.over').textContent()).toContain('Its page is saved as results/x/report.html');
     expect(await page.locator('#verdicts article dl').count()).toBe(2);
-    expect(await page.locator('#scenario-2').getByText('proven by').count()).toBe(1);
+    expect(await page.locator('#scenario-2').getByText('proven', { exact: true }).count()).toBe(1);
     expect(await page.locator('#scenario-2 canvas').count()).toBe(6);
     expect(await page.title()).not.toContain('●');
     expect(await page.locator('.alarm[role=alert]').count()).toBe(0);
