@@ -3,25 +3,16 @@
 
 import { join } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
-import { sleep } from '../../../../runtime/clock.ts';
-import { formatDuration } from '../../../../runtime/duration.ts';
-import { errorMessage } from '../../../../runtime/error-message.ts';
-import { sum } from '../../../../runtime/sum.ts';
-import { poll, withTimeout } from '../../../../runtime/wait.ts';
 import type { ContainerSwitch, SwitchedMember } from '../../docker/container-switch.ts';
 import type { ContainerLinks } from '../../docker/links/container-links.ts';
-import type { LinkNetwork } from '../../docker/links/link-container.ts';
 import { SWITCH_READS_NO_CALLS } from '../../docker/network-choice.ts';
 import type { MemberChange } from '../../../links/member-port.ts';
 import { mergeReports } from '../../../links/recorder/tap/call-source.ts';
 import { tracingEnvironment } from '../../members/tracing-environment.ts';
-import type { LocalSystemOptions } from '../../members/launched-system.ts';
 import type { DisconnectControl } from '../../parts.ts';
-import { LaunchError, memberAt } from '../../running-system.ts';
+import { memberAt } from '../../running-system.ts';
 import type { Member } from '../../services/options.ts';
 import { MAIN_PORT, ServiceSystem } from '../../services/service-system.ts';
-import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
-import type { AppFiles } from './app/app-files.ts';
 import { AppMember, markCommands } from './app/app-member.ts';
 import { AppNetwork } from './app/app-network.ts';
 import { joinLinks } from './app/joined-links.ts';
@@ -29,60 +20,18 @@ import { APP } from './app/options.ts';
 import type { AppPlan } from './app/plan.ts';
 import type { ServiceContainer } from './container.ts';
 import { disconnectingOf } from './disconnecting.ts';
-import { hasHealthCheck, healthOf } from './health.ts';
-import { Job, JOB_WITHIN_MS } from './job.ts';
+import { Job } from './job.ts';
 import { ComposeServiceMember } from './member.ts';
-import type { ObservedServices } from './observed-services.ts';
 import type { SetupCommand } from './options.ts';
 import { type AppPlace, type ComposePlace, type Created, insidePorts, placeApp, placeOf } from './places.ts';
 import type { ComposeProject } from './project.ts';
 import { runCommand, runSetupCommands } from './setup-commands.ts';
-import { startInOrder } from './startup.ts';
 import type { SystemExtent } from '../../outside/extent.ts';
 import { noteOutsideServers } from '../../outside/outside-notes.ts';
 import type { AppTests } from './app/app-tests.ts';
+import { startContainers } from './start-containers.ts';
+import type { ComposeSystemOptions } from './system-options.ts';
 
-export interface ComposeSystemOptions
-  extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling' | 'outsideGuard'> {
-  /** Present if an application runs on this machine. */
-  readonly app?: AppPlan | undefined;
-  /** Present with `app`. */
-  readonly appFiles?: AppFiles | undefined;
-  /** A name that no other launch has. The Compose project has it too. */
-  readonly name: string;
-  /** Undefined without a compose file. */
-  readonly project: ComposeProject | undefined;
-  /** The service that receives requests that name only a path. */
-  readonly front: string | undefined;
-  readonly setup?: readonly SetupCommand[] | undefined;
-  /** Present if the members get the switch. */
-  readonly packetFaults?: PacketFaults | undefined;
-  /** Present if the members get links. Has the networks of each member's link container. */
-  readonly linkNetworks?: ReadonlyMap<string, readonly LinkNetwork[]> | undefined;
-  /** Present if no fault needs links, so that they only read calls. */
-  readonly observed?: ObservedServices | undefined;
-  /** Why the members get no links although their calls should be read. */
-  readonly whyNoLinks?: string | undefined;
-  /** Whether that reason is a failed start with links. */
-  readonly haveLinksFailed?: boolean;
-  /** See `ContainerLinksOptions`. */
-  readonly relayAddresses?: Readonly<Record<string, string>>;
-  /** The member for the name of each relay's container. */
-  readonly relays?: ReadonlyMap<string, string>;
-  /** See `ComposeMemberOptions`. */
-  readonly isEngineWatched: boolean;
-  /** Seed for the jitter of faults. Default 0. */
-  readonly seed?: number;
-  readonly onNote: (note: string) => void;
-  /** Removes everything that the run created in the engine. Never rejects. */
-  readonly remove: () => Promise<void>;
-}
-
-/** Time to start the containers, besides the waits for dependencies. */
-const COMPOSE_WITHIN_MS = 30_000;
-const HEALTH_POLL_MS = 100;
-/** Time to wait after a dependency has failed, so that the member's own, more specific error is reported first. */
-const REASON_WITHIN_MS = 3_000;
 const FORWARDING_NOTE = `the times include a proxy that forwards the connections of ${APP} into and out of its private network. --app-network shared avoids it`;
 
 export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeServiceMember | AppMember> {
@@ -98,8 +47,6 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   readonly #containers: ReadonlyMap<string, string>;
   /** For each member with `network_mode: service:NAME`, the member whose network it uses. */
   readonly #networkOwners: ReadonlyMap<string, string | undefined>;
-  /** Time limit for the start, which may wait for each member and job in turn. */
-  readonly #upWithinMs: number;
   #switch: ContainerSwitch | undefined;
   #links: ContainerLinks | undefined;
   #appNetwork: AppNetwork | undefined;
@@ -145,12 +92,6 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       },
       seenOfReturn: (member) => seenOfReturn(this.#inContainer(member)?.container),
     };
-    const waitsMs = [
-      ...places.map(({ definition }) => definition.readyWithin),
-      ...created.filter(({ outline }) => outline.isJob).map(({ outline }) => outline.settings.readyWithin ?? JOB_WITHIN_MS),
-    ];
-    // Cap the time, because Node fires a timer at once if its delay is too long.
-    this.#upWithinMs = Math.min(COMPOSE_WITHIN_MS + sum(waitsMs), 2 ** 30);
     this.#jobs = created
       .filter(({ outline }) => outline.isJob)
       .map(({ name, container, outline }) => {
@@ -352,30 +293,14 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     this.#leadLoadThrough({ endpointOf: (member) => (member === APP ? entrance : undefined) });
   }
 
-  /**
-   * Starts the project with a time limit, because a member that has not started has no running timeout of its own.
-   * @throws LaunchError
-   */
-  async #up(): Promise<void> {
-    const problem = `the run has not started all services after ${formatDuration(this.#upWithinMs)}: it still waits for a condition in depends_on. Look in the services' logs for a health check that never passes, or a job that never ends`;
-    const startables = this.#created.map(({ name, container, start: { needs, isByCompose } }) => ({
-      name,
-      needs,
-      start: async () => {
-        this.#stopping.signal.throwIfAborted();
-        await container.start(isByCompose ? () => this.#project.startAlone(name) : undefined);
-      },
-      reach: (condition: string) => this.#reach(container, condition),
-    }));
-    try {
-      await withTimeout(this.clock, this.#upWithinMs, startInOrder(startables), () => {
-        throw new LaunchError(problem);
-      });
-    } catch (error) {
-      if (errorMessage(error).includes('its dependency'))
-        await sleep(this.clock, REASON_WITHIN_MS, this.#stopping.signal).catch(() => {});
-      throw error;
-    }
+  #up(): Promise<void> {
+    return startContainers(this.#created, {
+      startByCompose: (name) => this.#project.startAlone(name),
+      findMember: (name) => this.#inContainer(name),
+      onReached: (name) => this.tellLinks(name, 'started'),
+      clock: this.clock,
+      signal: this.#stopping.signal,
+    });
   }
 
   #setUp(commands: readonly SetupCommand[], started: Promise<unknown> = Promise.resolve()): Promise<void> {
@@ -397,25 +322,6 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const member = this.#created.find(({ outline }) => outline.name === command.service)?.name ?? command.service;
     return runCommand(command, { memberOf: () => this.servers.get(member), clock: this.clock }, 'the command');
   };
-
-  /** See `Startable.reach`. */
-  async #reach(container: ServiceContainer, condition: string): Promise<string | undefined> {
-    const { signal } = this.#stopping;
-    if (condition === 'service_completed_successfully') {
-      const code = await container.exitCode(signal);
-      return code === 0 ? undefined : `ended with exit code ${code}`;
-    }
-    if (condition === 'service_healthy') {
-      if (!hasHealthCheck(container.created)) return 'has no health check, which the condition service_healthy requires';
-      const health = await poll(this.clock, { intervalMs: HEALTH_POLL_MS, signal }, async () => {
-        const now = await (this.#inContainer(container.member)?.health.read() ?? container.inspect().then(healthOf));
-        return (now.status !== 'starting' || now.hasEnded) && now;
-      });
-      if (health?.status !== 'healthy') return health?.hasEnded === true ? 'has ended' : `is unhealthy: ${health?.last}`;
-    }
-    await this.tellLinks(container.member, 'started');
-    return undefined;
-  }
 
   async #startLinks(): Promise<void> {
     const { project, linkNetworks, seed = 0, logFolder, clock, callReading, observed } = this.#options;
