@@ -15,6 +15,11 @@ export const TRAFFIC_OPTIONS = grouped('Load', {
 
 const TESTS_OPTIONS = grouped('Load', {
   tests: { placeholder: 'COMMAND', description: "for run and gate: count the requests of your own tests: 'npx playwright test'" },
+  'test-files': {
+    multiple: true,
+    placeholder: 'PATH',
+    description: "for gate: a file or folder of the tests, which both commits get; '!PATH' is the server's",
+  },
   'tests-timeout': {
     placeholder: 'D',
     description: 'stop the tests if they print nothing and send no request for this long',

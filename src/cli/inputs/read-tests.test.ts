@@ -13,6 +13,7 @@ test.for([
   ['run http://localhost:3000 --tests x', '--tests needs a system that the run starts'],
   ['run --tests x --url /', '--url needs a server that runs without the tests'],
   ['run --tests-timeout 1m', '--tests-timeout requires --tests'],
+  ['gate --base main --test-files qa', '--test-files requires --tests'],
 ] as const)('%s is refused', async ([line, message]) => {
   const { code, err } = await windtunnelHere(...line.split(' '));
   expect(err.replaceAll(/\s+/g, ' ')).toContain(message);

@@ -9,13 +9,14 @@ import type { InputInvocation } from './input-options.ts';
 const LOAD_FLAGS = '--url, --script, --openapi or --har';
 
 export function readTests({ options }: InputInvocation): DescribedInputs['tests'] {
-  const { tests: command, 'tests-timeout': timeout } = options;
+  const { tests: command, 'tests-timeout': timeout, 'test-files': files = [] } = options;
+  if (command === undefined && files.length > 0) throw new UsageError('--test-files requires --tests');
   if (command === undefined && timeout !== undefined) throw new UsageError('--tests-timeout requires --tests');
   if (command?.trim() === '')
     throw new UsageError("--tests takes the command that runs your tests, such as --tests 'npx playwright test'");
   const timeoutMs = timeout === undefined ? undefined : parseDuration(timeout);
   if (timeoutMs === 0) throw new UsageError(`--tests-timeout must be above 0, not '${timeout}'`);
-  return command === undefined ? undefined : { command, timeoutMs };
+  return command === undefined ? undefined : { command, timeoutMs, ...(files.length > 0 && { files }) };
 }
 
 /** @param subject the command that needs a load @throws UsageError */

@@ -73,7 +73,9 @@ export interface DescribedInputs {
   readonly system: SystemInput;
   readonly traffic: TrafficInput;
   /** The project's own tests. Beside a load, they are a scenario of their own. */
-  readonly tests?: { readonly command: string; readonly timeoutMs: number | undefined } | undefined;
+  readonly tests?:
+    | { readonly command: string; readonly timeoutMs: number | undefined; readonly files?: readonly string[] | undefined }
+    | undefined;
   readonly size: SizeInput;
 }
 

@@ -69,6 +69,20 @@ test('the gate passes a test with more data, and fails a loop in a route that is
   expect(existsSync(join(folder, gate.scenarios?.[0]?.name ?? '', '4-head/tests.log'))).toBe(true);
 });
 
+test('a loop in server code that lies among the tests is no pass', NIGHTLY, async () => {
+  const { cwd, run, write, commit } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
+  write('server.cjs', readFileSync(join(cwd, 'server.cjs'), 'utf8').replace('./settings.json', './tests/lab.cjs'));
+  write('tests/lab.cjs', 'exports.extraQueries = 0;');
+  commit();
+  write('tests/lab.cjs', 'exports.extraQueries = 20;');
+  const assumed = await run('gate', ...TESTS, '--base=HEAD');
+  expect(assumed.code, assumed.output).toBe(96);
+  expect(assumed.output).toContain('the rise comes from tests/lab.cjs');
+  const told = await run('gate', ...TESTS, '--base=HEAD', '--test-files=!tests/lab.cjs', '--test-files=qa');
+  expect(told.code, told.output).toBe(94);
+  expect(told.output).toContain('--test-files qa matches no tracked file');
+});
+
 test('tests that start a server in their own process for each request are counted', NIGHTLY, async () => {
   const { run } = makeProject(
     `await startStore();

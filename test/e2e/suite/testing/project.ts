@@ -31,8 +31,11 @@ export function makeProject(tests: string, user?: number) {
   write('settings.json', '{ "extraQueries": 0 }');
   write('.gitignore', 'results/');
   writeTests(tests);
-  for (const args of [['init'], ['add', '.'], ['commit', '-m', 'BASE']])
-    runProgramSync(['git', '-c', 'user.name=Test', '-c', 'user.email=test@example.com', ...args], { cwd });
+  const commit = (): void => {
+    for (const args of [['init'], ['add', '.'], ['commit', '-m', 'BASE']])
+      runProgramSync(['git', '-c', 'user.name=Test', '-c', 'user.email=test@example.com', ...args], { cwd });
+  };
+  commit();
   if (user !== undefined) runProgramSync(['chown', '-R', `${user}:${user}`, cwd]);
   const before = user === undefined ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--clear-groups'];
   async function run(...args: string[]) {
@@ -48,5 +51,5 @@ export function makeProject(tests: string, user?: number) {
     const output = (out + err).replaceAll(/\s+/g, ' ');
     return { code, output, json, scenarios, survey, queries, gate: JSON.parse(json) as Gate, folder: dirname(path ?? cwd) };
   }
-  return { cwd, write, writeTests, run };
+  return { cwd, write, writeTests, commit, run };
 }

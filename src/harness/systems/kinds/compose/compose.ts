@@ -73,7 +73,10 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
           'needs to know which instance is the leader: give a service the function `role`',
       },
       comesFrom: 'folder',
-      ...(system.app?.tests !== undefined && { hasTests: true }),
+      ...(system.app?.tests !== undefined && {
+        hasTests: true,
+        testSources: { command: system.app.tests, files: system.app.testFiles },
+      }),
       ...(hasComposeFiles(system) ? { needs: ['Docker Compose'] } : { needs: [], whyNoQueries: WHY_NO_QUERIES }),
     };
   },

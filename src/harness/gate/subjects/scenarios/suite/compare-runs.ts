@@ -17,6 +17,8 @@ export type RunList = [SuiteRun, ...SuiteRun[]];
 export interface ChosenTests extends Record<Side, RunList> {
   /** The commit whose tests both sides have run, or 'own'. */
   readonly tests: Side | 'own';
+  /** The changed files that make up the tests. */
+  readonly files: readonly string[];
   /** With 'own': BASE's run of HEAD's tests, in which some have failed. */
   readonly crossed?: SuiteRun;
 }
@@ -31,16 +33,16 @@ export function hasPassed({ problems }: SuiteRun): boolean {
 }
 
 /** Tries HEAD's tests on BASE, then BASE's on HEAD. Rejects like `SuiteRuns.play`. */
-export async function chooseTests(runs: SuiteRuns, ofHead: SuiteRun): Promise<ChosenTests> {
-  await runs.findTestFiles(ofHead);
-  const crossed = await runs.play('base', 'head');
-  if (hasPassed(crossed) || !hasPassed(ofHead)) return { tests: 'head', base: [crossed], head: [ofHead] };
+export async function chooseTests(runs: SuiteRuns, ofHead: SuiteRun, files: readonly string[]): Promise<ChosenTests> {
+  const crossed = await runs.play('base', files);
+  if (hasPassed(crossed) || !hasPassed(ofHead)) return { tests: 'head', files, base: [crossed], head: [ofHead] };
   // If the tests are the same, this gives a flaky one a second chance.
-  const ofBase = await runs.play('base', 'base');
-  if (runs.testFiles.length === 0) return { tests: 'head', base: [ofBase], head: [ofHead] };
-  const withOldTests = hasPassed(ofBase) ? await runs.play('head', 'base') : undefined;
-  if (withOldTests !== undefined && hasPassed(withOldTests)) return { tests: 'base', base: [ofBase], head: [withOldTests] };
-  return { tests: 'own', base: [ofBase], head: [ofHead], crossed };
+  const ofBase = await runs.play('base');
+  if (files.length === 0) return { tests: 'head', files, base: [ofBase], head: [ofHead] };
+  const withOldTests = hasPassed(ofBase) ? await runs.play('head', files) : undefined;
+  if (withOldTests !== undefined && hasPassed(withOldTests))
+    return { tests: 'base', files, base: [ofBase], head: [withOldTests] };
+  return { tests: 'own', files, base: [ofBase], head: [ofHead], crossed };
 }
 
 export function pairRuns(base: RunList, head: RunList): PassReadings {
@@ -60,7 +62,7 @@ export async function compareSuiteRuns(
   context: LoadContext,
 ): Promise<GateSubject[]> {
   const { thresholds, acceptances, minChangeMs = 0, countsOnly } = context;
-  const { base, head, tests, crossed } = chosen;
+  const { base, head, tests, files, crossed } = chosen;
   const judgeEach = () =>
     head.map((run) => {
       const readings = pairRuns(crossed === undefined ? base : [crossed, ...base], [run]);
@@ -90,8 +92,8 @@ export async function compareSuiteRuns(
   while (needsRepeat()) {
     context.onNote?.('A route costs more in HEAD, so the tests run again on both commits.');
     const again = {
-      base: await runs.play('base', tests === 'own' ? 'base' : tests),
-      head: await runs.play('head', tests === 'own' ? 'head' : tests),
+      base: await runs.play('base', tests === 'head' ? files : []),
+      head: await runs.play('head', tests === 'base' ? files : []),
     };
     base.push(again.base);
     head.push(again.head);

@@ -23,6 +23,9 @@ import { chooseTests, type ChosenTests, compareSuiteRuns, hasPassed, pairRuns } 
 import { pairByStatus } from './judge-suite.ts';
 import { type SuiteRun, SuiteRuns } from './suite-runs.ts';
 import { BASE_GAP, WITHOUT_BASE_ADVICE } from '../../../trees/base-entry.ts';
+import { accept } from '../../../lists/accepted.ts';
+import { isFlagged } from '../counts/judge-ranges.ts';
+import { selectWorstOfEach } from '../counts/judge-route.ts';
 
 export interface GatedSuite extends LineSource {
   readonly subjects: readonly GateSubject[];
@@ -45,12 +48,26 @@ export async function gateSuite(scenario: ValidScenario, given: GateContext & Ga
   const runs = new SuiteRuns(scenario, context);
   const notes = new Set<string>();
   const judge = async (): Promise<Judgement> => {
-    const ofHead = await runs.play('head', 'head');
+    const ofHead = await runs.play('head');
     if (whyNoBase !== undefined) return withoutBase(name, whyNoBase);
     if (ofHead.reading.single.length === 0 || ofHead.end.silentMs !== undefined) return {};
-    const chosen = await chooseTests(runs, ofHead);
-    if (runs.testFiles.length > 0) notes.add(describeChoice(chosen, runs.testFiles));
-    return { subjects: await compareSuiteRuns(name, runs, chosen, context), ...answerComparison(name, chosen, ofHead, context) };
+    const files = await runs.findTestFiles(ofHead);
+    for (const entry of files.unmatched)
+      notes.add(`--test-files ${entry} matches no tracked file. Give a file or a folder, from the root of the repository.`);
+    const chosen = await chooseTests(runs, ofHead, [...files.certain, ...files.assumed]);
+    if (chosen.files.length > 0) notes.add(describeChoice(chosen));
+    const rows = await compareSuiteRuns(name, runs, chosen, context);
+    const comparison = answerComparison(name, chosen, ofHead, context);
+    const hasFailed = !hasPassed(ofHead) || rows.some((each) => accept(each, context.acceptances).verdict === 'slower');
+    if (files.assumed.length === 0 || hasFailed) return { subjects: rows, ...comparison };
+    context.onNote?.(
+      `The server may use ${namesInShort(files.assumed)}, so the commits are also compared with their own versions.`,
+    );
+    const unmoved = await compareSuiteRuns(name, runs, await chooseTests(runs, ofHead, files.certain), context);
+    return {
+      subjects: selectWorstOfEach([...rows, ...unmoved.filter(isFlagged).map((each) => blameFiles(each, files.assumed))]),
+      ...comparison,
+    };
   };
   const {
     subjects = [],
@@ -81,7 +98,7 @@ export async function gateSuite(scenario: ValidScenario, given: GateContext & Ga
         ...(notes.size > 0 && { notes: [...notes] }),
       };
     },
-    profileHead: async () => (await runs.play('head', 'head', true)).reading.single,
+    profileHead: async () => (await runs.play('head', [], true)).reading.single,
   };
 }
 
@@ -101,11 +118,24 @@ function answerRun(name: string, { side, problems, log }: SuiteRun): Question[] 
   return answerSuite(name, located, EXIT.error);
 }
 
-function describeChoice({ tests }: ChosenTests, files: readonly string[]): string {
-  const changed = `The tests differ in ${plural(files.length, 'file')}: ${namesInShort(files)}.`;
-  if (tests === 'head') return `${changed} Both commits ran those of HEAD.`;
-  if (tests === 'base') return `${changed} Those of HEAD fail on BASE, so both commits ran those of BASE.`;
-  return `${changed} Neither version passes on both commits, so each ran its own.`;
+function describeChoice({ tests, files }: ChosenTests): string {
+  const choice = {
+    head: 'Both commits ran those of HEAD.',
+    base: 'Those of HEAD fail on BASE, so both commits ran those of BASE.',
+    own: 'Neither version passes on both commits, so each ran its own.',
+  }[tests];
+  return `The gate took ${plural(files.length, 'changed file')} for tests: ${namesInShort(files)}. ${choice} --test-files PATH adds a file or folder, and --test-files '!PATH' takes one out.`;
+}
+
+/** A rise that moves with these files is either more test data, or a regression in code of the server. */
+function blameFiles(subject: GateSubject, files: readonly string[]): GateSubject {
+  return {
+    ...subject,
+    verdict: 'undecided',
+    suspected: true,
+    reason: `the rise comes from ${namesInShort(files)}, which may belong to the tests or to the server`,
+    remedy: "Name a file or folder of the tests with --test-files PATH, and one of the server with --test-files '!PATH'.",
+  };
 }
 
 function answerComparison(

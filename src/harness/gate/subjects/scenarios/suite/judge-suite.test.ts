@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { repeat, type SimulatedSuite, simulateSuite } from '../../../../survey/testing/simulated-suite.ts';
 import { isFlagged } from '../counts/judge-ranges.ts';
 import { confirmRises, judgeSuiteRun } from './judge-suite.ts';
-import { isTestFile } from './test-files.ts';
 
 type Tests = (suite: SimulatedSuite) => Promise<unknown>;
 
@@ -60,24 +59,4 @@ test('the set-up of a connection may move to another route, but hides no loop', 
 test('a rise that is only in a range stays undecided', async () => {
   const disturbed: Tests = ({ get, traffic, query }) => get('/a', () => (traffic.disturb(), query(20)));
   expect(await judge(send(2), disturbed, disturbed)).toEqual(['undecided GET /a 2 20']);
-});
-
-test('only files that test runners know move to the other commit', () => {
-  const tests = [
-    'tests/seed.sql',
-    'web/e2e/login.ts',
-    'src/app/cart.spec.ts',
-    'internal/api/api_test.go',
-    'shop/test_cart.py',
-    'src/test/java/CartIT.java',
-  ];
-  const others = [
-    'server.js',
-    'app/api/tests/route.ts',
-    'app/models/lab_test.rb',
-    'shop/views/test_results.py',
-    'contests/list.py',
-    'package.json',
-  ];
-  expect([...tests, ...others].filter(isTestFile)).toEqual(tests);
 });

@@ -8,8 +8,10 @@ import { SUITE_FILES, SUITE_LOG } from '../../../../systems/suite/test-suite.ts'
 import { compareTrackedFiles } from '../../../trees/tracked-files.ts';
 import { type LoadContext, makeSurroundings } from '../loads/count-load.ts';
 import { SideLauncher } from '../side-launcher.ts';
-import { isTestFile } from './test-files.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
+import { attempt } from '../../../../../runtime/attempt.ts';
+import { factsOf } from '../../../../systems/registry.ts';
+import { coversPath, selectTestFiles, type TestFiles } from './test-files.ts';
 
 export interface SuiteRun extends PlayedSuite {
   readonly side: Side;
@@ -20,8 +22,6 @@ export interface SuiteRun extends PlayedSuite {
 export class SuiteRuns {
   /** The runs without profilers. */
   readonly all: SuiteRun[] = [];
-  /** The files in which the tests of the two commits differ. */
-  testFiles: readonly string[] = [];
   readonly #scenario: ValidScenario;
   readonly #context: LoadContext;
   readonly #launcher: SideLauncher;
@@ -35,21 +35,33 @@ export class SuiteRuns {
     );
   }
 
-  /** @param ofHead has shown which files start a server */
-  async findTestFiles({ end }: SuiteRun): Promise<void> {
+  /**
+   * Returns the files in which the tests of the two commits differ.
+   * @param ofHead has shown which files start a server
+   */
+  async findTestFiles({ end }: SuiteRun): Promise<TestFiles & { readonly unmatched: readonly string[] }> {
     const { trees, signal, virtualMachine } = this.#context;
-    const changed = virtualMachine
-      ? (virtualMachine.changedFiles ?? [])
-      : (await compareTrackedFiles(trees.base.folder, trees.head.folder, signal)).changed;
-    this.testFiles = changed.filter((path) => isTestFile(path) && !end.serverFiles.includes(path));
+    const { all, changed } = virtualMachine
+      ? { all: [], changed: virtualMachine.changedFiles ?? [] }
+      : await compareTrackedFiles(trees.base.folder, trees.head.folder, signal);
+    const { command = '', files: listed = [] } = factsOf(this.#scenario.system).testSources ?? {};
+    const readIn = (side: Side, path: string) => attempt(() => readFileSync(join(trees[side].folder, path), 'utf8'));
+    const readText = (path: string): string => readIn('head', path) ?? readIn('base', path) ?? '';
+    return {
+      ...selectTestFiles(changed, { listed, command, serverFiles: end.serverFiles, readText }),
+      unmatched: listed.filter((entry) => !all.some((path) => coversPath(entry, path))),
+    };
   }
 
-  /** @throws ExperimentError that names the side; the signal's reason */
-  play(side: Side, testsOf: Side, isProfiled = false): Promise<SuiteRun> {
+  /**
+   * @param moved the files that this run takes from the other commit
+   * @throws ExperimentError that names the side; the signal's reason
+   */
+  play(side: Side, moved: readonly string[] = [], isProfiled = false): Promise<SuiteRun> {
     const { trees, signal, sides } = this.#context;
     const { name } = this.#scenario;
-    const findVersion = (path: string): string | undefined => [join(trees[testsOf].folder, path)].find(existsSync);
-    const replacedFiles = new Map(side === testsOf ? [] : this.testFiles.map((path) => [path, findVersion(path)]));
+    const other = side === 'base' ? trees.head : trees.base;
+    const replacedFiles = new Map(moved.map((path) => [path, [join(other.folder, path)].find(existsSync)]));
     return this.#launcher.withSide(side, makeSurroundings(this.#context, `tests ${this.all.length}`), async (options) => {
       const played = await playSuite(
         { ...this.#scenario, system: sides[side].system },
