@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listen } from '../../../src/runtime/listen.ts';
 import { makeProject, TESTS } from './testing/project.ts';
+import { jaegerMissing, startJaeger } from '../observe/testing/jaeger.ts';
 
 const USUAL = { timeout: 240_000 };
 const NIGHTLY = { ...USUAL, tags: 'nightly' };
@@ -71,7 +72,7 @@ test('the gate passes a test with more data, and fails a loop in a route that is
 
 test('a loop in server code that lies among the tests is no pass', NIGHTLY, async () => {
   const { cwd, run, write, commit } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
-  write('server.cjs', readFileSync(join(cwd, 'server.cjs'), 'utf8').replace('./settings.json', './tests/lab.cjs'));
+  write('server.cjs', readFileSync(join(cwd, 'server.cjs'), 'utf8').replace(/JSON.parse.*/, "require('./tests/lab.cjs');"));
   write('tests/lab.cjs', 'exports.extraQueries = 0;');
   commit();
   write('tests/lab.cjs', 'exports.extraQueries = 20;');
@@ -109,6 +110,19 @@ test('compare shows the counts of two runs of the tests', NIGHTLY, async () => {
   expect((await run('run', ...TESTS, '--results=kept')).code).toBe(0);
   const { output } = await run('compare', ...globSync('kept/2*', { cwd }).sort());
   expect(output).toMatch(/GET \/once.*1 → 21/);
+});
+
+test.skipIf(jaegerMissing() !== undefined)("Jaeger gets each route's worst request with its queries", NIGHTLY, async () => {
+  const { cwd, run } = makeProject(
+    "await startStore(); await startServer(); for (const count of [1, 7, 2]) await get('/a?secret=swordfish&queries=' + count);",
+  );
+  await using jaeger = await startJaeger(cwd);
+  const { code, output } = await run('run', ...TESTS, `--traces=jaeger=http://${jaeger.thrift}`);
+  expect(code, output).toBe(0);
+  const countQueries = async () =>
+    (await jaeger.traces('app')).map(({ spans }) => spans.filter(({ name }) => name.includes('item')).length);
+  await expect.poll(countQueries, { timeout: 20_000 }).toEqual([7]);
+  expect(JSON.stringify(await jaeger.traces('app'))).not.toContain('swordfish');
 });
 
 test('a failed suite gives its table, with a server on ::1', NIGHTLY, async () => {

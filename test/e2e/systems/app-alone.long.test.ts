@@ -93,6 +93,34 @@ test('a gate of counts alone does not pass, because it sees no queries', USUAL, 
   expect(output).toMatch(/no queries were counted.*Leave out --counts-only/);
 });
 
+test('a gRPC server gets the calls of a script', NIGHTLY, async () => {
+  const { run, write } = await makeProject();
+  const port = await findFreePort();
+  write('notes.proto', 'syntax = "proto3"; package notes; message Empty {} service Notes { rpc List(Empty) returns (Empty); }');
+  write(
+    'server.cjs',
+    `require('http2').createServer((request, response) => request.resume().on('end', () => {
+      response.setHeader('content-type', 'application/grpc');
+      response.addTrailers({ 'grpc-status': '0' });
+      response.end(Buffer.alloc(5));
+    })).listen(${port});`,
+  );
+  write(
+    'load.js',
+    `import grpc from 'k6/net/grpc';
+    const client = new grpc.Client();
+    client.load([], 'notes.proto');
+    export default function () {
+      if (__ITER === 0) client.connect('localhost:${port}', { plaintext: true });
+      client.invoke('notes.Notes/List', {});
+    }`,
+  );
+  const { code, output, result } = await run('run', '--app=node server.cjs', '--script=load.js', '--vus=1', '--duration=1s');
+  expect(code, output).toBe(0);
+  expect(result?.survey?.routes).toMatchObject([{ name: expect.stringContaining('notes.Notes/List'), failed: 0 }]);
+  expect(result?.totals.ok).toBeGreaterThan(0);
+});
+
 test('resilience says that no dependency could fail', NIGHTLY, async () => {
   const { run, inputs } = await makeProject();
   const { code, output } = await run('resilience', ...inputs.filter((arg) => !/^--(vus|duration)/.test(arg)));

@@ -51,23 +51,7 @@ export async function gateSuite(scenario: ValidScenario, given: GateContext & Ga
     const ofHead = await runs.play('head');
     if (whyNoBase !== undefined) return withoutBase(name, whyNoBase);
     if (ofHead.reading.single.length === 0 || ofHead.end.silentMs !== undefined) return {};
-    const files = await runs.findTestFiles(ofHead);
-    for (const entry of files.unmatched)
-      notes.add(`--test-files ${entry} matches no tracked file. Give a file or a folder, from the root of the repository.`);
-    const chosen = await chooseTests(runs, ofHead, [...files.certain, ...files.assumed]);
-    if (chosen.files.length > 0) notes.add(describeChoice(chosen));
-    const rows = await compareSuiteRuns(name, runs, chosen, context);
-    const comparison = answerComparison(name, chosen, ofHead, context);
-    const hasFailed = !hasPassed(ofHead) || rows.some((each) => accept(each, context.acceptances).verdict === 'slower');
-    if (files.assumed.length === 0 || hasFailed) return { subjects: rows, ...comparison };
-    context.onNote?.(
-      `The server may use ${namesInShort(files.assumed)}, so the commits are also compared with their own versions.`,
-    );
-    const unmoved = await compareSuiteRuns(name, runs, await chooseTests(runs, ofHead, files.certain), context);
-    return {
-      subjects: selectWorstOfEach([...rows, ...unmoved.filter(isFlagged).map((each) => blameFiles(each, files.assumed))]),
-      ...comparison,
-    };
+    return judgeCommits(name, runs, ofHead, context, notes);
   };
   const {
     subjects = [],
@@ -99,6 +83,36 @@ export async function gateSuite(scenario: ValidScenario, given: GateContext & Ga
       };
     },
     profileHead: async () => (await runs.play('head', [], true)).reading.single,
+  };
+}
+
+/** Rejects like `SuiteRuns.play`. */
+async function judgeCommits(
+  name: string,
+  runs: SuiteRuns,
+  ofHead: SuiteRun,
+  context: LoadContext,
+  notes: Set<string>,
+): Promise<Judgement> {
+  const files = await runs.findTestFiles(ofHead);
+  for (const entry of files.unmatched)
+    notes.add(`--test-files ${entry} matches no tracked file. Give a file or a folder, from the root of the repository.`);
+  const chosen = await chooseTests(runs, ofHead, [...files.certain, ...files.assumed]);
+  if (chosen.files.length > 0) notes.add(describeChoice(chosen));
+  const rows = await compareSuiteRuns(name, runs, chosen, context);
+  const comparison = answerComparison(name, chosen, ofHead, context);
+  const hasFailed = !hasPassed(ofHead) || rows.some((each) => accept(each, context.acceptances).verdict === 'slower');
+  if (files.assumed.length === 0 || hasFailed) return { subjects: rows, ...comparison };
+  context.onNote?.(
+    `The server may use ${namesInShort(files.assumed)}, so the commits are also compared with their own versions.`,
+  );
+  const withCertain = await chooseTests(runs, ofHead, files.certain);
+  const unmoved = await compareSuiteRuns(name, runs, withCertain, context);
+  const ofBase = chosen.base.some(hasPassed) ? answerBase(name, withCertain, ofHead) : [];
+  return {
+    subjects: selectWorstOfEach([...rows, ...unmoved.filter(isFlagged).map((each) => blameFiles(each, files.assumed))]),
+    ...comparison,
+    answers: [...(comparison.answers ?? []), ...ofBase],
   };
 }
 
