@@ -13,7 +13,10 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
   // A drawn loop more than doubles the queries of its request. Another count, such as the rows, must not stand in for them.
   const loop = harmful.find((each) => each.kind === 'loop' && each.step.when === undefined);
   const failing = subjects.flatMap(({ verdict, counted }) => (verdict === 'slower' ? (counted?.quantity ?? []) : []));
-  if (loop !== undefined && failing.length > 0 && !failing.includes('statements'))
+  // Tests do not wait for each job, so the gate gives the length of its loop in place of its total.
+  const quantity =
+    trial.hasTests === true && loop?.kind === 'loop' && loop.place === 'job' ? 'repeated statements' : 'statements';
+  if (loop !== undefined && failing.length > 0 && !failing.includes(quantity))
     return [
       { category: 'wrong figure', check: 'no row has the queries of the loop', detail: failing.join(', '), route: loop.route },
     ];
@@ -28,6 +31,10 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
     ];
     if (route === undefined && !isOfJobs) return wrong('no row names the route', 'it failed the gate');
     if (change === undefined) return wrong('the gate blames another route', `${values.base} became ${values.head}`);
+    if (isOfJobs && trial.hasTests === true && change.kind === 'loop' && change.step.kind === 'query') {
+      const { table } = change.step;
+      if (!causes.every(({ name }) => namesTable(name, application, table))) return wrong('the gate names another query', table);
+    }
     if (count.quantity !== 'statements') return [];
     for (const side of ['base', 'head'] as const) {
       const entries = journals.flatMap((each) => (each.side === side ? each[isOfJobs ? 'jobs' : 'requests'] : []));

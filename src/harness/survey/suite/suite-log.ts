@@ -7,6 +7,7 @@ import { attributeCalls, type SingleRequest } from '../../observe/calls/attribut
 import { TRAILING_MS } from '../../observe/calls/background.ts';
 import { type Call, isCounted, type SentRequest } from '../../observe/calls/call.ts';
 import { TrafficLog } from '../../observe/calls/traffic-log.ts';
+import { CallStreaks } from './call-streaks.ts';
 
 /** One request, from its admission on. All times are wall times. */
 export interface Visit {
@@ -36,6 +37,7 @@ const MAX_BATCH_ENTRIES = 30_000;
 
 export class SuiteLog {
   readonly totals = { requests: 0, staticFiles: 0, streams: 0, overlapped: 0, unanswered: 0, statements: 0 };
+  readonly streaks = new CallStreaks();
   isTruncated = false;
   readonly #serviceOf: (member: string) => string;
   readonly #clock: Clock;
@@ -112,6 +114,7 @@ export class SuiteLog {
     const nowMs = this.#clock.wallTime();
     const visits = [...this.#ended, ...this.#open].sort((a, b) => a.fromMs - b.fromMs);
     const traffic = this.#log.traffic();
+    this.streaks.add(traffic.calls);
     const work = findWork(visits, traffic.calls, nowMs);
     const allWork = [...work.values()].flat();
     const shared = findShared([...allWork, ...this.#disturbed]);

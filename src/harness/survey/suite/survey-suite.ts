@@ -14,6 +14,7 @@ import { RecentCalls } from './recent-calls.ts';
 import { SuiteLog } from './suite-log.ts';
 import { SuiteProfiles } from './suite-profiles.ts';
 import { SuiteTurns } from './suite-turns.ts';
+import type { CallStreaks } from './call-streaks.ts';
 
 export interface SuiteSurveyOptions
   extends
@@ -28,6 +29,7 @@ export interface SurveyedSuite {
   /** The number of requests, by the name of their route. */
   readonly counts: ReadonlyMap<string, number>;
   readonly totals: SuiteLog['totals'] & { readonly dropped: number };
+  readonly streaks: CallStreaks['longest'];
   readonly end: SuiteEnd;
   readonly profiled: readonly string[];
   readonly notes: readonly string[];
@@ -98,6 +100,7 @@ class SuiteSurvey {
     return {
       end,
       reading: this.#read(),
+      streaks: this.#log.streaks.longest,
       counts: new Map([...this.#kept.routes].map(([name, { count }]) => [name, count])),
       totals: { ...this.#log.totals, dropped: this.#kept.dropped },
       profiled: [...this.#profiles.services],

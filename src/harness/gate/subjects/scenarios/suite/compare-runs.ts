@@ -80,7 +80,7 @@ export async function compareSuiteRuns(
   const suspects = findCpuSuspects(scenario, timed, counts, thresholds)
     .filter(({ record }) => isLarge(record))
     .map((each) => ({ ...each, ...(each.outliers && { outliers: { ...each.outliers, isReplayed: true } }) }));
-  const judgeWorkers = () => judgeSuiteWorkers(scenario, base, head);
+  const judgeWorkers = () => judgeSuiteWorkers({ scenario, thresholds }, base, head);
   let cpu: GateSubject[] = [];
   const needsRepeat = (): boolean => {
     const open = [...counts, ...cpu, ...judgeWorkers()].map((each) => accept(each, acceptances)).filter(isFlagged);

@@ -1,44 +1,101 @@
-// Notices a worker that makes far more calls in HEAD. A suite does not wait for each job, so no call can be given to one. Totals
-// differ from run to run, and can therefore only keep the gate from passing.
+// Judges the services that make calls outside requests. A new loop fails the gate. Totals differ from run to run, and can therefore
+// only keep it from passing.
 
-import { largestOf } from '../../../../../runtime/intervals.ts';
+import { largestOf, quantileOf } from '../../../../../runtime/intervals.ts';
 import { formatCount } from '../../../../../runtime/numbers.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { countLimit } from '../../../../compare/figures/count-rule.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { callKey } from '../../../../result/parts/calls.ts';
+import { nameCount } from '../../../../result/shown-names.ts';
+import { findLimit } from '../../../lists/count-limits.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
-import { COUNT } from '../counts/judge-route.ts';
+import { COUNT, selectWorstOfEach } from '../counts/judge-route.ts';
+import type { SuiteRules } from './judge-suite.ts';
 import type { SuiteRun } from './suite-runs.ts';
 
-/** A smaller rise may be that of a repeated test. */
+/** A smaller rise of a total may be that of a repeated test. */
 const MIN_RISE = 15;
+/** A shorter streak may be that of several jobs side by side. */
+const MIN_LOOP = 8;
 
-/** Returns the calls of each service that has made none for a request. */
-function countWorkerCalls({ links, reading }: SuiteRun): Map<string, number> {
-  const serving = new Set(
-    reading.single.flatMap(({ service, calls, doubtful }) => [service, ...[...calls, ...doubtful].map(({ from }) => from)]),
-  );
-  const ofWorkers = links.byName().filter(({ from, role }) => role === undefined && !serving.has(from));
-  return new Map(
-    [...Map.groupBy(ofWorkers, ({ from }) => from)].map(([service, own]) => [service, sum(own, ({ calls }) => calls)]),
-  );
+interface WorkerRuns {
+  readonly service: string;
+  readonly base: readonly SuiteRun[];
+  readonly head: readonly SuiteRun[];
 }
 
-export function judgeSuiteWorkers(scenario: string, baseRuns: readonly SuiteRun[], headRuns: readonly SuiteRun[]): GateSubject[] {
-  const before = baseRuns.map(countWorkerCalls);
-  const after = headRuns.map(countWorkerCalls);
+export function judgeSuiteWorkers(rules: SuiteRules, base: readonly SuiteRun[], head: readonly SuiteRun[]): GateSubject[] {
+  const serving = new Set(
+    [...base, ...head].flatMap(({ reading }) =>
+      reading.single.flatMap(({ service, calls, doubtful }) => [service, ...[...calls, ...doubtful].map(({ from }) => from)]),
+    ),
+  );
+  const calling = new Set(base.flatMap(({ links }) => links.byName().map(({ from }) => from)));
+  return [...calling.difference(serving)].flatMap((service) => {
+    const loops = judgeLoops(rules, { service, base, head });
+    return loops.length > 0 ? selectWorstOfEach(loops) : judgeTotal(rules, { service, base, head });
+  });
+}
+
+/** @param key chooses one call. Default: all of the service */
+function countCalls({ links }: SuiteRun, service: string, key?: string): number {
+  const own = links.byName().filter(({ from, role }) => from === service && role === undefined);
+  return sum(own, (each) => (key === undefined || callKey(each) === key ? each.calls : 0));
+}
+
+function judgeLoops(rules: SuiteRules, runs: WorkerRuns): GateSubject[] {
+  const { service } = runs;
+  const listStreaks = ({ streaks }: SuiteRun) =>
+    [...streaks.values()].filter(({ from, kind }) => from === service && kind === 'statement');
+  const after = runs.head.slice(0, 1).flatMap(listStreaks);
+  const before = runs.base.flatMap(listStreaks);
+  // Jobs side by side give every statement a streak, and a loop whose text has changed is no new one.
+  const usual = quantileOf([0, ...before.map(({ length }) => length)], 0.5);
+  const vanished = before.filter((each) => !after.some(({ name }) => name === each.name)).map(({ length }) => length);
+  const route = `jobs of ${service}`;
+  const quantity = 'repeated statements';
+  const question = { topic: 'worker', name: makeId(rules.scenario, route) };
+  const figure = nameCount(quantity, undefined);
+  return after.flatMap((streak): GateSubject[] => {
+    const key = callKey(streak);
+    const findLength = ({ streaks }: SuiteRun): number => streaks.get(key)?.length ?? 0;
+    const base = largestOf(runs.base.map(findLength));
+    const head = Math.min(...runs.head.map(findLength));
+    const limit = findLimit(question, { quantity }, rules)(Math.max(base || largestOf(vanished), usual));
+    if (head < MIN_LOOP || head <= limit) return [];
+    const count = (run: SuiteRun): number => countCalls(run, service, key);
+    // A backlog makes longer streaks of the same calls.
+    if (Math.min(...runs.head.map(count)) - largestOf(runs.base.map(count)) < head - base) return [];
+    return [
+      {
+        ...COUNT,
+        id: `${question.name} ${figure}`,
+        question: { ...question, figure },
+        verdict: 'slower',
+        reason: 'the longest series of this query in the worker',
+        base,
+        head,
+        first: { ...COUNT.first, ratio: head / Math.max(1, base) },
+        counted: { route, quantity, requests: runs.head.length, limit },
+        causes: [{ kind: 'statement', name: streak.name, service: streak.to, unit: 'calls', base, head }],
+      },
+    ];
+  });
+}
+
+function judgeTotal({ scenario }: SuiteRules, runs: WorkerRuns): GateSubject[] {
+  const { service } = runs;
   // A worker's polls grow with the length of the run.
   const stretch = Math.max(
     1,
-    Math.min(...headRuns.map(({ durationMs }) => durationMs)) / largestOf(baseRuns.map(({ durationMs }) => durationMs)),
+    Math.min(...runs.head.map(({ durationMs }) => durationMs)) / largestOf(runs.base.map(({ durationMs }) => durationMs)),
   );
-  return [...(before[0]?.keys() ?? [])].flatMap((service): GateSubject[] => {
-    const base = largestOf(before.map((each) => each.get(service) ?? 0));
-    const head = Math.min(...after.map((each) => each.get(service) ?? 0));
-    if (head <= Math.max(countLimit('statements', stretch * base), base + MIN_RISE)) return [];
-    const question = { topic: 'worker', name: makeId(scenario, service), figure: 'calls' };
-    const reason = `${service} made ${formatCount(head)} queries and calls outside requests, against ${formatCount(base)} in BASE`;
-    const remedy = 'To count each job, gate a load that causes those jobs, such as --url or --script.';
-    return [{ ...COUNT, id: `${question.name} calls`, question, verdict: 'undecided', suspected: true, reason, remedy }];
-  });
+  const base = largestOf(runs.base.map((run) => countCalls(run, service)));
+  const head = Math.min(...runs.head.map((run) => countCalls(run, service)));
+  if (head <= Math.max(countLimit('statements', stretch * base), base + MIN_RISE)) return [];
+  const question = { topic: 'worker', name: makeId(scenario, service), figure: 'calls' };
+  const reason = `${service} made ${formatCount(head)} queries and calls outside requests, against ${formatCount(base)} in BASE`;
+  const remedy = 'To count each job, gate a load that causes those jobs, such as --url or --script.';
+  return [{ ...COUNT, id: `${question.name} calls`, question, verdict: 'undecided', suspected: true, reason, remedy }];
 }
