@@ -17,6 +17,8 @@ export interface Visit {
   readonly sharesProcess: boolean;
   /** When it gave up its turn, because it caused no work. */
   parkedMs?: number;
+  /** When the last call began of those that followed the response without a break. */
+  trailsUntilMs?: number;
   /** When the next request after its end was admitted. */
   nextMs?: number;
   /** Whether another request was at work while this one was in flight. */
@@ -84,6 +86,12 @@ export class SuiteLog {
     this.#ended.push(visit);
     this.#entries++;
     this.#busyUntilMs = request.toMs + TRAILING_MS;
+  }
+
+  /** Gives a request the calls until this time, although its response is older. */
+  extend(visit: Visit, untilMs: number): void {
+    visit.trailsUntilMs = untilMs;
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, untilMs + TRAILING_MS);
   }
 
   isOpen(visit: Visit): boolean {
@@ -182,10 +190,11 @@ function findWork(visits: readonly Visit[], calls: readonly Call[], nowMs: numbe
 }
 
 /** Returns the times in which a request may have begun calls. */
-function listWork({ fromMs, parkedMs, nextMs = Infinity, sharesProcess, request }: Visit, nowMs: number): Interval[] {
+function listWork(visit: Visit, nowMs: number): Interval[] {
+  const { fromMs, parkedMs, nextMs = Infinity, trailsUntilMs = -Infinity, sharesProcess, request } = visit;
   if (request?.outcome !== 'ok' && parkedMs !== undefined) return [{ fromMs, toMs: parkedMs }];
   const endedMs = request?.toMs ?? nowMs;
-  const toMs = Math.min(nowMs, nextMs, endedMs + (sharesProcess ? 0 : TRAILING_MS));
+  const toMs = Math.min(nowMs, nextMs, Math.max(trailsUntilMs, endedMs + (sharesProcess ? 0 : TRAILING_MS)));
   if (parkedMs === undefined) return [{ fromMs, toMs }];
   return unionOf([
     { fromMs, toMs: parkedMs },

@@ -4,7 +4,7 @@
 // first requests of a route, and ever fewer later ones, get the pause. The others get it only if such calls were seen.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import { lengthOf } from '../../../runtime/intervals.ts';
+import { largestOf, lengthOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import { maskPathValues } from '../../../telemetry/path-values.ts';
@@ -19,6 +19,7 @@ import type { RecentCall, RecentCalls } from './recent-calls.ts';
 import { findFileGroup, StaticFiles } from './static-files.ts';
 import type { SuiteLog, Visit } from './suite-log.ts';
 import { MAX_WAIT_MS, type ReleaseTurn, TurnQueue } from './turn-queue.ts';
+import { CLOCK_SLACK_MS } from '../../observe/calls/call.ts';
 
 export interface SuiteTurnsOptions extends Pick<SurveyOptions, 'startCpuMeter'> {
   readonly log: SuiteLog;
@@ -133,6 +134,7 @@ export class SuiteTurns implements SuiteTraffic {
       await sleep(clock, TRAILING_MS);
       await readLinks();
       isBusy = listCalls().some(({ toMs }) => toMs > clock.wallTime() - TRAILING_MS / 2);
+      log.extend(visit, largestOf(listCalls().map(({ fromMs }) => fromMs)) + CLOCK_SLACK_MS);
     }
     if (!log.isAlone(visit)) return;
     const calls = listCalls();
@@ -176,8 +178,9 @@ export class SuiteTurns implements SuiteTraffic {
   }
 }
 
+/** Chooses the first requests, and then the 16th, the 64th, the 256th and so on. */
 function isSampled(number: number): boolean {
-  return number <= MIN_REQUESTS || Number.isInteger(Math.log2(number));
+  return number <= MIN_REQUESTS || (number >= 16 && Number.isInteger(Math.log2(number) / 2));
 }
 
 /** Tests invent names, so a segment that is likely a value counts as one. */

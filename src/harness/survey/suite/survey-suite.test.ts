@@ -35,9 +35,18 @@ test('queries after the response stay with their request', async () => {
   expect(tabulate(played)).toEqual({ 'GET /late': '3-3', 'GET /b': '20-20' });
 });
 
+test('a long loop after the response is counted to its end', async () => {
+  const played = await simulateSuite(({ get, query }) => repeat(6, () => get('/late', async () => void query(200))));
+  expect(tabulate(played)).toEqual({ 'GET /late': '200-200' });
+});
+
 test('a large suite gets few pauses, and keeps few samples beside its worst', async () => {
-  const played = await simulateSuite(({ get }) => repeat(4_000, (at) => get('/a', at === 3_900 ? 50 : 9)));
-  expect(played.suite.clock.now()).toBeLessThan(1.15 * 4_000 * 10);
+  let testsMs = Infinity;
+  const played = await simulateSuite(async ({ get, clock }) => {
+    await repeat(4_000, (at) => get('/a', at === 3_900 ? 50 : 9));
+    testsMs = clock.now();
+  });
+  expect(testsMs).toBeLessThan(1.1 * 4_000 * 10);
   expect(tabulate(played)).toEqual({ 'GET /a': '9-50' });
   expect(played.counts.get('GET /a')).toBe(4_000);
   expect(played.totals.statements).toBe(36_041);

@@ -37,8 +37,10 @@ export interface SurveyedSuite {
 
 const POLL_MS = 250;
 const PROGRESS_MS = 5_000;
-/** Timers show only while no request is at work. A suite that never rests is therefore made to, at these intervals. */
-const REST = { ms: 300, everyMs: 6_000, atEndMs: 1_200 };
+/** Timers show only while no request is at work. A suite that never rests is therefore made to, at growing intervals. */
+const REST = { ms: 300, everyMs: 6_000, maxEveryMs: 24_000 };
+/** A server that outlives the tests is watched for this long, which shows every timer with a period of up to five seconds. */
+const LAST_REST_MS = 5_500;
 /** Profilers keep their samples in the service's memory until the batch ends. */
 const MAX_BATCH_MS = 120_000;
 
@@ -57,6 +59,7 @@ class SuiteSurvey {
   readonly #edges = new Map<string, Edge>();
   #restedMs: number;
   #batchMs: number;
+  #restEveryMs = REST.everyMs;
   #rest: Promise<void> | undefined;
 
   constructor(options: SuiteSurveyOptions) {
@@ -93,7 +96,7 @@ class SuiteSurvey {
     await timers.disposeAsync();
     await this.#rest;
     await this.#turns.hold(() =>
-      sleep(clock, this.#profiles.hasMortalServer ? TRAILING_MS : REST.atEndMs, signal).catch(() => {}),
+      sleep(clock, this.#profiles.hasMortalServer ? TRAILING_MS : LAST_REST_MS, signal).catch(() => {}),
     );
     await this.#endBatch();
     this.#log.close();
@@ -128,7 +131,7 @@ class SuiteSurvey {
   #poll(): Promise<void> {
     const { clock } = this.#options;
     const isOver = this.#log.isFull || clock.now() - this.#batchMs > MAX_BATCH_MS;
-    const isTired = clock.now() - this.#restedMs > REST.everyMs;
+    const isTired = clock.now() - this.#restedMs > this.#restEveryMs;
     if (this.#log.isFull || ((isOver || isTired) && !this.#turns.isCrowded))
       this.#rest ??= this.#turns.hold(() => this.#takeRest(isOver)).finally(() => (this.#rest = undefined));
     return this.#watchIdle();
@@ -148,6 +151,7 @@ class SuiteSurvey {
     await sleep(clock, REST.ms);
     await this.#watchIdle();
     this.#restedMs = clock.now();
+    this.#restEveryMs = Math.min(REST.maxEveryMs, 2 * this.#restEveryMs);
     if (!endsBatch) return;
     await this.#endBatch();
     await this.#profiles.start();
