@@ -20,6 +20,11 @@ const TESTS_OPTIONS = grouped('Load', {
     placeholder: 'PATH',
     description: "for gate: a file or folder of the tests, which both commits get; '!PATH' is the server's",
   },
+  'tests-wait': {
+    placeholder: 'D',
+    description: 'longest time that a request of the tests waits for its turn',
+    defaultText: '2s',
+  },
   'tests-timeout': {
     placeholder: 'D',
     description: 'stop the tests if they print nothing and send no request for this long',

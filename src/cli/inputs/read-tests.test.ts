@@ -14,6 +14,7 @@ test.for([
   ['run --tests x --url /', '--url needs a server that runs without the tests'],
   ['run --tests-timeout 1m', '--tests-timeout requires --tests'],
   ['gate --base main --test-files qa', '--test-files requires --tests'],
+  ['run --tests x --tests-wait 0s', '--tests-wait must be above 0'],
 ] as const)('%s is refused', async ([line, message]) => {
   const { code, err } = await windtunnelHere(...line.split(' '));
   expect(err.replaceAll(/\s+/g, ' ')).toContain(message);

@@ -8,15 +8,23 @@ import type { InputInvocation } from './input-options.ts';
 
 const LOAD_FLAGS = '--url, --script, --openapi or --har';
 
-export function readTests({ options }: InputInvocation): DescribedInputs['tests'] {
-  const { tests: command, 'tests-timeout': timeout, 'test-files': files = [] } = options;
-  if (command === undefined && files.length > 0) throw new UsageError('--test-files requires --tests');
-  if (command === undefined && timeout !== undefined) throw new UsageError('--tests-timeout requires --tests');
-  if (command?.trim() === '')
+export function readTests(invocation: InputInvocation): DescribedInputs['tests'] {
+  const { options } = invocation;
+  const { tests: command, 'test-files': files } = options;
+  if (command === undefined) {
+    const given = firstGiven(invocation, ['tests-timeout', 'tests-wait', 'test-files']);
+    if (given !== undefined) throw new UsageError(`--${given} requires --tests`);
+    return undefined;
+  }
+  if (command.trim() === '')
     throw new UsageError("--tests takes the command that runs your tests, such as --tests 'npx playwright test'");
-  const timeoutMs = timeout === undefined ? undefined : parseDuration(timeout);
-  if (timeoutMs === 0) throw new UsageError(`--tests-timeout must be above 0, not '${timeout}'`);
-  return command === undefined ? undefined : { command, timeoutMs, ...(files.length > 0 && { files }) };
+  const readMs = (flag: 'tests-timeout' | 'tests-wait'): number | undefined => {
+    const text = options[flag];
+    const ms = text === undefined ? undefined : parseDuration(text);
+    if (ms === 0) throw new UsageError(`--${flag} must be above 0, not '${text}'`);
+    return ms;
+  };
+  return { command, timeoutMs: readMs('tests-timeout'), maxWaitMs: readMs('tests-wait'), ...(files.length > 0 && { files }) };
 }
 
 /** @param subject the command that needs a load @throws UsageError */

@@ -74,7 +74,12 @@ export interface DescribedInputs {
   readonly traffic: TrafficInput;
   /** The project's own tests. Beside a load, they are a scenario of their own. */
   readonly tests?:
-    | { readonly command: string; readonly timeoutMs: number | undefined; readonly files?: readonly string[] | undefined }
+    | {
+        readonly command: string;
+        readonly timeoutMs: number | undefined;
+        readonly maxWaitMs?: number | undefined;
+        readonly files?: readonly string[] | undefined;
+      }
     | undefined;
   readonly size: SizeInput;
 }

@@ -77,8 +77,12 @@ export interface SystemFacts {
   readonly whyNoQueries?: string;
   /** Present if the system brings the project's own tests, which take the place of loads. */
   readonly hasTests?: true;
-  /** The command of those tests, and `HostApp.testFiles`. */
-  readonly testSources?: { readonly command: string; readonly files: readonly string[] | undefined };
+  /** `tests`, `testFiles` and `testsWait` of `HostApp`. */
+  readonly testSettings?: {
+    readonly command: string;
+    readonly files: readonly string[] | undefined;
+    readonly maxWaitMs: number | undefined;
+  };
   /** Requirements besides this program, such as 'a Docker engine'. */
   readonly needs: readonly string[];
   /** host:port of the system's gRPC servers, if known before the launch. */

@@ -111,6 +111,7 @@ function writeCompose({ files, service, port, profiles, without, setup, app }: C
         ...optional('command', command, (each) => context.secrets.writeCommand(each, 'APP_COMMAND')),
         ...optional('tests', tests?.command, (each) => context.secrets.writeCommand(each, 'TESTS_COMMAND')),
         ...optional('testsTimeout', tests?.timeoutMs, writeDuration),
+        ...optional('testsWait', tests?.maxWaitMs, writeDuration),
         ...optional('testFiles', tests?.files, (paths) => listOf('[', paths.map(quote), ']')),
         ['cwd', context.writePath('.')],
         ...optional('network', network, quote),

@@ -9,12 +9,12 @@ import type { SuiteProblem } from '../../result/parts/suite.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../../scenario/variables.ts';
 import { listSuiteProblems } from '../../survey/suite/suite-problems.ts';
-import { type SurveyedSuite, surveySuite } from '../../survey/suite/survey-suite.ts';
-import type { SuiteOrder } from '../../systems/suite/test-suite.ts';
+import { type SuiteSurveyOptions, type SurveyedSuite, surveySuite } from '../../survey/suite/survey-suite.ts';
 import { createRunCalls, meterServices } from '../observers/links/create-survey.ts';
 import type { RunCalls } from '../observers/links/run-calls.ts';
 import { type RunScenarioOptions, withRouteTable } from '../run-options.ts';
 import { startSystem } from '../steps/launch.ts';
+import { factsOf } from '../../systems/registry.ts';
 
 export interface PlayedSuite extends SurveyedSuite {
   readonly problems: readonly SuiteProblem[];
@@ -28,7 +28,7 @@ export interface PlayedSuite extends SurveyedSuite {
 /** @throws ExpectedError if the system does not start, or the tests cannot be watched */
 export async function playSuite(
   scenario: ValidScenario,
-  given: RunScenarioOptions & Pick<SuiteOrder, 'replacedFiles'>,
+  given: RunScenarioOptions & Pick<SuiteSurveyOptions, 'replacedFiles' | 'maxWaitMs'>,
 ): Promise<PlayedSuite> {
   const options = withRouteTable(scenario, given);
   const { clock, onStep } = options;
@@ -53,6 +53,7 @@ export async function playSuite(
     profiler,
     startCpuMeter,
     onProgress,
+    maxWaitMs: factsOf(scenario.system).testSettings?.maxWaitMs ?? given.maxWaitMs,
   });
   onStep('stopping the system', 'stopping');
   return {

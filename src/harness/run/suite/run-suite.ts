@@ -37,7 +37,7 @@ export async function runSuite(scenario: ValidScenario, options: RunScenarioOpti
     ...(calls.result && { calls: calls.result }),
     ...(traces && { traces: await traces.exportCalls(calls, folder) }),
   };
-  const noted = withNotes(result, [...played.notes, ...adviseOnFailure(played, options)]);
+  const noted = withNotes(result, [...played.notes, ...adviseOnOverlap(played), ...adviseOnFailure(played, options)]);
   return await withDiagnosis(withPassFailures(noted, blameForDeaths('survey', played.deaths)), new SpanLog(), folder, calls);
 }
 
@@ -62,6 +62,13 @@ function recordSuite(
       ...(problems.length > 0 && { lastLines: [...end.lastLines] }),
     },
   };
+}
+
+function adviseOnOverlap({ rushed, totals }: PlayedSuite): string[] {
+  if (rushed === 0 || totals.overlapped === 0) return [];
+  return [
+    'requests overlapped because slow ones kept the others waiting. For exact counts, run the tests with one worker, or raise --tests-wait as far as their timeouts allow',
+  ];
 }
 
 function adviseOnFailure({ problems, end }: PlayedSuite, options: RunScenarioOptions): string[] {

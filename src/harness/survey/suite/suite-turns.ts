@@ -22,6 +22,7 @@ import { MAX_WAIT_MS, type ReleaseTurn, TurnQueue } from './turn-queue.ts';
 import { CLOCK_SLACK_MS } from '../../observe/calls/call.ts';
 
 export interface SuiteTurnsOptions extends Pick<SurveyOptions, 'startCpuMeter'> {
+  readonly maxWaitMs?: number | undefined;
   readonly log: SuiteLog;
   readonly recent: RecentCalls;
   /** Brings `recent` up to date. Never rejects. */
@@ -42,8 +43,8 @@ interface RouteHabits {
   readonly trailingCalls: Set<string>;
 }
 
-/** A request that causes no work for this long waits for an event, perhaps for a request that is queued behind it. */
-const DORMANT_MS = { first: 400, known: TRAILING_MS };
+/** A request that causes no work for this share of the longest wait is taken to wait for an event, such as a queued request. */
+const DORMANT_SHARE = 0.2;
 const MAX_DORMANT_CORES = 0.05;
 const MAX_TRAILING_MS = 500;
 /** Beside a request of this length, reading the CPU clocks costs little, and so does a pause beside one of the second. */
@@ -60,13 +61,17 @@ export class SuiteTurns implements SuiteTraffic {
 
   constructor(options: SuiteTurnsOptions) {
     this.#options = options;
-    this.#queue = new TurnQueue(options.clock);
+    this.#queue = new TurnQueue(options.clock, options.maxWaitMs);
     this.#files = new StaticFiles(options.recent.isBackground);
   }
 
   /** Whether requests wait so long already that no time may be spent between them. */
   get isCrowded(): boolean {
-    return (this.#queue.waitedMs ?? 0) > MAX_WAIT_MS / 2;
+    return (this.#queue.waitedMs ?? 0) > this.#queue.maxWaitMs / 2;
+  }
+
+  get rushed(): number {
+    return this.#queue.rushed;
   }
 
   async admit(request: SuiteRequest): Promise<EndRequest> {
@@ -99,7 +104,7 @@ export class SuiteTurns implements SuiteTraffic {
       mayBeFile: group !== undefined,
       sharesProcess: request.sharesProcess === true,
     });
-    const dormantMs = habits.parked > 1 ? DORMANT_MS.known : DORMANT_MS.first;
+    const dormantMs = habits.parked > 1 ? TRAILING_MS : DORMANT_SHARE * this.#queue.maxWaitMs;
     const cancel = clock.scheduleBackground(dormantMs, () => void this.#parkIfDormant(visit, dormantMs, release));
     return (response) => {
       cancel();

@@ -93,6 +93,16 @@ test('no request waits beyond the limit, and those that overlap get ranges aroun
     'GET /a': expect.stringMatching(/^0-\d+\?$/),
   });
   expect(played.totals.overlapped).toBe(2);
+  expect(played.rushed).toBe(1);
+});
+
+test('a longer wait gives slow requests exact counts, also while a busy machine stalls them', async () => {
+  const played = await simulateSuite(
+    ({ get, wait, query }) => Promise.all([get('/export', () => wait(1_500).then(() => query(3_000))), get('/a', 2)]),
+    {},
+    10_000,
+  );
+  expect(tabulate(played)).toEqual({ 'GET /export': '3000-3000', 'GET /a': '2-2' });
 });
 
 test('a message on a WebSocket makes the request beside it a range', async () => {

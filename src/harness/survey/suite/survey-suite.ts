@@ -20,6 +20,8 @@ export interface SuiteSurveyOptions
   extends
     Pick<SurveyOptions, 'links' | 'startCpuMeter' | 'profiler' | 'clock' | 'signal'>,
     Pick<SuiteOrder, 'folder' | 'replacedFiles'> {
+  /** The longest time for which a request waits for its turn. */
+  readonly maxWaitMs?: number | undefined;
   readonly onProgress: (text: string) => void;
 }
 
@@ -30,6 +32,8 @@ export interface SurveyedSuite {
   readonly counts: ReadonlyMap<string, number>;
   readonly totals: SuiteLog['totals'] & { readonly dropped: number };
   readonly streaks: CallStreaks['longest'];
+  /** The number of requests that could wait no longer for their turn. */
+  readonly rushed: number;
   readonly end: SuiteEnd;
   readonly profiled: readonly string[];
   readonly notes: readonly string[];
@@ -103,6 +107,7 @@ class SuiteSurvey {
     return {
       end,
       reading: this.#read(),
+      rushed: this.#turns.rushed,
       streaks: this.#log.streaks.longest,
       counts: new Map([...this.#kept.routes].map(([name, { count }]) => [name, count])),
       totals: { ...this.#log.totals, dropped: this.#kept.dropped },

@@ -2,7 +2,7 @@
 
 import type { Cancel, Clock } from '../../../runtime/clock.ts';
 
-/** Playwright's assertions and Jest's tests wait for five seconds. */
+/** The default. Playwright's assertions and Jest's tests wait for five seconds. */
 export const MAX_WAIT_MS = 2_000;
 
 /** Ends a turn. Does nothing if the turn has ended, or was taken by a request that could wait no longer. */
@@ -14,13 +14,17 @@ interface Waiter {
 }
 
 export class TurnQueue {
+  readonly maxWaitMs: number;
+  /** The number of turns that began before the last one had ended. */
+  rushed = 0;
   readonly #clock: Clock;
   readonly #waiting: Waiter[] = [];
   /** More than one only after a request could wait no longer. */
   readonly #holders = new Map<Waiter, number>();
   #cancel: Cancel | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, maxWaitMs = MAX_WAIT_MS) {
+    this.maxWaitMs = maxWaitMs;
     this.#clock = clock;
   }
 
@@ -42,9 +46,11 @@ export class TurnQueue {
     if (this.#holders.size === 0) this.#admitNext();
     const { waitedMs } = this;
     if (waitedMs === undefined) return;
-    this.#cancel = this.#clock.schedule(Math.max(0, MAX_WAIT_MS - waitedMs), () => {
+    this.#cancel = this.#clock.schedule(Math.max(0, this.maxWaitMs - waitedMs), () => {
       // A request that never ends must not make every later one wait that long.
-      for (const [holder, sinceMs] of this.#holders) if (this.#clock.now() - sinceMs >= MAX_WAIT_MS) this.#holders.delete(holder);
+      for (const [holder, sinceMs] of this.#holders)
+        if (this.#clock.now() - sinceMs >= this.maxWaitMs) this.#holders.delete(holder);
+      this.rushed++;
       this.#admitNext();
       this.#advance();
     });

@@ -71,6 +71,7 @@ const PASSED: SuiteEnd = {
 export async function simulateSuite(
   tests: (suite: SimulatedSuite) => Promise<unknown>,
   end: Partial<SuiteEnd> = {},
+  maxWaitMs?: number,
 ): Promise<SurveyedSuite & { readonly suite: SimulatedSuite }> {
   const suite = new SimulatedSuite();
   const { clock, calls, connections } = suite;
@@ -98,7 +99,7 @@ export async function simulateSuite(
   };
   const surveyed = surveySuite(
     { run },
-    { links, startCpuMeter, clock, signal: new AbortController().signal, folder: '', onProgress() {} },
+    { links, startCpuMeter, clock, signal: new AbortController().signal, folder: '', maxWaitMs, onProgress() {} },
   );
   let isOver = false;
   surveyed.finally(() => (isOver = true)).catch(() => {});

@@ -75,7 +75,7 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
       comesFrom: 'folder',
       ...(system.app?.tests !== undefined && {
         hasTests: true,
-        testSources: { command: system.app.tests, files: system.app.testFiles },
+        testSettings: { command: system.app.tests, files: system.app.testFiles, maxWaitMs: system.app.testsWait },
       }),
       ...(hasComposeFiles(system) ? { needs: ['Docker Compose'] } : { needs: [], whyNoQueries: WHY_NO_QUERIES }),
     };

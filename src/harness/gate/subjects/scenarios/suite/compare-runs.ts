@@ -28,6 +28,9 @@ const MAX_RUNS = { clear: 2, partial: 3 };
 /** The requests of a suite are few and cold, so smaller rises of CPU time are not judged. */
 const MIN_CPU_RISE_MS = 15;
 
+/** The wait for a turn in runs that replace overlapped ones. If the tests do not bear it, the earlier runs count. */
+const LONG_WAIT_MS = 20_000;
+
 export function hasPassed({ problems }: SuiteRun): boolean {
   return problems.every(({ kind }) => kind === 'unseen');
 }
@@ -43,6 +46,30 @@ export async function chooseTests(runs: SuiteRuns, ofHead: SuiteRun, files: read
   if (withOldTests !== undefined && hasPassed(withOldTests))
     return { tests: 'base', files, base: [ofBase], head: [withOldTests] };
   return { tests: 'own', files, base: [ofBase], head: [ofHead], crossed };
+}
+
+async function repeatRuns(runs: SuiteRuns, { tests, files }: ChosenTests): Promise<Record<Side, SuiteRun>> {
+  return {
+    base: await runs.play('base', tests === 'head' ? files : []),
+    head: await runs.play('head', tests === 'base' ? files : []),
+  };
+}
+
+/** Requests that overlap have only ranges and no CPU time, and a large regression makes them overlap. Rejects like `SuiteRuns.play`. */
+export async function avoidOverlap(runs: SuiteRuns, chosen: ChosenTests, { onNote }: LoadContext): Promise<ChosenTests> {
+  const first = [chosen.base[0], chosen.head[0]];
+  if (!first.every(hasPassed) || !first.some(isBlurred)) return chosen;
+  onNote?.('Slow requests have overlapped, so the tests run again, and their requests wait longer for their turns.');
+  runs.maxWaitMs = LONG_WAIT_MS;
+  const { base, head } = await repeatRuns(runs, chosen);
+  if (hasPassed(base) && hasPassed(head)) return { ...chosen, base: [base], head: [head] };
+  runs.maxWaitMs = undefined;
+  return chosen;
+}
+
+/** One slow request, as on a cold server, is not worth two more runs. */
+function isBlurred({ rushed, totals }: SuiteRun): boolean {
+  return rushed > 1 && totals.overlapped > 0;
 }
 
 export function pairRuns(base: RunList, head: RunList): PassReadings {
@@ -62,7 +89,7 @@ export async function compareSuiteRuns(
   context: LoadContext,
 ): Promise<GateSubject[]> {
   const { thresholds, acceptances, minChangeMs = 0, countsOnly } = context;
-  const { base, head, tests, files, crossed } = chosen;
+  const { base, head, crossed } = chosen;
   const judgeEach = () =>
     head.map((run) => {
       const readings = pairRuns(crossed === undefined ? base : [crossed, ...base], [run]);
@@ -91,10 +118,7 @@ export async function compareSuiteRuns(
   };
   while (needsRepeat()) {
     context.onNote?.('A route costs more in HEAD, so the tests run again on both commits.');
-    const again = {
-      base: await runs.play('base', tests === 'head' ? files : []),
-      head: await runs.play('head', tests === 'base' ? files : []),
-    };
+    const again = await repeatRuns(runs, chosen);
     base.push(again.base);
     head.push(again.head);
     // A repeat that has failed may have stopped before the costly request, so it can confirm a rise, but not clear one.

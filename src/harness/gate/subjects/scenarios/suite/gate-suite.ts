@@ -19,7 +19,7 @@ import type { LoadContext } from '../loads/count-load.ts';
 import { describeNewRoute } from '../loads/new-routes.ts';
 import { answerDeaths } from '../scenario-questions.ts';
 import { sidesOf } from '../scenario-sides.ts';
-import { chooseTests, type ChosenTests, compareSuiteRuns, hasPassed, pairRuns } from './compare-runs.ts';
+import { avoidOverlap, chooseTests, type ChosenTests, compareSuiteRuns, hasPassed, pairRuns } from './compare-runs.ts';
 import { pairByStatus } from './judge-suite.ts';
 import { type SuiteRun, SuiteRuns } from './suite-runs.ts';
 import { BASE_GAP, WITHOUT_BASE_ADVICE } from '../../../trees/base-entry.ts';
@@ -97,7 +97,7 @@ async function judgeCommits(
   const files = await runs.findTestFiles(ofHead);
   for (const entry of files.unmatched)
     notes.add(`--test-files ${entry} matches no tracked file. Give a file or a folder, from the root of the repository.`);
-  const chosen = await chooseTests(runs, ofHead, [...files.certain, ...files.assumed]);
+  const chosen = await avoidOverlap(runs, await chooseTests(runs, ofHead, [...files.certain, ...files.assumed]), context);
   if (chosen.files.length > 0) notes.add(describeChoice(chosen));
   const rows = await compareSuiteRuns(name, runs, chosen, context);
   const comparison = answerComparison(name, chosen, ofHead, context);

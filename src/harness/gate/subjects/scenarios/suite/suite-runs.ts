@@ -22,6 +22,8 @@ export interface SuiteRun extends PlayedSuite {
 export class SuiteRuns {
   /** The runs without profilers. */
   readonly all: SuiteRun[] = [];
+  /** Replaces the default of --tests-wait in further runs. */
+  maxWaitMs: number | undefined;
   readonly #scenario: ValidScenario;
   readonly #context: LoadContext;
   readonly #launcher: SideLauncher;
@@ -44,7 +46,7 @@ export class SuiteRuns {
     const { all, changed } = virtualMachine
       ? { all: [], changed: virtualMachine.changedFiles ?? [] }
       : await compareTrackedFiles(trees.base.folder, trees.head.folder, signal);
-    const { command = '', files: listed = [] } = factsOf(this.#scenario.system).testSources ?? {};
+    const { command = '', files: listed = [] } = factsOf(this.#scenario.system).testSettings ?? {};
     const readIn = (side: Side, path: string) => attempt(() => readFileSync(join(trees[side].folder, path), 'utf8'));
     const readText = (path: string): string => readIn('head', path) ?? readIn('base', path) ?? '';
     return {
@@ -65,7 +67,7 @@ export class SuiteRuns {
     return this.#launcher.withSide(side, makeSurroundings(this.#context, `tests ${this.all.length}`), async (options) => {
       const played = await playSuite(
         { ...this.#scenario, system: sides[side].system },
-        { ...options, replacedFiles, isSurveyed: isProfiled },
+        { ...options, replacedFiles, maxWaitMs: this.maxWaitMs, isSurveyed: isProfiled },
       );
       signal.throwIfAborted();
       const kept = join(name, `${this.all.length + 1}-${side}`);

@@ -28,6 +28,8 @@ export interface HostApp {
   readonly tests?: string;
   /** The tests are stopped if they print nothing and send no request for this long. Default '5m'. */
   readonly testsTimeout?: Duration;
+  /** A request of the tests waits at most this long for its turn. It is then sent anyway, and its counts are ranges. Default '2s'. */
+  readonly testsWait?: Duration;
   /**
    * Files and folders of the tests, from the root of the repository, which the gate gives to both commits. A path that begins with
    * '!' stays with its commit. The gate recognises other test files by their names and their text.
@@ -49,6 +51,7 @@ export const hostAppSchema = deferred(() =>
         command: text("a command line such as 'npm start'").optional(),
         tests: text("a command line such as 'npx playwright test'").optional(),
         testsTimeout: duration({ zero: 'refused' }).optional(),
+        testsWait: duration({ zero: 'refused' }).optional(),
         testFiles: z.array(text('a path')).optional(),
         cwd: text('a path').default('.'),
         network: oneOf('private', 'shared').optional(),
