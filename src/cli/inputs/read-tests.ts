@@ -24,7 +24,7 @@ export function readTests(invocation: InputInvocation): DescribedInputs['tests']
     if (ms === 0) throw new UsageError(`--${flag} must be above 0, not '${text}'`);
     return ms;
   };
-  return { command, timeoutMs: readMs('tests-timeout'), maxWaitMs: readMs('tests-wait'), ...(files.length > 0 && { files }) };
+  return { command, timeoutMs: readMs('tests-timeout'), maxWaitMs: readMs('tests-wait'), files };
 }
 
 /** @param subject the command that needs a load @throws UsageError */

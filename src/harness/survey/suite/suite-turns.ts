@@ -139,7 +139,7 @@ export class SuiteTurns implements SuiteTraffic {
       await sleep(clock, TRAILING_MS);
       await readLinks();
       isBusy = listCalls().some(({ toMs }) => toMs > clock.wallTime() - TRAILING_MS / 2);
-      log.extend(visit, largestOf(listCalls().map(({ fromMs }) => fromMs)) + CLOCK_SLACK_MS);
+      if (log.isAlone(visit)) log.extend(visit, largestOf(listCalls().map(({ fromMs }) => fromMs)) + CLOCK_SLACK_MS);
     }
     if (!log.isAlone(visit)) return;
     const calls = listCalls();
