@@ -7,19 +7,18 @@ import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { largestOf, lengthOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
-import { maskPathValues } from '../../../telemetry/path-values.ts';
 import type { EndRequest, SuiteRequest, SuiteResponse, SuiteTraffic } from '../../links/suite/suite-traffic.ts';
 import { TRAILING_MS } from '../../observe/calls/background.ts';
 import { MIN_REQUESTS } from '../../observe/calls/own-share.ts';
 import type { Route } from '../../result/parts/routes.ts';
 import { SUITE_LOAD } from '../../result/parts/suite.ts';
-import { identifyRoute } from '../../result/routes/identify-route.ts';
 import type { SurveyOptions } from '../survey.ts';
 import type { RecentCall, RecentCalls } from './recent-calls.ts';
 import { findFileGroup, StaticFiles } from './static-files.ts';
 import type { SuiteLog, Visit } from './suite-log.ts';
 import { MAX_WAIT_MS, type ReleaseTurn, TurnQueue } from './turn-queue.ts';
 import { CLOCK_SLACK_MS } from '../../observe/calls/call.ts';
+import { identifySuiteRoute, isSessionPoll } from './suite-routes.ts';
 
 export interface SuiteTurnsOptions extends Pick<SurveyOptions, 'startCpuMeter'> {
   readonly maxWaitMs?: number | undefined;
@@ -75,6 +74,10 @@ export class SuiteTurns implements SuiteTraffic {
   }
 
   async admit(request: SuiteRequest): Promise<EndRequest> {
+    if (isSessionPoll(request)) {
+      this.disturb();
+      return () => {};
+    }
     const group = findFileGroup(request);
     const release = this.#files.isStatic(group) ? undefined : await this.#queue.take();
     // The requests before it in the queue may have shown that it needs no turn.
@@ -96,7 +99,7 @@ export class SuiteTurns implements SuiteTraffic {
 
   #begin(request: SuiteRequest, group: string | undefined, release: ReleaseTurn): EndRequest {
     const { log, startCpuMeter, findService, clock } = this.#options;
-    const habits = this.#findHabits(identify(request));
+    const habits = this.#findHabits(identifySuiteRoute(request));
     const isMetered = ++habits.begun <= METERED_REQUESTS || isSampled(habits.begun) || habits.lastMs >= LONG_REQUEST_MS.forCpu;
     const readCpu = isMetered ? startCpuMeter?.() : undefined;
     const visit = log.begin({
@@ -108,7 +111,7 @@ export class SuiteTurns implements SuiteTraffic {
     const cancel = clock.scheduleBackground(dormantMs, () => void this.#parkIfDormant(visit, dormantMs, release));
     return (response) => {
       cancel();
-      const route = identify(request);
+      const route = identifySuiteRoute(request);
       const times = { fromMs: visit.fromMs, toMs: clock.wallTime() };
       habits.lastMs = lengthOf(times);
       habits.parked = visit.parkedMs === undefined ? 0 : habits.parked + 1;
@@ -186,13 +189,6 @@ export class SuiteTurns implements SuiteTraffic {
 /** Chooses the first requests, and then the 16th, the 64th, the 256th and so on. */
 function isSampled(number: number): boolean {
   return number <= MIN_REQUESTS || (number >= 16 && Number.isInteger(Math.log2(number) / 2));
-}
-
-/** Tests invent names, so a segment that is likely a value counts as one. */
-function identify({ method, target, readBody }: SuiteRequest): Route {
-  const [, path = '', search = ''] = /^(?:\w+:\/\/[^/]*)?([^?]*)(.*)$/.exec(target) ?? [];
-  const { formerName, ...route } = identifyRoute(method, { pathname: maskPathValues(path, 'likely', ':id'), search }, readBody());
-  return route.operation === undefined ? route : { ...route, formerName };
 }
 
 /** Only the suite knows which status it expects, so every response is a sample. */

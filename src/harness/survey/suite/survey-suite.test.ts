@@ -113,6 +113,20 @@ test('a message on a WebSocket makes the request beside it a range', async () =>
   expect(tabulate(played)).toEqual({ 'GET /socket': '1-1', 'GET /a': '0-4?' });
 });
 
+test('the long poll of Socket.IO holds up no request, and has no row', async () => {
+  const played = await simulateSuite(({ get, wait }) =>
+    Promise.all([get('/socket.io/?EIO=4&transport=polling&sid=x', () => wait(900)), wait(100).then(() => get('/a', 2))]),
+  );
+  expect(played.suite.longestWaitMs).toBe(0);
+  expect(tabulate(played)).toEqual({ 'GET /a': '2-2' });
+});
+
+test('random names share a route, and names from source code keep their own', async () => {
+  const names = ['qDxFH3bJgd', 'ZO3CmMnAZO', 'fDzUm', 'xkqjzwvbtp', 'getHTML', 'getJWKS', 'isValid', 'healthz'];
+  const played = await simulateSuite(({ get }) => repeat(names.length, (at) => get(`/p/${names[at]}`, 1)));
+  expect([...played.counts.keys()]).toEqual([':id', ...names.slice(4)].map((name) => `GET /p/${name}`));
+});
+
 test('static files pass without a turn or a row, unless they make queries', async () => {
   const played = await simulateSuite(({ get, wait }) =>
     Promise.all([
