@@ -20,6 +20,9 @@ export const suiteResult = z.strictObject({
   overlapped: count.describe('Requests that were not alone all the time'),
   unanswered: count.describe('Requests whose connection ended without a response. They are not listed'),
   statements: count.describe('Statements that certainly belong to a request'),
+  unownedStatements: count
+    .optional()
+    .describe('Statements of the servers that belong to no request for certain, such as those of jobs, timers and messages'),
   otherStatements: count.describe('Statements of processes on this machine that served no request, such as the tests'),
   log: z.string().describe("The command's output, relative to run.json"),
   files: z.string().optional().describe('Folder of the reports that the command wrote, relative to run.json'),

@@ -38,7 +38,15 @@ const MAX_SLOW_MS = 10_000;
 const MAX_BATCH_ENTRIES = 30_000;
 
 export class SuiteLog {
-  readonly totals = { requests: 0, staticFiles: 0, streams: 0, overlapped: 0, unanswered: 0, statements: 0 };
+  readonly totals = {
+    requests: 0,
+    staticFiles: 0,
+    streams: 0,
+    overlapped: 0,
+    unanswered: 0,
+    statements: 0,
+    unownedStatements: 0,
+  };
   readonly streaks = new CallStreaks();
   isTruncated = false;
   readonly #serviceOf: (member: string) => string;
@@ -141,7 +149,10 @@ export class SuiteLog {
     for (const { round, calls: own, unread } of attributed) if (own.some(isCounted) || unread.size > 0) files.delete(round);
     files.delete(undefined);
     const single = attributed.filter(({ round }) => !files.has(round)).sort((a, b) => a.fromMs - b.fromMs);
+    this.totals.unownedStatements += countStatements(traffic.calls);
     this.#count(single, files.size);
+    // A call on the border of two turns may count for both.
+    this.totals.unownedStatements = Math.max(0, this.totals.unownedStatements);
     this.#ended = [];
     this.#disturbed = [];
     this.#entries = 0;
@@ -159,7 +170,8 @@ export class SuiteLog {
     this.totals.staticFiles += files;
     this.totals.unanswered += this.#ended.filter(({ request }) => request?.outcome !== 'ok').length;
     for (const { calls, isOverlapped } of single) {
-      this.totals.statements += calls.filter((call) => call.kind === 'statement' && isCounted(call)).length;
+      this.totals.statements += countStatements(calls);
+      this.totals.unownedStatements -= countStatements(calls);
       if (isOverlapped === true) this.totals.overlapped++;
     }
   }
@@ -173,6 +185,10 @@ export class SuiteLog {
       keepsUnread: true,
     });
   }
+}
+
+function countStatements(calls: readonly Call[]): number {
+  return calls.filter((call) => call.kind === 'statement' && isCounted(call)).length;
 }
 
 /** A request has not slept if its service made calls meanwhile that no other request explains. */

@@ -152,6 +152,7 @@ test('the queries between requests are those of the tests, if the server is in t
     repeat(5, () => get('/a', 2, { sharesProcess: true }).then(() => query(60))),
   );
   expect(tabulate(played)).toEqual({ 'GET /a': '2-2' });
+  expect(played.totals).toMatchObject({ statements: 10, unownedStatements: 300 });
 });
 
 test('a refused or abandoned request is no problem, and values leave the names', async () => {

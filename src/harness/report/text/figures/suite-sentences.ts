@@ -7,12 +7,24 @@ export const SUITE_LEGEND = "Sorted by the queries and calls of the worst reques
 
 export function describeSuite({ suite, routes }: SurveyResult): string[] {
   if (suite === undefined) return [];
-  const { requests, staticFiles, streams, overlapped, unanswered, statements, otherStatements, log, files } = suite;
+  const {
+    requests,
+    staticFiles,
+    streams,
+    overlapped,
+    unanswered,
+    statements,
+    unownedStatements = 0,
+    otherStatements,
+    log,
+    files,
+  } = suite;
   const hasNoQueries = routes.length > 0 && routes.every(({ figures }) => figures?.notSeen?.includes('statements') === true);
   const leftOut = [
     staticFiles > 0 && `${plural(staticFiles, 'request')} for static files`,
     unanswered > 0 && `${plural(unanswered, 'request')} without a response`,
     streams > 0 && `the messages of ${plural(streams, 'stream')}`,
+    unownedStatements > 0 && `${plural(unownedStatements, 'statement')} that no request made for certain`,
     otherStatements > 0 && `${plural(otherStatements, 'statement')} of the tests and their tools`,
   ].filter(Boolean);
   return [

@@ -94,6 +94,8 @@ async function judgeCommits(
   context: LoadContext,
   notes: Set<string>,
 ): Promise<Judgement> {
+  if (ofHead.totals.streams > 0)
+    notes.add('The tests use WebSockets or event streams. The queries for their messages were not compared.');
   const files = await runs.findTestFiles(ofHead);
   for (const entry of files.unmatched)
     notes.add(`--test-files ${entry} matches no tracked file. Give a file or a folder, from the root of the repository.`);
