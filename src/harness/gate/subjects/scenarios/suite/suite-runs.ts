@@ -22,6 +22,8 @@ export interface SuiteRun extends PlayedSuite {
 export class SuiteRuns {
   /** The runs without profilers. */
   readonly all: SuiteRun[] = [];
+  /** Whether the user has set --tests-wait. */
+  readonly hasOwnWait: boolean;
   /** Replaces the default of --tests-wait in further runs. */
   maxWaitMs: number | undefined;
   readonly #scenario: ValidScenario;
@@ -31,6 +33,7 @@ export class SuiteRuns {
   constructor(scenario: ValidScenario, context: LoadContext) {
     this.#scenario = scenario;
     this.#context = context;
+    this.hasOwnWait = factsOf(scenario.system).testSettings?.maxWaitMs !== undefined;
     this.#launcher = new SideLauncher(scenario.name, context);
     this.#launcher.routeTable.keepMentioned(
       [...context.thresholds, ...context.acceptances, ...context.gaps].map(({ benchmark }) => benchmark),
