@@ -50,6 +50,8 @@ export interface SentRequest extends Interval {
   readonly outside?: readonly string[] | undefined;
   /** For a request of a test suite: the times in which it may have begun calls. */
   readonly turn?: readonly Interval[] | undefined;
+  /** The process that got the request, if it runs tests too. */
+  readonly hostPid?: number | undefined;
   /** Whether other requests of the suite were sent while this one was in flight. */
   readonly isOverlapped?: true;
   /** The CPU time of each service during the request. Only the survey measures it. */

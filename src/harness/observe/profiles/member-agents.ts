@@ -21,7 +21,7 @@ export type ProfiledWork = 'requests' | 'load';
 export interface MemberRecording {
   readonly member: string;
   readonly service: string;
-  readonly processes: readonly (ProcessProfile & { readonly runtime: ProfiledRuntime['name'] })[];
+  readonly processes: readonly (ProcessProfile & { readonly runtime: ProfiledRuntime['name']; readonly pid?: number })[];
   /** Why samples are missing. */
   readonly problem?: string | undefined;
 }
@@ -113,6 +113,7 @@ export class MemberAgents {
             samples: nameCallbacks(withoutMiddleware(profile.samples), context.repository),
             waits: withoutMiddleware(profile.waits),
             runtime: runtime.name,
+            pid: Number.parseInt(name),
           },
         ];
       } catch (error) {
