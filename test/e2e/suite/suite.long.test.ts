@@ -103,6 +103,23 @@ for (let at = 0; at < 30; at++) {
   expect(survey?.suite?.requests).toBe(30);
 });
 
+test("a worker with a server of its own adds no queries to another worker's request", NIGHTLY, async () => {
+  const { run } = makeProject(`const isFirst = process.argv[2] === undefined;
+if (isFirst) await startStore();
+const { handle } = (await import('../server.cjs')).default;
+const origin = 'http://127.0.0.1:' + (await import('node:http')).createServer(handle).listen(isFirst ? 3000 : 3001).address().port;
+await get('/a?queries=2', origin);
+if (!isFirst) {
+  console.log('listening');
+  for (const own = connectStore(); ; ) await own('GET', 'item:1');
+}
+await start(['node', 'tests/api.mjs', 'second']);
+for (let at = 0; at < 5; at++) await get('/b?queries=50', origin);`);
+  const { code, output, queries } = await run('run', ...TESTS);
+  expect(code, output).toBe(0);
+  expect(queries).toEqual({ 'GET /a': [2, 2], 'GET /b': [50, 50] });
+});
+
 test('compare shows the counts of two runs of the tests', NIGHTLY, async () => {
   const { cwd, run, write } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
   expect((await run('run', ...TESTS, '--results=kept')).code).toBe(0);

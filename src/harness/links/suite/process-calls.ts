@@ -23,16 +23,22 @@ export class ProcessCalls implements CallSource {
   readonly #member: string;
   readonly #clock: Clock;
   readonly #readers = new Map<number | 'application', ProcessReader>();
+  readonly #isTesting: (pid: number, atMs: number) => boolean;
   #created = 0;
 
-  /** @param member the name of the application */
-  constructor(member: string, clock: Clock) {
+  /**
+   * @param member the name of the application
+   * @param isTesting whether a process of the application was running tests at a time
+   */
+  constructor(member: string, clock: Clock, isTesting: (pid: number, atMs: number) => boolean) {
+    this.#isTesting = isTesting;
     this.#member = member;
     this.#clock = clock;
   }
 
-  tap(to: string, pid: number, isApplication: () => boolean): ConnectionTap {
-    const reader = isApplication() ? this.#findReader('application', () => true) : this.#findReader(pid, isApplication);
+  /** @param pid undefined for a process that only serves */
+  tap(to: string, pid: number | undefined, isApplication: () => boolean): ConnectionTap {
+    const reader = pid === undefined ? this.#findReader('application', () => true) : this.#findReader(pid, isApplication);
     const tap = reader.observer.tap({ from: this.#member, to });
     reader.open++;
     return {
@@ -48,7 +54,7 @@ export class ProcessCalls implements CallSource {
     const reports = [...this.#readers].map(async ([key, { source, isApplication, firstConnection, open }]) => {
       if (open === 0 && key !== 'application') this.#readers.delete(key);
       const report = await source.take();
-      if (isApplication()) return [renumber(report, firstConnection)];
+      if (isApplication()) return [renumber(key === 'application' ? report : this.#withoutTests(report, key), firstConnection)];
       this.otherStatements += sum(report.totals, ({ kind, role, calls }) =>
         kind === 'statement' && role !== 'control' ? calls : 0,
       );
@@ -56,6 +62,21 @@ export class ProcessCalls implements CallSource {
     });
     // This process does more than carry the calls, so its CPU time says nothing about them.
     return { ...mergeReports((await Promise.all(reports)).flat()), busyShare: 0 };
+  }
+
+  #withoutTests(report: CallReport, pid: number): CallReport {
+    const { served = [], ofTests = [] } = Object.groupBy(report.calls, ({ startMs }) =>
+      this.#isTesting(pid, startMs) ? 'ofTests' : 'served',
+    );
+    this.otherStatements += ofTests.filter(({ kind, role }) => kind === 'statement' && role !== 'control').length;
+    return {
+      ...report,
+      calls: served,
+      connections: report.connections.filter(({ openedMs }) => !this.#isTesting(pid, openedMs)),
+      // A step has the time at which its millisecond began.
+      unreadTraffic:
+        report.unreadTraffic?.filter(({ atMs }) => !this.#isTesting(pid, atMs) || !this.#isTesting(pid, atMs + 1)) ?? [],
+    };
   }
 
   #findReader(key: number | 'application', isApplication: () => boolean): ProcessReader {

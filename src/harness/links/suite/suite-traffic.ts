@@ -7,8 +7,10 @@ export interface SuiteRequest {
   readonly target: string;
   /** The header Sec-Fetch-Dest, by which a browser says what it will use the response for. */
   readonly destination?: string | undefined;
-  /** Whether the server runs in the process of the tests, so that the queries between requests are those of the tests. */
-  readonly sharesProcess?: boolean;
+  /** The server's process, if the tests run in it too. Its queries between requests are then those of the tests. */
+  readonly hostPid?: number | undefined;
+  /** Called when the request gets a turn, before anything is measured. */
+  readonly onTurn?: () => void;
   /** Returns the part of the body that has arrived, or undefined for a large one. */
   readonly readBody: () => Uint8Array | undefined;
 }

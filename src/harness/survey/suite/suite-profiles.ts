@@ -66,10 +66,16 @@ export class SuiteProfiles {
 
   /** Gives the requests their samples, and forgets all others. */
   addTo(requests: readonly SingleRequest[]): SingleRequest[] {
-    const samplesOf = indexSamples(this.#recordings);
+    const hosts = new Set(requests.map(({ hostPid }) => hostPid));
+    const indexFor = (host: number | undefined) => {
+      const isOwn = ({ pid }: { readonly pid?: number }): boolean => pid === undefined || pid === host || !hosts.has(pid);
+      return indexSamples(this.#recordings.map((each) => ({ ...each, processes: each.processes.filter(isOwn) })));
+    };
+    const indexes = new Map([...hosts].map((host) => [host, indexFor(host)]));
     this.#recordings = [];
     return requests.map((request) => {
-      const profiles = [...samplesOf(request)].filter(([, { samples, waits }]) => samples.length + waits.length > 0);
+      const all = indexes.get(request.hostPid)?.(request) ?? [];
+      const profiles = [...all].filter(([, { samples, waits }]) => samples.length + waits.length > 0);
       return request.isOverlapped === true ? request : { ...request, profiles: new Map(profiles) };
     });
   }

@@ -101,11 +101,12 @@ export class SuiteTurns implements SuiteTraffic {
     const { log, startCpuMeter, findService, clock } = this.#options;
     const habits = this.#findHabits(identifySuiteRoute(request));
     const isMetered = ++habits.begun <= METERED_REQUESTS || isSampled(habits.begun) || habits.lastMs >= LONG_REQUEST_MS.forCpu;
+    request.onTurn?.();
     const readCpu = isMetered ? startCpuMeter?.() : undefined;
     const visit = log.begin({
       service: findService(request.member),
       mayBeFile: group !== undefined,
-      sharesProcess: request.sharesProcess === true,
+      sharesProcess: request.hostPid !== undefined,
     });
     const dormantMs = habits.parked > 1 ? TRAILING_MS : DORMANT_SHARE * this.#queue.maxWaitMs;
     const cancel = clock.scheduleBackground(dormantMs, () => void this.#parkIfDormant(visit, dormantMs, release));
@@ -116,7 +117,7 @@ export class SuiteTurns implements SuiteTraffic {
       habits.lastMs = lengthOf(times);
       habits.parked = visit.parkedMs === undefined ? 0 : habits.parked + 1;
       if (response?.isStream === true) log.totals.streams++;
-      const names = { load: SUITE_LOAD, name: route.name, operation: route.name, route };
+      const names = { load: SUITE_LOAD, name: route.name, operation: route.name, route, hostPid: request.hostPid };
       log.end(visit, { ...names, ...times, ...describeOutcome(response), service: visit.service, cpuMs: readCpu?.() });
       const ofRoute = this.#findHabits(route);
       if (!this.#needsPause(ofRoute, response?.status ?? 0) && group === undefined) return release();

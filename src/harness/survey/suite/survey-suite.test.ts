@@ -148,9 +148,7 @@ test("a timer's queries are never certain, even if the suite leaves no gap", asy
 });
 
 test('the queries between requests are those of the tests, if the server is in their process', async () => {
-  const played = await simulateSuite(({ get, query }) =>
-    repeat(5, () => get('/a', 2, { sharesProcess: true }).then(() => query(60))),
-  );
+  const played = await simulateSuite(({ get, query }) => repeat(5, () => get('/a', 2, { hostPid: 7 }).then(() => query(60))));
   expect(tabulate(played)).toEqual({ 'GET /a': '2-2' });
   expect(played.totals).toMatchObject({ statements: 10, unownedStatements: 300 });
 });

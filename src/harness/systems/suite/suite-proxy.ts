@@ -8,6 +8,7 @@ import { ProcessCalls } from '../../links/suite/process-calls.ts';
 import type { EndRequest, SuiteRequest } from '../../links/suite/suite-traffic.ts';
 import { type Lineage, ProcessRoles } from './process-roles.ts';
 import type { MissedTraffic, SuiteOrder } from './test-suite.ts';
+import { HostTurns } from './host-turns.ts';
 
 export interface ProxyTarget {
   /** The member that gets the requests. */
@@ -24,6 +25,7 @@ export interface ProxyTarget {
 
 export class SuiteProxy {
   readonly roles = new ProcessRoles();
+  readonly hosts: HostTurns;
   readonly calls: ProcessCalls;
   readonly missed = new Map<number, MissedTraffic['cause']>();
   /** Undefined while no tests run. */
@@ -37,7 +39,8 @@ export class SuiteProxy {
   constructor(application: string, clock: Clock) {
     this.#application = application;
     this.#clock = clock;
-    this.calls = new ProcessCalls(application, clock);
+    this.hosts = new HostTurns(clock);
+    this.calls = new ProcessCalls(application, clock, (pid, atMs) => this.hosts.isTesting(pid, atMs));
   }
 
   accept(client: Duplex, caller: Lineage, target: ProxyTarget): void {
@@ -84,18 +87,26 @@ export class SuiteProxy {
     const server = early ?? (await connect());
     // Dropping the calls of an unknown process could hide a regression.
     const isApplication = (): boolean => caller.length === 0 || this.roles.isApplication(caller);
-    joinSockets(client, server, first, callee === undefined ? undefined : this.calls.tap(callee, caller[0] ?? 0, isApplication));
+    const pid = this.roles.isOnlyApplication(caller) ? undefined : caller[0];
+    joinSockets(client, server, first, callee === undefined ? undefined : this.calls.tap(callee, pid, isApplication));
   }
 
   async #admit(request: SuiteRequest, caller: Lineage, { owner, onOwnRequest }: ProxyTarget): Promise<EndRequest> {
     const { origin, isNewServer, sharesProcess, end } = this.roles.beginRequest(caller, owner);
-    if (isNewServer) this.order?.onServer();
+
     if (sharesProcess && caller[0] === owner[0]) onOwnRequest?.();
     if (origin === 'background') this.order?.traffic.disturb();
-    const endTurn = origin === 'tests' ? await this.order?.traffic.admit({ ...request, sharesProcess }) : undefined;
+    const hostPid = sharesProcess ? owner[0] : undefined;
+    if (hostPid !== undefined) this.hosts.add(hostPid);
+    if (isNewServer) this.order?.onServer();
+    let endHostTurn: (() => void) | undefined;
+    const onTurn = (): void => void (endHostTurn = hostPid === undefined ? undefined : this.hosts.begin(hostPid));
+    if (origin !== 'tests') onTurn();
+    const endTurn = origin === 'tests' ? await this.order?.traffic.admit({ ...request, hostPid, onTurn }) : undefined;
     return (response) => {
       end();
       endTurn?.(response);
+      endHostTurn?.();
     };
   }
 }

@@ -47,6 +47,7 @@ export class AppTests implements TestSuite, AsyncDisposable {
   readonly #network: SuiteNetwork;
   readonly #serverFiles = new Set<string>();
   #command: ChildHandle | undefined;
+  #servers: readonly number[] = [];
   #activeMs = 0;
 
   constructor(options: AppTestsOptions) {
@@ -135,7 +136,11 @@ export class AppTests implements TestSuite, AsyncDisposable {
       traffic: {
         admit: (request) => {
           this.#activeMs = clock.now();
-          return traffic.admit(request);
+          const onTurn = (): void => {
+            request.onTurn?.();
+            this.#chooseMeasured();
+          };
+          return traffic.admit({ ...request, onTurn });
         },
         disturb: () => traffic.disturb(),
       },
@@ -154,10 +159,16 @@ export class AppTests implements TestSuite, AsyncDisposable {
     const { member, profiling, plan } = this.#options;
     const pids = this.#network.listServers();
     for (const pid of pids)
-      if (member.pids?.includes(pid) !== true && this.#proxy.roles.isOnlyApplication(readLineage(pid)))
+      if (!this.#servers.includes(pid) && this.#proxy.roles.isOnlyApplication(readLineage(pid)))
         for (const path of readArgumentPaths(pid)) this.#serverFiles.add(relative(plan.root, path));
-    member.pids = pids;
+    this.#servers = pids;
+    this.#chooseMeasured();
     profiling?.limit?.(member.id, pids);
+  }
+
+  /** The CPU time of a request must not include the tests of another worker. */
+  #chooseMeasured(): void {
+    this.#options.member.pids = this.#servers.filter((pid) => !this.#proxy.hosts.isTesting(pid));
   }
 
   /** In a private network, the user's own BASE_URL leads to the run. In the machine's, it would lead past it. */
