@@ -32,10 +32,12 @@ export function judgeSuiteWorkers(rules: SuiteRules, base: readonly SuiteRun[], 
     ),
   );
   const calling = new Set(base.flatMap(({ links }) => links.byName().map(({ from }) => from)));
-  return [...calling.difference(serving)].flatMap((service) => {
-    const loops = judgeLoops(rules, { service, base, head });
-    return loops.length > 0 ? selectWorstOfEach(loops) : judgeTotal(rules, { service, base, head });
-  });
+  return [...calling]
+    .filter((service) => !serving.has(service))
+    .flatMap((service) => {
+      const loops = judgeLoops(rules, { service, base, head });
+      return loops.length > 0 ? selectWorstOfEach(loops) : judgeTotal(rules, { service, base, head });
+    });
 }
 
 /** @param key chooses one call. Default: all of the service */
