@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { examine } from './examine.ts';
 import { drawTrial, withTests } from './model/draw-trial.ts';
 
-test.for([...Array.from({ length: 16 }, (_, at) => at + 1), 17, 136, 205, 276, 1092])('the seed %d', async (seed) => {
+test.for([...Array.from({ length: 16 }, (_, at) => at + 1), 17, 136, 205, 276, 1092, 2133])('the seed %d', async (seed) => {
   const mistakes = await examine(withTests(drawTrial(seed)));
   expect(mistakes.filter(({ category }) => category !== 'open figure')).toEqual([]);
 });

@@ -18,6 +18,8 @@ import type { SurveyReading } from '../../../../survey/survey.ts';
 import { type CountedRoute, isCompared, listUnreadLinks, pairRoutes, type PassReadings } from '../counts/counted-routes.ts';
 import { isFlagged } from '../counts/judge-ranges.ts';
 import { type CountContext, judgeRoute, selectWorstOfEach } from '../counts/judge-route.ts';
+import { sum } from '../../../../../runtime/sum.ts';
+import type { GateCause } from '../../../../result/documents/causes.ts';
 
 export type SuiteRules = Pick<CountContext, 'scenario' | 'thresholds'>;
 
@@ -54,7 +56,7 @@ export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSu
   const judge = (route: CountedRoute, base: readonly SingleRequest[], head: readonly SingleRequest[]) =>
     judgeRoute({ ...route, base: { ...route.base, requests: base }, head: { ...route.head, requests: head } }, context, {
       compare,
-    }).subjects;
+    }).subjects.map((each) => withoutUsualCauses(each, base));
   const subjects = pairByStatus(readings).flatMap((route): GateSubject[] => {
     const lowest = route.base.requests;
     const highest = lowest.map(includeDoubtful);
@@ -110,6 +112,20 @@ function compare(samples: Samples, limitFor: LimitRule): SampleComparison {
   const isClear =
     change !== undefined && (change.isCertain || (fewest >= MIN_FOR_TYPICAL && quantileOf(after, 0) > limitFor(change.base)));
   return { change: isClear ? { ...change, isCertain: true } : undefined, hasOutlier: false };
+}
+
+/** The median of unlike requests jumps with one retry, so a count that some request of BASE has too explains no rise. */
+function withoutUsualCauses(subject: GateSubject, base: readonly SingleRequest[]): GateSubject {
+  const isUsual = ({ name, unit, head }: GateCause): boolean =>
+    base.some(
+      ({ calls }) =>
+        sum(
+          calls.filter((call) => call.name === name),
+          ({ rows = 0 }) => (unit === 'rows' ? rows : 1),
+        ) >= head,
+    );
+  const causes = subject.causes?.filter((each) => !isUsual(each)) ?? [];
+  return isFlagged(subject) && causes.length > 0 ? { ...subject, causes } : subject;
 }
 
 /** Returns the calls on each connection that the request has opened. */
