@@ -60,3 +60,11 @@ test('a rise that is only in a range stays undecided', async () => {
   const disturbed: Tests = ({ get, traffic, query }) => get('/a', () => (traffic.disturb(), query(20)));
   expect(await judge(send(2), disturbed, disturbed)).toEqual(['undecided GET /a 2 20']);
 });
+
+test('queries that are only in doubt are not reported as saved', async () => {
+  const { reading: base } = await simulateSuite(send(9, 9, 9, 9));
+  const { reading: head } = await simulateSuite(({ get, traffic, query }) =>
+    repeat(4, () => get('/a', () => (traffic.disturb(), query(9)))),
+  );
+  expect(judgeSuiteRun({ base, head }, { scenario: 'shop', thresholds: [] })).toEqual([]);
+});

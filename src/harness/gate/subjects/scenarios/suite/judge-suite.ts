@@ -63,10 +63,14 @@ export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSu
     const hasOpened = lowest.some((each) => listNewConnections(each).length > 0);
     const head = hasOpened ? route.head.requests : route.head.requests.map((each) => withoutSetUp(each, openings));
     const ofLowest = judge(route, lowest, head);
-    const ofHighest = judge(route, highest, head.map(includeDoubtful)).filter(isFlagged);
-    // The same timers run on both sides, so a rise must show at both ends of the ranges.
-    const certain = ofLowest.filter((each) => !isFlagged(each) || ofHighest.some(({ id }) => id === each.id));
-    return certain.some(isFlagged) ? certain : [...certain, ...ofHighest.map((each) => ({ ...each, ...IN_DOUBT }))];
+    const ofHighest = judge(route, highest, head.map(includeDoubtful));
+    // The same timers run on both sides, so a change must show at both ends of the ranges.
+    const certain = ofLowest.filter((each) =>
+      ofHighest.some((other) => other.id === each.id && isFlagged(other) === isFlagged(each)),
+    );
+    return certain.some(isFlagged)
+      ? certain
+      : [...certain, ...ofHighest.filter(isFlagged).map((each) => ({ ...each, ...IN_DOUBT }))];
   });
   return selectWorstOfEach(subjects);
 }
