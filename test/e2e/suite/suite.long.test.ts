@@ -70,6 +70,16 @@ test('the gate passes a test with more data, and fails a loop in a route that is
   expect(existsSync(join(folder, gate.scenarios?.[0]?.name ?? '', '4-head/tests.log'))).toBe(true);
 });
 
+test('the gate explains tests that need an ignored file', NIGHTLY, async () => {
+  const { run, write } = makeProject("await import('../built.cjs');");
+  write('.gitignore', 'results/\nbuilt.cjs');
+  write('built.cjs', '');
+  write('settings.json', '{}');
+  const { code, output } = await run('gate', ...TESTS, '--base=HEAD');
+  expect(code, output).toBe(1);
+  expect(output).toContain('build with --prepare');
+});
+
 test('a loop in server code that lies among the tests is no pass', NIGHTLY, async () => {
   const { cwd, run, write, commit } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
   write('server.cjs', readFileSync(join(cwd, 'server.cjs'), 'utf8').replace(/JSON.parse.*/, "require('./tests/lab.cjs');"));

@@ -33,6 +33,9 @@ export interface GatedSuite extends LineSource {
   readonly summary: GatedScenario;
 }
 
+const FRESH_CHECKOUT_NOTE =
+  'Each commit runs in a fresh checkout, without your .venv and your build output. If `run` passes with these tests, activate the virtual environment instead of naming its folder, and build with --prepare.';
+
 type Judgement = Partial<Pick<GatedSuite, 'subjects' | 'answers' | 'routes'>> & { readonly summary?: Partial<GatedScenario> };
 
 /** @throws the signal's reason; like `sidesOf` if HEAD has no system */
@@ -64,6 +67,8 @@ export async function gateSuite(scenario: ValidScenario, given: GateContext & Ga
       ? withoutBase(name, error.message)
       : { subjects: [withoutCounts(name, 'failed', error.message)] };
   });
+  const [first] = runs.all;
+  if (first === undefined || !hasPassed(first)) notes.add(FRESH_CHECKOUT_NOTE);
   const deaths = runs.all.flatMap((run) => run.deaths.map((death) => ({ ...death, side: run.side })));
   return {
     id: name,
