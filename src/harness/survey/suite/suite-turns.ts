@@ -187,9 +187,9 @@ export class SuiteTurns implements SuiteTraffic {
   }
 }
 
-/** Chooses the first requests, and then the 16th, the 64th, the 256th and so on. */
+/** Chooses the first requests, and then the 16th, the 128th, the 1,024th and so on. */
 function isSampled(number: number): boolean {
-  return number <= MIN_REQUESTS || (number >= 16 && Number.isInteger(Math.log2(number) / 2));
+  return number <= MIN_REQUESTS || Math.log2(number) % 3 === 1;
 }
 
 /** Only the suite knows which status it expects, so every response is a sample. */
