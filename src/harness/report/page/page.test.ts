@@ -59,9 +59,9 @@ describe('what it says', () => {
       'invalid do not use the numbers of this scenario',
       'aborted not all of this scenario was run',
       'NOT PROVEN no observed effect',
-      'It ended the run.',
+      '1.2s ended the run',
       'fail, not applied 32',
-      'info, maybe applied 23',
+      'ok/s fail info dropped 12,500 12,460 12,405 495.4 32 23 40',
       'PoolClosedError: the pool is closed',
       'npx --no-install windtunnel run leader-crash --seed 4712',
     ])
@@ -71,14 +71,14 @@ describe('what it says', () => {
   test('fields of newer results are shown when they are there', () => {
     const said = words(troubled);
     for (const phrase of [
-      '2,478 due until 18.0s 55 failed (2.22%) unavailable for 655ms',
+      '2,478 due until 18.0s, 55 failed (2.22%), unavailable for 655ms',
       'p99 back within 20% of its baseline (12.0ms or less) 3.2s after the fault ended',
       'effect of both',
       'operations lost 2',
-      'by phase load code outcome count fault registers unavailable fail, not applied 32 32 nobody leads',
-      'pause of n3 12.0s n3 was down',
-      'Knee: 800/s: the highest step that held',
-      '✗ not held: 1,600/s 1,600 1,210',
+      'load code outcome all fault registers unavailable fail, not applied 32 32 nobody leads',
+      'pause of n3 at 12.0s skipped: n3 was down',
+      'knee: 800/s: the highest step that held',
+      '✗ not held: 1,600 1,600 1,210',
       'leader-crash/explanation.txt',
     ])
       expect(said).toContain(phrase);
@@ -92,9 +92,9 @@ describe('what it says', () => {
       for (const name of Object.keys(part)) delete (part as Record<string, unknown>)[name];
       Object.assign(part, Object.fromEntries(kept));
     }
-    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'by phase'])
+    for (const phrase of ['p99 back', 'effect of both', 'due until', 'Saturation', 'operations lost', 'skipped', 'all fault'])
       expect(words(older)).not.toContain(phrase);
-    expect(words(older)).toContain('start to new leader 412ms start to first write 655ms');
+    expect(words(older)).toContain('start to new leader 412ms, start to first write 655ms');
     expect(words(older)).toContain('No heat map of the response times');
     expect(words(sample)).not.toContain('No heat map');
   });

@@ -36,11 +36,11 @@ import {
   type Row,
   type Table,
   textColumn,
-} from './block.ts';
+} from '../layout/block.ts';
 import { entryLines, entryRemarks } from './gate-entries.ts';
 import { routeRemarks } from './gate-routes.ts';
 import { countsTable } from './counts.ts';
-import { type Phrase, phrase, quote, quoteName, series } from './phrase.ts';
+import { type Phrase, phrase, quote, quoteName, series } from '../layout/phrase.ts';
 import { isNamedBy } from '../../../result/routes/gate-names.ts';
 import { COUNT_TOPIC } from '../../../verdict/gate-questions.ts';
 
@@ -55,7 +55,7 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     { kind: 'sides', base: treeText(gate.base), head: treeText(gate.head), place: 'top' },
     changesTable(
       'gate',
-      changes.filter((each) => !surplus.has(each)),
+      changes.filter((each) => !surplus.has(each) && !isInvisible(each)),
       foldedText(changes),
       largest,
     ),
@@ -69,6 +69,11 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
     paragraph(largest === undefined ? '' : changeSentence(largest), { place: 'title', only: 'markdown' }),
     ...verdict(gate, changes, path),
   ];
+}
+
+/** Whether a change passes, has no cause, and is too small to show in its rounded values. The page has such rows. */
+function isInvisible({ direction, base, head, causes = [] }: Change): boolean {
+  return direction === 'small' && base.text === head.text && causes.length === 0;
 }
 
 /** More routes with hardly a sample are probably one route with a value in its path. The table leaves the others out. */
@@ -304,7 +309,7 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
     ),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal' }),
     paragraph(quote(injectionText(gate) ?? ''), { place: 'top', tone: 'doubtful' }),
-    paragraph(methodText(gate), { place: 'footer', tone: 'faint' }),
+    paragraph(methodText(gate, true), { place: 'footer', tone: 'faint' }),
     // The paths are not wrapped, so that they can be copied.
     drawing((style) => [
       fixedLines(path === undefined ? [] : [path, path.replace(/json$/, 'html')].map((each) => `  ${style.faint(each)}`)),

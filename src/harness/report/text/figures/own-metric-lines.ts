@@ -4,10 +4,9 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import type { OwnMetric, StreamResult, TrendFigures } from '../../../result/parts/own-metrics.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { formatCount, formatRate, formatShare, formatValue, plural } from '../../../../runtime/numbers.ts';
-import type { Item, List } from '../blocks/block.ts';
-import { phrase, quote, series } from '../blocks/phrase.ts';
-import { terminalLines } from '../layout/terminal-renderer.ts';
-import type { Style } from '../layout/text.ts';
+import type { Item, List } from '../layout/block.ts';
+import { phrase, quote, series } from '../layout/phrase.ts';
+import { isMerelyMaximum } from '../../../result/parts/latency.ts';
 
 interface OwnFigure {
   /** ✓ or ✗ for a check, · for all else. */
@@ -35,20 +34,14 @@ export function ownFigureList(scenario: ScenarioResult): List {
   return { kind: 'list', marker: '·', items };
 }
 
-/** Returns a section of the whole summary. Empty if the scenario has no checks, metrics or streams. */
-export function ownMetricSection(scenario: ScenarioResult, style: Style, width: number): string[] {
-  const lines = terminalLines([ownFigureList(scenario)], style, width);
-  return lines.length === 0 ? [] : [`  ${style.strong('checks and metrics of flows')}`, ...lines];
-}
-
 function symbolOf(metric: OwnMetric): OwnFigure['symbol'] {
-  if (metric.kind !== 'check') return '·';
+  if (metric.kind !== 'check' || metric.count === 0) return '·';
   return metric.passed === metric.count ? '✓' : '✗';
 }
 
 function factsOf(metric: OwnMetric): string[] {
   if (metric.kind === 'counter') return [formatValue(metric.sum), `${formatRate(metric.perSecond)}/s`];
-  if (metric.kind === 'trend') return [plural(metric.count, 'value'), ...trendFacts(metric)];
+  if (metric.kind === 'trend') return [plural(metric.count, 'value'), ...trendFacts(omitMaxima(metric))];
   const { kind, passed, count } = metric;
   const share = count === 0 ? '' : ` (${formatShare(passed / count)})`;
   return [`${formatCount(passed)} of ${formatCount(count)} ${kind === 'check' ? 'passed' : 'true'}${share}`];
@@ -75,7 +68,14 @@ function streamFacts({ events, eventsPerSecond, firstEvent, gap, rate }: StreamR
 }
 
 /** Formats p50 and p95. With too few values for a percentile, the mean or the maximum is shown instead. */
-function timeWords({ p50, p95, mean, max }: TrendFigures): string {
+function timeWords(figures: TrendFigures): string {
+  const { p50, p95, mean, max } = omitMaxima(figures);
   const middle = p50 === undefined ? `avg ${formatDuration(mean)}` : `p50 ${formatDuration(p50)}`;
   return `${middle} ${p95 === undefined ? `max ${formatDuration(max)}` : `p95 ${formatDuration(p95)}`}`;
+}
+
+/** Removes the percentiles that would only repeat the maximum. */
+export function omitMaxima<T extends TrendFigures>(figures: T): T {
+  const keep = (name: 'p95' | 'p99'): number | undefined => (isMerelyMaximum(figures.count, name) ? undefined : figures[name]);
+  return { ...figures, p95: keep('p95'), p99: keep('p99') };
 }
