@@ -14,6 +14,8 @@ const MAX_USUAL_REQUESTS = 60;
 /** All routes share this many calls, beside those of their extremes. */
 const MAX_USUAL_CALLS = 100_000;
 
+const MAX_TRIES = 3;
+
 const FIGURES: readonly ((request: SingleRequest) => number | undefined)[] = [
   ...Object.values(REQUEST_COUNTS),
   countRepeats,
@@ -43,7 +45,7 @@ export class KeptSamples {
   add(batch: SuiteBatch): void {
     const routeTable = this.#table;
     const all = renameRequests([...this.single, ...batch.single], routeTable);
-    learnRoutes({ routeTable, sent: all, single: all });
+    learnRoutes({ routeTable, sent: withoutRetries(all), single: all });
     const counted = [...this.routes.values(), ...batch.sent.map((example) => ({ example, count: 1 }))];
     this.routes = new Map();
     for (const { example: seen, count } of counted) {
@@ -56,6 +58,13 @@ export class KeptSamples {
     const groups = Map.groupBy(listed, (request) => `${request.name} ${classifyStatus(request)}`);
     this.single = [...groups.values()].flatMap((requests) => thin(requests, MAX_USUAL_CALLS / groups.size));
   }
+}
+
+/** Few slugs are learned only if each request brings a new one, which a retry must not spoil. A frequent path may be a page. */
+function withoutRetries(requests: readonly SingleRequest[]): SingleRequest[] {
+  return [...Map.groupBy(requests, ({ name }) => name).values()].flatMap((own) =>
+    own.length > MAX_TRIES ? own : own.slice(0, 1),
+  );
 }
 
 function thin(requests: readonly SingleRequest[], maxCalls: number): SingleRequest[] {

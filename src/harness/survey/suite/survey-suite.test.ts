@@ -157,7 +157,7 @@ test('a refused or abandoned request is no problem, and values leave the names',
   const played = await simulateSuite(async ({ get }) => {
     await get('/users/ada@example.com?token=abc', 1, { status: 401 });
     await get('/left', 4, { status: 0 });
-    for (const colour of ['red', 'blue', 'green', 'black', 'white']) await get(`/items/${colour}-mug`, 2);
+    for (const colour of ['red', 'blue', 'green', 'black', 'black', 'white']) await get(`/items/${colour}-mug`, 2);
   });
   expect(tabulate(played)).toEqual({ 'GET /users/:id': '1-1', 'GET /items/:slug': '2-2' });
   expect(played.totals.unanswered).toBe(1);
