@@ -95,7 +95,7 @@ test('a gate of counts alone does not pass, because it sees no queries', USUAL, 
 
 test('a gRPC server gets the calls of a script', NIGHTLY, async () => {
   const { run, write } = await makeProject();
-  const port = await findFreePort();
+  const port = 50_051;
   write('notes.proto', 'syntax = "proto3"; package notes; message Empty {} service Notes { rpc List(Empty) returns (Empty); }');
   write(
     'server.cjs',
@@ -103,7 +103,7 @@ test('a gRPC server gets the calls of a script', NIGHTLY, async () => {
       response.setHeader('content-type', 'application/grpc');
       response.addTrailers({ 'grpc-status': '0' });
       response.end(Buffer.alloc(5));
-    })).listen(${port});`,
+    })).listen(${port}, () => require('net').createServer().listen(40000)); // A tool's port is not taken for the server's.`,
   );
   write(
     'load.js',
@@ -115,7 +115,14 @@ test('a gRPC server gets the calls of a script', NIGHTLY, async () => {
       client.invoke('notes.Notes/List', {});
     }`,
   );
-  const { code, output, result } = await run('run', '--app=node server.cjs', '--script=load.js', '--vus=1', '--duration=1s');
+  const { code, output, result } = await run(
+    'run',
+    '--app=node server.cjs',
+    '--app-network=private',
+    '--script=load.js',
+    '--vus=1',
+    '--duration=1s',
+  );
   expect(code, output).toBe(0);
   expect(result?.survey?.routes).toMatchObject([{ name: expect.stringContaining('notes.Notes/List'), failed: 0 }]);
   expect(result?.totals.ok).toBeGreaterThan(0);

@@ -41,6 +41,8 @@ const POLL_MS = 100;
 const WRITES_POLL_MS = { starting: 100, ready: 1_000 };
 /** A port in the ephemeral range is usually a build tool's. It counts as the application's if no other follows in this time. */
 const HIGH_PORT_AFTER_MS = 45_000;
+/** The usual port of gRPC lies among the ephemeral ones. */
+const GRPC_PORT = 50_051;
 const NETWORK_ERROR =
   /refused|unreach|ENOTFOUND|EAI_AGAIN|name resolution|resolve|translate host|unknown ?host|\bconnect(ion)?\b(?![(.])|Connect(ion)?(Error|Exception)/i;
 
@@ -183,7 +185,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     // Debuggers and build tools listen before the application does.
     if (ports.length > 0) this.#listensSinceMs ??= this.clock.now();
     const hasWaited = this.clock.now() - (this.#listensSinceMs ?? Infinity) >= HIGH_PORT_AFTER_MS;
-    const likely = ports.filter((port) => (port < FIRST_EPHEMERAL_PORT || hasWaited) && !isSidePort(port));
+    const likely = ports.filter((port) => (port < FIRST_EPHEMERAL_PORT || port === GRPC_PORT || hasWaited) && !isSidePort(port));
     const wanted = network.listener?.port ?? plan.outline.ports[0];
     const listener = listeners.find(({ port }) => port === (wanted ?? likely[0]));
     this.#otherPorts = listener === undefined ? ports : undefined;
