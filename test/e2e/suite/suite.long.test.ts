@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { listen } from '../../../src/runtime/listen.ts';
 import { makeProject, TESTS } from './testing/project.ts';
+import { jaegerMissing, startJaeger } from '../observe/testing/jaeger.ts';
 
 const USUAL = { timeout: 240_000 };
 const NIGHTLY = { ...USUAL, tags: 'nightly' };
@@ -69,6 +70,30 @@ test('the gate passes a test with more data, and fails a loop in a route that is
   expect(existsSync(join(folder, gate.scenarios?.[0]?.name ?? '', '4-head/tests.log'))).toBe(true);
 });
 
+test('the gate explains tests that need an ignored file', NIGHTLY, async () => {
+  const { run, write } = makeProject("await import('../built.cjs');");
+  write('.gitignore', 'results/\nbuilt.cjs');
+  write('built.cjs', '');
+  write('settings.json', '{}');
+  const { code, output } = await run('gate', ...TESTS, '--base=HEAD');
+  expect(code, output).toBe(1);
+  expect(output).toContain('build with --prepare');
+});
+
+test('a loop in server code that lies among the tests is no pass', NIGHTLY, async () => {
+  const { cwd, run, write, commit } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
+  write('server.cjs', readFileSync(join(cwd, 'server.cjs'), 'utf8').replace(/JSON.parse.*/, "require('./tests/lab.cjs');"));
+  write('tests/lab.cjs', 'exports.extraQueries = 0;');
+  commit();
+  write('tests/lab.cjs', 'exports.extraQueries = 20;');
+  const assumed = await run('gate', ...TESTS, '--base=HEAD');
+  expect(assumed.code, assumed.output).toBe(96);
+  expect(assumed.output).toContain('the rise comes from tests/lab.cjs');
+  const told = await run('gate', ...TESTS, '--base=HEAD', '--test-files=!tests/lab.cjs', '--test-files=qa');
+  expect(told.code, told.output).toBe(94);
+  expect(told.output).toContain('--test-files qa matches no tracked file');
+});
+
 test('tests that start a server in their own process for each request are counted', NIGHTLY, async () => {
   const { run } = makeProject(
     `await startStore();
@@ -88,6 +113,23 @@ for (let at = 0; at < 30; at++) {
   expect(survey?.suite?.requests).toBe(30);
 });
 
+test("a worker with a server of its own adds no queries to another worker's request", NIGHTLY, async () => {
+  const { run } = makeProject(`const isFirst = process.argv[2] === undefined;
+if (isFirst) await startStore();
+const { handle } = (await import('../server.cjs')).default;
+const origin = 'http://127.0.0.1:' + (await import('node:http')).createServer(handle).listen(isFirst ? 3000 : 3001).address().port;
+await get('/a?queries=2', origin);
+if (!isFirst) {
+  console.log('listening');
+  for (const own = connectStore(); ; ) await own('GET', 'item:1');
+}
+await start(['node', 'tests/api.mjs', 'second']);
+for (let at = 0; at < 5; at++) await get('/b?queries=50', origin);`);
+  const { code, output, queries } = await run('run', ...TESTS);
+  expect(code, output).toBe(0);
+  expect(queries).toEqual({ 'GET /a': [2, 2], 'GET /b': [50, 50] });
+});
+
 test('compare shows the counts of two runs of the tests', NIGHTLY, async () => {
   const { cwd, run, write } = makeProject("await startStore(); await startServer(); await get('/once?queries=1');");
   expect((await run('run', ...TESTS, '--results=kept')).code).toBe(0);
@@ -95,6 +137,19 @@ test('compare shows the counts of two runs of the tests', NIGHTLY, async () => {
   expect((await run('run', ...TESTS, '--results=kept')).code).toBe(0);
   const { output } = await run('compare', ...globSync('kept/2*', { cwd }).sort());
   expect(output).toMatch(/GET \/once.*1 → 21/);
+});
+
+test.skipIf(jaegerMissing() !== undefined)("Jaeger gets each route's worst request with its queries", NIGHTLY, async () => {
+  const { cwd, run } = makeProject(
+    "await startStore(); await startServer(); for (const count of [1, 7, 2]) await get('/a?secret=swordfish&queries=' + count);",
+  );
+  await using jaeger = await startJaeger(cwd);
+  const { code, output } = await run('run', ...TESTS, `--traces=jaeger=http://${jaeger.thrift}`);
+  expect(code, output).toBe(0);
+  const countQueries = async () =>
+    (await jaeger.traces('app')).map(({ spans }) => spans.filter(({ name }) => name.includes('item')).length);
+  await expect.poll(countQueries, { timeout: 20_000 }).toEqual([7]);
+  expect(JSON.stringify(await jaeger.traces('app'))).not.toContain('swordfish');
 });
 
 test('a failed suite gives its table, with a server on ::1', NIGHTLY, async () => {

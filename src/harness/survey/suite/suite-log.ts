@@ -7,6 +7,7 @@ import { attributeCalls, type SingleRequest } from '../../observe/calls/attribut
 import { TRAILING_MS } from '../../observe/calls/background.ts';
 import { type Call, isCounted, type SentRequest } from '../../observe/calls/call.ts';
 import { TrafficLog } from '../../observe/calls/traffic-log.ts';
+import { CallStreaks } from './call-streaks.ts';
 
 /** One request, from its admission on. All times are wall times. */
 export interface Visit {
@@ -16,6 +17,8 @@ export interface Visit {
   readonly sharesProcess: boolean;
   /** When it gave up its turn, because it caused no work. */
   parkedMs?: number;
+  /** When the last call began of those that followed the response without a break. */
+  trailsUntilMs?: number;
   /** When the next request after its end was admitted. */
   nextMs?: number;
   /** Whether another request was at work while this one was in flight. */
@@ -35,7 +38,16 @@ const MAX_SLOW_MS = 10_000;
 const MAX_BATCH_ENTRIES = 30_000;
 
 export class SuiteLog {
-  readonly totals = { requests: 0, staticFiles: 0, streams: 0, overlapped: 0, unanswered: 0, statements: 0 };
+  readonly totals = {
+    requests: 0,
+    staticFiles: 0,
+    streams: 0,
+    overlapped: 0,
+    unanswered: 0,
+    statements: 0,
+    unownedStatements: 0,
+  };
+  readonly streaks = new CallStreaks();
   isTruncated = false;
   readonly #serviceOf: (member: string) => string;
   readonly #clock: Clock;
@@ -84,6 +96,12 @@ export class SuiteLog {
     this.#busyUntilMs = request.toMs + TRAILING_MS;
   }
 
+  /** Gives a request the calls until this time, although its response is older. */
+  extend(visit: Visit, untilMs: number): void {
+    visit.trailsUntilMs = untilMs;
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, untilMs + TRAILING_MS);
+  }
+
   isOpen(visit: Visit): boolean {
     return this.#open.has(visit);
   }
@@ -112,6 +130,7 @@ export class SuiteLog {
     const nowMs = this.#clock.wallTime();
     const visits = [...this.#ended, ...this.#open].sort((a, b) => a.fromMs - b.fromMs);
     const traffic = this.#log.traffic();
+    this.streaks.add(traffic.calls);
     const work = findWork(visits, traffic.calls, nowMs);
     const allWork = [...work.values()].flat();
     const shared = findShared([...allWork, ...this.#disturbed]);
@@ -130,7 +149,10 @@ export class SuiteLog {
     for (const { round, calls: own, unread } of attributed) if (own.some(isCounted) || unread.size > 0) files.delete(round);
     files.delete(undefined);
     const single = attributed.filter(({ round }) => !files.has(round)).sort((a, b) => a.fromMs - b.fromMs);
+    this.totals.unownedStatements += countStatements(traffic.calls);
     this.#count(single, files.size);
+    // A call on the border of two turns may count for both.
+    this.totals.unownedStatements = Math.max(0, this.totals.unownedStatements);
     this.#ended = [];
     this.#disturbed = [];
     this.#entries = 0;
@@ -148,7 +170,8 @@ export class SuiteLog {
     this.totals.staticFiles += files;
     this.totals.unanswered += this.#ended.filter(({ request }) => request?.outcome !== 'ok').length;
     for (const { calls, isOverlapped } of single) {
-      this.totals.statements += calls.filter((call) => call.kind === 'statement' && isCounted(call)).length;
+      this.totals.statements += countStatements(calls);
+      this.totals.unownedStatements -= countStatements(calls);
       if (isOverlapped === true) this.totals.overlapped++;
     }
   }
@@ -162,6 +185,10 @@ export class SuiteLog {
       keepsUnread: true,
     });
   }
+}
+
+function countStatements(calls: readonly Call[]): number {
+  return calls.filter((call) => call.kind === 'statement' && isCounted(call)).length;
 }
 
 /** A request has not slept if its service made calls meanwhile that no other request explains. */
@@ -179,10 +206,11 @@ function findWork(visits: readonly Visit[], calls: readonly Call[], nowMs: numbe
 }
 
 /** Returns the times in which a request may have begun calls. */
-function listWork({ fromMs, parkedMs, nextMs = Infinity, sharesProcess, request }: Visit, nowMs: number): Interval[] {
+function listWork(visit: Visit, nowMs: number): Interval[] {
+  const { fromMs, parkedMs, nextMs = Infinity, trailsUntilMs = -Infinity, sharesProcess, request } = visit;
   if (request?.outcome !== 'ok' && parkedMs !== undefined) return [{ fromMs, toMs: parkedMs }];
   const endedMs = request?.toMs ?? nowMs;
-  const toMs = Math.min(nowMs, nextMs, endedMs + (sharesProcess ? 0 : TRAILING_MS));
+  const toMs = Math.min(nowMs, nextMs, Math.max(trailsUntilMs, endedMs + (sharesProcess ? 0 : TRAILING_MS)));
   if (parkedMs === undefined) return [{ fromMs, toMs }];
   return unionOf([
     { fromMs, toMs: parkedMs },

@@ -4,23 +4,24 @@
 // first requests of a route, and ever fewer later ones, get the pause. The others get it only if such calls were seen.
 
 import { type Clock, sleep } from '../../../runtime/clock.ts';
-import { lengthOf } from '../../../runtime/intervals.ts';
+import { largestOf, lengthOf } from '../../../runtime/intervals.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
-import { maskPathValues } from '../../../telemetry/path-values.ts';
 import type { EndRequest, SuiteRequest, SuiteResponse, SuiteTraffic } from '../../links/suite/suite-traffic.ts';
 import { TRAILING_MS } from '../../observe/calls/background.ts';
 import { MIN_REQUESTS } from '../../observe/calls/own-share.ts';
 import type { Route } from '../../result/parts/routes.ts';
 import { SUITE_LOAD } from '../../result/parts/suite.ts';
-import { identifyRoute } from '../../result/routes/identify-route.ts';
 import type { SurveyOptions } from '../survey.ts';
 import type { RecentCall, RecentCalls } from './recent-calls.ts';
 import { findFileGroup, StaticFiles } from './static-files.ts';
 import type { SuiteLog, Visit } from './suite-log.ts';
 import { MAX_WAIT_MS, type ReleaseTurn, TurnQueue } from './turn-queue.ts';
+import { CLOCK_SLACK_MS } from '../../observe/calls/call.ts';
+import { identifySuiteRoute, isSessionPoll } from './suite-routes.ts';
 
 export interface SuiteTurnsOptions extends Pick<SurveyOptions, 'startCpuMeter'> {
+  readonly maxWaitMs?: number | undefined;
   readonly log: SuiteLog;
   readonly recent: RecentCalls;
   /** Brings `recent` up to date. Never rejects. */
@@ -41,8 +42,8 @@ interface RouteHabits {
   readonly trailingCalls: Set<string>;
 }
 
-/** A request that causes no work for this long waits for an event, perhaps for a request that is queued behind it. */
-const DORMANT_MS = { first: 400, known: TRAILING_MS };
+/** A request that causes no work for this share of the longest wait is taken to wait for an event, such as a queued request. */
+const DORMANT_SHARE = 0.2;
 const MAX_DORMANT_CORES = 0.05;
 const MAX_TRAILING_MS = 500;
 /** Beside a request of this length, reading the CPU clocks costs little, and so does a pause beside one of the second. */
@@ -59,16 +60,24 @@ export class SuiteTurns implements SuiteTraffic {
 
   constructor(options: SuiteTurnsOptions) {
     this.#options = options;
-    this.#queue = new TurnQueue(options.clock);
+    this.#queue = new TurnQueue(options.clock, options.maxWaitMs);
     this.#files = new StaticFiles(options.recent.isBackground);
   }
 
   /** Whether requests wait so long already that no time may be spent between them. */
   get isCrowded(): boolean {
-    return (this.#queue.waitedMs ?? 0) > MAX_WAIT_MS / 2;
+    return (this.#queue.waitedMs ?? 0) > this.#queue.maxWaitMs / 2;
+  }
+
+  get rushed(): number {
+    return this.#queue.rushed;
   }
 
   async admit(request: SuiteRequest): Promise<EndRequest> {
+    if (isSessionPoll(request)) {
+      this.disturb();
+      return () => {};
+    }
     const group = findFileGroup(request);
     const release = this.#files.isStatic(group) ? undefined : await this.#queue.take();
     // The requests before it in the queue may have shown that it needs no turn.
@@ -90,24 +99,25 @@ export class SuiteTurns implements SuiteTraffic {
 
   #begin(request: SuiteRequest, group: string | undefined, release: ReleaseTurn): EndRequest {
     const { log, startCpuMeter, findService, clock } = this.#options;
-    const habits = this.#findHabits(identify(request));
+    const habits = this.#findHabits(identifySuiteRoute(request));
     const isMetered = ++habits.begun <= METERED_REQUESTS || isSampled(habits.begun) || habits.lastMs >= LONG_REQUEST_MS.forCpu;
+    request.onTurn?.();
     const readCpu = isMetered ? startCpuMeter?.() : undefined;
     const visit = log.begin({
       service: findService(request.member),
       mayBeFile: group !== undefined,
-      sharesProcess: request.sharesProcess === true,
+      sharesProcess: request.hostPid !== undefined,
     });
-    const dormantMs = habits.parked > 1 ? DORMANT_MS.known : DORMANT_MS.first;
+    const dormantMs = habits.parked > 1 ? TRAILING_MS : DORMANT_SHARE * this.#queue.maxWaitMs;
     const cancel = clock.scheduleBackground(dormantMs, () => void this.#parkIfDormant(visit, dormantMs, release));
     return (response) => {
       cancel();
-      const route = identify(request);
+      const route = identifySuiteRoute(request);
       const times = { fromMs: visit.fromMs, toMs: clock.wallTime() };
       habits.lastMs = lengthOf(times);
       habits.parked = visit.parkedMs === undefined ? 0 : habits.parked + 1;
       if (response?.isStream === true) log.totals.streams++;
-      const names = { load: SUITE_LOAD, name: route.name, operation: route.name, route };
+      const names = { load: SUITE_LOAD, name: route.name, operation: route.name, route, hostPid: request.hostPid };
       log.end(visit, { ...names, ...times, ...describeOutcome(response), service: visit.service, cpuMs: readCpu?.() });
       const ofRoute = this.#findHabits(route);
       if (!this.#needsPause(ofRoute, response?.status ?? 0) && group === undefined) return release();
@@ -133,6 +143,7 @@ export class SuiteTurns implements SuiteTraffic {
       await sleep(clock, TRAILING_MS);
       await readLinks();
       isBusy = listCalls().some(({ toMs }) => toMs > clock.wallTime() - TRAILING_MS / 2);
+      if (log.isAlone(visit)) log.extend(visit, largestOf(listCalls().map(({ fromMs }) => fromMs)) + CLOCK_SLACK_MS);
     }
     if (!log.isAlone(visit)) return;
     const calls = listCalls();
@@ -176,15 +187,9 @@ export class SuiteTurns implements SuiteTraffic {
   }
 }
 
+/** Chooses the first requests, and then the 16th, the 128th, the 1,024th and so on. */
 function isSampled(number: number): boolean {
-  return number <= MIN_REQUESTS || Number.isInteger(Math.log2(number));
-}
-
-/** Tests invent names, so a segment that is likely a value counts as one. */
-function identify({ method, target, readBody }: SuiteRequest): Route {
-  const [, path = '', search = ''] = /^(?:\w+:\/\/[^/]*)?([^?]*)(.*)$/.exec(target) ?? [];
-  const { formerName, ...route } = identifyRoute(method, { pathname: maskPathValues(path, 'likely', ':id'), search }, readBody());
-  return route.operation === undefined ? route : { ...route, formerName };
+  return number <= MIN_REQUESTS || Math.log2(number) % 3 === 1;
 }
 
 /** Only the suite knows which status it expects, so every response is a sample. */

@@ -35,9 +35,18 @@ test('queries after the response stay with their request', async () => {
   expect(tabulate(played)).toEqual({ 'GET /late': '3-3', 'GET /b': '20-20' });
 });
 
+test('a long loop after the response is counted to its end', async () => {
+  const played = await simulateSuite(({ get, query }) => repeat(6, () => get('/late', async () => void query(200))));
+  expect(tabulate(played)).toEqual({ 'GET /late': '200-200' });
+});
+
 test('a large suite gets few pauses, and keeps few samples beside its worst', async () => {
-  const played = await simulateSuite(({ get }) => repeat(4_000, (at) => get('/a', at === 3_900 ? 50 : 9)));
-  expect(played.suite.clock.now()).toBeLessThan(1.15 * 4_000 * 10);
+  let testsMs = Infinity;
+  const played = await simulateSuite(async ({ get, clock }) => {
+    await repeat(4_000, (at) => get('/a', at === 3_900 ? 50 : 9));
+    testsMs = clock.now();
+  });
+  expect(testsMs).toBeLessThan(1.1 * 4_000 * 10);
   expect(tabulate(played)).toEqual({ 'GET /a': '9-50' });
   expect(played.counts.get('GET /a')).toBe(4_000);
   expect(played.totals.statements).toBe(36_041);
@@ -84,6 +93,16 @@ test('no request waits beyond the limit, and those that overlap get ranges aroun
     'GET /a': expect.stringMatching(/^0-\d+\?$/),
   });
   expect(played.totals.overlapped).toBe(2);
+  expect(played.rushed).toBe(1);
+});
+
+test('a longer wait gives slow requests exact counts, also while a busy machine stalls them', async () => {
+  const played = await simulateSuite(
+    ({ get, wait, query }) => Promise.all([get('/export', () => wait(1_500).then(() => query(3_000))), get('/a', 2)]),
+    {},
+    10_000,
+  );
+  expect(tabulate(played)).toEqual({ 'GET /export': '3000-3000', 'GET /a': '2-2' });
 });
 
 test('a message on a WebSocket makes the request beside it a range', async () => {
@@ -92,6 +111,20 @@ test('a message on a WebSocket makes the request beside it a range', async () =>
     await get('/a', () => (traffic.disturb(), query(4)));
   });
   expect(tabulate(played)).toEqual({ 'GET /socket': '1-1', 'GET /a': '0-4?' });
+});
+
+test('the long poll of Socket.IO holds up no request, and has no row', async () => {
+  const played = await simulateSuite(({ get, wait }) =>
+    Promise.all([get('/socket.io/?EIO=4&transport=polling&sid=x', () => wait(900)), wait(100).then(() => get('/a', 2))]),
+  );
+  expect(played.suite.longestWaitMs).toBe(0);
+  expect(tabulate(played)).toEqual({ 'GET /a': '2-2' });
+});
+
+test('random names share a route, and names from source code keep their own', async () => {
+  const names = ['qDxFH3bJgd', 'ZO3CmMnAZO', 'fDzUm', 'xkqjzwvbtp', 'getHTML', 'getJWKS', 'isValid', 'healthz'];
+  const played = await simulateSuite(({ get }) => repeat(names.length, (at) => get(`/p/${names[at]}`, 1)));
+  expect([...played.counts.keys()]).toEqual([':id', ...names.slice(4)].map((name) => `GET /p/${name}`));
 });
 
 test('static files pass without a turn or a row, unless they make queries', async () => {
@@ -115,17 +148,16 @@ test("a timer's queries are never certain, even if the suite leaves no gap", asy
 });
 
 test('the queries between requests are those of the tests, if the server is in their process', async () => {
-  const played = await simulateSuite(({ get, query }) =>
-    repeat(5, () => get('/a', 2, { sharesProcess: true }).then(() => query(60))),
-  );
+  const played = await simulateSuite(({ get, query }) => repeat(5, () => get('/a', 2, { hostPid: 7 }).then(() => query(60))));
   expect(tabulate(played)).toEqual({ 'GET /a': '2-2' });
+  expect(played.totals).toMatchObject({ statements: 10, unownedStatements: 300 });
 });
 
 test('a refused or abandoned request is no problem, and values leave the names', async () => {
   const played = await simulateSuite(async ({ get }) => {
     await get('/users/ada@example.com?token=abc', 1, { status: 401 });
     await get('/left', 4, { status: 0 });
-    for (const colour of ['red', 'blue', 'green', 'black', 'white']) await get(`/items/${colour}-mug`, 2);
+    for (const colour of ['red', 'blue', 'green', 'black', 'black', 'white']) await get(`/items/${colour}-mug`, 2);
   });
   expect(tabulate(played)).toEqual({ 'GET /users/:id': '1-1', 'GET /items/:slug': '2-2' });
   expect(played.totals.unanswered).toBe(1);

@@ -17,6 +17,8 @@ export type RunList = [SuiteRun, ...SuiteRun[]];
 export interface ChosenTests extends Record<Side, RunList> {
   /** The commit whose tests both sides have run, or 'own'. */
   readonly tests: Side | 'own';
+  /** The changed files that make up the tests. */
+  readonly files: readonly string[];
   /** With 'own': BASE's run of HEAD's tests, in which some have failed. */
   readonly crossed?: SuiteRun;
 }
@@ -26,21 +28,48 @@ const MAX_RUNS = { clear: 2, partial: 3 };
 /** The requests of a suite are few and cold, so smaller rises of CPU time are not judged. */
 const MIN_CPU_RISE_MS = 15;
 
+/** The wait for a turn in runs that replace overlapped ones. If the tests do not bear it, the earlier runs count. */
+const LONG_WAIT_MS = 20_000;
+
 export function hasPassed({ problems }: SuiteRun): boolean {
   return problems.every(({ kind }) => kind === 'unseen');
 }
 
 /** Tries HEAD's tests on BASE, then BASE's on HEAD. Rejects like `SuiteRuns.play`. */
-export async function chooseTests(runs: SuiteRuns, ofHead: SuiteRun): Promise<ChosenTests> {
-  await runs.findTestFiles(ofHead);
-  const crossed = await runs.play('base', 'head');
-  if (hasPassed(crossed) || !hasPassed(ofHead)) return { tests: 'head', base: [crossed], head: [ofHead] };
+export async function chooseTests(runs: SuiteRuns, ofHead: SuiteRun, files: readonly string[]): Promise<ChosenTests> {
+  const crossed = await runs.play('base', files);
+  if (hasPassed(crossed) || !hasPassed(ofHead)) return { tests: 'head', files, base: [crossed], head: [ofHead] };
   // If the tests are the same, this gives a flaky one a second chance.
-  const ofBase = await runs.play('base', 'base');
-  if (runs.testFiles.length === 0) return { tests: 'head', base: [ofBase], head: [ofHead] };
-  const withOldTests = hasPassed(ofBase) ? await runs.play('head', 'base') : undefined;
-  if (withOldTests !== undefined && hasPassed(withOldTests)) return { tests: 'base', base: [ofBase], head: [withOldTests] };
-  return { tests: 'own', base: [ofBase], head: [ofHead], crossed };
+  const ofBase = await runs.play('base');
+  if (files.length === 0) return { tests: 'head', files, base: [ofBase], head: [ofHead] };
+  const withOldTests = hasPassed(ofBase) ? await runs.play('head', files) : undefined;
+  if (withOldTests !== undefined && hasPassed(withOldTests))
+    return { tests: 'base', files, base: [ofBase], head: [withOldTests] };
+  return { tests: 'own', files, base: [ofBase], head: [ofHead], crossed };
+}
+
+async function repeatRuns(runs: SuiteRuns, { tests, files }: ChosenTests): Promise<Record<Side, SuiteRun>> {
+  return {
+    base: await runs.play('base', tests === 'head' ? files : []),
+    head: await runs.play('head', tests === 'base' ? files : []),
+  };
+}
+
+/** Requests that overlap have only ranges and no CPU time, and a large regression makes them overlap. Rejects like `SuiteRuns.play`. */
+export async function avoidOverlap(runs: SuiteRuns, chosen: ChosenTests, { onNote }: LoadContext): Promise<ChosenTests> {
+  const first = [chosen.base[0], chosen.head[0]];
+  if (runs.hasOwnWait || !first.every(hasPassed) || !first.some(isBlurred)) return chosen;
+  onNote?.('Slow requests have overlapped, so the tests run again, and their requests wait longer for their turns.');
+  runs.maxWaitMs = LONG_WAIT_MS;
+  const { base, head } = await repeatRuns(runs, chosen);
+  if (hasPassed(base) && hasPassed(head)) return { ...chosen, base: [base], head: [head] };
+  runs.maxWaitMs = undefined;
+  return chosen;
+}
+
+/** One slow request, as on a cold server, is not worth two more runs. */
+function isBlurred({ rushed, totals }: SuiteRun): boolean {
+  return rushed > 1 && totals.overlapped > 0;
 }
 
 export function pairRuns(base: RunList, head: RunList): PassReadings {
@@ -60,7 +89,7 @@ export async function compareSuiteRuns(
   context: LoadContext,
 ): Promise<GateSubject[]> {
   const { thresholds, acceptances, minChangeMs = 0, countsOnly } = context;
-  const { base, head, tests, crossed } = chosen;
+  const { base, head, crossed } = chosen;
   const judgeEach = () =>
     head.map((run) => {
       const readings = pairRuns(crossed === undefined ? base : [crossed, ...base], [run]);
@@ -78,7 +107,7 @@ export async function compareSuiteRuns(
   const suspects = findCpuSuspects(scenario, timed, counts, thresholds)
     .filter(({ record }) => isLarge(record))
     .map((each) => ({ ...each, ...(each.outliers && { outliers: { ...each.outliers, isReplayed: true } }) }));
-  const judgeWorkers = () => judgeSuiteWorkers(scenario, base, head);
+  const judgeWorkers = () => judgeSuiteWorkers({ scenario, thresholds }, base, head);
   let cpu: GateSubject[] = [];
   const needsRepeat = (): boolean => {
     const open = [...counts, ...cpu, ...judgeWorkers()].map((each) => accept(each, acceptances)).filter(isFlagged);
@@ -89,10 +118,7 @@ export async function compareSuiteRuns(
   };
   while (needsRepeat()) {
     context.onNote?.('A route costs more in HEAD, so the tests run again on both commits.');
-    const again = {
-      base: await runs.play('base', tests === 'own' ? 'base' : tests),
-      head: await runs.play('head', tests === 'own' ? 'head' : tests),
-    };
+    const again = await repeatRuns(runs, chosen);
     base.push(again.base);
     head.push(again.head);
     // A repeat that has failed may have stopped before the costly request, so it can confirm a rise, but not clear one.

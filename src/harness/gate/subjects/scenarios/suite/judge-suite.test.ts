@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { repeat, type SimulatedSuite, simulateSuite } from '../../../../survey/testing/simulated-suite.ts';
 import { isFlagged } from '../counts/judge-ranges.ts';
 import { confirmRises, judgeSuiteRun } from './judge-suite.ts';
-import { isTestFile } from './test-files.ts';
 
 type Tests = (suite: SimulatedSuite) => Promise<unknown>;
 
@@ -62,22 +61,10 @@ test('a rise that is only in a range stays undecided', async () => {
   expect(await judge(send(2), disturbed, disturbed)).toEqual(['undecided GET /a 2 20']);
 });
 
-test('only files that test runners know move to the other commit', () => {
-  const tests = [
-    'tests/seed.sql',
-    'web/e2e/login.ts',
-    'src/app/cart.spec.ts',
-    'internal/api/api_test.go',
-    'shop/test_cart.py',
-    'src/test/java/CartIT.java',
-  ];
-  const others = [
-    'server.js',
-    'app/api/tests/route.ts',
-    'app/models/lab_test.rb',
-    'shop/views/test_results.py',
-    'contests/list.py',
-    'package.json',
-  ];
-  expect([...tests, ...others].filter(isTestFile)).toEqual(tests);
+test('queries that are only in doubt are not reported as saved', async () => {
+  const { reading: base } = await simulateSuite(send(9, 9, 9, 9));
+  const { reading: head } = await simulateSuite(({ get, traffic, query }) =>
+    repeat(4, () => get('/a', () => (traffic.disturb(), query(9)))),
+  );
+  expect(judgeSuiteRun({ base, head }, { scenario: 'shop', thresholds: [] })).toEqual([]);
 });
