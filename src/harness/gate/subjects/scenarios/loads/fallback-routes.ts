@@ -2,6 +2,7 @@
 // with that page, each new route would be a regression.
 
 import { highMedianOf } from '../../../../../runtime/median.ts';
+import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
 import { isCounted } from '../../../../observe/calls/call.ts';
 import { callKey } from '../../../../result/parts/calls.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
@@ -18,16 +19,16 @@ const MIN_SIZE_FACTOR = 1.05;
 export function listSuspects(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
   const other = owner === 'head' ? 'base' : 'head';
   const existing = new Set(ofOther?.routes.filter((route) => route[other].sent > 0).map(({ name }) => name));
-  return (counts?.routes ?? []).filter(
-    (route) => isCompared(route) && !existing.has(route.name) && differInSize(route.base.requests, route.head.requests),
-  );
+  return (counts?.routes ?? []).filter((route) => isCompared(route) && !existing.has(route.name) && isOtherResponse(route));
 }
 
 /** Returns the suspects for which the other commit makes no call of its own. The other suspects need a probe. */
 export function listFallbackRoutes(counts: JudgedCounts | undefined, owner: Side, ofOther?: JudgedCounts): CountedRoute[] {
   const other = owner === 'head' ? 'base' : 'head';
   const common = listCommonCalls((counts?.routes ?? []).map((route) => route[other]));
-  return listSuspects(counts, owner, ofOther).filter((route) => makesOnly(common, route[other]));
+  return listSuspects(counts, owner, ofOther).filter(
+    (route) => makesOnly(common, route[other]) && differInSize(route.base.requests, route.head.requests),
+  );
 }
 
 /** Returns the `callKey`s that most routes with calls have, such as the look-up of a session. A fallback page makes them too. */
@@ -47,7 +48,28 @@ function makesOnly(keys: ReadonlySet<string>, { requests }: RouteSide): boolean 
   );
 }
 
-export function differInSize(...samples: readonly RouteSide['requests'][]): boolean {
-  const sizes = samples.map((requests) => highMedianOf(requests.flatMap(({ responseBytes }) => responseBytes ?? [])));
+/** Two responses may be of about one size by chance. Their calls then tell them apart. */
+function isOtherResponse({ base, head }: CountedRoute): boolean {
+  if (differInSize(base.requests, head.requests)) return true;
+  return Math.abs(findSize(base.requests) - findSize(head.requests)) > 0 && differInCalls(base.requests, head.requests);
+}
+
+function findSize(requests: readonly SingleRequest[]): number {
+  return highMedianOf(requests.flatMap(({ responseBytes }) => responseBytes ?? []));
+}
+
+export function differInSize(ones: readonly SingleRequest[], others: readonly SingleRequest[]): boolean {
+  const sizes = [ones, others].map(findSize);
   return Math.max(...sizes) > MIN_SIZE_FACTOR * Math.min(...sizes);
+}
+
+export function differInCalls(ones: readonly SingleRequest[], others: readonly SingleRequest[]): boolean {
+  const known = new Set(ones.map(describeCalls));
+  return !others.some((each) => known.has(describeCalls(each)));
+}
+
+/** A page that looks its path up runs the same query for a made-up one, but finds no row. */
+function describeCalls({ calls }: SingleRequest): string {
+  const kinds = calls.filter(isCounted).map((call) => `${callKey(call)} ${call.rows === 0}`);
+  return [...new Set(kinds)].sort().join('\n');
 }

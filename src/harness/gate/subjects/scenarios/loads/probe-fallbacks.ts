@@ -5,17 +5,16 @@
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
 import type { SingleRequest } from '../../../../observe/calls/attribution.ts';
-import { isCounted, routeKey } from '../../../../observe/calls/call.ts';
-import { callKey } from '../../../../result/parts/calls.ts';
+import { routeKey } from '../../../../observe/calls/call.ts';
 import type { CountingPass } from '../../../../run/turns.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { blaming } from '../both-sides.ts';
-import type { CountedRoute } from '../counts/counted-routes.ts';
+import type { CountedRoute, RouteSide } from '../counts/counted-routes.ts';
 import { SideLauncher } from '../side-launcher.ts';
 import { toCountable } from '../turn-plan.ts';
 import { type LoadContext, makeSurroundings } from './count-load.ts';
-import { differInSize } from './fallback-routes.ts';
+import { differInCalls, differInSize } from './fallback-routes.ts';
 
 /** The first request may fill a cache, or meet a timer. */
 const DECOYS = 3;
@@ -48,17 +47,19 @@ export async function probeFallbacks(
     for (const route of routes) if (await blaming(side, surroundings, sendDecoys(pass, route, test))) found.push(route);
     return found;
   };
-  const hasSizeOf = (side: Side, route: CountedRoute, decoy: SingleRequest): boolean =>
-    !differInSize(route[side].requests, [decoy]);
+  const resembles = ({ requests }: RouteSide, decoy: SingleRequest): boolean =>
+    !differInSize(requests, [decoy]) && !differInCalls(requests, [decoy]);
   try {
-    const unknown = await select(
-      other,
-      suspects,
-      (route, decoy) =>
-        hasSizeOf(other, route, decoy) && route[other].requests.some((each) => describeCalls(each) === describeCalls(decoy)),
-    );
+    const unknown = await select(other, suspects, (route, decoy) => resembles(route[other], decoy));
     // A route with a parameter, such as /search/WORD, serves made-up paths too. Their response has then changed with the route's.
-    return await select(owner, unknown, (route, decoy) => hasSizeOf(other, route, decoy) && !hasSizeOf(owner, route, decoy));
+    const found = await select(
+      owner,
+      unknown,
+      (route, decoy) => !differInSize(route[other].requests, [decoy]) && !resembles(route[owner], decoy),
+    );
+    for (const { name } of found)
+      context.onNote?.(`${other.toUpperCase()} responds to ${name} with its fallback page, as it does to a made-up path.`);
+    return found;
   } catch (error) {
     if (!(error instanceof ExperimentError)) throw error;
     context.onNote?.(`The search for a fallback page failed, so all routes are compared: ${error.message}`);
@@ -80,10 +81,4 @@ async function sendDecoys(pass: CountingPass, route: CountedRoute, test: DecoyTe
     if (decoys.length >= DECOYS || decoys.length > counted.length) break;
   }
   return false;
-}
-
-/** A page that looks its path up runs the same query for a made-up one, but finds no row. */
-function describeCalls({ calls }: SingleRequest): string {
-  const kinds = calls.filter(isCounted).map((call) => `${callKey(call)} ${call.rows === 0}`);
-  return [...new Set(kinds)].sort().join('\n');
 }
