@@ -5,10 +5,11 @@ import { errorMessage } from '../../runtime/error-message.ts';
 import { formatCount, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
-import { routeKey, type SentRequest } from '../observe/calls/call.ts';
+import { routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
 import { renameRequests } from '../observe/calls/request-names.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import { describeSurveyFailures } from '../result/survey-failures.ts';
+import { countCalls, findMissedBranches } from './missed-branches.ts';
 import { MANY_ROUTES } from './pacer.ts';
 import { followPlan, type RoundBatch, type RoundProgress } from './round-plan.ts';
 import { recordRoutes, type RouteState } from './survey-record.ts';
@@ -27,6 +28,8 @@ const RARE_ROUTE_LIMITS = [
   { rounds: 60, ms: 45_000 },
   { rounds: 20, ms: 150_000 },
 ];
+/** A rare branch needs this many requests before it can be told from a timer. */
+const BRANCH_REQUESTS = 4;
 const PROGRESS_MS = 3_000;
 
 export interface SurveyRoutesOptions {
@@ -118,25 +121,37 @@ function planTimeMs(states: readonly RouteState[]): number {
 }
 
 /**
- * Continues a finished survey for the routes that a load has sent, and that were too rare for its rounds. The other routes keep
- * their figures. Never rejects.
+ * Continues a finished survey for the routes and branches that a load has reached, and that were too rare for its rounds. The
+ * other routes keep their figures. Never rejects.
  */
 export async function surveyRareRoutes(
   survey: Survey,
   record: SurveyResult,
   { clock, onProgress, expected = [] }: SurveyRoutesOptions,
+  load?: Traffic,
 ): Promise<SurveyResult> {
+  const branches = load === undefined ? new Map<string, number>() : findMissedBranches(survey.traffic(), load);
+  const listUnseenBranches = (wanted: number): string[] => {
+    const counts = branches.size === 0 ? undefined : countCalls(survey.traffic(), survey.traffic());
+    return [...branches].flatMap(([key, limit]) =>
+      sum(counts?.get(key) ?? [], (count) => Number(count > limit)) < wanted ? key : [],
+    );
+  };
   // A route that only the warm-up has sent, such as a login, does not come again.
   const firstOnly = new Set(record.routes.filter(({ sent }) => sent === 0).map(routeKey));
   let ofLoad = expected;
   const listLacking = (): string[] => {
     const sent = Map.groupBy(survey.traffic().requests, routeKey);
     const wanted = new Set([...sent.keys(), ...ofLoad.map(routeKey)]);
-    return [...wanted].filter((key) => (sent.get(key)?.length ?? 0) < MIN_REQUESTS && (sent.has(key) || !firstOnly.has(key)));
+    const rare = [...wanted].filter(
+      (key) => (sent.get(key)?.length ?? 0) < MIN_REQUESTS && (sent.has(key) || !firstOnly.has(key)),
+    );
+    return [...rare, ...listUnseenBranches(BRANCH_REQUESTS)];
   };
   const routes = new Set(listLacking());
   if (routes.size === 0 || routes.size > MANY_ROUTES || record.problem !== undefined) return record;
-  onProgress(`surveying ${plural(routes.size, 'route')} that only some iterations send`);
+  const why = branches.size > 0 ? 'whose counts varied under load' : 'that only some iterations send';
+  onProgress(`surveying ${plural(routes.size, 'route')} ${why}`);
   const startMs = clock.now();
   const first = { rounds: 1 };
   const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> => {
@@ -152,9 +167,16 @@ export async function surveyRareRoutes(
   // The run reports an interrupt or a failed generator itself.
   await followPlan(clock, { first, planMore }, () => survey.playRound({ routes })).catch(() => {});
   const settled = new Map(record.routes.flatMap((route) => (route.sent < MIN_REQUESTS ? [] : [[routeKey(route), route]])));
-  return {
-    ...record,
-    durationMs: record.durationMs + clock.now() - startMs,
-    routes: recordRoutes(await survey.read(), expected).map(({ route }) => settled.get(routeKey(route)) ?? route),
+  const durationMs = record.durationMs + clock.now() - startMs;
+  const latest = recordRoutes(await survey.read(), expected);
+  const unseen = listUnseenBranches(1);
+  const choose = ({ route }: RouteState): RouteState['route'] => {
+    const earlier = settled.get(routeKey(route)) ?? route;
+    const limit = branches.get(routeKey(route));
+    if (limit === undefined) return earlier;
+    if (!unseen.includes(routeKey(route))) return route;
+    const open = `some of its requests under load made over ${Math.floor(limit)} queries or calls, and no single request did`;
+    return { open, ...earlier };
   };
+  return { ...record, durationMs, routes: latest.map(choose) };
 }

@@ -206,6 +206,11 @@ export class RunCalls implements Listener, SurveyLinks {
       .filter((each) => (this.#isLoading ? this.#liveRoutes.isShown(each) : !(this.#expectsPass && isRareRoute(each))));
   }
 
+  /** Returns the requests and calls of the load. Paths still have their values. */
+  readLoad(): Traffic | undefined {
+    return this.#load?.traffic();
+  }
+
   /** @param surveyed the survey's traffic, with wall times. Its names are settled first, so those of the load reflect both */
   analyse(surveyed?: Traffic): CallAnalysis {
     const load = this.#load && nameTraffic(this.#load.traffic(), this.routeNames);

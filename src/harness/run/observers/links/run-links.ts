@@ -84,7 +84,9 @@ export class RunLinks implements Observer {
     if (countCalls && isWhole(run) && this.#surveyed === undefined) await this.#survey(run);
     if (!isWhole(run) || this.#surveyed === undefined) return;
     const { survey, record } = this.#surveyed;
-    this.#surveyed = { survey, record: await surveyRareRoutes(survey, record, listSurveyOptions(run, this.#calls)) };
+    // During a fault, retries would look like a branch.
+    const load = run.measured.faults.length === 0 ? this.#calls?.readLoad() : undefined;
+    this.#surveyed = { survey, record: await surveyRareRoutes(survey, record, listSurveyOptions(run, this.#calls), load) };
   }
 
   finish({ scenario, system, options }: LaunchedRun): Observation {
