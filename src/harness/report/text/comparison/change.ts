@@ -142,7 +142,8 @@ const MAX_CAUSE_LENGTH = 160;
 export function nameCause(cause: GateCause): Phrase {
   if (cause.issuedAt === undefined) return nameWithoutLine(cause);
   const { file, line, foundBy, caller } = cause.issuedAt;
-  const from = caller === undefined ? '' : phrase`, called from ${quoteName(placeOf(caller))}`;
+  const from =
+    caller === undefined || placeOf(caller) === `${file}:${line}` ? '' : phrase`, called from ${quoteName(placeOf(caller))}`;
   return phrase`${nameWithoutLine(cause)} (${foundBy === 'diff' ? 'probably ' : ''}${quoteName(`${file}:${line}`)}${from})`;
 }
 
