@@ -36,7 +36,10 @@ test.for([
   ],
 ])('the survey goes on after a loop in the load, and finds %d more queries', async ([more, expected, open]) => {
   const { survey, record, clock } = await surveySimulation({
-    routes: [{ statements: 3, durationMs: 8, more: (round) => (round % 5 === 4 ? more : 0) }],
+    routes: [
+      { statements: 3, durationMs: 8, more: (round) => (round % 5 === 4 ? more : 0) },
+      { statements: 1, durationMs: 8 },
+    ],
   });
   expect(record.routes[0].figures.statements.max).toBe(3);
   const surveying = surveyRareRoutes(survey, record, { clock, onProgress() {} }, makeLoad([3, 15, 3]));

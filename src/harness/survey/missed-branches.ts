@@ -3,7 +3,7 @@
 import { largestOf } from '../../runtime/intervals.ts';
 import { countLimit } from '../compare/figures/count-rule.ts';
 import { Background } from '../observe/calls/background.ts';
-import { type Call, isCounted, routeKey, type Traffic } from '../observe/calls/call.ts';
+import { type Call, isCounted, liesWithin, routeKey, type Traffic } from '../observe/calls/call.ts';
 import { attributeInOrder } from '../observe/calls/calls-in-order.ts';
 import { callKey } from '../result/parts/calls.ts';
 
@@ -34,9 +34,12 @@ export function countCalls(traffic: Traffic, surveyed: Traffic): Map<string, num
   const requests = traffic.requests.flatMap((request, at) => {
     const isAlone = request.fromMs >= busyUntilMs && request.toMs <= (traffic.requests[at + 1]?.fromMs ?? Infinity);
     busyUntilMs = Math.max(busyUntilMs, request.toMs);
-    return isAlone ? { ...request, service: services.get(routeKey(request)) } : [];
+    const isRecorded = isAlone && traffic.complete.some((each) => liesWithin(request, each));
+    return isRecorded ? { ...request, service: services.get(routeKey(request)) } : [];
   });
-  const byRoute = Map.groupBy(attributeInOrder({ ...traffic, requests }), routeKey);
+  // The time after a response does not count here, so its record may have gaps.
+  const complete = [{ fromMs: -Infinity, toMs: Infinity }];
+  const byRoute = Map.groupBy(attributeInOrder({ ...traffic, requests, complete }), routeKey);
   return new Map(
     [...byRoute].map(([key, own]) => [
       key,
