@@ -114,3 +114,44 @@ test("a malformed request gets the server's own response", async () => {
   await respond('HTTP/1.1 400 Bad Request\r\n\r\n');
   expect(seen).toMatchObject({ byServer: malformed, byClient: expect.stringContaining('400') });
 });
+
+test('a head and its body reach the server together, unless the body is slow', async () => {
+  const head = 'POST /a HTTP/1.1\r\ncontent-length: 2\r\n\r\n';
+  const { seen, clock, admit, send, respond } = open(head);
+  await admit();
+  expect(seen.byServer).toBe('');
+  await send('{}');
+  await admit();
+  await respond(OK);
+  await send(head);
+  clock.fireNext();
+  await admit();
+  expect(seen.byServer).toBe(`${head}{}${head}`);
+});
+
+test('a request that closely follows an unannounced close gets a new connection', async () => {
+  const { seen, servers, browser, clock, admit, send, respond } = open(GET);
+  await admit();
+  servers[0]?.end(OK);
+  await settle();
+  await send(GET);
+  await admit();
+  await respond(OK);
+  expect(seen.byClient).toBe(OK + OK);
+  servers[1]?.end();
+  await settle();
+  clock.fireNext();
+  await settle();
+  expect(browser.readableEnded).toBe(true);
+});
+
+test.for([OK.replace('\r\n', '\r\nconnection: close\r\n'), 'HTTP/1.1 200 OK\r\n\r\nok', ''])(
+  'a close after %j reaches the client at once',
+  async (response) => {
+    const { servers, browser, admit } = open(GET);
+    await admit();
+    servers[0]?.end(response);
+    await settle();
+    expect(browser.readableEnded).toBe(true);
+  },
+);

@@ -20,6 +20,9 @@ interface Exchange extends Http1Exchange {
   bodyBytes: number;
   responseBytes: number;
   isStream: boolean;
+  isLastOfConnection: boolean;
+  /** Present while the request waits for its body. */
+  onBodyEnd?: (() => void) | undefined;
   end?: EndRequest | undefined;
 }
 
@@ -28,6 +31,13 @@ const MAX_HELD_BYTES = 2 ** 18;
 /** A server goes on working when its client has left, so the request keeps its turn. A long poll must still be closed. */
 const ABANDONED_WAIT_MS = 2_000;
 
+/** A server may close the connection if it responds before the body has arrived, so a head waits this long for its body. */
+const BODY_WAIT_MS = 100;
+/** The client learns of a closed connection later than without a proxy. For this long, its next request gets a new one. */
+const LINGER_MS = 1_000;
+
+const ENDS_CONNECTION = /^[^\n]*HTTP\/1\.0|\nconnection:[^\n]*close/i;
+const findExpectation = createHeaderFinder('expect');
 const findDestination = createHeaderFinder('sec-fetch-dest');
 const findContentType = createHeaderFinder('content-type');
 
@@ -36,6 +46,7 @@ export class HeldConnection {
   readonly #exchanges = new Http1Exchanges<Exchange>({
     onRequest: (method, target, head) => this.#begin(method, target, head),
     onResponse(exchange, head) {
+      exchange.isLastOfConnection ||= ENDS_CONNECTION.test(head);
       exchange.isStream = exchange.status === SWITCHING_PROTOCOLS || /^text\/event-stream/i.test(findContentType(head) ?? '');
     },
     onBody(sender, exchange, bytes) {
@@ -53,6 +64,8 @@ export class HeldConnection {
   #current: Exchange | undefined;
   #isWaiting = false;
   #isHttp = true;
+  /** Whether the last response was complete, and let the client expect that the connection stays open. */
+  #isReusable = false;
   #hasClientEnded = false;
 
   /** @param first the bytes that were read to recognise the protocol */
@@ -74,6 +87,7 @@ export class HeldConnection {
 
   #advance(): void {
     this.#parseRequest();
+    if (this.#exchanges.sending === undefined || (this.#current?.bodyBytes ?? 0) > MAX_HELD_BYTES) this.#current?.onBodyEnd?.();
     const server = this.#isWaiting ? undefined : this.#server;
     const hasPartOfHead = this.#isHttp && this.#exchanges.requests.place === 'head' && this.#exchanges.requests.begun !== '';
     if (server !== undefined && !hasPartOfHead) for (const bytes of this.#held.splice(0)) server.write(bytes);
@@ -107,14 +121,30 @@ export class HeldConnection {
   }
 
   #begin(method: string, target: string, head: string): Exchange {
-    const exchange: Exchange = { method, status: 0, body: [], bodyBytes: 0, responseBytes: 0, isStream: false };
+    const exchange: Exchange = {
+      method,
+      status: 0,
+      body: [],
+      bodyBytes: 0,
+      responseBytes: 0,
+      isStream: false,
+      isLastOfConnection: ENDS_CONNECTION.test(head),
+    };
     const readBody = () => (exchange.bodyBytes > MAX_HELD_BYTES ? undefined : Buffer.concat(exchange.body));
     this.#current = exchange;
     this.#isWaiting = true;
-    void this.#options.admit({ method, target, destination: findDestination(head), readBody }).then((end) => {
-      exchange.end = end;
-      return this.#send();
-    });
+    this.#isReusable = false;
+    const askForTurn = (): void => {
+      cancel();
+      exchange.onBodyEnd = undefined;
+      void this.#options.admit({ method, target, destination: findDestination(head), readBody }).then((end) => {
+        exchange.end = end;
+        return this.#send();
+      });
+    };
+    const cancel = this.#options.clock.schedule(BODY_WAIT_MS, askForTurn);
+    if (findExpectation(head) === undefined) exchange.onBodyEnd = askForTurn;
+    else askForTurn();
     return exchange;
   }
 
@@ -147,13 +177,24 @@ export class HeldConnection {
       server.destroy();
       if (this.#isWaiting) return;
       this.#endRequest();
-      client.end(() => client.destroy());
+      this.#passServerEnd();
     };
     server.on('end', follow).on('close', follow).resume();
   }
 
+  #passServerEnd(): void {
+    const { client, clock } = this.#options;
+    const close = (): void => {
+      if (this.#server === undefined && !this.#isWaiting) client.end(() => client.destroy());
+    };
+    const isIdle = this.#isHttp && this.#isReusable && this.#exchanges.sending === undefined;
+    if (isIdle && !this.#hasClientEnded) clock.scheduleBackground(LINGER_MS, close);
+    else close();
+  }
+
   #countResponse(exchange: Exchange, size: number, isLast: boolean): boolean {
     exchange.responseBytes += size;
+    this.#isReusable = isLast && !exchange.isLastOfConnection;
     if (exchange.status === SWITCHING_PROTOCOLS) this.#isHttp = false;
     if (exchange === this.#current && (isLast || exchange.isStream)) this.#endRequest();
     return this.#isHttp;

@@ -19,7 +19,8 @@ const startServer = (env) => start(['node', 'server.cjs'], env);
 const get = async (path, origin = process.env.WINDTUNNEL_URL ?? 'http://localhost:3000') => (await fetch(origin + path)).text();
 `;
 
-export const TESTS = ['--tests', 'node tests/api.mjs'];
+/** The long wait keeps the counts exact on a busy machine. */
+export const TESTS = ['--tests', 'node tests/api.mjs', '--tests-wait=1m'];
 
 export function makeProject(tests: string, user?: number) {
   const cwd = makeTemporaryFolder('suite');
