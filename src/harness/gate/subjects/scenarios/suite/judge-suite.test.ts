@@ -68,3 +68,11 @@ test('queries that are only in doubt are not reported as saved', async () => {
   );
   expect(judgeSuiteRun({ base, head }, { scenario: 'shop', thresholds: [] })).toEqual([]);
 });
+
+test('a rise within the limit is listed, also for a single request', async () => {
+  const { reading: base } = await simulateSuite(send(1));
+  const { reading: head } = await simulateSuite(({ get }) => get('/a', 4, { bytes: 101 }));
+  expect(judgeSuiteRun({ base, head }, { scenario: 'shop', thresholds: [] })).toMatchObject([
+    { verdict: 'same', base: 1, head: 4 },
+  ]);
+});

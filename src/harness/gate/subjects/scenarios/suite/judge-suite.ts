@@ -72,7 +72,12 @@ export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSu
       ? certain
       : [...certain, ...ofHighest.filter(isFlagged).map((each) => ({ ...each, ...IN_DOUBT }))];
   });
-  return selectWorstOfEach(subjects);
+  return selectWorstOfEach(subjects.filter((each) => !isChanceOfSize(each)));
+}
+
+/** Ids and dates change the size of a response, which few requests cannot tell from a real change. */
+function isChanceOfSize({ verdict, unit, counted }: GateSubject): boolean {
+  return verdict === 'same' && unit === 'bytes' && (counted?.requests ?? 0) < MIN_FOR_TYPICAL;
 }
 
 /** Keeps the rises that all runs have, as far as they have sent the route. @param runs the subjects and the routes of each run */
@@ -115,7 +120,10 @@ function compare(samples: Samples, limitFor: LimitRule): SampleComparison {
   const { change } = compareSamples(samples, limitFor);
   const isClear =
     change !== undefined && (change.isCertain || (fewest >= MIN_FOR_TYPICAL && quantileOf(after, 0) > limitFor(change.base)));
-  return { change: isClear ? { ...change, isCertain: true } : undefined, hasOutlier: false };
+  if (isClear) return { change: { ...change, isCertain: true }, hasOutlier: false };
+  // Tests have little data, so a rise within the limit may be a loop. It is listed if every request has it.
+  const lowest = fewest === 0 ? base : quantileOf(after, 0);
+  return { change: lowest > base ? { base, head: lowest, isCertain: true } : undefined, hasOutlier: false };
 }
 
 /** The median of unlike requests jumps with one retry, so a count that some request of BASE has too explains no rise. */
