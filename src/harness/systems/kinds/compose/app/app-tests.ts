@@ -10,7 +10,7 @@ import { hideSecrets } from '../../../../../runtime/secrets.ts';
 import type { CallSource } from '../../../../links/call-report.ts';
 import { LogFile } from '../../../members/log-file.ts';
 import type { MemberProfiling } from '../../../members/member-profiling.ts';
-import { LastLines, readLines } from '../../../members/output-lines.ts';
+import { readLines } from '../../../members/output-lines.ts';
 import type { ChildHandle } from '../../../members/process-handle.ts';
 import { connectPaused } from '../../../namespaces/peer-connect.ts';
 import { refuseEngine } from '../../../suite/engine-refusal.ts';
@@ -25,6 +25,7 @@ import type { AppFiles } from './app-files.ts';
 import type { AppMember } from './app-member.ts';
 import type { AppNetwork } from './app-network.ts';
 import type { AppPlan, AppRoute, TestsPlan } from './plan.ts';
+import { SuiteTail } from '../../../suite/suite-tail.ts';
 
 export interface AppTestsOptions {
   readonly plan: AppPlan;
@@ -185,7 +186,7 @@ export class AppTests implements TestSuite, AsyncDisposable {
     const { member, tests, files, clock } = this.#options;
     await using cleanup = createCleanup();
     const log = cleanup.adopt(new LogFile(join(folder, SUITE_LOG)), (each) => each.close());
-    const tail = new LastLines();
+    const tail = new SuiteTail();
     const keep = (line: string): void => {
       this.#activeMs = clock.now();
       files.hear(line);
