@@ -222,6 +222,7 @@ function quotations(
       .filter((line) => line.trim() !== '')
       .map((line) => clip(fold(`      ${line}`, width), MAX_SENTENCE_LINES, width)),
   });
+  const ofTests = quoted(survey?.suite?.lastLines ?? [], ['    the last lines of the tests:']);
   const [reason = '', ...output] = statusReason.split('\n');
   // Introduce the program's output with the last sentence of the reason, because that sentence says whose output follows. The
   // verdict shows the whole reason.
@@ -240,6 +241,7 @@ function quotations(
         quoted(lastLines.slice(-MAX_QUOTED_LINES), [`    the last lines of ${member} in the ${pass}:`]),
       ),
     quoted(output.slice(-MAX_QUOTED_LINES), source),
-    quoted(survey?.suite?.lastLines ?? [], ['    the last lines of the tests:']),
+    // One item, because a short screen would cut off the last lines first.
+    { ...ofTests, rank: RANK.cause, items: ofTests.items.length === 0 ? [] : [ofTests.items.flat()] },
   ];
 }
