@@ -20,6 +20,7 @@ test.for<[string, string, string, string | undefined]>([
   ['has two old copies', QUERY, `${QUERY}\n${QUERY}`, undefined],
   ['an ORM writes', 'class Item {}', "import { Item } from 'x'\nclass Item {}\nawait order.getItems()", '3 diff'],
   ['two new lines may issue', '', 'Item.find()\norder.items', undefined],
+  ['a new loop issues', '', 'for (const item of items) {\nawait getItem(item.id)\n}', '2 diff'],
 ])('a query that %s', async ([, before, after, expected]) => {
   using repository = new GatedRepository();
   const checkout = repository.folder;

@@ -12,6 +12,7 @@ const SOURCE = /\.([cm]?[jt]sx?|py|rb|go|java|kt|scala|cs|php|rs|exs?|sql|xml)$/
 const NOT_PROFILED = /\.(rb|go|cs|php|rs|exs?)$/;
 const NOT_SERVED = /(^|[/._])(tests?|specs?|docs?|migrations?|migrate|fixtures|vendor|node_modules)[/._]/i;
 const COMMENT_OR_IMPORT = /^(\/\/|\/?\*|#|--|import |from \S+ import |use |using )/;
+const LOOP_HEAD = /^(async )?(for|foreach|while)\b.*[{:)]$|\.(map|forEach|each)\b.*([{|]|=>)$/;
 const PLACEHOLDER = /\?|\$\d+|…|\.{3}/;
 const WORD = /[a-z_]\w*/g;
 const MIN_WORDS = 3;
@@ -60,10 +61,10 @@ export async function findChangedMention(statement: string, trees: Trees, clock:
       ?.replace(/(ies|s)$/, '') ?? '';
   if (model.length < 3) return undefined;
   const lines = (await readFilesWith([model], 'changed', trees, clock)).flat();
-  return selectOnly(
-    lines.filter(({ isNew, text }) => isNew && text.toLowerCase().includes(model)),
-    'diff',
-  );
+  const mentions = lines.filter(({ isNew, text }) => isNew && text.toLowerCase().includes(model));
+  // The head of a loop over some rows names their model too.
+  const inBodies = mentions.filter(({ text }) => !LOOP_HEAD.test(text));
+  return selectOnly(mentions, 'diff') ?? selectOnly(inBodies, 'diff');
 }
 
 /** Whether all changed code is in languages in which no profiler can find the line of a call. */
