@@ -152,6 +152,16 @@ test.skipIf(jaegerMissing() !== undefined)("Jaeger gets each route's worst reque
   expect(JSON.stringify(await jaeger.traces('app'))).not.toContain('swordfish');
 });
 
+test('a suite that fails only with profilers passes in a second run', NIGHTLY, async () => {
+  const { run } = makeProject(
+    "await startStore(); await startServer(); await get('/a?queries=9'); await get('/b'); assert.ok(!/--require/.test(process.env.NODE_OPTIONS));",
+  );
+  const { code, output, queries } = await run('run', ...TESTS);
+  expect(code, output).toBe(0);
+  expect(queries).toMatchObject({ 'GET /a': [9, 9] });
+  expect(output).toContain('passed only in a second run');
+});
+
 test('a failed suite gives its table, with a server on ::1', NIGHTLY, async () => {
   const { run } = makeProject(
     "await startStore(); await startServer({ HOST: '::1' }); await get('/a?queries=1', 'http://[::1]:3000'); assert.fail('wrong total');",

@@ -16,7 +16,8 @@ import { blameForDeaths, withNotes, withPassFailures } from '../pass-failures.ts
 import type { RunScenarioOptions } from '../run-options.ts';
 import { failedResult } from '../scenario-result.ts';
 import { areProfilesOff } from '../steps/with-profiler.ts';
-import { type PlayedSuite, playSuite } from './play-suite.ts';
+import type { PlayedSuite } from './play-suite.ts';
+import { playWithRetry } from './retry-suite.ts';
 import { analyseSuiteCalls } from './suite-calls.ts';
 
 /** Rejects like `playSuite`. */
@@ -24,7 +25,7 @@ export async function runSuite(scenario: ValidScenario, options: RunScenarioOpti
   const { seed, clock, signal, folder } = options;
   await using traces =
     options.traces?.destination && (await RunTraces.start({ ...options.traces, clock, scenario, random: new Random(seed) }));
-  const played = await playSuite(scenario, { ...options, isSurveyed: true });
+  const played = await playWithRetry(scenario, options);
   const calls = analyseSuiteCalls(played);
   const { statusReason: _, ...empty } = failedResult(scenario, seed, played.startedWallMs, '');
   const result: ScenarioResult = {
@@ -33,7 +34,7 @@ export async function runSuite(scenario: ValidScenario, options: RunScenarioOpti
     ...(signal.aborted && { statusReason: 'interrupted by the user' }),
     nodes: [...played.members],
     durationMs: played.durationMs,
-    survey: recordSuite(played, scenario.name),
+    survey: recordSuite(played, played.folder),
     ...(calls.result && { calls: calls.result }),
     ...(traces && { traces: await traces.exportCalls(calls, folder) }),
   };
@@ -71,12 +72,12 @@ function adviseOnOverlap({ rushed, totals }: PlayedSuite): string[] {
   ];
 }
 
-function adviseOnFailure({ problems, end }: PlayedSuite, options: RunScenarioOptions): string[] {
+function adviseOnFailure({ problems, end, profiled }: PlayedSuite, options: RunScenarioOptions): string[] {
   if (options.signal.aborted || end.hasAskedForDocker || !problems.some(({ kind }) => kind === 'failed')) return [];
   const differences = [
     ...(end.isPrivate ? ['they reach no server outside the run'] : []),
     'their requests wait for each other, which fewer workers avoid',
-    ...(areProfilesOff(options) ? [] : ['servers have profilers, unless you set WINDTUNNEL_PROFILES=off']),
+    ...(areProfilesOff(options) || profiled.length > 0 ? [] : ['servers have profilers, unless you set WINDTUNNEL_PROFILES=off']),
   ];
   return [`if the tests pass without Windtunnel, this differs here: ${differences.join('; ')}`];
 }
