@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeCalls, makeRequests } from '../../../../observe/calls/testing/builders.ts';
 import { repeat, type SimulatedSuite, simulateSuite } from '../../../../survey/testing/simulated-suite.ts';
 import { isFlagged } from '../counts/judge-ranges.ts';
+import { readingOf } from '../testing/counted.ts';
 import { confirmRises, judgeSuiteRun } from './judge-suite.ts';
 
 type Tests = (suite: SimulatedSuite) => Promise<unknown>;
@@ -75,4 +77,13 @@ test('a rise within the limit is listed, also for a single request', async () =>
   expect(judgeSuiteRun({ base, head }, { scenario: 'shop', thresholds: [] })).toMatchObject([
     { verdict: 'same', base: 1, head: 4 },
   ]);
+});
+
+test.for([
+  [5, ['same']],
+  [45, []],
+])('a query at %d ms of a request of 10 ms, which HEAD lacks, gives the verdicts %j', ([atMs, verdicts]) => {
+  const read = (more) => readingOf(makeRequests(9, { fromMs: 0, toMs: 10, calls: [...makeCalls(4, { fromMs: 1 }), ...more] }));
+  const readings = { base: read(makeCalls(1, { name: 'DELETE users', fromMs: atMs })), head: read([]) };
+  expect(judgeSuiteRun(readings, { scenario: 'shop', thresholds: [] }).map(({ verdict }) => verdict)).toEqual(verdicts);
 });

@@ -62,7 +62,9 @@ export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSu
     const highest = lowest.map(includeDoubtful);
     const hasOpened = lowest.some((each) => listNewConnections(each).length > 0);
     const head = hasOpened ? route.head.requests : route.head.requests.map((each) => withoutSetUp(each, openings));
-    const ofLowest = judge(route, lowest, head);
+    // A late call falls into its request's turn in only some runs. A repeat tests a rise, but nothing tests the other changes.
+    const ofEarly = judge(route, lowest.map(withoutLateCalls), head.map(withoutLateCalls));
+    const ofLowest = judge(route, lowest, head).filter((each) => isFlagged(each) || ofEarly.some(({ id }) => id === each.id));
     const ofHighest = judge(route, highest, head.map(includeDoubtful));
     // The same timers run on both sides, so a change must show at both ends of the ranges.
     const certain = ofLowest.filter((each) =>
@@ -73,6 +75,10 @@ export function judgeSuiteRun(readings: PassReadings, rules: SuiteRules): GateSu
       : [...certain, ...ofHighest.filter(isFlagged).map((each) => ({ ...each, ...IN_DOUBT }))];
   });
   return selectWorstOfEach(subjects.filter((each) => !isChanceOfSize(each)));
+}
+
+function withoutLateCalls(request: SingleRequest): SingleRequest {
+  return { ...request, calls: request.calls.filter(({ fromMs }) => fromMs <= request.toMs) };
 }
 
 /** Ids and dates change the size of a response, which few requests cannot tell from a real change. */
