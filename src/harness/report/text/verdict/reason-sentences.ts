@@ -10,7 +10,7 @@ import { isWarning, reasonsFor } from '../../../verdict/decide.ts';
 import { mostFrequentFailure } from '../figures/failures.ts';
 import { noSuccessWords } from '../figures/loads-table.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
-import { observedText, shownThresholds, warmUpWarning } from './threshold-table.ts';
+import { observedText, labelThresholds, warmUpWarning } from './threshold-table.ts';
 import { describeNoProgress, describeOutage, describeStillSlow, describeSubjectReason } from './subject-sentences.ts';
 import { checkedWords } from './verdict-lines.ts';
 import { theLoad } from '../../../result/shown-names.ts';
@@ -102,7 +102,7 @@ function describeCheck({ kind, check: at }: ReasonOf<'violation'>, { checks, che
 }
 
 function describeThreshold(reason: ReasonOf<'threshold'>, scenario: ScenarioResult): string {
-  const result = known(shownThresholds(scenario)[reason.threshold], 'the threshold of a reason');
+  const result = known(labelThresholds(scenario)[reason.threshold], 'the threshold of a reason');
   const { label, threshold, observed, note } = result;
   // If nothing was observed, show the threshold's note instead of the value, because only the note explains the result.
   const why = observed === undefined ? (note ?? observedText(result)) : observedText(result);

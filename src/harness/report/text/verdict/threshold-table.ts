@@ -20,20 +20,25 @@ export interface ShownThreshold extends ThresholdResult {
   readonly isUnjudged: boolean;
 }
 
-/**
- * Returns the thresholds for display. Counts in their notes get the words 'after the warm-up', because the tables include the
- * warm-up and thresholds do not.
- */
+/** Returns the thresholds for display, and marks those that the verdict has left open. */
 export function shownThresholds(scenario: ScenarioResult): ShownThreshold[] {
   const topics = new ScenarioTopics(scenario.name);
   const answers = Map.groupBy(
     answerScenario(scenario, [scenario], () => ''),
     ({ name }) => name,
   );
-  const thresholds = scenario.thresholds.map((each) => {
+  return labelThresholds(scenario).map((each) => {
     const isOpen = answers.get(topics.threshold(each).name)?.some(({ answer }) => answer === 'not answered') === true;
-    return { ...each, label: labelMetric(each.metric, scenario), isUnjudged: each.passed && isOpen };
+    return { ...each, isUnjudged: each.passed && isOpen };
   });
+}
+
+/**
+ * Gives the thresholds their labels. Counts in their notes get the words 'after the warm-up', because the tables include the
+ * warm-up and thresholds do not.
+ */
+export function labelThresholds(scenario: ScenarioResult): Omit<ShownThreshold, 'isUnjudged'>[] {
+  const thresholds = scenario.thresholds.map((each) => ({ ...each, label: labelMetric(each.metric, scenario) }));
   if (!scenario.statistics.some(({ phase }) => phase === 'warmup')) return thresholds;
   return thresholds.map((each) =>
     each.note === undefined || /[{,]\s*phase\s*:/.test(each.metric) || each.note.includes('warm-up')
