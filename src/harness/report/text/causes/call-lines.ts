@@ -44,10 +44,8 @@ export function callSentences(scenario: ScenarioResult, onlyFailing = false): st
         const [worst] = calls.byName
           .filter((each) => each.from === from && each.to === to && each.errors > 0)
           .sort((a, b) => b.errors - a.errors);
-        const [mean, failed] = [
-          meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`,
-          `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${shortenStatement(worst.name)}\``}`,
-        ];
+        const mean = meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`;
+        const failed = `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${shortenStatement(worst.name)}\``}`;
         return `${from} → ${to}: ${plural(count, 'call')}${where}${mean}${errors > 0 ? failed : ''}`;
       }),
   ];
