@@ -152,13 +152,14 @@ test.skipIf(jaegerMissing() !== undefined)("Jaeger gets each route's worst reque
   expect(JSON.stringify(await jaeger.traces('app'))).not.toContain('swordfish');
 });
 
-test('a suite that fails only with profilers passes in a second run', NIGHTLY, async () => {
+test('a suite that fails only with profilers is undecided, and gives its table', NIGHTLY, async () => {
   const { run } = makeProject(
     "await startStore(); await startServer(); await get('/a?queries=9'); await get('/b'); assert.ok(!/--require/.test(process.env.NODE_OPTIONS));",
   );
   const { code, output, queries } = await run('run', ...TESTS);
-  expect(code, output).toBe(0);
+  expect(code, output).toBe(96);
   expect(queries).toMatchObject({ 'GET /a': [9, 9] });
+  expect(output).toContain('WINDTUNNEL_PROFILES=off');
   expect(output).toContain('passed only in a second run');
 });
 

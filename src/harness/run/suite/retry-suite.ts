@@ -31,6 +31,11 @@ export async function playWithRetry(scenario: ValidScenario, options: RunScenari
       ...first,
       notes: [...first.notes, `the tests did not pass without profilers either: see ${join(folder, SUITE_LOG)}`],
     };
-  const note = `the tests passed only in a second run, without profilers, so no functions or lines are named. If they are flaky, see ${join(first.folder, SUITE_LOG)} for the failure. WINDTUNNEL_PROFILES=off saves the first run`;
-  return { ...second, folder, deaths: [...first.deaths, ...second.deaths], notes: [...second.notes, note] };
+  // One run of each kind cannot tell a profiler's delay from a server that fails at times.
+  const problem = {
+    kind: 'unseen',
+    reason: 'the tests passed only in a second run, without profilers',
+    remedy: `Read the failure in ${join(first.folder, SUITE_LOG)}. If it is a timeout, set WINDTUNNEL_PROFILES=off.`,
+  } as const;
+  return { ...second, folder, deaths: [...first.deaths, ...second.deaths], problems: [problem] };
 }
