@@ -1,10 +1,12 @@
 // A faulty node that Maelstrom must catch. The first node takes all writes and sends copies to the
-// others, which answer reads from the copies that have arrived.
+// others, which answer reads from their copies. A copy takes effect only when the next one of its key arrives,
+// so that reads are stale however quickly the machine delivers messages.
 
 import { createInterface } from 'node:readline';
 import type { Body, Packet } from '../protocol.ts';
 
 const values = new Map<unknown, unknown>();
+const pending = new Map<unknown, unknown>();
 let id = '';
 let peers: readonly string[] = [];
 
@@ -18,8 +20,10 @@ createInterface({ input: process.stdin }).on('line', (line) => {
     id = body['node_id'] as string;
     peers = body['node_ids'] as readonly string[];
     answer({ type: 'init_ok' });
-  } else if (type === 'copy') values.set(key, value);
-  else if (type === 'read') answer(values.has(key) ? { type: 'read_ok', value: values.get(key) } : { type: 'error', code: 20 });
+  } else if (type === 'copy') {
+    if (pending.has(key)) values.set(key, pending.get(key));
+    pending.set(key, value);
+  } else if (type === 'read') answer(values.has(key) ? { type: 'read_ok', value: values.get(key) } : { type: 'error', code: 20 });
   // Forwarded unchanged, so that the answer goes to the client.
   else if (id !== peers[0]) process.stdout.write(`${JSON.stringify({ src, dest: peers[0], body })}\n`);
   else if (type === 'cas' && values.get(key) !== body['from']) answer({ type: 'error', code: 22 });
