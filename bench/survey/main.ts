@@ -9,20 +9,21 @@ import { isInstalled, unpackPackage } from '../peers/peers.ts';
 import { measureFiles } from './files.ts';
 import { measureOverhead } from './overhead.ts';
 import { measureProfiles } from './profiles.ts';
-import { measureTimes } from './time.ts';
+import { measureTimes, ROUTE_COUNTS } from './time.ts';
 
 const HELP = `Measures the two passes of \`windtunnel run compose.yaml\`.
 
 Usage: npm run bench:survey -- [overhead] [time] [profiles] [files] [options]
 
   overhead           throughput and median, beside wrk and autocannon after a plain \`docker compose up\`; needs wrk
-  time               the time and the memory of a survey with 10 and with 200 routes; needs GNU time
+  time               the time and the memory of a survey with 10, 200 and 2,000 routes; needs GNU time
   profiles           the time of a survey with and without CPU profiles
   files              the time that an overlay and a copy of 1 GB of packages add to a start with --app
   (default: all, one after the other)
 
 Options:
   --route NAME       overhead: redis (20 calls) or postgres (5 queries); may be repeated (default: both)
+  --size N           time: 10, 200 or 2000 routes; may be repeated (default: all)
   --rounds N         overhead, profiles and files: number of rounds; intervals need 6 or more (default: 6)
   --seconds N        overhead: duration of each measurement, after a warm-up (default: 4)
   --warm-up N        overhead: seconds of load before a measurement (default: 3)
@@ -43,6 +44,7 @@ const { values, positionals } = parseArgs({
   allowNegative: true,
   options: {
     route: { type: 'string', multiple: true, default: ROUTES },
+    size: { type: 'string', multiple: true, default: ROUTE_COUNTS.map(String) },
     rounds: { type: 'string', default: '6' },
     seconds: { type: 'string', default: '4' },
     'warm-up': { type: 'string', default: '3' },
@@ -66,6 +68,11 @@ async function measure(parts: readonly string[]): Promise<void> {
   const paths = values.route.map((name) =>
     ROUTES.includes(name) ? `/${name}` : refuse(`--route must be ${ROUTES.join(' or ')}, not '${name}'`),
   );
+  const routeCounts = values.size.map((text) =>
+    ROUTE_COUNTS.includes(Number(text))
+      ? Number(text)
+      : refuse(`--size must be one of ${ROUTE_COUNTS.join(', ')}, not '${text}'`),
+  );
   const turns = { rounds: wholeNumber('rounds', values.rounds), hasCombined: values.combined };
   const size = {
     n: wholeNumber('vus', values.vus),
@@ -82,7 +89,7 @@ async function measure(parts: readonly string[]): Promise<void> {
   const load = { server: 'node', loop: 'closed', ...size, folder, program } as const;
   for (const part of ofShop)
     if (part === 'profiles') printTable(await measureProfiles(load, turns.rounds));
-    else printTable(await (part === 'time' ? measureTimes(load) : measureOverhead(paths, load, turns)));
+    else printTable(await (part === 'time' ? measureTimes(load, routeCounts) : measureOverhead(paths, load, turns)));
 }
 
 if (values.help === true) process.stdout.write(HELP);

@@ -24,7 +24,8 @@ const SIZES: readonly Size[] = [
   { routes: 200, rate: 1, goalMs: 90_000 },
   { routes: 2_000, rate: 0.1 },
 ];
-export const MAX_SECONDS = 600;
+export const ROUTE_COUNTS: readonly number[] = [...new Set(SIZES.map(({ routes }) => routes))];
+export const MAX_SECONDS = 3_600;
 /** A slow machine may not carry the short load. The survey's record is complete nevertheless. */
 export const CODES_WITH_RESULT: number[] = [EXIT.passed, EXIT.invalid, EXIT.thresholds];
 
@@ -32,10 +33,13 @@ export const CODES_WITH_RESULT: number[] = [EXIT.passed, EXIT.invalid, EXIT.thre
 export const pathAt = (index: number): string =>
   `/${String(index).replaceAll(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)))}`;
 
-/** Returns a heading, and a row for each size. */
-export async function measureTimes({ folder, program }: Pick<Load, 'folder' | 'program'>): Promise<string[][]> {
+/** Returns a heading, and a row for each size with one of these numbers of routes. */
+export async function measureTimes(
+  { folder, program }: Pick<Load, 'folder' | 'program'>,
+  routeCounts: readonly number[],
+): Promise<string[][]> {
   const rows = [['routes', 'with exact counts', 'single requests', 'requests of the short load', 'time', 'goal', 'peak memory']];
-  for (const { routes, rate, goalMs } of SIZES) {
+  for (const { routes, rate, goalMs } of SIZES.filter((size) => routeCounts.includes(size.routes))) {
     process.stderr.write(`surveying ${routes} routes, with a load of ${rate}/s each\n`);
     const results = mkdtempSync(join(folder, 'windtunnel-'));
     const urls = Array.from({ length: routes }, (_, index) => `--url=${pathAt(index)}`);
