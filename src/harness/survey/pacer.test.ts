@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sleep } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { repeat, requestAt, ticks } from '../observe/calls/testing/builders.ts';
 import { writesAt } from '../observe/ledger/testing/timed-ledger.ts';
@@ -86,4 +87,18 @@ test('links that have failed give no report', async () => {
   const { pacer, links } = create();
   links.read = async () => undefined;
   expect(await pacer.takeReports()).toEqual([]);
+});
+
+test('a slow reading beside the links lengthens only the first pause', async () => {
+  const { pacer, clock } = create();
+  const lengths = [];
+  for (const idleMs of [20, 20, 3]) {
+    const fromMs = clock.now();
+    await runTimers(
+      clock,
+      pacer.pause([], idleMs, () => sleep(clock, 5)),
+    );
+    lengths.push(clock.now() - fromMs);
+  }
+  expect(lengths).toEqual([25, 20, 5]);
 });

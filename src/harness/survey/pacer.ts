@@ -58,6 +58,8 @@ export class Pacer {
   /** The routes that have come after each route, by the length of its series and its key. */
   readonly #afterSeries = new Map<string, Set<string>>();
   #seriesLength = 0;
+  /** The time that the latest `readOthers` of a pause took. */
+  #othersMs = 0;
   /** The requests of the current round that have ended. */
   sentInRound = 0;
 
@@ -117,7 +119,7 @@ export class Pacer {
 
   /**
    * Waits until the services that these requests reached are quiet, and then for `idleMs`.
-   * @param readOthers runs beside each reading of the links, the last of which ends the pause
+   * @param readOthers is timed to end with each wait, so that it adds nothing to the pause
    * @throws the signal's reason
    */
   async pause(requests: readonly SentRequest[], idleMs: number, readOthers?: () => Promise<unknown>): Promise<Pause> {
@@ -126,8 +128,8 @@ export class Pacer {
     const [silenceMs, limitMs] = isAbandoned ? [ABANDONED_SILENCE_MS, ABANDONED_MS] : [TRAILING_MS, MAX_BUSY_MS];
     let busyUntilMs = endedMs;
     for (let untilMs = endedMs + silenceMs + idleMs; ; untilMs = busyUntilMs + silenceMs + idleMs) {
-      await this.#sleepUntil(untilMs);
-      await Promise.all([this.readLinks(), readOthers?.()]);
+      await this.#sleepUntil(untilMs - Math.min(this.#othersMs, idleMs));
+      await Promise.all([this.#timeOthers(readOthers), this.#sleepUntil(untilMs).then(() => this.readLinks())]);
       const heard = this.#listHeard(requests, this.#reports).filter(
         ({ key }) => !this.#endless.has(key) && !(isAbandoned && this.#recurring.has(key)),
       );
@@ -148,6 +150,12 @@ export class Pacer {
     const withEnd = (each: SentRequest): SentRequest =>
       each.outcome === 'abandoned' ? { ...each, quietFromMs: busyUntilMs } : each;
     return { reports: this.#reports.splice(0), requests: requests.map(withEnd) };
+  }
+
+  async #timeOthers(read: (() => Promise<unknown>) | undefined): Promise<void> {
+    const fromMs = this.#clock.now();
+    await read?.();
+    this.#othersMs = this.#clock.now() - fromMs;
   }
 
   async #sleepUntil(wallMs: number): Promise<void> {

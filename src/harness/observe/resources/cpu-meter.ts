@@ -24,6 +24,8 @@ export class CpuMeter {
   #owners = new ProcessOwners();
   /** The seconds of each process's threads that have ended. */
   #endedSeconds = new Map<number, number>();
+  /** The reading that has just ended a measurement. A measurement that begins before the next microtask shares it. */
+  #latest: Map<string, FamilySeconds> | undefined;
 
   /** The first process of a container is known once its engine has reported its usage, which takes up to a second. */
   constructor(members: readonly SeenMember[], signal: AbortSignal) {
@@ -33,14 +35,17 @@ export class CpuMeter {
 
   /** Returns a function that gives the milliseconds of each member since now. Members that cannot be read are absent. */
   start(): () => Map<string, number> {
-    const before = this.#read();
-    return () =>
-      new Map(
-        [...this.#read()].flatMap(([member, after]): [string, number][] => {
+    const before = this.#latest ?? this.#read();
+    return () => {
+      this.#latest = this.#read();
+      queueMicrotask(() => (this.#latest = undefined));
+      return new Map(
+        [...this.#latest].flatMap(([member, after]): [string, number][] => {
           const earlier = before.get(member);
           return earlier === undefined ? [] : [[member, 1_000 * subtractSeconds(after, earlier)]];
         }),
       );
+    };
   }
 
   async #findContainer(member: SeenMember, signal: AbortSignal): Promise<void> {
