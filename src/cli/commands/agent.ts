@@ -31,7 +31,7 @@ const OPTIONS = {
 
 export const agent: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `A run brings its scenario with it, and the agent executes its code: whoever has the token can run any program here.
+  notes: `A run sends its scenario to the agent, which executes that code. Anyone with the agent's token can thus run any program on its machine.
 Scenarios find the packages that are installed in the agent's working directory.
 
 Examples:

@@ -67,7 +67,7 @@ export const cluster: CommandDefinition<typeof OPTIONS> = {
   promote NODE     NODE votes from now on; waits until it has caught up
   remove NODE      NODE leaves the cluster, even if it leads; its process keeps running and can be added again
 
---tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them, other clients need them.
+--tls makes certificates and a token in DIR/tls; 'windtunnel query' finds them by itself, but you must pass them to other clients.
 
 Examples:
   windtunnel cluster up

@@ -60,7 +60,7 @@ Deterministic counts (messages, bytes, fsyncs, frames per operation) are compare
 
 The schema of the JSON is results/comparison.schema.json. Exit codes: 95 when HEAD violates correctness, 94 when a deterministic count rose,
 96 when the results have nothing in common, one is unfinished, or HEAD lacks a count or a verdict on correctness; otherwise 0.
-Scenarios of the reference system are left out if HEAD ran none of them, and the results have something else in common.
+Scenarios of Windtunnel's built-in cluster may be missing from HEAD altogether, if the results share another scenario or benchmark.
 
 Examples:
   windtunnel compare baseline latest

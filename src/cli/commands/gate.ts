@@ -68,8 +68,9 @@ Examples:
   windtunnel gate --base main...
   windtunnel gate compose.yaml --script load.js --base main... --min-change 5ms
   windtunnel gate --base main... --command 'go test -bench . -run NONE' --format markdown`,
-  moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. Each round starts a fresh process for each
-commit. Both run on the same core, and are measured alternately. The gate decides after 10, 20 and 30 rounds, and for huge changes after 4:
+  moreNotes: `Each commit is checked out into a folder of its own, with the dependencies that it asks for. The gate measures in rounds, each with a fresh
+process for each commit. Both processes run on the same core, and are timed alternately. The gate tries to reach one of these verdicts
+after 10, 20 and 30 rounds, or after 4 if the times differ by more than a factor of 1.5:
   slower     more than 3% slower, significant (signed-rank test, 0.5% over all benchmarks and stages), and confirmed by a fresh rerun
   faster     the same rule, in the other direction and without a rerun
   same       the confidence interval lies within 5%; a benchmark with very steady results may end after only 7 rounds
@@ -89,15 +90,18 @@ a fresh system for each commit and runs the whole scenario. The gate judges the 
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
-results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies only until it is merged, that is, while BASE's version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
-An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. Such an entry never expires, unless it has the name "BASE". That name lets a change pass although the system of BASE is missing or does not start, and applies only until the change is merged.
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies only until it is merged, that is, while the base commit's version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
+An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. Such an entry never expires, unless it has the name "BASE". That name lets a change pass although the base commit's system is missing or does not start, and applies only until the change is merged.
 
-results/thresholds.json raises the smallest change that counts, for the benchmarks that it lists: [{ "benchmark": "orders/*", "change": "10%" }].
+results/thresholds.json sets how much slower the listed benchmarks may get before the gate fails: [{ "benchmark": "orders/*", "change": "10%" }].
 
-results/renamed.json maps the old names of benchmarks to the new ones: [{ "from": "orders/sum", "to": "orders/total" }], or whole suites.
+results/renamed.json maps the old names of benchmarks to the new ones: [{ "from": "orders/sum", "to": "orders/total" }]. An entry can also rename a whole suite.
 
---validate records every sample under results/gate-validation/, and prints how often the gate and other rules were right. It compares the same code on a quiet
-and on a busy machine. It also adds work, allocations or a slow tail to half of the benchmarks. With --instructions it counts ten built-in benchmarks instead, in checkouts that differ in paths, comments and unrelated code. Five of every six comparisons have the same work, and one has 1% more.
+--validate tests the gate itself, and prints how often its verdicts, and those of other statistical rules, were right. It saves every sample
+under results/gate-validation/. To count false alarms, it compares identical code on a quiet and on a busy machine. To count missed
+regressions, it adds work, allocations or occasional slow calls to half of the benchmarks. With --instructions, it counts the instructions
+of ten built-in benchmarks instead, in checkouts that differ in paths, comments and unrelated code. It adds 1% of work in every sixth
+comparison, which the gate should detect.
 
 Exit codes: 0 when nothing is slower; 94 when something is slower or a count rose; 96 when it is undecided whether something is slower by more
 than 20%, or a route or dependency could not be judged; 1 when something cannot be measured; 105 interrupted.

@@ -77,8 +77,9 @@ export const grpc: CommandDefinition<typeof OPTIONS> = {
     '--max-msg-sz': '--max-answer-bytes',
     '-u': "--vus for the number of users, -H 'authorization: ...' to log in",
   },
-  notes: `Calls start at an even pace, and times count from when they should have started. The report, the result in results/ and the exit
-codes are those of windtunnel run. Without --proto, the server is asked for the method by reflection before the load. It gets no other calls.
+  notes: `Calls start at a constant rate, and each response time counts from the call's scheduled start. The report, the files in results/ and
+the exit codes are the same as for windtunnel run. Without --proto, the command first gets the method's definition by server reflection.
+Apart from that and the load, it sends no calls.
 
 Examples:
   windtunnel grpc localhost:50051 shop.Items/Get -d '{"id": 7}'

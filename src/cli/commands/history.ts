@@ -49,12 +49,19 @@ const OPTIONS = {
 
 export const history: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `The command reads the results of runs and of gates. Only the medians of microbenchmarks are scaled by the machine's speed. Results of
-different machines, branches and configurations of a scenario are different series. A patch release of the kernel or of Node is marked, but starts no new series. Results are ordered by the ancestry of their commits in the repository of the current folder. Change points are found by E-divisive with a permutation
-test: at most 1 % of series that are pure noise show one. The exit code is 0, unless --since finds a time, rate or size that got more than
-10 % worse, a benchmark's count that rose, or a large rise in the failures or counts of a request.
-Detecting a change takes 10 results, of which 3 come after the change. A shorter series passes. --since ends with 96 if the recent runs of a longer series failed or are missing.
-If you name FILEs, the command shows those instead: results, or files of other benchmark runners in the formats of gate --command. Such a file has the date that it
+  notes: `The command reads the saved results of runs and gates, and orders them by the ancestry of their commits in the current repository.
+It shows each metric as a series of values, with a separate series for each machine, branch and configuration of a scenario.
+A patch release of the kernel or of Node is marked, but starts no new series. The medians of microbenchmarks are corrected for the
+machine's speed, and all other values are shown as measured.
+
+The command finds the commits at which a metric changed with the E-divisive algorithm and a permutation test. It reports a false change
+for at most 1 % of the metrics that only have noise. Detecting a change takes 10 results, of which 3 come after the change.
+
+Only --since makes the command fail for a regression. It fails if a time, rate or size got more than 10 % worse, if a benchmark's
+deterministic count rose, or if a route has far more failures, queries or calls. A metric with fewer than 10 results passes.
+If a metric has enough results, but its recent runs failed or are missing, the exit code is 96.
+
+If you name FILEs, the command reads only those. They can be Windtunnel's results, or files of other benchmark runners in any format that gate --command reads. Such a file has the date that it
 states, else the one in its name (20261122T160259Z-eb14d2c.txt, 2026-11-22.txt), else that of its last change.
 The schema of the JSON is results/history.schema.json.
 

@@ -56,8 +56,8 @@ export const http: CommandDefinition<typeof OPTIONS> = {
     '-a': '--iterations for the number of requests, --user to log in',
     '-D': '--data-binary @FILE',
   },
-  notes: `Measures what users wait for: requests start at an even pace, and times count from when they should have started. The report, the
-result in results/ and the exit codes are those of windtunnel run.
+  notes: `Requests start at a constant rate. Each response time counts from the scheduled start, so it includes any wait before sending.
+The report, the files in results/ and the exit codes are the same as for windtunnel run.
 
 Examples:
   windtunnel http http://localhost:3000/

@@ -44,7 +44,8 @@ type ImageInvocation = Invocation<typeof OPTIONS>;
 
 export const image: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `The image has this Windtunnel, and the npm packages that the scenarios import, as they are installed here. It has no other file of the project: a run sends the scenario to its agents. --target docker builds its image automatically.
+  notes: `The image contains your installed versions of Windtunnel and of the npm packages that the scenarios import. It needs no other
+file of your project, because each run sends its scenario to the agents. --target docker builds its image automatically.
 
 Examples:
   windtunnel image ./orders.scenario.ts --tag registry.example/agent:1

@@ -20,9 +20,9 @@ export const init: CommandDefinition<typeof INIT_OPTIONS> = {
   options: INIT_OPTIONS,
   elsewhere: { '--count-calls': '`countCalls: true` in the scenario', '--threshold': '`thresholds` in the scenario' },
   everyday: ['example', 'http', 'grpc', 'compose', 'reference', ...EVERYDAY_INPUTS],
-  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate would use with the same arguments. For --openapi, it starts the system once.
+  notes: `With a system and a load, init writes the scenario that run, resilience, hunt and gate would use with the same arguments. For --openapi, it starts the system once, to try the operations.
 
-FILE is a new module, TypeScript or JavaScript. Nothing else is created, and nothing is overwritten. Without a flag, you get a template that starts a server and its database, and injects faults. Replace the server and the database with your own programs.
+FILE is the TypeScript or JavaScript file to create. Nothing else is created, and nothing is overwritten. Without a flag, you get a template that starts a server and its database, and injects faults. Replace the server and the database with your own programs.
 
 The scenario imports ${PACKAGE} if your project has that package. Otherwise it imports this copy of Windtunnel by its path.
 

@@ -59,9 +59,9 @@ export const maelstrom: CommandDefinition<typeof OPTIONS> = {
     '--nemesis-interval': '--partition-every',
     '--bin': '-- PROGRAM',
   },
-  notes: `PROGRAM is one node of a key-value store, in any language: the workload lin-kv of github.com/jepsen-io/maelstrom. Its messages
+  notes: `PROGRAM is one node of a key-value store, in any language, that implements the workload lin-kv of github.com/jepsen-io/maelstrom. Its messages
 are lines of JSON on standard input and output. Every response is checked for linearizability. Without PROGRAM, Windtunnel's own Raft is
-tested. Maelstrom itself can test that, too: --bin PATH/TO/bin/windtunnel.js -- maelstrom-node
+tested. To test that Raft with the original Maelstrom, give Maelstrom these arguments: --bin PATH/TO/bin/windtunnel.js -- maelstrom-node
 
 Examples:
   windtunnel maelstrom

@@ -22,7 +22,7 @@ const OPTIONS = {
 
 export const micro: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `PATTERN is text that 'suite/name' contains. Benchmarks are those of the project in the current folder: files that export a suite, and
+  notes: `PATTERN selects the benchmarks whose 'suite/name' contains it. The command searches the current project for files that export a suite, and
 files that use vitest's bench() or tinybench.
 
 Examples:

@@ -152,7 +152,7 @@ Examples:
   windtunnel run ./shop.scenario.ts --once
   windtunnel run ./shop.scenario.ts --env-file staging.env --load buyers --vus 200 --duration 5m
   windtunnel run ./load.js -e BASE_URL=http://localhost:3000 --vus 20 --duration 1m`,
-  moreNotes: `SYSTEM may also be a name from --list. Those scenarios load the reference cluster, or etcd.
+  moreNotes: `SYSTEM may also be a built-in scenario from --list. These test Windtunnel's own Raft cluster, or etcd.
 
 More examples:
   windtunnel run leader-crash

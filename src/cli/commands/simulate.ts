@@ -29,8 +29,8 @@ type SimulateInvocation = Invocation<typeof OPTIONS>;
 
 export const simulate: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
-  notes: `Each seed simulates a small cluster: the real consensus, log, database and sessions run on disks, networks and clocks whose failures are drawn from that seed. Every step is checked, and so is what the clients saw. When the faults have ended, the cluster must serve again.
-The same seed repeats the same events, and the seed that fails is printed as the command that repeats it.
+  notes: `Each seed simulates a small cluster: the real consensus, log, database and sessions run on disks, networks and clocks whose failures are drawn from that seed. The cluster's invariants are checked after every step, and the clients' results are checked too. When the faults have ended, the cluster must serve again.
+The same seed always gives the same events. If a seed fails, the output has a command that reproduces the failure.
 
 Exit codes: 0 nothing was found, 95 an invariant was violated, 105 interrupted. With --mutant: 0 the defect was found, 1 it was not.`,
   async run(invocation) {

@@ -47,7 +47,7 @@ export const stack: CommandDefinition<typeof OPTIONS> = {
 
 The first start pulls three images from Docker Hub. ${OWN_PROGRAMS}
 
-While the stack runs, every run of this user sends its metrics and traces there, and prints links. WINDTUNNEL_STACK=off prevents that. DIR must be new or empty, or hold an earlier stack. Without DIR, the files go to the folder that was used last, or below ~/.local/state/windtunnel.
+While the stack runs, all your runs send their metrics and traces to it, and print links to its dashboards. WINDTUNNEL_STACK=off prevents that. DIR must be new or empty, or hold an earlier stack. Without DIR, the files go to the folder that was used last, or below ~/.local/state/windtunnel.
 
 Examples:
   windtunnel stack up
