@@ -10,8 +10,8 @@ import { isOnPackets, throttledPackets } from '../proofs/packet-evidence.ts';
 
 export const bandwidth = defineNetworkFault({
   kind: 'bandwidth',
-  summary: 'only `bytesPerSecond` pass in each direction',
-  provenBy: 'the throughput, and the traffic that had to wait',
+  summary: 'limits the traffic to `bytesPerSecond` in each direction',
+  provenBy: 'the throughput, and how much traffic the limit delayed',
   befalls: 'links',
   impact: 'slower',
   options: deferred(() => ({

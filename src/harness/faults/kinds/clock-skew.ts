@@ -24,8 +24,8 @@ const RIGHT_MS = 1_000;
 
 export const clockSkew = defineFault({
   kind: 'clock-skew',
-  summary: "the clock jumps by `offset`, then runs `drift` times as fast as it should, and the member's timers with it",
-  provenBy: "the member's clock compared with the harness's, during the fault and afterwards",
+  summary: "shifts the target's clock by `offset`, and then runs its clock and timers at `drift` times the normal speed",
+  provenBy: "the target's clock against Windtunnel's, during the fault and afterwards",
   befalls: 'members',
   needs: ['clocks'],
   options: deferred(() => ({

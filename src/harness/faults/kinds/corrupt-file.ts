@@ -14,8 +14,9 @@ const MAX_FILES = 8;
 
 export const corruptFile = defineFault({
   kind: 'corrupt-file',
-  summary: 'kills the member, and flips bits in its data files or truncates them. The member then restarts on those files',
-  provenBy: 'the damaged files, and the offsets in them',
+  summary:
+    'kills the target, and flips bits in its data files or truncates them. The target then restarts with the damaged files',
+  provenBy: 'which files were damaged, and at which offsets',
   befalls: 'members',
   needs: ['processes', 'files'],
   impact: 'out',

@@ -7,8 +7,8 @@ import { without } from '../proofs/leaders.ts';
 export const crash = defineFault({
   kind: 'crash',
   summary:
-    'kills the member with SIGKILL, and restarts it when the fault ends. Its files keep all writes, even those without an fsync',
-  provenBy: 'how the process ended, and its restart',
+    "kills the target with SIGKILL, and restarts it when the fault ends. The target's files keep all writes, even those without an fsync",
+  provenBy: 'how the process ended, and whether it started again',
   befalls: 'members',
   needs: ['processes'],
   impact: 'out',

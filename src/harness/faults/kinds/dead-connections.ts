@@ -8,8 +8,9 @@ import { evidence, remark } from '../proofs/evidence.ts';
 /** A failover that moves an address, or a firewall that forgets its connections, does this. */
 export const deadConnections = defineFault({
   kind: 'dead-connections',
-  summary: 'open connections go silent without a reset until the fault ends, while new ones work',
-  provenBy: 'how many connections went silent, and how many their callers wrote to and closed',
+  summary:
+    'open connections stop carrying data until the fault ends, without being closed or reset. New connections work normally',
+  provenBy: 'how many connections went silent, and how many of those the client wrote to and closed',
   befalls: 'links',
   needs: ['network', 'proxies'],
   hunted: { weight: 0.5, minSeed: MIN_HUNT_SEED },

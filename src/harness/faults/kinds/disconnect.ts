@@ -5,7 +5,7 @@ import { without } from '../proofs/leaders.ts';
 
 export const disconnect = defineFault({
   kind: 'disconnect',
-  summary: 'the member is taken off its network, and put back',
+  summary: 'disconnects the target from its network, and reconnects it when the fault ends',
   provenBy: 'the state that the kernel, the Docker engine or Chaos Mesh reports at the start and the end of the fault',
   befalls: 'members',
   needs: ['disconnecting'],

@@ -21,8 +21,8 @@ const GRPC_EQUIVALENTS: Readonly<Record<number, string>> = {
 
 export const errorStatus = defineFault({
   kind: 'error-status',
-  summary: 'HTTP and gRPC requests get an error status from the link, and never reach their member',
-  provenBy: 'how many requests the links responded to, by route',
+  summary: 'a proxy responds to HTTP and gRPC requests with an error status, and does not forward them to the service',
+  provenBy: 'how many requests to each route got an error from the proxy',
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],

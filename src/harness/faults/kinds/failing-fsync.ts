@@ -6,8 +6,8 @@ import { defineFault } from '../fault-kind.ts';
 export const failingFsync = defineFault({
   kind: 'failing-fsync',
   summary:
-    'an fsync of new data fails with EIO, and no later fsync saves that data. A member that ends is started again afterwards',
-  provenBy: 'at least one fsync that failed',
+    'an fsync of new data fails with EIO, and no later fsync saves that data. If the target exits, it is restarted after the fault',
+  provenBy: 'that at least one fsync failed',
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],
   impact: 'out',

@@ -13,8 +13,10 @@ const ENDED_FOR_IT = /^exit code [1-9].*\bENOSPC\b/;
 /** On a full disk, a Windtunnel node must exit. The node removes the unfinished write at its next start. */
 export const fullDisk = defineFault({
   kind: 'full-disk',
-  summary: 'writes that need more room fail with ENOSPC. A member that ends is started again afterwards, with room on its disk',
-  provenBy: 'the writes that were refused; for a Windtunnel node, the reason that it gave for its exit, and its restart',
+  summary:
+    'writes that need more disk space fail with ENOSPC. If the target exits, it is restarted after the fault, when the disk has space again',
+  provenBy:
+    "that writes were refused. For a node of Windtunnel's built-in cluster, the run checks why the node exited, and that it restarted",
   befalls: 'members',
   needs: ['processes', 'disks'],
   impact: 'out',

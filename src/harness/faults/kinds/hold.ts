@@ -5,7 +5,7 @@ import { defineNetworkFault } from '../network/network-fault.ts';
 export const hold = defineNetworkFault({
   kind: 'hold',
   summary: 'holds back all traffic without closing connections, and delivers it when the fault ends',
-  provenBy: 'traffic before the fault, none during it, and bytes that waited or packets that were dropped',
+  provenBy: 'that traffic flowed before the fault but not during it, and that bytes were held back or packets were dropped',
   befalls: 'links',
   links: 'all',
   onPackets: { mechanisms: () => [PACKET_FILTER] },

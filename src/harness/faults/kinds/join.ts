@@ -8,8 +8,8 @@ import { memberSelector } from '../network/traffic-options.ts';
 export const join = defineFault({
   kind: 'join',
   summary:
-    "adds a member to a service: starts a `spare` or removed member without data, and calls the service's function `join`. The fault is not undone",
-  provenBy: 'the member was not running, then became ready, and `join` succeeded',
+    'adds a member (an instance) to a clustered service. The fault starts a `spare` or previously removed member without data, and calls the `join` function that you defined for the service. The member stays in the cluster afterwards',
+  provenBy: 'that the member was stopped before, that it became ready, and that `join` succeeded',
   needs: ['membership'],
   options: deferred(() => ({
     /** The member to add. A service name means the first of its members that is not running. */

@@ -22,7 +22,7 @@ const NOTHING_MEASURED: Evidence = {
 export const latency = defineNetworkFault({
   kind: 'latency',
   summary: 'delays all traffic by `delay`, plus a random time of up to `jitter`',
-  provenBy: 'probe messages on the same path before and during the fault',
+  provenBy: 'how long probe messages take on the same network path before and during the fault',
   befalls: 'links',
   impact: 'slower',
   options: deferred(() => ({

@@ -3,8 +3,9 @@ import { defineFault } from '../fault-kind.ts';
 
 export const leave = defineFault({
   kind: 'leave',
-  summary: "calls the service's function `leave`, stops the member, and deletes its data. Only `join` brings the member back",
-  provenBy: 'the member was running, `leave` succeeded, and the process ended',
+  summary:
+    'removes a member (an instance) from a clustered service. The fault calls the `leave` function that you defined for the service, stops the member, and deletes its data. Only the fault `join` brings the member back',
+  provenBy: 'that the member was running before, that `leave` succeeded, and that the process ended',
   befalls: 'member',
   needs: ['membership'],
   impact: 'out',

@@ -13,8 +13,8 @@ import { isOnPackets, lostPackets } from '../proofs/packet-evidence.ts';
 /** Links (user-space proxies) imitate packet loss as TCP shows it: a lost packet arrives late, and so does all data after it. */
 export const loss = defineNetworkFault({
   kind: 'loss',
-  summary: 'packets are lost and sent again: they come late, and what follows them waits',
-  provenBy: 'the number of lost packets, as the links or the kernel count them',
+  summary: 'simulates packet loss. TCP retransmits a lost packet, so its data arrives late and holds up the data behind it',
+  provenBy: 'how many packets were lost',
   befalls: 'links',
   impact: 'slower',
   options: deferred(() => ({
@@ -49,7 +49,7 @@ export const loss = defineNetworkFault({
 export const dropPackets = defineAlias(loss, {
   kind: 'drop-packets',
   summary: "for the reference cluster's containers: iptables drops some or all packets inside the container",
-  provenBy: "the kernel's count of what it dropped",
+  provenBy: "the kernel's count of dropped packets",
   needs: ['packetFilter'],
   options: deferred(() => ({
     /** Share of the packets that are dropped. With 1, nothing passes. Default 1. */

@@ -5,8 +5,8 @@ import { beginRequestFault, oneOrList, REQUEST_OPTIONS } from '../network/reques
 
 export const lostResponse = defineFault({
   kind: 'lost-response',
-  summary: 'the member handles an HTTP or gRPC request, or a database commits a write, and the link drops the response',
-  provenBy: 'how many responses the links got from the member and dropped, by route or query',
+  summary: 'the service handles an HTTP or gRPC request, or a database commits a write, but a proxy drops the response',
+  provenBy: 'how many responses the proxy dropped for each route or query',
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],

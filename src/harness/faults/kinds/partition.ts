@@ -16,8 +16,8 @@ const OF_THE_LEADER = ['majority', 'minority', 'isolate-leader'];
 export const partition = defineNetworkFault({
   kind: 'partition',
   summary:
-    'blocks traffic between two groups of members, then restores it. Name the groups in `between`, or let `shape` divide a cluster',
-  provenBy: 'traffic before the fault, none during it, and no socket that bypasses it',
+    'blocks traffic between two groups of service instances, then restores it. Name the groups in `between`, or choose a predefined split of a cluster with `shape`',
+  provenBy: 'that traffic flowed before the fault but not during it, and that no connection bypassed the partition',
   options: deferred(() => ({
     /** The two sides to separate, instead of `shape`. Each is a member, a service or 'load': ['api-1', 'postgres']. */
     between: bothSides<readonly [Side, Side]>().optional(),

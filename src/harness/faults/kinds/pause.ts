@@ -6,7 +6,7 @@ import { without } from '../proofs/leaders.ts';
 /** A paused member receives and sends nothing, and does not notice that time has passed. */
 export const pause = defineFault({
   kind: 'pause',
-  summary: 'SIGSTOP, then SIGCONT: the process is frozen, and its connections stay open',
+  summary: 'freezes the target with SIGSTOP, and resumes it with SIGCONT when the fault ends. Its connections stay open',
   provenBy: 'the state of the process at the start and the end of the fault',
   befalls: 'members',
   needs: ['pausing'],

@@ -16,8 +16,9 @@ const MAX_FILES = 5;
 
 export const powerFailure = defineFault({
   kind: 'power-failure',
-  summary: 'members go silent at one instant, and lose what they had not synced. They restart on the remaining data afterwards',
-  provenBy: 'how the processes ended, and the bytes that each file lost, which may be none',
+  summary:
+    'stops all targets at the same instant, and discards the writes that they had not synced to disk. The targets restart with the remaining data when the fault ends',
+  provenBy: 'how the processes ended, and how many bytes each file lost, if any',
   befalls: 'members',
   needs: ['processes', 'simulatedDisks'],
   impact: 'out',

@@ -9,7 +9,7 @@ import { evidence, remark } from '../proofs/evidence.ts';
 export const readOnly = defineFault({
   kind: 'read-only',
   summary: 'open connections to PostgreSQL, MySQL or Redis refuse writes, as after a switchover, while new ones work',
-  provenBy: 'how many writes were refused, by query',
+  provenBy: 'how often each writing query was refused',
   befalls: 'links',
   links: 'all',
   needs: ['network', 'proxies', 'requests'],

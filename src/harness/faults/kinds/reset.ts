@@ -8,8 +8,8 @@ import { defineNetworkFault } from '../network/network-fault.ts';
 
 export const reset = defineNetworkFault({
   kind: 'reset',
-  summary: 'connections are reset (RST), once or again and again',
-  provenBy: 'the number of reset connections, as the links or the kernel count them',
+  summary: 'resets open TCP connections (RST), either once or at the interval in `every`',
+  provenBy: 'how many connections were reset',
   befalls: 'links',
   options: deferred(() => ({
     /** Time between resets. Default: a single reset, when the fault begins. */

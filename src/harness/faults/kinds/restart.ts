@@ -6,8 +6,8 @@ import { without } from '../proofs/leaders.ts';
 
 export const restart = defineFault({
   kind: 'restart',
-  summary: 'a planned restart: SIGTERM, a clean shutdown, and a start on the same data when the fault is over',
-  provenBy: 'how the process ended, and its restart',
+  summary: 'stops the target gracefully with SIGTERM, and starts it again with the same data when the fault ends',
+  provenBy: 'how the process ended, and whether it started again',
   befalls: 'members',
   needs: ['processes'],
   impact: 'out',

@@ -10,7 +10,7 @@ import { defineNetworkFault } from '../network/network-fault.ts';
 /** While the close is delayed, the side that accepted the connection has a half-open connection. */
 export const slowClose = defineNetworkFault({
   kind: 'slow-close',
-  summary: 'connections break, and the side that accepted them notices `delay` later',
+  summary: 'breaks open connections, but lets the server side notice only after the time in `delay`',
   provenBy: 'how many connections were reset, and how many closes were delayed',
   befalls: 'links',
   options: deferred(() => ({

@@ -12,8 +12,8 @@ const MAX_DELAY_MS = 30_000;
 
 export const slowDisk = defineFault({
   kind: 'slow-disk',
-  summary: 'every fsync and fdatasync takes `delay` longer',
-  provenBy: 'at least one fsync that was delayed',
+  summary: 'adds the time in `delay` to every fsync and fdatasync',
+  provenBy: 'that at least one fsync was delayed',
   befalls: 'members',
   needs: ['disks'],
   options: deferred(() => ({

@@ -9,8 +9,9 @@ import { defineFault } from '../fault-kind.ts';
 /** Mimics garbage collection pauses. The process responds between pauses, so its peers do not consider it dead. */
 export const stutter = defineFault({
   kind: 'stutter',
-  summary: 'the process is frozen for `pause` and runs for `run`, repeatedly, as on an overcommitted machine',
-  provenBy: 'how often the process was seen frozen, and that it runs afterwards',
+  summary:
+    'repeatedly freezes the target for the duration `pause` and resumes it for the duration `run`, as on an overcommitted machine',
+  provenBy: 'how often the process was seen frozen, and whether it runs afterwards',
   befalls: 'members',
   needs: ['pausing'],
   options: deferred(() => ({

@@ -9,8 +9,9 @@ const REJOIN_TIMEOUT_MS = 30_000;
 
 export const wipe = defineFault({
   kind: 'wipe',
-  summary: 'kills the member with SIGKILL, and deletes its data. The member restarts with no data afterwards',
-  provenBy: 'how the process ended, and its restart; a Windtunnel node must also catch up',
+  summary: 'kills the target with SIGKILL, and deletes its data. The target restarts with no data when the fault ends',
+  provenBy:
+    "how the process ended, and whether it started again. A node of Windtunnel's built-in cluster must also catch up with the other nodes",
   // Only one member is wiped, because a system would not recover if several members lost their data.
   befalls: 'member',
   needs: ['processes', 'data'],

@@ -7,7 +7,7 @@ import { partOf } from './share.ts';
 
 export const constantVus = defineExecutor({
   kind: 'constant-vus',
-  summary: 'closed loop: each of a number of users starts its next operation when its last one has ended',
+  summary: 'closed loop: a fixed number of virtual users each run one operation after another',
   options: deferred(() => ({
     /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),

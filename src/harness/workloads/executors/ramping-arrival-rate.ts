@@ -21,7 +21,7 @@ export interface RampingRate extends ArrivalData, Ramp {
 /** The executor whose arrival rate changes in stages. Arrival k is due when the integral of the rate reaches k. */
 export const rampingArrivalRate = defineExecutor({
   kind: 'ramping-arrival-rate',
-  summary: 'open loop, at a rate that follows its stages',
+  summary: 'open loop: operations start at a rate that ramps up or down as `stages` defines',
   options: deferred(() => ({
     /** Operations per `timeUnit` at the beginning, >= 0. Default 0. */
     startRate: notNegative().default(0),

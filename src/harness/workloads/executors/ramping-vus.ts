@@ -17,7 +17,7 @@ export interface RampingUsers extends Ramp {
 
 export const rampingVus = defineExecutor({
   kind: 'ramping-vus',
-  summary: 'closed loop, with a number of users that follows its stages',
+  summary: 'closed loop: the number of virtual users ramps up or down as `stages` defines',
   options: deferred(() => ({
     /** Number of virtual users at the beginning. Default 1. */
     startVUs: integer(0, MAX_VIRTUAL_USERS).default(1),

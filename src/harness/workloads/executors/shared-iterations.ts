@@ -13,7 +13,7 @@ export const MAX_ITERATIONS = 1_000_000_000;
  */
 export const sharedIterations = defineExecutor({
   kind: 'shared-iterations',
-  summary: 'closed loop: users share a number of operations, and the load ends with the last one',
+  summary: 'closed loop: the virtual users together run a fixed total of operations, and then the load ends',
   options: deferred(() => ({
     /** Number of virtual users. Each does one operation at a time. */
     vus: integer(1, MAX_VIRTUAL_USERS),

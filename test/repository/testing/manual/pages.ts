@@ -164,7 +164,7 @@ export class Pages {
       const needsTarget = victims.length === 1 && victims[0]?.byDefault === '**required**';
       return {
         name: kind.kind,
-        text: `${prose(sentence(kind.summary))} Evidence that the fault took effect: ${prose(kind.provenBy)}.${needsTarget ? ' Requires [`target`](#targets).' : ''}`,
+        text: `${prose(sentence(kind.summary))} To confirm that the fault took effect, the run checks ${prose(kind.provenBy)}.${needsTarget ? ' The option [`target`](#targets) is required.' : ''}`,
         rows: needsTarget ? own : [...victims.map((row) => ({ ...row, meaning: 'See [Targets](#targets).' })), ...own],
         times: shared.filter((row) => !victims.includes(row)),
         victims,
