@@ -1,6 +1,6 @@
 import type { FlowContext } from '../workloads/function/inputs.ts';
 
-/** The argument of `setup`. Requests made with it are not measured. */
+/** The object that the scenario's `setup` function receives. Requests that `setup` sends are left out of the statistics. */
 export interface SetupContext extends Pick<FlowContext, 'http' | 'grpc' | 'address' | 'endpoints' | 'httpEndpoints'> {
   /** Aborted when `setupTimeout` is over. */
   readonly signal: FlowContext['signal'];
@@ -8,7 +8,7 @@ export interface SetupContext extends Pick<FlowContext, 'http' | 'grpc' | 'addre
 
 export interface TeardownContext extends SetupContext, Pick<FlowContext, 'setup'> {}
 
-/** The argument of `verify`. */
+/** The object that the scenario's `verify` function receives. */
 export interface VerifyContext extends TeardownContext {
   /**
    * Records whether a rule holds, and returns that. `details` is text or data for the report, such as the orders that break the

@@ -87,9 +87,9 @@ export type { LogRecord } from '../workloads/checked/log-client.ts';
 export { sqlTransactions, type SqlTransactionsOptions, type TransactionStep } from '../workloads/checked/transactions-client.ts';
 
 /**
- * Looks for the knee of a load that rises in steps: the highest rate at which p99 of the response
- * time stays below a limit, at least 95 % of the offered operations succeed in time, and none is
- * dropped. Overload beyond the knee does not make the run invalid.
+ * Finds the highest rate that the system sustains, called the knee, with a load whose rate rises in steps. A rate is sustained
+ * if the p99 response time stays below your limit, at least 95 % of the scheduled operations succeed in time, and none is
+ * dropped for lack of a free virtual user. Overload at higher rates is expected, and does not make the run invalid.
  */
 export interface Saturation {
   /** Limit for p99 of the response time, > 0. */

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 
-/** An operation, as a check sees it. Only its workload knows the types of argument and result. */
+/** One recorded operation, as it is passed to your check. The types of its `input` and `output` depend on the workload. */
 export interface RecordedOperation extends Operation {
   // oxlint-disable-next-line typescript/no-explicit-any
   readonly input: any;
@@ -16,7 +16,8 @@ export interface CheckedOperation extends RecordedOperation {
 }
 
 /**
- * A check passes if it returns undefined, true or an empty list. A check is violated if it returns a reason, a list of offending
+ * A check passes if it returns undefined, true or an empty list. It reports a violation by returning a string that says what is
+ * wrong, a list of offending
  * operations, false, null, 0 or NaN.
  */
 export type CheckAnswer =
@@ -28,14 +29,17 @@ export type CheckAnswer =
   | { readonly reason: string; readonly operations?: readonly Operation[] };
 
 /**
- * Checks the operations of all checked workloads. `history` is grouped by workload, and each group is in the order in which its
- * operations began. A failed assertion (node:assert) is a violation. Any other error makes the verdict `unknown`.
+ * A check function receives `history`, the operations that correctness workloads such as `registers` have recorded. The
+ * operations are grouped by workload, and sorted by start time within each group. If an assertion from node:assert fails in the
+ * function, the run reports a correctness violation. If the function throws any other error, the correctness verdict is
+ * `unknown`.
  */
 export type CheckFunction = (history: readonly CheckedOperation[]) => CheckAnswer | Promise<CheckAnswer>;
 
 /**
- * A model of an object that executes one operation at a time. A history is linearizable if its operations have an order in which
- * every step is possible, and each takes effect between call and return. Each key is an object of its own.
+ * A sequential model describes how an object, such as a register, behaves when it executes one operation at a time. The
+ * recorded operations pass the check (are linearizable) if they can be put in an order that the model allows, with each taking
+ * effect between its call and its return. The operations on each key are checked separately.
  */
 export interface SequentialModel {
   /** The kind of the workload to check. Required if the loads have several checked kinds. */

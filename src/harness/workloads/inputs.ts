@@ -2,7 +2,10 @@
 
 import type { Token, TokenOptions } from './users/inputs.ts';
 
-/** The argument of a function that makes a request. A flow's context has all these fields too. */
+/**
+ * The object that Windtunnel passes to a workload's `request` function. The `run` function of a `function` workload receives
+ * all these fields too.
+ */
 export interface IterationContext {
   /** Number of the operation in this load, from 0. */
   readonly iteration: number;

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Duration } from '../../../runtime/duration.ts';
 import { aFunction, duration, integer, matching, oneOf, options, text } from '../../options/options.ts';
 
-/** The member that a service's functions receive. */
+/** Describes one instance of a service. Windtunnel passes this object to the service's callbacks, such as `env`. */
 export interface Member {
   /** 'postgres' if its service has one member; 'api-1', 'api-2' if it has several. */
   readonly name: string;

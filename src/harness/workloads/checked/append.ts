@@ -15,7 +15,7 @@ export interface AppendClient {
 export const append = defineWorkload({
   kind: 'append',
   summary:
-    'appends unique elements to lists and reads them; a read shows the whole order so far, so the checker misses few anomalies',
+    'appends unique elements to lists and reads them; each read shows the order of earlier appends, so few anomalies go unseen',
   options: deferred(() => ({
     /** Number of lists in use at a time, 1 to 10,000. Default 10. */
     keys: integer(1, 10_000).default(10),

@@ -17,7 +17,7 @@ export interface BankClient {
 
 export const bank = defineWorkload({
   kind: 'bank',
-  summary: 'transfers between accounts, each a transaction, and reads of all of them; the total never changes',
+  summary: 'transfers money between accounts in transactions, reads all balances, and checks that their total never changes',
   options: deferred(() => ({
     /** Number of accounts, 2 to 1,000. Default 10. */
     accounts: integer(2, 1_000).default(10),

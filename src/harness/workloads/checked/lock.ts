@@ -36,7 +36,7 @@ const MAX_RELEASES = 3;
 export const lock = defineWorkload({
   kind: 'lock',
   summary:
-    "takes a lock with a lease, holds it, writes, and gives it back; finds two holders at once, and a stale holder's write",
+    'acquires a leased lock, writes and releases it; finds two clients holding the lock at once, and writes by a former holder',
   options: deferred(() => ({
     /** Number of locks, 1 to 10,000. Default 1. */
     keys: integer(1, 10_000).default(1),

@@ -12,7 +12,7 @@ const READING = 'poll(key, after) or watch(key, after, signal)';
 export const log = defineWorkload({
   kind: 'log',
   summary:
-    'appends records to logs and follows them by offset; none may be lost, repeated, reordered or skipped, or share an offset',
+    'appends records to logs, reads them by offset, and finds lost, repeated, reordered or skipped records and reused offsets',
   options: deferred(() => ({
     /** Number of logs, such as partitions or streams, 1 to 10,000. Default 1. */
     keys: integer(1, 10_000).default(1),

@@ -18,7 +18,7 @@ const STALE_CAS_EVERY = 5;
 
 export const registers = defineWorkload({
   kind: 'registers',
-  summary: 'reads, writes and compare-and-sets of single keys; every result is checked for linearizability, key by key',
+  summary: 'reads, writes and compare-and-sets single keys, and checks that the results for each key are linearizable',
   options: deferred(() => ({
     /** Number of keys, 1 to 1,000,000. Default 100. */
     keys: integer(1, 1_000_000).default(100),

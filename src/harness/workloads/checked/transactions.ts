@@ -20,7 +20,8 @@ const operation = {
 
 export const transactions = defineWorkload({
   kind: 'transactions',
-  summary: 'reads and appends to several lists in one transaction; names the anomalies that the promised isolation forbids',
+  summary:
+    'reads and appends to several lists in one transaction, and reports anomalies that the configured isolation level forbids',
   options: deferred(() => ({
     /** Number of lists in use at a time, 1 to 10,000. Fewer lists cause more conflicts. Default 8. */
     keys: integer(1, 10_000).default(8),

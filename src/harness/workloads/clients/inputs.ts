@@ -164,7 +164,7 @@ export interface StreamReply extends Pick<FlowReply, 'status' | 'headers' | 'url
   readonly events: readonly StreamEvent[];
 }
 
-/** The cookies of one virtual user. `url` is a path or a whole URL. Default '/'. */
+/** The cookie jar of one virtual user. In its methods, `url` is a path or a full URL, and defaults to '/'. */
 export interface Cookies {
   /** The value that a request to `url` would send. */
   get(name: string, url?: string): string | undefined;
@@ -175,9 +175,9 @@ export interface Cookies {
 }
 
 /**
- * Sends requests on persistent connections, with the cookies of its virtual user. Paths such as
- * '/kv/1' go to the system's HTTP endpoints in turn. Errors have a `code`, the `status` if there
- * was one, and `maybeApplied`, which says whether the server may have acted.
+ * The `http` client that your flow function receives. It reuses connections, and sends the current virtual user's cookies.
+ * Requests for a path such as '/kv/1' go round-robin to the system's HTTP servers. A failed request throws an error with a
+ * `code`, the HTTP `status` if there was one, and `maybeApplied`, which says whether the server may have processed the request.
  */
 export interface FlowHttp {
   readonly get: (url: string, options?: RequestOptions) => Promise<FlowReply>;
@@ -194,11 +194,15 @@ export interface FlowHttp {
   readonly cookies: Cookies;
 }
 
-/** A response for the client of a checked workload: a `FlowReply` with optional fields, so that a test can write one by hand. */
+/**
+ * The response that `HttpClient` returns. It has the fields of `FlowReply`, but some are optional, so that you can easily mock
+ * a response in a unit test.
+ */
 export interface HttpReply extends Released<FlowReply, 'url' | 'body'> {}
 
 /**
- * The `http` that a checked workload's client gets. In a run, it has all methods of `FlowHttp`. A mock in your unit tests needs
+ * The HTTP client that Windtunnel passes to the `client` function of a correctness workload, such as `registers`. In a real
+ * run, it has all methods of `FlowHttp`. A mock in your unit tests needs
  * only `get`, `put`, `post`, `patch` and `delete`.
  */
 export interface HttpClient extends Released<Omit<FlowHttp, Method>, 'request' | 'stream' | 'headers' | 'cookies'> {
@@ -229,7 +233,10 @@ export interface CallOptions {
   readonly timeout?: Duration;
 }
 
-/** Calls the system's gRPC servers in turn. Messages are protobuf's JSON, as for `grpc` workloads. */
+/**
+ * The `grpc` client that your flow function receives. It calls the system's gRPC servers round-robin. Messages are plain
+ * objects in protobuf's JSON mapping, as in the `grpc` workload.
+ */
 export interface GrpcClient {
   /**
    * Calls 'package.Service/Method', and resolves with the reply, or with the list of a stream's replies. Rejects for any status

@@ -61,10 +61,11 @@ export interface FlowContext extends IterationContext {
 }
 
 /**
- * An operation of your own. It succeeds if the promise resolves, except with a Response of `fetch` with a status other than 200
- * to 299. If the promise rejects, the operation may have been applied, unless the error has `maybeApplied: false`. The report
- * groups errors by their `code`, with the message and one stack trace. The function runs in a worker thread, which loads the
- * scenario's module again, so the function does not share variables with the run.
+ * Runs your async function `run` as one operation. The operation succeeds if the function resolves, unless it resolves with a
+ * `fetch` Response whose status is outside 200 to 299. If the function throws, the operation fails, and Windtunnel assumes that
+ * it may still have changed data, unless the error has `maybeApplied: false`. The report groups errors by their `code`, and
+ * shows a message and one stack trace for each group. The function runs in a worker thread that loads the scenario file again,
+ * so it shares no module-level variables with the main thread.
  */
 export interface FunctionWorkload {
   readonly kind: 'function';

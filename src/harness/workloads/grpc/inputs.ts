@@ -10,15 +10,15 @@ export type GrpcMessage = Readonly<Record<string, unknown>>;
 type PromisedMessages = Promise<GrpcMessage | readonly GrpcMessage[]> & Readonly<Record<string, any>>;
 
 /**
- * Calls of any gRPC service, on the system's endpoints in turn. A call is made once, and only
- * repeated if the server says that it did not process it.
+ * Calls a method of any gRPC service, round-robin across the service's instances. A call is retried only if the server says
+ * that it did not process the call.
  *
- * An operation is a whole call with all its messages, until the server's status. The time to the
- * first reply is reported separately. Waiting for a connection, or for a free stream on one, is
- * part of the response time but not of the service time.
+ * Each call is timed as one operation, including all its messages, until the server's final status arrives. The time to the
+ * first reply is reported separately. Time spent waiting for a connection or a free HTTP/2 stream counts in the metric
+ * `response_time`, but not in `service_time`.
  *
- * The code of an error is the name of its status. It is a definite failure if the call was not
- * sent, or if the status means that the server refused it: INVALID_ARGUMENT, NOT_FOUND,
+ * A failed call has the name of its gRPC status as its error code. Windtunnel assumes that the call had no effect if it was
+ * never sent, or if the status means that the server refused it: INVALID_ARGUMENT, NOT_FOUND,
  * ALREADY_EXISTS, PERMISSION_DENIED, FAILED_PRECONDITION, OUT_OF_RANGE, UNIMPLEMENTED,
  * UNAUTHENTICATED. After any other status the call may have been carried out: UNAVAILABLE on a
  * broken connection, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL, ABORTED, RESOURCE_EXHAUSTED,

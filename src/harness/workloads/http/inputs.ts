@@ -2,7 +2,10 @@ import type { Duration } from '../../../runtime/duration.ts';
 import type { IterationContext } from '../inputs.ts';
 import type { HttpTransportOptions } from './transport-options.ts';
 
-/** One request. Omitted fields come from the workload. Headers are added to the workload's. */
+/**
+ * The object that an `http` workload's `request` function returns. A field that you omit takes its value from the workload's
+ * options. Any `headers` are sent in addition to the workload's headers.
+ */
 export interface HttpRequest {
   /** Path and query, such as '/items?page=2'. Spaces and other unsafe characters are encoded; %20 stays as it is. */
   readonly path?: string;
@@ -15,7 +18,7 @@ export interface HttpRequest {
 // The result of an async `request`. The HttpRequest part lets programs use it without `await`, as in version 0.1.
 type PromisedRequest = Promise<HttpRequest> & HttpRequest;
 
-/** The response that `check` receives. */
+/** The HTTP response that an `http` workload passes to your `check` function. */
 export interface HttpAnswer {
   readonly status: number;
   /** Response headers, with names in lower case. */
@@ -28,14 +31,15 @@ export interface HttpAnswer {
 }
 
 /**
- * HTTP requests to the system's endpoints in turn, or to a URL. Connections are reused.
+ * Sends HTTP requests to a full URL, or round-robin to the instances of a service. Connections are reused.
  *
- * An unexpected status is an error with a code such as HTTP_503. The request may still have been carried out after a timeout, a
- * broken connection, or a 5xx status other than 501, 503 and 505. It counts as not carried out after any other status, if no
- * connection was made, and for every failed GET or HEAD.
+ * A response with an unexpected status fails the request, with an error code such as HTTP_503. Windtunnel also records whether
+ * a failed request may have changed data on the server. It assumes that this is possible after a timeout, a broken connection,
+ * or a 5xx status other than 501, 503 and 505. It assumes that nothing changed after any other status, if no connection was
+ * made, or if the request was a GET or HEAD.
  *
- * Requests are sent once. Only a GET or HEAD is repeated, once, if the server closed an idle connection before the request
- * arrived.
+ * Failed requests are not retried. The only exception is a GET or HEAD, which is retried once if the server closed an idle
+ * connection before the request arrived.
  */
 export interface HttpWorkload extends HttpTransportOptions {
   readonly kind: 'http';

@@ -9,8 +9,9 @@ export type MixChoice = (HttpWorkload | GrpcWorkload | FunctionWorkload) & {
 };
 
 /**
- * Chooses a request or a flow for each operation, at random by weight. The same seed gives the same choices. A virtual user
- * keeps its `state` in all of them, and its cookies in all flows.
+ * Combines several workloads, and picks one of them at random for each operation, according to their weights. The same seed
+ * gives the same choices. A virtual user keeps one `state` object across all workloads of the mix, and one cookie jar across
+ * its `function` workloads.
  */
 export interface MixWorkload {
   readonly kind: 'mix';

@@ -23,7 +23,7 @@ export interface SqlStatement {
   readonly weight?: number;
 }
 
-/** SQL statements of your own. Their speed is measured. Their results are not checked. */
+/** Runs SQL statements that you supply, and measures their speed. The workload does not check their results. */
 export interface SqlWorkload {
   readonly kind: 'sql';
   /** Statements to run once, in order, before the load. */

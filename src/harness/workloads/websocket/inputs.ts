@@ -6,7 +6,7 @@ import type { IterationContext, TlsOptions } from '../inputs.ts';
 /** The content of a message. Text is sent as a text message, bytes as a binary one, and anything else as JSON. */
 export type WebSocketData = string | number | boolean | Uint8Array | readonly unknown[] | { readonly [key: string]: unknown };
 
-/** A message of the server. */
+/** A WebSocket message that the server has sent. */
 export interface WebSocketMessage {
   readonly bytes: Uint8Array;
   readonly text: string;
@@ -18,7 +18,10 @@ export interface WebSocketMessage {
 /** Returns the reply to a heartbeat of the server, and undefined or false for any other message. */
 export type Heartbeat = (message: WebSocketMessage) => WebSocketData | undefined;
 
-/** The request that opens one connection. Omitted fields come from the workload. Headers are added to the workload's. */
+/**
+ * The HTTP request that opens a WebSocket connection. A field that you omit takes its value from the workload's options. Any
+ * `headers` are sent in addition to the workload's headers.
+ */
 export interface WebSocketRequest {
   /** Path and query, such as '/chat?room=2'. */
   readonly path?: string;
@@ -56,7 +59,10 @@ export interface FlowWebSocket {
   readonly close: () => void;
 }
 
-/** A new connection, for `opened`, with the context of the operation that opens it. */
+/**
+ * The object that your `opened` callback receives for each new connection. Use it to exchange messages, such as a login, before
+ * the first operation.
+ */
 export interface OpenedWebSocket extends Released<IterationContext, Exclude<keyof IterationContext, 'user'>> {
   readonly send: (data: WebSocketData) => void;
   /** Resolves with the next message that matches, and skips the others. Default: any message. */
@@ -64,12 +70,13 @@ export interface OpenedWebSocket extends Released<IterationContext, Exclude<keyo
 }
 
 /**
- * Each virtual user keeps one connection, which its first operation opens. With `send` and `until`, an operation sends a message
- * and waits for the response (`round-trip`). With only `until`, it waits for a message from the server (`receive`). With neither,
- * it sends a ping (`ping`). The time to connect is reported separately, as the step `connect`, and is left out of the service
- * time.
+ * Each virtual user opens one WebSocket connection in its first operation, and keeps it open. If you set the options `send` and
+ * `until`, each operation sends a message and waits for the response, and is reported as `round-trip`. If you set only `until`,
+ * each operation waits for a message from the server, and is reported as `receive`. If you set neither, each operation sends a
+ * ping, and is reported as `ping`. The time to connect is reported separately as `connect`, and does not count in the metric
+ * `service_time`.
  *
- * A connection that the server closes fails one operation with WS_CLOSED. The next operation reconnects.
+ * If the server closes a connection, one operation fails with the error code WS_CLOSED. The next operation reconnects.
  */
 export interface WebSocketWorkload {
   readonly kind: 'websocket';

@@ -90,7 +90,9 @@ export class OptionTables {
     return blocks(
       `${level} ${code(name)}`,
       prose(this.#source.commentOf(type.getSymbol())),
-      bases.length === 0 ? '' : `It has the fields of ${this.#linksTo(bases)}${fields.length === 0 ? '.' : ', and these:'}`,
+      bases.length === 0
+        ? ''
+        : `${code(name)} has all the fields of ${this.#linksTo(bases)}${fields.length === 0 ? '.' : ', and these:'}`,
       rows.length === 0 ? '' : groupedTable(['field', 'type', 'meaning'], rows),
       links.length === 0 ? '' : `Shared fields: ${links.join('; ')}.`,
     );

@@ -114,9 +114,9 @@ type ProjectOptions = Omit<ComposeFiles, 'kind' | 'file' | 'services'>;
 type TestOptions = Omit<ProjectOptions, 'app'> & { readonly app: HostTests };
 
 /**
- * The services of a compose file, started for the run and then removed with their volumes. They
- * get volumes and networks of their own, and copies of the folders that they may write to. Needs
- * `docker compose` or docker-compose, except for an application alone: `compose([], {}, { app: 'flask run' })`.
+ * Starts the services of a compose file, and removes them and their volumes when the run ends. To protect your development
+ * data, the services get separate volumes and networks, and copies of any writable mounted folders. You need `docker compose`
+ * or docker-compose, unless you run only a local application without a compose file: `compose([], {}, { app: 'flask run' })`.
  * @example
  * ```ts
  * import { compose } from '@windtunnel/harness/scenario';

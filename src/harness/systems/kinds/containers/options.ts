@@ -19,7 +19,10 @@ import {
 } from '../../services/options.ts';
 import type { CallableService } from '../../services/callable-service.ts';
 
-/** The methods that the harness needs from a Testcontainers container. Modules such as PostgreSqlContainer have them too. */
+/**
+ * The methods that Windtunnel calls on a Testcontainers container. Ready-made modules such as PostgreSqlContainer have these
+ * methods too.
+ */
 export interface TestContainer {
   start(): Promise<unknown>;
   withEnvironment(environment: Record<string, string>): unknown;
@@ -56,9 +59,9 @@ export interface Containers extends ContainerSettings {
 }
 
 /**
- * A system of containers on its own network. Needs a Docker engine. The run starts them in the
- * order in which they need one another, and then removes them with their volumes.
- * Requests that name only a path go to the last service.
+ * Runs your services as containers on a separate network, which requires a Docker engine. Windtunnel starts the containers in
+ * dependency order, and removes them and their volumes when the run ends. A request whose URL is only a path, such as '/items',
+ * goes to the last service in `services`.
  * @example
  * ```ts
  * import { containers } from '@windtunnel/harness/scenario';

@@ -18,8 +18,8 @@ export interface Etcd extends EtcdOptions {
 }
 
 /**
- * An etcd v3 cluster with etcd's own defaults, started for the run. It supports every checked
- * workload except those in SQL.
+ * Starts an etcd v3 cluster with etcd's default settings. You can run every correctness workload against it, except those that
+ * need SQL.
  * @example
  * ```ts
  * import { etcd } from '@windtunnel/harness/scenario';

@@ -47,8 +47,9 @@ export interface External extends ExternalOptions {
 }
 
 /**
- * A system that already runs, and is left running. A run writes its data under new names (tables
- * such as registers_lk3n8d2f, keys below windtunnel_lk3n8d2f/) and does not delete it.
+ * Tests a system that is already running, and leaves it running afterwards. The built-in correctness workloads write their test
+ * data under new names in each run, such as the table registers_lk3n8d2f or the key prefix windtunnel_lk3n8d2f/. Windtunnel
+ * does not delete that data.
  * @example
  * ```ts
  * import { external } from '@windtunnel/harness/scenario';

@@ -60,7 +60,8 @@ export interface Kubernetes extends KubernetesOptions {
 }
 
 /**
- * Workloads that run in a Kubernetes cluster and stay there. Faults can kill their pods.
+ * Tests services that are already deployed in a Kubernetes cluster, and leaves them deployed. Injected faults can kill their
+ * pods.
  * @example
  * ```ts
  * import { kubernetes } from '@windtunnel/harness/scenario';

@@ -21,7 +21,7 @@ import {
 import type { CallableService } from '../../services/callable-service.ts';
 import { MAX_MEMBERS } from '../../network/addresses.ts';
 
-/** A process on this machine. Its environment contains its port as PORT. */
+/** One instance of a service that runs as a local process. The environment variable PORT tells the process where to listen. */
 export interface ProcessMember extends Member {
   /** Path of the member's data folder, empty at first. It survives a crash. */
   readonly data: string;
@@ -85,8 +85,8 @@ export interface Processes extends ProcessesSettings {
 }
 
 /**
- * Programs on this machine. The run starts them in dependency order, and
- * stops them at its end. Requests that name only a path go to the last service.
+ * Runs your services as processes on this machine. Windtunnel starts them in dependency order, and stops them when the run
+ * ends. A request whose URL is only a path, such as '/items', goes to the last service in `services`.
  * @example
  * ```ts
  * import { processes } from '@windtunnel/harness/scenario';

@@ -12,8 +12,8 @@ const WEB = 'web';
 const RELEASE = 'release';
 
 /**
- * The programs of a Procfile, as Heroku, Foreman and Dokku start them: each line is a service with
- * its port in PORT. Requests go to `web`, and `release` runs before it starts. The working
+ * Starts the programs of a Procfile, as Heroku, Foreman and Dokku do. Each line becomes a service, which finds its port in the
+ * environment variable PORT. Requests go to the `web` process, and the `release` command runs before `web` starts. The working
  * directory is the folder of the Procfile.
  * @example
  * ```ts

@@ -58,7 +58,7 @@ export interface Reference extends ReferenceOptions {
 }
 
 /**
- * Windtunnel's own nodes, a replicated SQL store, started for the run.
+ * Starts the reference cluster, a replicated SQL database that comes with Windtunnel, as the system under test.
  * @example
  * ```ts
  * import { reference } from '@windtunnel/harness/scenario';
