@@ -42,6 +42,7 @@ export class Firewall {
   readonly #clock: Clock;
   readonly #packets = new Map<string, number>();
   #response: PromiseWithResolvers<string> | undefined;
+  #latest: { readonly line: string; readonly listing: FirewallListing } | undefined;
   #failure: Error | undefined;
 
   /** The cleanup for `owner` removes the helper container. @throws if the engine or its kernel does not allow the rules */
@@ -95,7 +96,9 @@ export class Firewall {
     const line = await withTimeout(this.#clock, RESPONSE_WITHIN_MS, this.#response.promise, () => {
       throw (this.#failure = new Error('nft did not respond'));
     });
-    return parseFirewall(line);
+    // The survey reads the table twice for each request, and it seldom changes.
+    if (line !== this.#latest?.line) this.#latest = { line, listing: parseFirewall(line) };
+    return this.#latest.listing;
   }
 }
 
