@@ -12,10 +12,10 @@ test('a flag that several commands share is printed once, and each of them links
     command('three', {}),
   ]);
   const [one, two, three, shared] = commands.split(/^## /m).slice(1);
-  const link = 'Shared flags: [load, faults](#shared-flags-load-faults).';
+  const link = 'The command also takes these groups of shared flags: [load, faults](#shared-flags-load-faults).';
   expect(one).toContain(`| \`--time\` |  | of a try |\n\n${link}`);
   expect(two).toContain(`| \`--time\` |  | of all tries |\n\n${link}`);
-  expect(three).not.toContain('Shared');
+  expect(three).not.toMatch(/shared/i);
   expect(shared).toContain('### Shared flags: load, faults');
   expect(commands.match(/.*repeats a run.*/g)).toEqual(['| `--seed N` |  | repeats a run |']);
   expect(shared).toContain('| flag of `one`, `two` |');

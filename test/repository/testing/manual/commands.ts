@@ -82,7 +82,7 @@ function commandSection(command: Command, level: string, allShared: readonly Sha
     `${level} ${code(name)}`,
     `${prose(sentence(summary))} Usage: ${code(usage)}`,
     ...tables,
-    links.length === 0 ? '' : `Shared flags: ${links.join(', ')}.`,
+    links.length === 0 ? '' : `The command also takes these groups of shared flags: ${links.join(', ')}.`,
     ...notesOf(linkToPages(notes)),
     ...notesOf(linkToPages(moreNotes)),
   );

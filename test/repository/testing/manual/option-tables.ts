@@ -94,7 +94,7 @@ export class OptionTables {
         ? ''
         : `${code(name)} has all the fields of ${this.#linksTo(bases)}${fields.length === 0 ? '.' : ', and these:'}`,
       rows.length === 0 ? '' : groupedTable(['field', 'type', 'meaning'], rows),
-      links.length === 0 ? '' : `Shared fields: ${links.join('; ')}.`,
+      links.length === 0 ? '' : `This type also has ${links.join('; ')}.`,
     );
   }
 

@@ -8,7 +8,7 @@ const first = { name: 'first', text: '', rows: [row] };
 
 test('a repeated option is only named, with a link to its page', () => {
   expect(describeOptions([row], [{ ...first, page: 'other.md' }])).toBe(
-    'Shared options: `wait` as in [`first`](other.md#first).',
+    'You can also set `wait` as in [`first`](other.md#first).',
   );
 });
 

@@ -43,7 +43,7 @@ export function describeOptions(rows: readonly Row[], earlier: readonly Section[
   const repeated = [...bySection].flatMap(([section, same]) =>
     section === undefined ? [] : `${same.map(({ path }) => code(path)).join(', ')} as in ${linkToSection(section)}`,
   );
-  return blocks(optionTable(own), repeated.length === 0 ? '' : `Shared options: ${repeated.join('; ')}.`);
+  return blocks(optionTable(own), repeated.length === 0 ? '' : `You can also set ${repeated.join('; ')}.`);
 }
 
 function linkToSection({ name, page = '' }: Section): string {
