@@ -111,11 +111,11 @@ export const resilience: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   elsewhere: {
     '--vus': '--rate, because a fixed number of users would all wait for the request that hangs',
-    '--duration': '--warmup, --timeout or --recovery, because those decide how long a row lasts',
+    '--duration': '--warmup, --timeout or --recovery, because those decide how long a failure test lasts',
   },
   notes: `${INPUT_NOTE}
 
-Each row of the report tests one failure, such as a restart of the database. The failures are ${FAILURES.map(({ name }) => name).join(', ')}.
+Each failure test causes one failure, such as a restart of the database. The failures are ${FAILURES.map(({ name }) => name).join(', ')}.
 
 Exit codes: 99 a weakness was found, 96 a failure could not be tested, 0 otherwise.
 

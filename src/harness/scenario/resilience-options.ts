@@ -36,8 +36,8 @@ export const resilienceOptions = options({
     .record(
       matching(/^[a-z][a-z0-9-]{0,62}$/, "a name of lower case letters, digits and '-'"),
       z.array(fault, FAULTS).min(1, FAULTS).max(MAX_FAULTS, FAULTS),
-      "must be an object with a name for each row, of lower case letters, digits and '-'",
+      "must be an object with a name for each failure test, of lower case letters, digits and '-'",
     )
-    .refine((rows) => Object.keys(rows).length <= MAX_ROWS, `must have at most ${MAX_ROWS} rows`)
+    .refine((rows) => Object.keys(rows).length <= MAX_ROWS, `must have at most ${MAX_ROWS} failure tests`)
     .optional(),
 });

@@ -51,7 +51,7 @@ test('a planned question without an answer stays open', () => {
 test('the coverage counts things, and one open question keeps a thing from being judged', () => {
   const questions = [held('a'), held('a'), held('o'), open, failed(94), { ...open, name: 'r', accepted: 'rare' }, outside];
   expect(describeCoverage(questions)).toBe(
-    'Judged: 2 of 4 routes. Accepted without an answer: 1 route. Outside the scope: 1 row.',
+    'Judged: 2 of 4 routes. Accepted without an answer: 1 route. Outside the scope: 1 failure test.',
   );
   expect(describeCoverage(undefined)).toBe('');
 });
@@ -64,4 +64,9 @@ test('a thing that ended with an error was not judged, unless it also has a find
 test('the loads of --url are counted as URLs', () => {
   const loads = ['app: url1', 'app: url2', 'shop: curl1'].map((name) => ({ ...held(name), topic: 'load' }));
   expect(describeCoverage(loads)).toBe('Judged: 2 of 2 URLs, 1 of 1 load.');
+});
+
+test('the coverage names a route that is outside the scope', () => {
+  const route = { ...outside, topic: 'route', name: 'GET /new' };
+  expect(describeCoverage([route, { ...route, figure: 'p50' }])).toBe('Outside the scope: 1 route (GET /new).');
 });

@@ -2,7 +2,7 @@
 // missing evidence leaves a question open, and cannot make it vanish.
 
 import { EXIT } from '../../runtime/exit-code.ts';
-import { formatCount, plural } from '../../runtime/numbers.ts';
+import { formatCount, namesInShort, plural } from '../../runtime/numbers.ts';
 import { type PlannedQuestion, type Question, questionKey } from '../result/parts/questions.ts';
 import { isUrlLoad } from '../result/shown-names.ts';
 
@@ -91,10 +91,11 @@ export function describeAnswer(question: BlockingQuestion): string {
 }
 
 /**
- * Says how much was judged, such as 'Judged: 41 of 43 routes. Outside the scope: 1 row.' A thing counts as judged if one of its
- * questions failed, or if none is open. Empty for an older result, which has no questions.
+ * Says how much was judged, such as 'Judged: 41 of 43 routes. Outside the scope: 1 threshold.' A thing counts as judged if one
+ * of its questions failed, or if none is open. Empty for an older result, which has no questions.
+ * @param showRoute formats the name of a route that is outside the scope
  */
-export function describeCoverage(questions: readonly Question[] = []): string {
+export function describeCoverage(questions: readonly Question[] = [], showRoute = (name: string): string => name): string {
   const parts = { Judged: [] as string[], 'Accepted without an answer': [] as string[], 'Outside the scope': [] as string[] };
   for (const [topic, ofTopic] of Map.groupBy(questions, showTopic)) {
     const things = Map.groupBy(ofTopic, ({ name }) => name).values();
@@ -103,15 +104,18 @@ export function describeCoverage(questions: readonly Question[] = []): string {
     const asked = judged.length + open.length + accepted.length;
     if (asked > 0) parts.Judged.push(`${formatCount(judged.length)} of ${counted(asked)}`);
     if (accepted.length > 0) parts['Accepted without an answer'].push(counted(accepted.length));
-    if (outside.length > 0) parts['Outside the scope'].push(counted(outside.length));
+    const routes = topic === 'route' ? [...new Set(outside.flat().map(({ name }) => name))].map(showRoute) : [];
+    const names = routes.length === 0 ? '' : ` (${namesInShort(routes)})`;
+    if (outside.length > 0) parts['Outside the scope'].push(counted(outside.length) + names);
   }
   return Object.entries(parts)
     .flatMap(([label, counts]) => (counts.length === 0 ? [] : `${label}: ${counts.join(', ')}.`))
     .join(' ');
 }
 
-/** Each --url becomes a load with a generated name, but the user knows it as a URL. */
 function showTopic({ topic, name }: Question): string {
+  if (topic === 'row') return 'failure test';
+  // Each --url becomes a load with a generated name, but the user knows it as a URL.
   return topic === 'load' && isUrlLoad(name.slice(name.lastIndexOf(' ') + 1)) ? 'URL' : topic;
 }
 

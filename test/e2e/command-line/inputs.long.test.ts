@@ -52,7 +52,9 @@ describe.skipIf(!canRun)('a compose project', { timeout: 900_000 }, () => {
 
   test('resilience tests those operations, with the scenario that init writes', { tags: 'nightly' }, async () => {
     const args = ['--openapi', '/openapi.json', '--rate=300/min'];
-    expect(await ask('resilience', 0, ...args, '--only=slow')).toContain('no weakness in 1 row, 2 of 3 operations tested');
+    expect(await ask('resilience', 0, ...args, '--only=slow')).toContain(
+      'no weakness in 1 failure test, 2 of 3 operations tested',
+    );
     await ask('init', 0, ...args, 'saved.ts');
     expect(read('results/resilience/*/compose.scenario.ts').replace("'../../..'", "'.'")).toBe(read('saved.ts'));
   });

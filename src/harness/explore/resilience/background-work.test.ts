@@ -24,7 +24,7 @@ function createLedger(counts: Partial<LedgerEntry>): LedgerResult {
 const withLedger = (ledger: LedgerResult): Model => ({ everyResult: { ledger: createLedger({}) }, result: () => ({ ledger }) });
 
 test.for<[Partial<LedgerEntry>, string[], string]>([
-  [{}, [], 'Each row counts this background work of `api`'],
+  [{}, [], 'Each failure test counts this background work of `api`'],
   [{ missing: 5 }, ['api: 5 of 40 writes not done'], ''],
   [{ twice: 2 }, ['api: 2 of 40 writes done twice'], ''],
   [{ missing: 5, isActive: true }, [], 'still working off its backlog'],

@@ -102,7 +102,7 @@ export function describeHealthyWork({ effects, ledger }: Survey, result: Scenari
       ([causes, same]) => `${same.map(quoteCall).join(', ')} after ${causes}`,
     );
     const more = own.length > named.length ? `, and ${plural(own.length - named.length, 'more write')}` : '';
-    return `Each row counts this background work of \`${service}\`: ${groups.join('; ')}${more}.`;
+    return `Each failure test counts this background work of \`${service}\`: ${groups.join('; ')}${more}.`;
   });
   const shared = selectWorst(ledger?.entries ?? [], ({ effect }) => Number(!isExact(effect))).map(
     ({ effect }) =>

@@ -9,7 +9,7 @@ import { matchesWords, namesOf, isAmong } from './selector.ts';
 import type { ResilienceSession } from './session.ts';
 import type { Survey } from './survey.ts';
 
-export const NO_REPLICAS = 'a deploy row needs a service with two or more replicas';
+export const NO_REPLICAS = 'a deploy test needs a service with two or more replicas';
 
 /** @throws ScenarioError */
 export function checkSelections(
@@ -39,7 +39,7 @@ export function checkSelections(
               : words.some((word) => word === 'worker-stop' || word === 'worker-kill')
                 ? '; the healthy run showed no background write that follows each request'
                 : '';
-        return `--only '${text}' selects no row. The rows are: ${rows.map(rowId).join(', ')}${why}`;
+        return `--only '${text}' selects no failure test. The tests are: ${rows.map(rowId).join(', ')}${why}`;
       }),
     ...optional
       .filter(

@@ -58,7 +58,7 @@ function stateOf(row: MatrixRow | undefined, operation: string | undefined): Cel
   return {
     text:
       row === undefined
-        ? 'no such row'
+        ? 'no such failure test'
         : !isTested
           ? 'not tested'
           : operation === undefined

@@ -15,7 +15,11 @@ export function answerComparison(base: Resilience, head: Resilience): Question[]
     ...lost.map(({ operation, reason }) => leaveOpen({ topic: 'left-out operation', name: operation }, reason, head)),
     ...dropped.map((id): Question => {
       if (head.problem !== undefined) return { ...askRow(id), answer: 'not answered', reason: '' };
-      return { ...askRow(id), answer: 'outside the scope', reason: 'the system, flags or machine of HEAD give no such row' };
+      return {
+        ...askRow(id),
+        answer: 'outside the scope',
+        reason: 'the system, flags or machine of HEAD give no such failure test',
+      };
     }),
   ];
 }
@@ -41,7 +45,8 @@ function answerWhole(base: Resilience, head: Resilience): Question[] {
       leaveMatrixOpen('HEAD is unfinished', 'The matrix of HEAD was interrupted, or is still running. Let it run to its end.'),
     ];
   if (haveCommonRow(base, head)) return [];
-  const reason = 'No row was tested in both results. Run resilience on both commits with the same scenario and rows.';
+  const reason =
+    'No failure was tested in both results. Run resilience on both commits with the same scenario and failure tests.';
   return [leaveMatrixOpen('nothing could be compared', reason)];
 }
 
@@ -89,6 +94,6 @@ function leaveOpen(asked: PlannedQuestion, why: string, head: Resilience): Quest
   return {
     ...open,
     reason,
-    remedy: `Run resilience on HEAD again. To allow a row that cannot be tested, add --accept ${UNTESTED}:ROW to that command.`,
+    remedy: `Run resilience on HEAD again. To allow a failure that cannot be tested, add --accept ${UNTESTED}:TEST to that command.`,
   };
 }

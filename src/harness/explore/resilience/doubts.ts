@@ -38,7 +38,7 @@ export function whyInvalid(evidence: RowEvidence, needsProof: boolean): string |
   const [skipped] = needsProof ? (result.skippedFaults ?? []) : [];
   if (skipped !== undefined) return `the fault '${skipped.kind} ${skipped.target}' was skipped: ${skipped.reason}`;
   if (lacksProof && hasLink(row) && bytesOnLink(evidence, undefined, fault.startMs) === 0)
-    return `\`${row.from}\` sent nothing to \`${row.to}\` before the fault: add a request that uses it, or leave the row out with --skip`;
+    return `\`${row.from}\` sent nothing to \`${row.to}\` before the fault: add a request that uses it, or leave the test out with --skip`;
   if (lacksProof && row.failure.happenedWithoutProof?.(evidence) !== true) return describeUnproven(fault);
   return fault.proof.doubt ?? whyMismeasured(evidence);
 }
@@ -84,7 +84,7 @@ export function whyNoWitness(evidence: RowEvidence): string | undefined {
   const { row, survey, operations } = evidence;
   if (!hasLink(row) || !isOutage(row)) return undefined;
   const [from, to] = [`\`${row.from}\``, `\`${row.to}\``];
-  const advice = 'add a request that makes it do so, or leave the row out with --skip';
+  const advice = 'add a request that makes it do so, or leave the test out with --skip';
   const [link] = observeLink(evidence);
   if (link === undefined || (link.bytesBefore === 0 && !survey.hasTraffic(row)))
     return `${from} does not use ${to} while the load runs, so nothing that was watched depends on this link: ${advice}`;

@@ -321,8 +321,8 @@ test('refused connections amplify only if the machine and a counting link both s
 test('--skip leaves rows out, and the plan comes before the first row', async () => {
   const { rows, progress } = await testModel(['basic'], { skip: ['deploy', 'db:silent'] });
   expect(rows.map(({ id }) => id)).toEqual(['api:db:slow', 'api:db:restart', 'api:db:reset']);
-  expect(progress.join('\n')).toMatch(/plan: 3 rows in about 30\.\ds.*\n {2}api -> db: slow, restart, reset\n\[1\/3\]/);
-  await expect(testModel(['db'], { skip: ['api'] })).rejects.toThrow('--skip leaves no row');
+  expect(progress.join('\n')).toMatch(/plan: 3 failure tests in about 30\.\ds.*\n {2}api -> db: slow, restart, reset\n\[1\/3\]/);
+  await expect(testModel(['db'], { skip: ['api'] })).rejects.toThrow('--skip leaves no failure test');
 });
 
 test("a death is quoted with its error, and not with Node's line about the event", () => {

@@ -34,14 +34,14 @@ export class NewExceptions {
     const ranked = [...this.#seen.values()].toSorted((a, b) => Number(isUncaught(b.logged)) - Number(isUncaught(a.logged)));
     const notes = ranked.flatMap(({ logged, rows }) => {
       const named = [...rows].slice(0, MAX_NAMED_ROWS).join(', ');
-      const more = rows.size > MAX_NAMED_ROWS ? ` and ${plural(rows.size - MAX_NAMED_ROWS, 'more row')}` : '';
+      const more = rows.size > MAX_NAMED_ROWS ? ` and ${plural(rows.size - MAX_NAMED_ROWS, 'more test')}` : '';
       const kind = isUncaught(logged) ? 'uncaught exception' : 'exception';
       return quoteLoggedError([logged]).map((quoted) => `In ${named}${more}, there was a new ${kind}. ${quoted}`);
     });
     if (notes.length <= MAX_NOTES) return notes;
     return [
       ...notes.slice(0, MAX_NOTES),
-      `The pages of the rows' runs have ${plural(notes.length - MAX_NOTES, 'more new exception')}.`,
+      `The pages of the failure tests have ${plural(notes.length - MAX_NOTES, 'more new exception')}.`,
     ];
   }
 }

@@ -80,7 +80,7 @@ describe('idle-restart', () => {
     expect(await judge('idle-restart', model)).toMatchObject({ outcome: 'passed', runs: 2 });
   });
 
-  test('a caller without lasting connections gets no such row', async () => {
+  test('a caller without lasting connections gets no such failure test', async () => {
     expect((await testModel(['db'], { open: () => 0 })).rows.map(({ failure }) => failure)).not.toContain('idle-restart');
   });
 });

@@ -56,7 +56,7 @@ export function answerMatrix(matrix: Matrix, plan: MatrixPlan): Question[] {
   return [
     ...ofRows,
     ...ofOperations,
-    ...(isEmpty ? [leaveMatrixOpen(summary, problem ?? 'no row was tested')] : []),
+    ...(isEmpty ? [leaveMatrixOpen(summary, problem ?? 'no failure was tested')] : []),
     ...outside.map(({ id, reason }): Question => ({ ...askRow(id), answer: 'outside the scope', reason })),
   ];
 }

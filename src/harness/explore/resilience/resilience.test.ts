@@ -52,8 +52,8 @@ test('a sound service has a row for each failure and replica, and passes with on
     notes: [
       'The load goes to `api`.',
       expect.stringContaining('50 users without pauses'),
-      expect.stringContaining('The overload rows send 150 requests a second'),
-      expect.stringContaining('`idle` has no row'),
+      expect.stringContaining('The overload tests send 150 requests a second'),
+      expect.stringContaining('`idle` has no failure test'),
       expect.stringContaining('give --optional db'),
     ],
   });
@@ -103,7 +103,7 @@ test('hangs names the innermost long call of the kept traces, and the page links
 });
 
 test('without replicas, the missing deploy row is explained', async () => {
-  const why = 'a deploy row needs a service with two or more replicas';
+  const why = 'a deploy test needs a service with two or more replicas';
   expect((await testModel([], { hasOneReplica: true })).notes).toContain(`No graceful stop was tested: ${why}.`);
   await expect(testModel(['deploy'], { hasOneReplica: true })).rejects.toThrow(why);
 });
@@ -407,7 +407,7 @@ test.for([
 });
 
 test('a selector that fits nothing is refused after the survey', async () => {
-  await expect(testModel(['idle'])).rejects.toThrow("--only 'idle' selects no row. The rows are: api:db:slow, ");
+  await expect(testModel(['idle'])).rejects.toThrow("--only 'idle' selects no failure test. The tests are: api:db:slow, ");
   await expect(testModel([], { optional: ['api'] })).rejects.toThrow(
     "optional 'api' names no dependency. The dependencies are: api:db",
   );
@@ -486,9 +486,9 @@ describe('results', () => {
   });
 
   test.for([
-    [BOTH, [], 96, 'Judged: 1 of 2 rows.'],
+    [BOTH, [], 96, 'Judged: 1 of 2 failure tests.'],
     [BOTH, ['untested:db:silent', 'hangs'], 96, 'untested:api:db:reset'],
-    [BOTH, ['untested:db:reset'], 0, 'Judged: 1 of 2 rows. Accepted without an answer: 1 row.'],
+    [BOTH, ['untested:db:reset'], 0, 'Judged: 1 of 2 failure tests. Accepted without an answer: 1 failure test.'],
     [['reset'], ['untested'], 96, 'nothing was tested'],
   ] as const)('of the rows %j without reset, with accept %j, end with %i', async ([only, accept, code, words]) => {
     const result = await resultOf(only, { ...spoiling('reset'), accept });
@@ -526,7 +526,7 @@ describe('results', () => {
 
   test('a comparison without a common row has judged no row', async () => {
     const { questions } = compareResilience(await resultOf(['reset'], {}), await resultOf(['silent'], {}));
-    expect(describeCoverage(questions)).toContain('0 of 1 row');
+    expect(describeCoverage(questions)).toContain('0 of 1 failure test');
   });
 
   const REMOVALS: Record<string, Removal<Resilience>> = {

@@ -77,7 +77,7 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
   const selected = named.filter((row) => whyLeftOut(row) === undefined);
   const chosen = selected.filter((row) => !isAmong(row, session.skip));
   if (chosen.length === 0)
-    throw new ScenarioError([`--skip leaves no row of ${selected.map(rowId).join(', ')}. Skip fewer rows`]);
+    throw new ScenarioError([`--skip leaves no failure test of ${selected.map(rowId).join(', ')}. Skip fewer tests`]);
   session.onProgress(`found ${survey.dependencies.map(({ from, to }) => `${from} -> ${to}`).join(', ') || 'no dependency'}`);
   for (const text of describeHealthyWork(survey, run.result)) addNote(text);
   if (chosen.some(({ failure }) => failure.loadLevel !== 'light')) await rates.chooseOwn();
@@ -108,11 +108,11 @@ async function testRows(session: ResilienceSession, surveyed: Surveyed, failing?
       ...(session.only.length === 0 && survey.replicas.length + survey.workers.length === 0
         ? [`No graceful stop was tested: ${NO_REPLICAS}.`]
         : []),
-      ...(chosen.length < selected.length ? [`--skip left out ${plural(selected.length - chosen.length, 'row')}.`] : []),
+      ...(chosen.length < selected.length ? [`--skip left out ${plural(selected.length - chosen.length, 'failure test')}.`] : []),
       ...(startMs > 0 ? [describeStart(startMs)] : []),
       ...services
         .filter((service) => knowledge.isJob(service))
-        .map((job) => `${describeJob(job)}. It has no rows, and failures begin after it.`),
+        .map((job) => `${describeJob(job)}. It has no failure tests, and failures begin after it.`),
       ...survey.unconnected.filter((service) => !knowledge.isJob(service)).map(describeUnconnected),
       ...listWorkers(runnable(), survey).map(describeWorker),
     ];
@@ -151,11 +151,11 @@ function columnsOf(rows: readonly MatrixRow[], { operations, assertions }: Surve
 }
 
 function describeStart(startMs: number): string {
-  return `The operations worked only ${formatDuration(startMs)} after all services counted as ready. Each row waits for that, and a restart gets that much more time to recover.`;
+  return `The operations worked only ${formatDuration(startMs)} after all services counted as ready. Each failure test waits for that, and a restart gets that much more time to recover.`;
 }
 
 function describeUnconnected(service: string): string {
-  return `\`${service}\` has no row, because no connection to it or from it was seen in the healthy run. Give it a load of its own, or one that reaches it. Outside a compose file, its callers must use address('${service}').`;
+  return `\`${service}\` has no failure test, because no connection to it or from it was seen in the healthy run. Give it a load of its own, or one that reaches it. Outside a compose file, its callers must use address('${service}').`;
 }
 
 /** Returns the callers of these rows to which neither the load nor another service connects, and whose work is not counted. */

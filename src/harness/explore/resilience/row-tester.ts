@@ -272,7 +272,7 @@ function takeFitting(runs: SharedRun[], { wanted }: Lessons): SharedRun | undefi
 
 /** A dependency needs the same time in all rows that restart it alone. */
 function comebackKey(row: Row, { stopped }: RowPlan): string {
-  return stopped.length > 1 || row.failure.actsOn === 'system' ? `row ${rowId(row)}` : row.to;
+  return stopped.length > 1 || row.failure.actsOn === 'system' ? `failure test ${rowId(row)}` : row.to;
 }
 
 /** Whether the system did not start or work before the fault, or the machine was busy. */

@@ -66,7 +66,7 @@ export function rowVariant(
   const windowOf = (load: string): LoadWindow =>
     (onlyLoad ?? load) === load ? { durationMs: plan.durationMs, ...plan.load } : { durationMs: BRIEF_MS };
   return {
-    ...commonOptions(target, `The row ${id} of windtunnel resilience.`),
+    ...commonOptions(target, `The failure test ${id} of windtunnel resilience.`),
     operationTimeout: durationText(plan.load.giveUpMs ?? target.timeoutMs),
     recovery: durationText(plan.allowedRecoveryMs),
     warmup: durationText(plan.limits.warmupMs),

@@ -128,7 +128,7 @@ describe('the screen', () => {
       { ...edge, name: 'SELECT titel', errors: 7 },
     ];
     const run = httpRun({ calls: { dependencies: [{ ...edge, errors: 8 }], byName, routes: [] } });
-    expect(screenOf({ ...run, command: ['run'] })).toContain('8 failed, most often `SELECT titel`');
+    expect(screenOf({ ...run, command: ['run'] })).toContain('8 failed. `SELECT titel` failed 7 times.');
   });
 
   test('of bench says what it measures, and suggests no gate without microbenchmarks', () => {

@@ -86,3 +86,16 @@ test('all media have the same words for saturation', () => {
   for (const text of Object.values(texts))
     expect(text).toMatch(/a step holds with p99 below 250ms[^]*2 dropped[^]*below 9\/s: no step held/);
 });
+
+test('the heading of a scenario that never began has no duration', () => {
+  expect(render({ name: 'shop', durationMs: 0 }).screen).toMatch(/^ +shop +seed /m);
+});
+
+test('the note on how requests were forwarded needs a request', () => {
+  const screenAfter = (requests: number): string => {
+    const survey = { durationMs: 1, rounds: 1, routes: [], suite: { requests, log: 'tests.log' } };
+    return render({ survey } as unknown as ScenarioResult).screen;
+  };
+  expect(screenAfter(1)).toContain('one at a time');
+  expect(screenAfter(0)).not.toContain('one at a time');
+});

@@ -99,7 +99,7 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
   const { target } = loaded;
   const { leftOut = [], warnings = [] } = inputs.flow ?? {};
   using interruption = catchInterrupts(() =>
-    say('interrupted: stopping, and keeping the finished rows (press Ctrl-C again to exit at once)'),
+    say('interrupted: stopping, and keeping the finished tests (press Ctrl-C again to exit at once)'),
   );
   const { signal } = interruption;
   const resultOf = (matrix: Matrix, status: Resilience['status']): Resilience => ({

@@ -61,7 +61,7 @@ export async function loadTarget(
   const taken = ownRows.find((row) => takenWords.includes(row) || /^survey(-\d+)?$/.test(row));
   if (taken !== undefined)
     throw new ScenarioError([
-      `${origin}: resilience.rows.${taken} has the name of a service, or of a built-in row or run: choose another one`,
+      `${origin}: resilience.rows.${taken} has the name of a service, or of a built-in failure test or run: choose another one`,
     ]);
   const rowWords = [...new Set([...takenWords, ...FAILURES.map(({ name }) => name), ...ownRows])];
   const kinds = [...new Set(WEAKNESS_DETECTORS.map(({ kind }) => kind)), UNTESTED];
@@ -74,7 +74,9 @@ export async function loadTarget(
     order[option].map((text) => {
       const selector = parseSelector(text, `--${option}`, rowWords);
       if (selector.operation !== undefined)
-        throw new ScenarioError([`--${option} '${text}' must name rows, and no operation: remove the '=' and what follows it`]);
+        throw new ScenarioError([
+          `--${option} '${text}' must name failure tests, and no operation: remove the '=' and what follows it`,
+        ]);
       return selector;
     });
   return {

@@ -59,7 +59,7 @@ export function whyNotCounted(counted: RowEvidence | undefined): string | undefi
   const { row, result, members } = counted;
   const startMs = findCut(counted)?.startMs;
   if (startMs === undefined || !hasReadings(startMs, counted))
-    return 'the machine was too busy to count the connections during the failure: stop other work on it, and run this row again with --only';
+    return 'the machine was too busy to count the connections during the failure: stop other work on it, and run this test again with --only';
   const [fromMs, toMs] = findCountedPeriod(startMs, counted);
   const { opened, requests } = measure(row, fromMs, toMs, counted);
   const starved = result.memberResources?.find(

@@ -20,7 +20,7 @@ export const keepsDeadConnections: WeaknessDetector = {
   kind: 'keeps-dead-connections',
   harm: 'lasting-outage',
   remedy:
-    "Close a connection when a call on it times out, or turn on the client's pings, such as gRPC's keepalive. If you rely on TCP keepalive or TCP_USER_TIMEOUT, this row cannot show their effect, so test with dropped packets.",
+    "Close a connection when a call on it times out, or turn on the client's pings, such as gRPC's keepalive. If you rely on TCP keepalive or TCP_USER_TIMEOUT, this test cannot show their effect, so test with dropped packets.",
   explains: ['hangs', 'needs-optional'],
   detect(evidence): (Detection | Suspicion)[] {
     const { row, failureMs, operations, timeoutMs } = evidence;

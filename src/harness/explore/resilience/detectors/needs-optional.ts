@@ -59,6 +59,6 @@ export function notesOnRequired(evidence: RowEvidence): string[] {
   const operations = evidence.operations.filter(({ isOptional }) => !isOptional).map((each) => ({ ...each, isOptional: true }));
   if (needsOptional.detect({ ...evidence, operations, assertions: [] }, []).length === 0) return [];
   return [
-    `Requests fail or queue without \`${row.to}\`. Those rows pass only because it counts as required: if requests must work without it, give --optional ${row.to}.`,
+    `Requests fail or queue without \`${row.to}\`. Those tests pass only because it counts as required: if requests must work without it, give --optional ${row.to}.`,
   ];
 }

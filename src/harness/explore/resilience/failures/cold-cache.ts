@@ -54,5 +54,5 @@ function whyNoCache(run: RunEvidence): string | undefined {
   const collapsed = findCollapsed(run);
   const hasQueue = collapsed.some(({ operation, last }) => hasWaited(operation, last));
   if (!run.isWatchedLongest || collapsed.length === 0 || hasQueue) return undefined;
-  return `requests keep failing at once, so \`${run.row.to}\` may hold data that cannot be rebuilt, such as sessions: leave the row out with --skip`;
+  return `requests keep failing at once, so \`${run.row.to}\` may hold data that cannot be rebuilt, such as sessions: leave the test out with --skip`;
 }

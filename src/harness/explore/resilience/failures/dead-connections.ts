@@ -15,7 +15,7 @@ export const deadConnections: Failure = {
   isOutage: true,
   failsByChance: true,
   whyLeftOut(dependency, { isOnPackets, dropsPackets }) {
-    if (dropsPackets === true) return 'this row cannot drop packets, as --drop-packets asks';
+    if (dropsPackets === true) return 'this test cannot drop packets, as --drop-packets asks';
     return isOnPackets ? ON_PACKETS : whyNoOpenConnection(dependency);
   },
   plan: ({ from, to }, { watchesLonger }) => ({

@@ -37,4 +37,4 @@ export function whyNoOpenConnection({ isShortLived }: Dependency): string | unde
   return isShortLived === true ? 'the caller keeps no connection open' : undefined;
 }
 
-export const ON_PACKETS = 'this row needs proxies between the services, but faults act on packets here';
+export const ON_PACKETS = 'this test needs proxies between the services, but faults act on packets here';

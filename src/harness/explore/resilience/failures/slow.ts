@@ -31,7 +31,7 @@ export const slow: Failure = {
   whyUntested(run) {
     const { row, fault } = run;
     if (bytesOnLink(run, fault.startMs, fault.endMs + 1_000) > 0) return undefined;
-    return `\`${row.from}\` did not use \`${row.to}\` during the delay: add a request that makes it do so, or leave the row out with --skip`;
+    return `\`${row.from}\` did not use \`${row.to}\` during the delay: add a request that makes it do so, or leave the test out with --skip`;
   },
   imitates: () => 'a dependency in another region',
   describe: ({ to }) => `while \`${to}\` is slow`,

@@ -91,12 +91,12 @@ export class LoadRates {
   /** Searches for the capacity, unless the user has given a rate. Nothing else may run meanwhile. */
   async chooseHeavy(): Promise<void> {
     const origin = this.#whyNoSearch() ?? (await this.#search());
-    if (!this.#session.signal.aborted) this.#note(`The overload rows send ${this.#describe(this.of('heavy'))}, ${origin}.`);
+    if (!this.#session.signal.aborted) this.#note(`The overload tests send ${this.#describe(this.of('heavy'))}, ${origin}.`);
   }
 
   /** Returns the origin of the rates that it has chosen. */
   async #search(): Promise<string> {
-    this.#session.onProgress('finding the capacity, for the overload rows');
+    this.#session.onProgress('finding the capacity, for the overload tests');
     const search = this.#planSearch();
     const { factor, doubt } = await findCapacity(this.#session, search);
     const carried = this.#describe(search.rates, factor);
@@ -120,7 +120,7 @@ export class LoadRates {
     const { rate, hasGeneratedLoads, valid } = this.#session.target;
     if (this.#heavy !== undefined) return `${formatPercent(SHARE.ofCapacity)} of the capacity`;
     const hasOwnRate = hasGeneratedLoads !== true && this.#paces.some((pace) => pace.closedLoop === undefined || isFaster(pace));
-    if (rate !== undefined || hasOwnRate) return 'as the other rows do. They show most at the rate of your busiest hour';
+    if (rate !== undefined || hasOwnRate) return 'as the other tests do. They show most at the rate of your busiest hour';
     if (this.#outside !== undefined) return `and only --rate sends more, because ${this.#outside}`;
     if (Object.values(valid.loads).some(({ workload, rows }) => isChecked(workload) || rows !== undefined))
       return 'and only --rate sends more, because a load is checked or uses up its rows of data';
@@ -152,7 +152,7 @@ function describePace(pace: LoadPace, usedRate: number, whyLowered: string | und
     return [
       {
         load,
-        text: `${users} without pauses would send as fast as this machine allows. The rows start ${used} iterations a second, unless you give --rate`,
+        text: `${users} without pauses would send as fast as this machine allows. The failure tests start ${used} iterations a second, unless you give --rate`,
       },
     ];
   const own = `${users} would start ${formatRate(roundRate(closedLoop.rate))} iterations a second`;
@@ -160,7 +160,10 @@ function describePace(pace: LoadPace, usedRate: number, whyLowered: string | und
   return [
     {
       load,
-      text: reason === undefined ? `${own}, and the rows keep that rate` : `${own}. The rows start ${used}, because ${reason}`,
+      text:
+        reason === undefined
+          ? `${own}, and the failure tests keep that rate`
+          : `${own}. The failure tests start ${used}, because ${reason}`,
     },
   ];
 }

@@ -47,8 +47,8 @@ async function judge(row: string, model: Model) {
 
 describe('a closed loop', () => {
   test.for([
-    [40, 39.3, '40 users would start 39.3 iterations a second, and the rows keep that rate'],
-    [2, 10, 'The rows start 10, because a short failure must meet enough requests'],
+    [40, 39.3, '40 users would start 39.3 iterations a second, and the failure tests keep that rate'],
+    [2, 10, 'The failure tests start 10, because a short failure must meet enough requests'],
   ] as const)('of %i users that think for a second runs at %d a second', async ([vus, rate, note]) => {
     expect(await judge('reset', { loads: closed(vus), calls: queue({ pauseMs: 1_000 }) })).toMatchObject({
       rate,
@@ -63,7 +63,7 @@ describe('a closed loop', () => {
 
   test('that the machine cannot carry says so', async () => {
     const { notes } = await judge('reset', { loads: closed(200), calls: queue({ pauseMs: 1_000 }), everyResult: STARVED });
-    expect(notes).toMatch(/The rows start 1\d.*, because this machine did not carry more: `api-1` waited/);
+    expect(notes).toMatch(/The failure tests start 1\d.*, because this machine did not carry more: `api-1` waited/);
   });
 });
 

@@ -88,7 +88,7 @@ export class RowRunner {
     const how = limit > 1 ? `, up to ${limit} side by side,` : '';
     const unless = limit > 1 ? ' or the machine is busy' : '';
     session.onProgress(
-      `plan: ${plural(rows.length, 'row')}${how} in about ${total}, and longer if there are weaknesses${unless}. --only and --skip choose rows`,
+      `plan: ${plural(rows.length, 'failure test')}${how} in about ${total}, and longer if there are weaknesses${unless}. --only and --skip choose tests`,
     );
     for (const [subject, same] of Map.groupBy(rows, rowSubject))
       session.onProgress(`  ${subject}: ${same.map(({ failure }) => failure.name).join(', ')}`);
@@ -141,7 +141,7 @@ export class RowRunner {
         if (!group.rows.some((other) => this.#postponed.includes(other))) this.#limit = Math.ceil(this.#limit / 2);
         this.#postponed.push(row);
         if (result.weaknesses.length > 0)
-          tester.notes.add(`Beside other rows, ${id} showed: ${summarise(result)}. The matrix has its later run alone.`);
+          tester.notes.add(`Beside other failure tests, ${id} showed: ${summarise(result)}. The matrix has its later run alone.`);
         onProgress(`runs alone at the end, and at most ${this.#limit} now run side by side: ${result.problem}`);
         continue;
       }

@@ -61,12 +61,12 @@ test('rows side by side give the matrix that they give in sequence, and one line
   expect(together.started.slice(1, 3)).toEqual(['api--db--slow/run-1', 'api--db--silent/run-1']);
   const numbers = together.progress.flatMap((line) => /^\[(\d)\/6\] \S+: /.exec(line)?.[1] ?? []);
   expect(numbers.join('')).toBe('123456');
-  expect(together.progress.join('\n')).toContain('plan: 6 rows, up to 3 side by side, in about 2');
+  expect(together.progress.join('\n')).toContain('plan: 6 failure tests, up to 3 side by side, in about 2');
 });
 
 test('the estimate counts the CPU time that each run needs', async () => {
   const { progress } = await sideBySide(SOME, { onPlay: async () => ({ cpuMs: 15_000 }) });
-  expect(progress.join('\n')).toMatch(/plan: 6 rows, .* in about 1m0\ds/);
+  expect(progress.join('\n')).toMatch(/plan: 6 failure tests, .* in about 1m0\ds/);
 });
 
 test('a row is judged after the row slow, which shows who uses the dependency', async () => {

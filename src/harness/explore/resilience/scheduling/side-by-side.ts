@@ -23,13 +23,13 @@ export async function chooseParallel(
   if (parallel === 1) return { limit: 1 };
   const { system, basedOn, module } = target.valid;
   const declared = systemKind(system).sharedBetweenRuns?.(system, folderOf(basedOn ?? module));
-  if (declared !== undefined) return { limit: 1, note: `The rows run one after another, because ${declared}.` };
+  if (declared !== undefined) return { limit: 1, note: `The failure tests run one after another, because ${declared}.` };
   if (parallel !== undefined) return { limit: parallel };
   const observed = details.outside?.[0] ?? (await machine.findChangedFile().then((file) => file && `${file} was changed`));
   if (observed !== undefined)
     return {
       limit: 1,
-      note: `The rows run one after another, because two systems might share something: in the healthy run, ${observed}. If that does no harm, set --parallel.`,
+      note: `The failure tests run one after another, because two systems might share something: in the healthy run, ${observed}. If that does no harm, set --parallel.`,
     };
   const memberBytes = sum(result.memberResources ?? [], ({ figures }) =>
     Math.max(0, ...(figures.memoryBytes ?? []).map((bytes) => bytes ?? 0)),

@@ -48,6 +48,11 @@ test('a request without a response has the status 0, and throws only with the op
   ]);
 });
 
+test('a URL from a variable that is not set gets the advice to set it', async () => {
+  const { errors } = await runScript(script('', `http.get(__ENV.NOT_SET + '/login').json()`));
+  expect(errors).toEqual([expect.stringMatching(/no request was sent: 'undefined\/login' .* add -e NAME=URL/)]);
+});
+
 test('each redirect is a request, and credentials stay with their host', async () => {
   const other = await openServer();
   const server = await openServer(({ line }, response) => {

@@ -16,9 +16,11 @@ import { INVALID_URL } from './invalid-url.ts';
 import { selectJson, UnsupportedSelector } from './json-selector.ts';
 import type { ScriptRequest } from './request.ts';
 
+const INVALID_URL_CODE = 1020;
+
 /** k6's codes and texts for requests without a response, by our codes. */
 const ERRORS: ReadonlyMap<string, readonly [code: number, text?: string]> = new Map([
-  [INVALID_URL, [1020]],
+  [INVALID_URL, [INVALID_URL_CODE]],
   [DEADLINE_EXCEEDED, [1050, 'request timeout']],
   ['ENOTFOUND', [1101, 'lookup: no such host']],
   ['EAI_AGAIN', [1100]],
@@ -182,6 +184,7 @@ export class ScriptResponse {
 
   #text(format: string): string {
     const { body, error } = this;
+    if (body === null && this.error_code === INVALID_URL_CODE) throw new Error(`no request was sent: ${error}`);
     if (body === null)
       throw new Error(
         `the response has no body to parse as ${format}${error === '' ? "; if the script discards bodies, give this request responseType: 'text'" : `: ${error}; check the status before you parse the body`}`,

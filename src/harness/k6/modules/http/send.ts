@@ -49,7 +49,7 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
       answer = {
         outcome: 'fail',
         code: INVALID_URL,
-        message: `'${shownUrl(request.url)}' is not a URL with http:// or https://`,
+        message: describeInvalidUrl(request.url),
       };
     } else {
       const outgoing = toOutgoing(user, host, request, url);
@@ -196,3 +196,10 @@ const TIMING_METRICS = Object.fromEntries(TIMINGS.map((part) => [part, `http_req
   (typeof TIMINGS)[number],
   string
 >;
+
+function describeInvalidUrl(url: string): string {
+  const problem = `'${shownUrl(url)}' is not a URL with http:// or https://`;
+  return url.startsWith('undefined')
+    ? `${problem}. It begins with a variable that is not set: if the script reads __ENV.NAME, add -e NAME=URL`
+    : problem;
+}

@@ -100,7 +100,10 @@ function summary(comparison: Comparison, largest: Change | undefined, ofRequests
     },
     { kind: 'list', marker: '-', items: toItems([...reasons, ...causePhrases(comparison)]) },
     ...correctnessTexts(comparison).map((text) => paragraph(quote(text))),
-    paragraph(`times: ${verdictCounts([...measurements, ...survey]).join(', ') || 'no times in both'}`, { only: 'terminal' }),
+    paragraph(`times: ${verdictCounts(measurements).join(', ') || 'no times in both'}`, { only: 'terminal' }),
+    paragraph(survey.length === 0 ? '' : `times of single requests in the survey: ${verdictCounts(survey).join(', ')}`, {
+      only: 'terminal',
+    }),
     paragraph(counts.length === 0 ? '' : countsText(counts), { only: 'terminal', tone: hasRisen ? 'bad' : undefined }),
     paragraph(speedText([comparison]) ?? '', { place: 'footer', tone: 'faint' }),
     ...environments(comparison),

@@ -15,10 +15,10 @@ import {
   textColumn,
 } from '../layout/block.ts';
 import { type Phrase, quote } from '../layout/phrase.ts';
-import { addSurveyColumns, describeHiddenRows } from './routes.ts';
+import { addSurveyColumns, describeHiddenRows, explainSurveyColumns } from './routes.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
-import { describeSuite, SUITE_LEGEND } from '../figures/suite-sentences.ts';
+import { describeSuite } from '../figures/suite-sentences.ts';
 import { surveyTable } from './survey.ts';
 import { isAboutFailures } from '../../../result/evidence.ts';
 
@@ -50,7 +50,7 @@ function suiteBlocks(survey: SurveyResult): Block[] {
   return [
     {
       ...surveyTable(survey),
-      caption: SUITE_LEGEND,
+      caption: explainSurveyColumns(survey),
       shortening: { fixedRows: 1, rank: RANK.figure, keep: MIN_SHOWN_ROUTES, more },
     },
     ...describeSuite(survey).map((text) =>

@@ -81,14 +81,14 @@ export function summariseRows({ rows }: Pick<Resilience, 'rows'>): string {
   const tested = rows.length - untested;
   const found =
     groups.length > accepted
-      ? `${plural(groups.length - accepted, 'weakness', 'weaknesses')} in ${count(({ outcome }) => outcome === 'weak')} of ${plural(rows.length, 'row')}`
+      ? `${plural(groups.length - accepted, 'weakness', 'weaknesses')} in ${count(({ outcome }) => outcome === 'weak')} of ${plural(rows.length, 'failure test')}`
       : tested === 0
         ? 'nothing was tested'
-        : `no ${accepted > 0 ? 'new ' : ''}weakness in ${plural(tested, 'row')}`;
+        : `no ${accepted > 0 ? 'new ' : ''}weakness in ${plural(tested, 'failure test')}`;
   return [
     found,
     ...(accepted > 0 ? [`${accepted} accepted`] : []),
-    ...(untested > 0 && untested < rows.length ? [`${plural(untested, 'row')} not tested`] : []),
+    ...(untested > 0 && untested < rows.length ? [`${plural(untested, 'failure')} not tested`] : []),
   ].join(', ');
 }
 

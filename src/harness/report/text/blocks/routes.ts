@@ -9,7 +9,6 @@ import { explainOrder, isFailing, type RouteRow } from '../figures/route-rows.ts
 import { asMarkedCell, type Column, numberColumn, type Table } from '../layout/block.ts';
 import { plainText } from '../layout/phrase.ts';
 import { listSurveyColumns, MAX_REMARKS, remarkOnRoute } from './survey.ts';
-import { SUITE_LEGEND } from '../figures/suite-sentences.ts';
 
 /** The columns that a narrow terminal leaves out, in this order. */
 const OPTIONAL_HEADS = ['response', 'rows', 'p99', 'CPU', 'max', 'req/s', 'p95'];
@@ -50,8 +49,8 @@ export function nameSurveyColumn(head: string): string {
 export function explainSurveyColumns(survey: SurveyResult): string {
   const heads = listSurveyColumns(survey).map(({ head }) => head);
   if (heads.length === 0) return '';
-  if (survey.suite !== undefined) return SUITE_LEGEND;
   const repeats = heads.includes('repeats') ? " 'repeats' is how often it makes its most frequent query or call." : '';
+  if (survey.suite !== undefined) return `The routes are sorted by the request with the most queries and calls.${repeats}`;
   return `'alone' is the time of one request without other load. Later columns describe that request.${repeats}`;
 }
 

@@ -126,12 +126,13 @@ function scenarioFacts({
   machineFit,
   survey,
 }: ScenarioResult): string[] {
-  if (survey?.suite !== undefined) return [formatDuration(durationMs), "the project's tests"];
+  const duration = durationMs > 0 ? [formatDuration(durationMs)] : [];
+  if (survey?.suite !== undefined) return [...duration, "the project's tests"];
   const pass = PASS_WORDS.get(configuration['passes']);
   const connections = sum(network, (each) => each.connections);
   const bytesReceived = sum(network, (each) => each.bytesReceived);
   return [
-    formatDuration(durationMs),
+    ...duration,
     ...(pass === undefined ? [] : [pass]),
     ...(machineFit === undefined ? [] : [`${machineFit.size} load`]),
     `seed ${seed}`,

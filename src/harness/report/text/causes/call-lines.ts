@@ -45,7 +45,9 @@ export function callSentences(scenario: ScenarioResult, onlyFailing = false): st
           .filter((each) => each.from === from && each.to === to && each.errors > 0)
           .sort((a, b) => b.errors - a.errors);
         const mean = meanMs === undefined ? '' : `, ${formatLatency(meanMs)} on average`;
-        const failed = `, ${formatCount(errors)} failed${worst === undefined ? '' : `, most often \`${shortenStatement(worst.name)}\``}`;
+        const which =
+          worst && `. \`${shortenStatement(worst.name)}\` failed ${worst.errors === 1 ? 'once' : plural(worst.errors, 'time')}.`;
+        const failed = `, ${formatCount(errors)} failed${which ?? ''}`;
         return `${from} → ${to}: ${plural(count, 'call')}${where}${mean}${errors > 0 ? failed : ''}`;
       }),
   ];

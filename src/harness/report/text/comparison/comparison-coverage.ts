@@ -9,9 +9,10 @@ import {
   TIMED_TOPIC,
   UNCHECKED_TOPIC,
 } from '../../../compare/recorded/comparison-questions.ts';
-import type { Comparison, Measurement } from '../../../result/documents/comparison.ts';
+import type { Comparison } from '../../../result/documents/comparison.ts';
 import type { Question } from '../../../result/parts/questions.ts';
 import { describeCoverage } from '../../../verdict/questions.ts';
+import { sum } from '../../../../runtime/sum.ts';
 
 /** Topics that have a sentence of their own. Timed benchmarks are among the timings. */
 const DESCRIBED_TOPICS = new Set(['result', CHECKED_TOPIC, FILTERED_TOPIC, REFERENCE_TOPIC, TIMED_TOPIC, UNCHECKED_TOPIC]);
@@ -26,7 +27,7 @@ export function describeComparisonCoverage(comparisons: readonly Comparison[]): 
   const ofReference = countNames(about(REFERENCE_TOPIC));
   const filtered = countNames(about(FILTERED_TOPIC));
   return [
-    describeTimings(comparisons.flatMap(({ measurements }) => measurements)),
+    describeTimings(comparisons),
     describeCoverage(hasBrokenResult ? [...about('result'), ...others] : others),
     describeCorrectness(about(CHECKED_TOPIC)),
     unchecked > 0 && `${plural(unchecked, 'scenario')} ${unchecked === 1 ? 'has' : 'have'} no correctness check to judge.`,
@@ -38,10 +39,13 @@ export function describeComparisonCoverage(comparisons: readonly Comparison[]): 
     .join(' ');
 }
 
-function describeTimings(times: readonly Measurement[]): string {
+function describeTimings(comparisons: readonly Comparison[]): string {
+  const times = comparisons.flatMap(({ measurements }) => measurements);
   if (times.length === 0) return '';
   const compared = times.filter(isCompared);
-  const total = `Compared: ${formatCount(compared.length)} of ${plural(times.length, 'timing')}.`;
+  const surveyed = sum(comparisons, ({ survey = [] }) => survey.length);
+  const besides = surveyed === 0 ? '' : `, not counting the survey's ${formatCount(surveyed)}`;
+  const total = `Compared: ${formatCount(compared.length)} of ${plural(times.length, 'timing')}${besides}.`;
   const few = compared.filter(({ row, base, head }) => row !== undefined && !(base?.interval95 && head?.interval95)).length;
   if (few === 0) return total;
   return `${total} ${formatCount(few)} of them ${few === 1 ? 'has' : 'have'} too few samples for a verdict: repeat both runs with a longer --duration.`;

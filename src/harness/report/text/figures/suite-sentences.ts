@@ -3,8 +3,6 @@
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
 import type { SurveyResult } from '../../../result/parts/survey.ts';
 
-export const SUITE_LEGEND = "Sorted by the queries and calls of the worst request. 'repeats' is the longest loop.";
-
 export function describeSuite({ suite, routes }: SurveyResult): string[] {
   if (suite === undefined) return [];
   const {
@@ -24,7 +22,7 @@ export function describeSuite({ suite, routes }: SurveyResult): string[] {
     staticFiles > 0 && `${plural(staticFiles, 'request')} for static files`,
     unanswered > 0 && `${plural(unanswered, 'request')} without a response`,
     streams > 0 && `the messages of ${plural(streams, 'stream')}`,
-    unownedStatements > 0 && `${plural(unownedStatements, 'statement')} that no request made for certain`,
+    unownedStatements > 0 && `${plural(unownedStatements, 'statement')} that could not be assigned to a request`,
     otherStatements > 0 && `${plural(otherStatements, 'statement')} of the tests and their tools`,
   ].filter(Boolean);
   return [
@@ -33,6 +31,6 @@ export function describeSuite({ suite, routes }: SurveyResult): string[] {
     ...(hasNoQueries
       ? ['No queries were counted: they are read between a server and its database server, and SQLite has none.']
       : []),
-    `The requests took turns, so no load was timed here. The output of the tests is in ${log}${files === undefined ? '' : `, and their reports are in ${files}`}, beside run.json.`,
+    `${requests > 0 ? 'The requests were forwarded one at a time, so no load was timed. ' : ''}The output of the tests is in ${log}${files === undefined ? '' : `, and their reports are in ${files}`}, beside run.json.`,
   ];
 }

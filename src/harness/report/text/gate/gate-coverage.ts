@@ -6,6 +6,7 @@ import { questionKey } from '../../../result/parts/questions.ts';
 import { describeCoverage, isBlocking } from '../../../verdict/questions.ts';
 import { gateQuestions } from './gate-questions.ts';
 import { askAbout } from '../../../verdict/gate-questions.ts';
+import { makeIdShortener } from './route-names.ts';
 
 export function describeGateCoverage(gate: Gate): string {
   const all = gateQuestions(gate);
@@ -23,7 +24,7 @@ export function describeGateCoverage(gate: Gate): string {
   const held = new Set(shown.filter(({ answer }) => answer === 'held').map(questionKey));
   const countsUndecided = gate.subjects.some((each) => each.verdict === 'undecided' && held.has(questionKey(askAbout(each))));
   return [
-    describeCoverage(shown),
+    describeCoverage(shown, makeIdShortener(gate)),
     ...(hasRegression && hasRest ? ['The gate fails whatever the rest would show.'] : []),
     ...(countsUndecided ? ['An undecided row counts as judged if its rounds rule out a large slowdown.'] : []),
   ].join(' ');

@@ -107,12 +107,12 @@ function bySeriousness(subjects: readonly GateSubject[]): GateSubject[] {
 
 /** Counts the gate's measurements by verdict, such as ['1 slower', '12 same']. */
 export function gateCounts({ subjects }: Gate): string[] {
-  return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) =>
+  return [...Map.groupBy(bySeriousness(subjects), wordText)].map(([word, all]) => {
+    if (word === SMALL_CHANGE) return `${plural(all.length, 'figure')} rose too little to fail the gate`;
     // '1 more queries' would read as the size of the change.
-    all.some(({ counted, verdict }) => counted !== undefined && word !== verdict && word !== SMALL_CHANGE)
-      ? `${word} in ${plural(all.length, 'route')}`
-      : `${all.length} ${word}`,
-  );
+    const isCount = all.some(({ counted, verdict }) => counted !== undefined && word !== verdict);
+    return isCount ? `${word} in ${plural(all.length, 'route')}` : `${all.length} ${word}`;
+  });
 }
 
 /** The slowdown that the rounds of an undecided figure must rule out, unless its own smallest change is larger. */
@@ -237,11 +237,6 @@ export function unaffectedTexts({ subjects }: Gate): string[] {
 
 /** @param isBrief leaves out the explanation of rounds, which is the same for every gate */
 export function methodText(gate: Gate, isBrief = false): string {
-  const hasGrowth = gate.scenarios?.some(({ dataGrowth }) => dataGrowth !== undefined) === true;
-  const setUp =
-    gate.setUpSeconds === undefined
-      ? ''
-      : `, after ${formatDuration(gate.setUpSeconds * 1_000)} of set-up${hasGrowth ? ' and growth tests' : ''}`;
   const where = gate.pinnedTo.length === 0 ? 'on any core' : 'on one core';
   const isCountsOnly = gate.scenarios?.some(({ countsOnly }) => countsOnly) === true;
   const timed = gate.subjects.filter((each) => isTimed(each) && !(isCountsOnly && each.kind === 'scenario'));
@@ -264,10 +259,15 @@ export function methodText(gate: Gate, isBrief = false): string {
       ? ['Not affected: uses no file that differs between the commits. --all measures those too.']
       : []),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
-    isCountsOnly && timed.length === 0
-      ? `Seed ${gate.seed}${setUp}.`
-      : `Seed ${gate.seed}, ${formatDuration(measuringMs(gate))} of a budget of ${formatDuration(gate.budgetSeconds * 1_000)}${setUp}.`,
+    ...(isCountsOnly && timed.length === 0 ? [] : [describeBudget(gate)]),
+    `Seed ${gate.seed}.`,
   ].join(' ');
+}
+
+function describeBudget(gate: Gate): string {
+  const used = `Measuring took ${formatDuration(measuringMs(gate))} of a budget of ${formatDuration(gate.budgetSeconds * 1_000)}.`;
+  if (gate.setUpSeconds === undefined) return used;
+  return `${used} The ${formatDuration(gate.setUpSeconds * 1_000)} before the first round do not count against it.`;
 }
 
 const MEASURE_NAMES: Partial<Record<GateSubject['measure'], string>> = {

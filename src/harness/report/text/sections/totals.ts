@@ -47,7 +47,7 @@ export function describeSetting(scenario: ScenarioResult): Paragraph {
     ...(scenario.simulatedDisks === undefined ? [] : ['simulated disks']),
     ...(scenario.memberNetwork === 'private' ? ['on a private network'] : []),
     `seed ${seed}`,
-    formatDuration(durationMs),
+    ...(durationMs > 0 ? [formatDuration(durationMs)] : []),
     ...(warmUp === undefined ? [] : [warmUp]),
   ];
   return paragraph(series(facts, ' ·'), { tone: 'faint' });

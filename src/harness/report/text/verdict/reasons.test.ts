@@ -15,7 +15,7 @@ describe('in a few sentences', () => {
     const [fault, failures, slowness, ...more] = of();
     expect(more).toEqual([]);
     expect(fault).toBe('crash of leader (n2) at 10.0s, for 5.0s: no request succeeded for 655ms, new leader after 412ms');
-    expect(failures).toBe('55 operations (2.22%) failed during the fault, most often with unavailable: nobody leads');
+    expect(failures).toBe('55 operations (2.22%) failed during the fault; the most frequent error was unavailable: nobody leads');
     expect(slowness).toMatch(
       /^p99 was ≥559ms during the fault \(9\.86ms before\): \d\d% of that time was spent waiting for the leader's disk/,
     );

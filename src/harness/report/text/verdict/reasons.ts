@@ -119,7 +119,8 @@ function failureWords(scenario: ScenarioResult): string | undefined {
   const inPhase = ({ phases }: FailureRow) =>
     (phases.get(worst.phase) ?? 0) + (worst.phase === 'baseline' ? (phases.get('warmup') ?? 0) : 0);
   const [most] = failureRows(scenario).toSorted((a, b) => inPhase(b) - inPhase(a));
-  const why = most === undefined ? '' : `, most often with ${most.code}${most.sample === undefined ? '' : `: ${most.sample}`}`;
+  const why =
+    most === undefined ? '' : `; the most frequent error was ${most.code}${most.sample === undefined ? '' : `: ${most.sample}`}`;
   const share = formatShare(worst.failed / worst.ended);
   return `${formatCount(worst.failed)} ${operationNoun(scenario)}s (${share}) failed${phaseWords(worst.phase, faults.length)}${why}`;
 }

@@ -4,7 +4,8 @@ import { ASKED, failingWith, withQueries } from '../testing/counted.ts';
 import { makeResult, makeShop, scriptSides, TOO_MANY_FAILURES, WEB } from '../testing/scripted-sides.ts';
 import { chooseLoad, readLoadOfBase } from './choose-load.ts';
 
-const OF_BASE = "HEAD's load does not work in BASE, so both commits got BASE's load.";
+const OF_BASE =
+  "HEAD's load has requests that BASE does not serve as expected, such as those to a new route. Both commits were therefore compared with BASE's load.";
 const OWN =
   "Neither commit's load works in the other, so each was counted with its own. A count may have changed because the load asks for something else.";
 const UNTIMED =

@@ -21,7 +21,8 @@ export interface ChosenLoad extends CountedLoad {
 
 const NOTES = {
   changed: "The load differs between the commits, so BASE's load is tried too, on fresh systems.",
-  ofBase: "HEAD's load does not work in BASE, so both commits got BASE's load.",
+  ofBase:
+    "HEAD's load has requests that BASE does not serve as expected, such as those to a new route. Both commits were therefore compared with BASE's load.",
   own: "Neither commit's load works in the other, so each was counted with its own. A count may have changed because the load asks for something else.",
   untimed:
     'No load works in both commits, so response times and throughput were not compared. The CPU times of single requests were.',
