@@ -4,6 +4,9 @@ import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { renderRunMarkdown } from '../formats/run-markdown.ts';
 import { renderContent } from '../page/page.ts';
+import type { SurveyResult } from '../../result/parts/survey.ts';
+import { explainSurveyColumns } from './blocks/routes.ts';
+import { describeSuite } from './figures/suite-sentences.ts';
 import { percentileText } from './figures/headline.ts';
 import { renderScreen } from './screen.ts';
 import { renderSummary } from './summary.ts';
@@ -91,11 +94,13 @@ test('the heading of a scenario that never began has no duration', () => {
   expect(render({ name: 'shop', durationMs: 0 }).screen).toMatch(/^ +shop +seed /m);
 });
 
-test('the note on how requests were forwarded needs a request', () => {
-  const screenAfter = (requests: number): string => {
-    const survey = { durationMs: 1, rounds: 1, routes: [], suite: { requests, log: 'tests.log' } };
-    return render({ survey } as unknown as ScenarioResult).screen;
+test('the notes on a test suite explain only what the screen has', () => {
+  const explain = (requests: number, repeats: number): string => {
+    const one = { min: 1, median: 1, max: 1 };
+    const figures = { timeMs: one, statements: one, rows: one, calls: one, links: [], repeats };
+    const survey = { routes: [{ figures }], suite: { requests, log: 'tests.log' } } as unknown as SurveyResult;
+    return [explainSurveyColumns(survey), ...describeSuite(survey)].join(' ');
   };
-  expect(screenAfter(1)).toContain('one at a time');
-  expect(screenAfter(0)).not.toContain('one at a time');
+  expect(explain(1, 5)).toMatch(/'repeats'.*one at a time/);
+  expect(explain(0, 1)).not.toMatch(/'repeats'|one at a time/);
 });
