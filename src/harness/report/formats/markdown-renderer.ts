@@ -19,6 +19,7 @@ import {
   type Verbatim,
   paragraph,
   selectBlocks,
+  joinDetail,
 } from '../text/layout/block.ts';
 import { type Phrase, phrase, quote, renderPhrase, capitalise, plainText } from '../text/layout/phrase.ts';
 
@@ -143,6 +144,7 @@ function renderLists(lists: readonly List[], to: Destination): string[] {
   const lines = lists.flatMap((list) =>
     list.items
       .slice(0, to.maxRows)
+      .map((item) => ({ ...item, detail: joinDetail(item) }))
       .flatMap(({ text, marker = list.marker, body, paragraphs = [], detail, facts = [], below }) => [
         `- ${MARKERS[marker]}${escape(text, to)}`,
         ...[body, ...paragraphs, detail, ...facts.map(labelFact), ...listParagraphs(below)].flatMap((each) =>

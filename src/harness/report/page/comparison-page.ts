@@ -23,6 +23,7 @@ import { type Markup, markup } from './html/markup.ts';
 import { changeSummary } from './parts/change-parts.ts';
 import { blockTable } from './html/page-renderer.ts';
 import { phraseMarkup } from './html/phrase-markup.ts';
+import { outcomeBlock } from '../text/comparison/answers.ts';
 
 /**
  * Renders the comparison page. All text from results is escaped.
@@ -55,13 +56,12 @@ ${notesSection(comparisons)}</main>`.text;
 /** Shows the outcome. Times never change the exit code, but a clear slowdown is still highlighted. */
 function board(comparisons: readonly Comparison[], labels: readonly string[]): Markup {
   const [first, second] = comparisons as [Comparison, ...Comparison[]];
-  const { symbol, words, exitCode } = openingOf(comparisons);
-  const mood = symbol === '✗' ? 'bad' : symbol === '✓' ? 'good' : 'doubtful';
+  const outcome = outcomeBlock(openingOf(comparisons));
   const facts = [first.base, ...comparisons.map(({ head }) => head)].map((side, at): [string, string] => [
     labels[at] ?? '',
     sideText(side),
   ]);
-  const summary = { mood, words, exitCode, lead: describeLead(comparisons), reasons: listReasons(comparisons), facts } as const;
+  const summary = { outcome, lead: describeLead(comparisons), reasons: listReasons(comparisons), facts } as const;
   if (second !== undefined) return changeSummary({ ...summary, changes: [], sides: ['', ''] });
   facts.push(['times', verdictCounts(first.measurements).join(', ') || 'none in both']);
   if (first.counts.length > 0) facts.push(['counts', countsText(first.counts)]);

@@ -80,7 +80,7 @@ describe('the first screen', () => {
     const steps = STEADY.statistics.filter(({ phase }) => phase === 'baseline').map((each) => ({ ...each, operation: HARM }));
     const ownMetrics = [{ kind: 'check', load: 'shop', name: 'has a price', count: 200, passed: 150 } as const];
     const { first, body } = shown({ steps, ownMetrics });
-    expect(first).toMatch(/count failed ok\/s p50 p95 p99 max .*longlong.* 0 [\d.]+ [\d.]+ms/);
+    expect(first).toMatch(/count ok\/s failed p50 p95 p99 max .*longlong.* [\d.]+ 0% [\d.]+ms/);
     expect(wordsOf(body)).toContain('has a price 75.0% 50 200');
     expect(body).not.toContain('<img');
   });

@@ -1,14 +1,12 @@
 // gate.html: the verdict and the changes as the page of a comparison shows them, and how they were measured.
 
-import { EXIT } from '../../../runtime/exit-code.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { describeGateCoverage } from '../text/gate/gate-coverage.ts';
-import { gateAdvice, gateFindings, gateRemarks } from '../text/blocks/gate.ts';
+import { gateAdvice, gateFindings, gateRemarks, gateOutcome } from '../text/blocks/gate.ts';
 import type { Change } from '../text/comparison/change.ts';
 import { describeCount } from '../text/comparison/comparison-changes.ts';
 import { type GateChange, gateChanges } from '../text/gate/gate-changes.ts';
 import { injectionText, methodText, treeText } from '../text/gate/gate-format.ts';
-import { judgeGate } from '../text/gate/gate-questions.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
@@ -20,13 +18,10 @@ import { blockParts } from './html/page-renderer.ts';
 /** Text from the result cannot become markup or script. */
 export function renderGatePage(original: Gate): string {
   const gate = plainDeep(original);
-  const { code } = gate.exit;
   const rows = gateChanges(gate);
   const changes = [...rows.map(withGrownFunctions), ...gate.counts.map(describeCount)];
   const summary = changeSummary({
-    mood: code === EXIT.passed ? 'good' : code === EXIT.invalid ? 'doubtful' : 'bad',
-    words: judgeGate(gate).headline,
-    exitCode: code,
+    outcome: gateOutcome(gate),
     changes,
     reasons: [
       injectionText(gate) ?? '',

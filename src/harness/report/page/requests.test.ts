@@ -27,10 +27,10 @@ test('the page of a flow leads with its requests, and calls iterations by that n
     'rate 150/s 1,500 requests errors 1.00% 15 of 1,500 failed p50 20.0ms half of the requests were faster',
   );
   expect(words).toContain(
-    'name count failed req/s mean p50 p95 p99 max statuses requests 1,500 1.00% 15 150 21.0ms 20.0ms 40.0ms 60.0ms 80.0ms',
+    'name count req/s failed mean p50 p95 p99 max statuses requests 1,500 150 15 · 1.00% 21.0ms 20.0ms 40.0ms 60.0ms 80.0ms',
   );
-  expect(words).toContain('GET / 750 0 75 10.0ms 9.00ms 18.0ms 27.0ms† 36.0ms 200 700 404 50 POST /orders 750');
-  expect(words).toContain('iterations 750 2.00% 15 75 111ms 110ms');
+  expect(words).toContain('GET / 750 75 0% 10.0ms 9.00ms 18.0ms 27.0ms† 36.0ms 200 700 404 50 POST /orders 750');
+  expect(words).toContain('iterations 750 75 15 · 2.00% 111ms 110ms');
   expect(words).toContain('the times leave out the warm-up: 30 requests');
   expect(words).toContain('POST /orders HTTP_503 15 sold out');
   expect([valuesOf('Throughput'), valuesOf('Response time'), valuesOf('Concurrency')]).toEqual([

@@ -15,9 +15,12 @@ import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
 import { type Markup, markup, type Part } from './html/markup.ts';
-import { marked, matrixPart } from './resilience-matrix.ts';
-import { describeCoverage } from '../../verdict/questions.ts';
+import { matrixPart } from './resilience-matrix.ts';
 import { withNames } from './html/phrase-markup.ts';
+import { type Phrase, quoteLink, series } from '../text/layout/phrase.ts';
+import { blockParts, outcomeBanner } from './html/page-renderer.ts';
+import { coverageBlocks } from '../text/blocks/coverage.ts';
+import { emphasise } from './html/cell-markup.ts';
 
 /**
  * Text from the result cannot become markup or script.
@@ -26,13 +29,16 @@ import { withNames } from './html/phrase-markup.ts';
  */
 export function renderResiliencePage(original: Resilience, folder: string, runPage: string): string {
   const result = plainDeep(original);
-  const link = (path: string, text: Part) =>
-    markup`<a href="./${[...folder.split('/'), ...path.split('/')].filter(Boolean).map(encodeURIComponent).join('/')}">${text}</a>`;
-  const runLinks = ({ runs, links = [] }: MatrixRow) => [
-    ...runs.toReversed().map((run, at) => markup`${at > 0 && ', '}${link(`${run}/${runPage}`, run.replace(/.*\/run-/, 'run '))}`),
-    ...links.filter(({ url }) => /^https?:\/\//.test(url)).map(({ name, url }) => markup`, <a href="${url}">${name}</a>`),
-  ];
-  const { symbol, words, exitCode } = resilienceOutcome(result);
+  const toHref = (path: string): string =>
+    `./${[...folder.split('/'), ...path.split('/')].filter(Boolean).map(encodeURIComponent).join('/')}`;
+  const link = (path: string, text: Part): Markup => markup`<a href="${toHref(path)}">${text}</a>`;
+  const runLinks = ({ runs, links = [] }: MatrixRow): Phrase =>
+    series([
+      ...runs.toReversed().map((run) => quoteLink(run.replace(/.*\/run-/, 'run '), toHref(`${run}/${runPage}`))),
+      ...links.filter(({ url }) => /^https?:\/\//.test(url)).map(({ name, url }) => quoteLink(name, url)),
+    ]);
+  const state = result.status === 'running' ? 'still running' : undefined;
+  const banner = outcomeBanner(resilienceOutcome(result), blockParts(coverageBlocks(result.questions)), state);
   const groups = groupWeaknesses(result);
   const numberOf = (weakness: Weakness): number => groups.findIndex(({ all }) => all.includes(weakness)) + 1;
   const summary = groups.map(
@@ -41,8 +47,8 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
   const body = markup`<header class="page"><h1><span>Windtunnel</span> Resilience of ${result.scenario}</h1>
 <ul class="facts">${[result.id, ...resilienceFacts(result)].map((fact) => markup`<li>${fact}</li>`)}</ul></header>
 <main id="matrix">
-<section><h2>${marked({ mark: symbol, text: words })} <span class="note">${result.status === 'running' ? 'still running' : `exit code ${exitCode}`}</span></h2>
-${result.questions !== undefined && markup`<p class="note">${describeCoverage(result.questions)}</p>`}
+<div class="board one">${banner}</div>
+<section><h2>Failure tests</h2>
 ${groups.length > 1 && markup`<ol aria-label="Findings, the most harmful first">${summary}</ol>`}
 ${result.rows.length > 0 && matrixPart(result, { toRuns: runLinks, numberOf })}
 <p class="note">Each failure ran on a fresh system. A quick error does not count as a weakness while a required dependency fails. Times with an arrow are the medians before and during the failure. ${result.survey !== undefined && markup`The dependencies were found in ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
@@ -65,7 +71,10 @@ function weaknessPart(group: WeaknessGroup, number: number, link: (path: string,
     markup`<p class="note">To repeat it with ${link(how.file, 'its scenario')}: <code>${how.command}</code> ${describeVariables(how)}</p>`;
   const others = all.filter((each) => !shown.includes(each));
   const reach = `${operations.length > 0 ? `${plural(operations.length, 'operation')} in ` : ''}${rows.map(({ id }) => id).join(', ')}`;
-  const title = marked({ mark: first.isAccepted ? '!' : '✗', text: `${number}. ${nameGroup(group)}` });
+  const title = emphasise(
+    `${first.isAccepted ? '!' : '✗'} ${number}. ${nameGroup(group)}`,
+    first.isAccepted ? 'doubtful' : 'bad',
+  );
   return markup`<section class="weakness" id="finding-${number}"><h2>${title} <span class="note">${first.harm && HARM_TEXTS[first.harm]}</span></h2>
 <p class="note">${reach}. ${withNames(describeImitation(group))}</p>${shown.map(describe)}
 <p><strong>Remedy:</strong> ${withNames(first.remedy)}</p>${repeat(first)}

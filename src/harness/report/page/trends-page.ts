@@ -3,7 +3,7 @@
 import { medianOf } from '../../../runtime/median.ts';
 import { formatPercent } from '../../../runtime/numbers.ts';
 import { describeCoverage } from '../../verdict/questions.ts';
-import { describeGaps, listRemedies } from '../text/comparison/answers.ts';
+import { describeGaps, listRemedies, outcomeBlock } from '../text/comparison/answers.ts';
 import { stepText } from '../text/comparison/comparison-format.ts';
 import { trendChanges, trendsOutcome } from '../text/comparison/trend-changes.ts';
 import { plainDeep } from '../text/layout/text.ts';
@@ -36,7 +36,7 @@ export function renderTrendsPage(original: Trends): string {
   ] as const;
   const body = markup`<header class="page"><h1><span>Windtunnel</span> History</h1>
 <ul class="facts"><li>${trends.results.length} results</li><li>${trends.series.length} series</li></ul></header>
-<main id="history">${changeSummary({ ...trendsOutcome(trends), changes, reasons, facts, sides: ['before', 'after'] })}
+<main id="history">${changeSummary({ outcome: outcomeBlock(trendsOutcome(trends)), changes, reasons, facts, sides: ['before', 'after'] })}
 <noscript><p class="alarm">The charts need scripts, which this browser does not run. The tables are here.</p></noscript>
 <section><h2>How to read it</h2><p class="note">The points are the results in the order of their commits. A level is a stretch of results without a change, and the dashed line is its median. The thin lines show the noise around the last level: three robust standard deviations. A permutation test finds the suspected changes. Among series without a real change, at most ${formatPercent(trends.falseRate)} show one. A machine that was busy for a while causes more false alarms. Series of fewer than ${trends.leastPoints} points are not tested. ${scalingNote(trends)}</p>
 ${warning !== undefined && markup`<p class="note">${warning}</p>`}</section>

@@ -16,7 +16,7 @@ import { coverageBlocks } from './blocks/coverage.ts';
 import { fixedLines } from './layout/fit-screen.ts';
 import { quote, series } from './layout/phrase.ts';
 import { renderForTerminal } from './layout/terminal-renderer.ts';
-import { verdictTable } from './verdict/verdict-lines.ts';
+import { verdictTable, verdictsOf } from './verdict/verdict-lines.ts';
 import { wholeScenario } from './blocks/whole-scenario.ts';
 
 export interface SummaryOptions extends TextOptions {
@@ -75,7 +75,7 @@ function verdicts(scenario: ScenarioResult): Block[] {
     { kind: 'heading', text: quote(scenario.name), facts: [] },
     ...reasonsOf(scenario).map((sentence) => paragraph(quote(sentence), { indent: 4 })),
     headlineTable(scenario),
-    verdictTable(scenario),
+    verdictTable(verdictsOf(scenario)),
   ];
 }
 

@@ -38,6 +38,8 @@ test.skipIf(!isThereChromium)('the matrix fits into 1300 px, and one cause is sh
     expect(await page.locator('.scroll').evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
     expect(await page.locator('th', { hasText: '/<b>' }).count()).toBe(count);
     expect(await page.locator('#finding-1 li:visible').count()).toBe(1);
+    expect(await page.locator('.matrix a[href="./silent/run-1/report.html"]').count()).toBe(1);
+    expect(await page.locator('.matrix a[href="#finding-1"]').count()).toBe(count === 40 ? count : 0);
     if (process.env['SHOT']) await page.screenshot({ path: `${process.env['SHOT']}-${count}.png` });
   }
 });

@@ -5,10 +5,11 @@ import type { SurveyedRoute } from '../../../result/parts/survey.ts';
 import { remarkOnRoute } from '../../text/blocks/survey.ts';
 import { isFailing, type RouteRow } from '../../text/figures/route-rows.ts';
 import { markup, type Part } from '../html/markup.ts';
-import { findingItem } from '../parts/findings-part.ts';
 import { ownFunctionTable } from '../parts/profile-part.ts';
 import { routeWaterfall } from './route-waterfall.ts';
 import type { StatementTexts } from './statement-texts.ts';
+import { blockParts } from '../html/page-renderer.ts';
+import { findingList } from '../../text/causes/finding-lines.ts';
 
 function hasDetails({ surveyed, calls, findings }: RouteRow): boolean {
   return surveyed !== undefined || calls !== undefined || findings !== undefined;
@@ -39,7 +40,7 @@ function nameKind(kind: string): string {
 export function routeDetails(row: RouteRow, statements: StatementTexts | undefined): Part {
   if (!hasDetails(row)) return undefined;
   const { surveyed, calls, findings } = row;
-  return markup`<div class="route-details">${findings && markup`<ol class="findings">${findings.map((each) => findingItem(each, true, undefined))}</ol>`}
+  return markup`<div class="route-details">${findings && blockParts([findingList(findings, () => undefined)])}
 ${surveyed && describeSurvey(surveyed)}${calls && routeWaterfall(calls, statements)}</div>`;
 }
 

@@ -1,4 +1,7 @@
 // Updates a part of the page in place, and keeps the reader's focus, scrolling and open details.
+//
+// idiomorph and morphdom match elements without an id by their tag alone. When a chart appears during a run, they give it the
+// element of its neighbour, together with the state that the reader left there.
 
 /** Selects the chart elements, which the browser code fills. An update changes only their captions. */
 const DRAWN = '[data-chart], [data-heat]';

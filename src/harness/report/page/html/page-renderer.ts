@@ -1,32 +1,30 @@
 // Lays out the blocks of a report as HTML.
 
-import { FEW_MARK } from '../../text/figures/headline.ts';
 import {
   type Block,
   type Item,
   type List,
-  type Mark,
-  type MarkedCell,
   type Paragraph,
   type Section,
   type Table,
   type Tone,
   type Verbatim,
-  asMarkedCell,
   selectBlocks,
+  type Outcome,
 } from '../../text/layout/block.ts';
-import { capitalise, plainText } from '../../text/layout/phrase.ts';
+import { capitalise, plainText, type Phrase, quoteSentence } from '../../text/layout/phrase.ts';
 import type { FileLink } from './file-link.ts';
 import { type Markup, type Part, isEmpty, markup } from './markup.ts';
 import { phraseMarkup } from './phrase-markup.ts';
 import { dataTable } from './tables.ts';
+import { emphasise, renderCell, renderMark } from './cell-markup.ts';
 
 /** The parts of a section that only the page has. */
 export interface PageExtras {
   readonly link?: FileLink;
   /** Charts that follow the blocks. */
   readonly charts?: Part;
-  /** A column of small charts, with one for each row of the section's table. `at` is its position. */
+  /** A column of small charts or links, with one for each row of the section's table. `at` is its position. */
   readonly chartColumn?: { readonly at: number; readonly head: string; readonly charts: readonly Part[] };
 }
 
@@ -60,7 +58,7 @@ function renderBlock(block: Block, name: string, extras: PageExtras): Part {
         blockTable(name, block, extras),
         block.rows.length > 0 && renderParagraph({ text: block.caption ?? '', tone: 'faint' }, extras),
       ];
-    // Each page has a header and a banner of its own.
+    // Each page has a header of its own, and chooses what `outcomeBanner` encloses.
     case 'outcome':
     case 'sides':
     case 'heading':
@@ -86,13 +84,29 @@ function renderVerbatim({ label, lines, isFolded }: Verbatim): Part {
 }
 
 function renderList(list: List, extras: PageExtras): Part {
-  const { maxUnfolded = Infinity } = list;
-  const items = list.items.map((item) => renderItem(item, list, extras));
+  const { maxUnfolded = Infinity, isBoxed = false } = list;
+  const items = list.items.map((item) => (isBoxed ? renderBox(item, list) : renderItem(item, list, extras)));
+  const enclose = (some: Part): Markup => markup`<ul${isBoxed && markup` class="findings"`}>${some}</ul>`;
   const folded = items.slice(maxUnfolded);
   return [
-    items.length > 0 && markup`<ul>${items.slice(0, maxUnfolded)}</ul>`,
-    folded.length > 0 && markup`<details><summary class="note">${folded.length} more</summary><ul>${folded}</ul></details>`,
+    items.length > 0 && enclose(items.slice(0, maxUnfolded)),
+    folded.length > 0 && markup`<details><summary class="note">${folded.length} more</summary>${enclose(folded)}</details>`,
   ];
+}
+
+function renderBox({ text, body = '', detail = '', evidence = [], onward, isFolded }: Item, { marker }: List): Markup {
+  const below = [
+    renderParagraph({ text: body }, {}),
+    renderParagraph({ text: detail, tone: 'faint' }, {}),
+    evidence.length > 0 && markup`<ul class="evidence">${listItems(evidence.map(quoteSentence))}</ul>`,
+  ];
+  return markup`<li class="${marker === '?' ? 'finding open' : 'finding'}"><p class="sentence">${phraseMarkup(text)}</p>
+${isFolded === true && !isEmpty(below) ? markup`<details class="note"><summary>Evidence</summary>${below}</details>` : below}
+${onward !== undefined && markup`<p class="onward">${phraseMarkup(onward)}</p>`}</li>`;
+}
+
+function listItems(texts: readonly Phrase[]): Part {
+  return texts.map((text) => markup`<li>${phraseMarkup(text)}</li>`);
 }
 
 function renderItem(item: Item, list: List, extras: PageExtras): Markup {
@@ -119,36 +133,37 @@ function renderItem(item: Item, list: List, extras: PageExtras): Markup {
 export function blockTable(name: string, { columns, rows }: Table, { chartColumn, ...extras }: PageExtras = {}): Part {
   if (rows.length === 0) return undefined;
   const insert = <T>(all: readonly T[], added: T): readonly T[] => (chartColumn ? all.toSpliced(chartColumn.at, 0, added) : all);
-  const heads = columns.map(({ head, align, above }) => ({
-    head,
+  const heads = columns.map(({ head, pageHead = head, align, above }) => ({
+    head: pageHead,
     isNumber: align === 'right',
     ...(above !== undefined && { above }),
   }));
-  return dataTable(
-    name,
-    insert(heads, { head: chartColumn?.head ?? '', isNumber: false }),
-    rows.map((row, at) => {
-      const cells = columns.map((_, column) => renderCell(asMarkedCell(row.cells[column] ?? '')));
-      const below = blockParts(row.below, name, extras);
-      return { mood: row.phase ?? '', cells: insert(cells, chartColumn?.charts[at]), below: isEmpty(below) ? undefined : below };
-    }),
+  const notes = [...new Set(rows.flatMap(({ note }) => note?.text ?? []))];
+  const lines = rows.map(({ cells, note, details = [], below, phase = '' }, at) => {
+    const footnote = note?.text !== undefined && markup`<sup>${notes.indexOf(note.text) + 1}</sup>`;
+    const shown = columns.map((_, column): Part => [renderCell(cells[column]), column === columns.length - 1 && footnote]);
+    const more = [details.length > 0 && markup`<ul>${listItems(details)}</ul>`, blockParts(below, name, extras)];
+    return { mood: phase, cells: insert(shown, chartColumn?.charts[at]), below: isEmpty(more) ? undefined : more };
+  });
+  return [
+    dataTable(name, insert(heads, { head: chartColumn?.head ?? '', isNumber: false }), lines),
+    notes.length > 0 && markup`<ol class="note">${listItems(notes)}</ol>`,
+  ];
+}
+
+/** Renders a table whose rows have a term, its value, and perhaps an explanation. */
+export function definitionList({ rows }: Pick<Table, 'rows'>): Markup {
+  const entries = rows.map(
+    ({ cells: [term, ...rest] }) =>
+      markup`<div><dt>${renderCell(term)}</dt><dd>${rest.map((cell) => [renderCell(cell), ' '])}</dd></div>`,
   );
+  return markup`<dl class="answers">${entries}</dl>`;
 }
 
-function renderCell({ text, tone, mark }: MarkedCell): Part {
-  return [mark && renderMark(mark), emphasise(withHangingMark(plainText(text)), tone)];
-}
-
-function renderMark({ symbol, tone, word }: Mark): Markup {
-  return markup`<strong class="${tone}"><span aria-hidden="true">${symbol}</span>${word !== undefined && markup`<span class="unseen">${word}:</span>`}</strong> `;
-}
-
-function emphasise(content: Part, tone: Tone | undefined): Part {
-  if (tone === undefined) return content;
-  return tone === 'faint' ? markup`<span class="note">${content}</span>` : markup`<strong class="${tone}">${content}</strong>`;
-}
-
-/** Lets the mark hang in the margin of its cell, so that the digits of a column stay aligned. */
-export function withHangingMark(text: string): Part {
-  return text.endsWith(FEW_MARK) ? markup`${text.slice(0, -1)}<span class="few">${FEW_MARK}</span>` : text;
+/** @param state replaces the exit code of a command that has not ended */
+export function outcomeBanner(outcome: Outcome, below: Part, state = `exit code ${outcome.exitCode}`): Markup {
+  // As in Markdown, an undecided gate must not look like one that has found a regression.
+  const { symbol, tone } = outcome.emoji === '❔' ? { symbol: '?', tone: 'doubtful' } : outcome;
+  return markup`<div class="outcome ${tone}"><p><strong><span class="seal">${symbol}</span> ${outcome.words}</strong> <span class="note whole">${state}</span></p>
+${below}</div>`;
 }

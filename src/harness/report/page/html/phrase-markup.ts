@@ -11,6 +11,7 @@ export function phraseMarkup(text: Phrase, link?: FileLink): Part {
   if (isSeries(text)) return text.series.map((each, at) => [at > 0 && `${text.separator} `, phraseMarkup(each, link)]);
   if (!('quoted' in text)) return text.map((each) => phraseMarkup(each, link));
   if (text.file !== undefined && link !== undefined) return link(text.file);
+  if (text.href !== undefined) return markup`<a href="${text.href}">${text.quoted}</a>`;
   if (text.hasNames === true) return withNames(text.quoted);
   return text.isName ? markup`<code>${text.quoted}</code>` : text.quoted;
 }

@@ -1,6 +1,8 @@
 // A table that readers can sort by a column. `client/sort.ts` does the sorting.
 
 import { type Markup, markup, type Part } from './markup.ts';
+import { type Table, asMarkedCell } from '../../text/layout/block.ts';
+import { renderCell } from './cell-markup.ts';
 
 export interface SortableColumn<Row> {
   readonly head: string;
@@ -44,4 +46,29 @@ export function sortableTable<Row>(
   return markup`<div class="scroll long" tabindex="0" role="region" aria-label="${caption}"><table class="sortable">
 <caption class="unseen">${caption}</caption>
 <thead><tr>${heads}</tr></thead>${bodies}</table></div>`;
+}
+
+/** The interactive parts of a block's table. `at` is the position of a row in the block. */
+export interface RowExtras {
+  /** The groups of rows, in their order. */
+  readonly groups: readonly { readonly name: string; readonly maxShown?: number }[];
+  /** Replaces the first cell of a row. */
+  readonly heading: (at: number) => Part;
+  readonly details: (at: number) => Part;
+}
+
+/** Renders the table of a block. A column can be sorted if one of its cells has a value. */
+export function sortableBlockTable(caption: string, { columns, rows }: Table, { groups, heading, details }: RowExtras): Markup {
+  const positions = [...rows.keys()];
+  const sortable = columns.map(({ head, pageHead = head, align }, column): SortableColumn<number> => {
+    const cells = rows.map((row) => asMarkedCell(row.cells[column] ?? ''));
+    return {
+      head: pageHead,
+      isNumber: align === 'right',
+      cell: column === 0 ? heading : (at) => renderCell(cells[at]),
+      ...(cells.some(({ value }) => value !== undefined) && { value: (at) => cells[at]?.value }),
+    };
+  });
+  const filled = groups.map((group) => ({ ...group, rows: positions.filter((at) => rows[at]?.group === group.name) }));
+  return sortableTable(caption, sortable, filled, details);
 }

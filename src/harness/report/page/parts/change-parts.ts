@@ -2,27 +2,16 @@
 
 import { plural } from '../../../../runtime/numbers.ts';
 import type { Phrase } from '../../text/layout/phrase.ts';
-import {
-  byImportance,
-  causePhrase,
-  type Change,
-  CHANGE_MARKS,
-  changeSentence,
-  findLargest,
-  listStatistics,
-  sizeText,
-} from '../../text/comparison/change.ts';
+import { byImportance, type Change, changeSentence, findLargest, changesTable } from '../../text/comparison/change.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
-import { dataTable, numberColumns } from '../html/tables.ts';
-import { outcomeBanner } from './overview.ts';
 import { phraseMarkup } from '../html/phrase-markup.ts';
+import type { Outcome } from '../../text/layout/block.ts';
+import { blockParts, blockTable, definitionList, outcomeBanner } from '../html/page-renderer.ts';
 
 const BAR_WIDTH = 160;
 
 export interface ChangeSummary {
-  readonly mood: 'good' | 'doubtful' | 'bad';
-  readonly words: string;
-  readonly exitCode: number;
+  readonly outcome: Outcome;
   readonly changes: readonly Change[];
   /** The sentence below the verdict. Default: the largest of `changes`. */
   readonly lead?: Phrase | undefined;
@@ -33,55 +22,36 @@ export interface ChangeSummary {
   readonly sides: readonly [string, string];
 }
 
-export function changeSummary({ mood, words, exitCode, changes, lead, reasons, facts, sides }: ChangeSummary): Markup {
+export function changeSummary({ outcome, changes, lead, reasons, facts, sides }: ChangeSummary): Markup {
   const largest = findLargest(changes);
   const sentence = lead ?? (largest && changeSentence(largest));
   const below = [
     sentence !== undefined && markup`<p class="largest">${phraseMarkup(sentence)}</p>`,
-    reasons.length > 0 && markup`<ul>${reasons.map((reason) => markup`<li>${phraseMarkup(reason)}</li>`)}</ul>`,
+    blockParts([{ kind: 'list', marker: '-', items: reasons.map((text) => ({ text })) }]),
   ];
   const { shown = [], folded = [] } = Object.groupBy(byImportance(changes), ({ isFolded }) => (isFolded ? 'folded' : 'shown'));
   const title = plural(folded.length, shown.length > 0 ? 'other figure' : 'figure');
-  const rest = markup`<summary>${title}</summary>${changeTable('Other figures', folded, sides)}`;
-  return markup`<div class="board one compared">${outcomeBanner(mood, words, exitCode, below)}
-<article class="verdicts"><dl class="answers">${facts.map(([name, text]) => markup`<div><dt>${name}</dt><dd>${text}</dd></div>`)}</dl></article></div>
+  const rest = markup`<summary>${title}</summary>${tableWithBars('Other figures', folded, sides)}`;
+  return markup`<div class="board one compared">${outcomeBanner(outcome, below)}
+<article class="verdicts">${definitionList({ rows: facts.map((cells) => ({ cells })) })}</article></div>
 ${
   changes.length > 0 &&
-  markup`<section class="card changes">${shown.length > 0 && markup`<h2>Changes <span class="note">the worst first</span></h2>${changeTable('Changes', shown, sides)}`}
+  markup`<section class="card changes">${shown.length > 0 && markup`<h2>Changes <span class="note">the worst first</span></h2>${tableWithBars('Changes', shown, sides)}`}
 ${folded.length > 0 && (shown.length > 0 ? markup`<details>${rest}</details>` : markup`<details open>${rest}</details>`)}</section>`
 }`;
 }
 
-function changeTable(caption: string, changes: readonly Change[], sides: ChangeSummary['sides']): Markup {
-  const statistics = listStatistics(changes);
-  const notes = [...new Set(changes.flatMap(({ note }) => note ?? []))];
-  const columns = [
-    { head: 'name' },
-    { head: 'figure' },
-    ...numberColumns([...sides, 'change']),
-    { head: sides.join(', then ') },
-    { head: 'verdict' },
-    ...numberColumns(statistics),
-  ];
-  const rows = changes.map((each) => {
-    const { tone } = CHANGE_MARKS[each.direction];
-    const marked = (text: string): Part => (tone === 'faint' ? text : markup`<strong class="${tone}">${text}</strong>`);
-    const causes = (each.causes ?? []).map((cause) => markup`<li>${phraseMarkup(causePhrase(cause))}</li>`);
-    return {
-      cells: [
-        each.name,
-        each.figure,
-        each.base.text,
-        each.head.text,
-        marked(sizeText(each)),
-        bars(each),
-        [marked(each.word), each.note !== undefined && markup`<sup>${notes.indexOf(each.note) + 1}</sup>`],
-        ...statistics.map((head) => each.statistics?.[head]),
-      ],
-      below: causes.length > 0 ? markup`<ul>${causes}</ul>` : undefined,
-    };
-  });
-  return markup`${dataTable(caption, columns, rows)}${notes.length > 0 && markup`<ol class="note">${notes.map((note) => markup`<li>${note}</li>`)}</ol>`}`;
+/** @param changes sorted by importance, as the rows of their table are */
+function tableWithBars(caption: string, changes: readonly Change[], sides: ChangeSummary['sides']): Part {
+  const whole = changesTable(caption, changes, '');
+  const heads: Record<string, string> = { BASE: sides[0], HEAD: sides[1] };
+  const columns = whole.columns.map((column) => ({ ...column, head: heads[column.head] ?? column.head }));
+  const at = columns.findIndex(({ head }) => head === 'change') + 1;
+  return blockTable(
+    caption,
+    { ...whole, columns },
+    { chartColumn: { at, head: sides.join(', then '), charts: changes.map(bars) } },
+  );
 }
 
 /** Draws both values as bars that start at zero. The bar of the larger value has the full length. */

@@ -1,12 +1,13 @@
 // The findings of a scenario, each with its evidence and a link to it, and what is not known.
 
-import { linkWords, listEvidence } from '../../text/causes/finding-lines.ts';
-import { type Finding, type FindingLink, linkKind } from '../../../result/parts/findings.ts';
+import { linkWords, findingList, openQuestionList } from '../../text/causes/finding-lines.ts';
+import { type FindingLink, linkKind } from '../../../result/parts/findings.ts';
 import type { MemberFigure } from '../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { anchorOf } from '../html/anchors.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
-import { withNames } from '../html/phrase-markup.ts';
+import { type Phrase, quoteLink } from '../../text/layout/phrase.ts';
+import { blockParts } from '../html/page-renderer.ts';
 
 /** Number of findings that start expanded. The others are folded, so that the chart stays in view. */
 const MAX_OPEN = 2;
@@ -19,12 +20,13 @@ const MAX_LISTED = 6;
  */
 export function findingsPart(scenario: ScenarioResult, number: number, has: (id: string) => boolean): Part {
   const { findings = [] } = scenario.diagnosis ?? {};
-  const found = findings.map((finding, at) => findingItem(finding, at < MAX_OPEN, targetsOf(finding.link, number).find(has)));
+  const pointTo = (link: FindingLink): Phrase | undefined => {
+    const target = targetsOf(link, number).find(has);
+    return target && quoteLink(`See ${link.to === 'trace' ? 'a trace that shows it' : linkWords(link)}`, `#${target}`);
+  };
   return [
-    found.length > 0 &&
-      markup`<h3>${found.length === 1 ? 'Finding' : 'Findings'}</h3><ol class="findings">${found.slice(0, MAX_LISTED)}</ol>`,
-    found.length > MAX_LISTED &&
-      markup`<details><summary class="note">${found.length - MAX_LISTED} more</summary><ol class="findings">${found.slice(MAX_LISTED)}</ol></details>`,
+    findings.length > 0 && markup`<h3>${findings.length === 1 ? 'Finding' : 'Findings'}</h3>`,
+    blockParts([{ ...findingList(findings, pointTo, MAX_OPEN), maxUnfolded: MAX_LISTED }]),
     hasTrouble(scenario) && questionList(scenario),
   ];
 }
@@ -41,23 +43,8 @@ export function hasTrouble({ diagnosis, thresholds }: ScenarioResult): boolean {
 }
 
 function questionList({ diagnosis }: ScenarioResult): Markup | false {
-  const items = (diagnosis?.notKnown ?? []).map(
-    ({ sentence, wouldTell }) =>
-      markup`<li class="finding open"><p class="sentence">${withNames(sentence)}</p><p class="note">${withNames(wouldTell)}</p></li>`,
-  );
-  return items.length > 0 && markup`<h3>Not known</h3><ul class="findings">${items}</ul>`;
-}
-
-export function findingItem(finding: Finding, isOpen: boolean, target: string | undefined): Markup {
-  const { headline, sentence, link } = finding;
-  const evidence = listEvidence(finding);
-  const list =
-    evidence.length > 0 && markup`<ul class="evidence">${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
-  const words = link.to === 'trace' ? 'a trace that shows it' : linkWords(link);
-  const below = markup`${headline !== undefined && markup`<p>${withNames(sentence)}</p>`}${list}`;
-  return markup`<li class="finding"><p class="sentence">${headline ?? withNames(sentence)}</p>
-${isOpen || below.text === '' ? below : markup`<details class="note"><summary>Evidence</summary>${below}</details>`}
-${target !== undefined && markup`<p><a class="onward" href="${`#${target}`}">See ${words}</a></p>`}</li>`;
+  const { notKnown = [] } = diagnosis ?? {};
+  return notKnown.length > 0 && markup`<h3>Not known</h3>${blockParts([openQuestionList(notKnown)])}`;
 }
 
 /** The member figure that each chart shows, by the chart name in a finding's link. */

@@ -98,7 +98,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
         sectionPart(totalSection(scenario)),
         blockParts([describeSetting(scenario)]),
         sectionPart(section('loads', [loadsTable(scenario)])),
-        !isUnderWay && unaskedPart(scenario, context.number),
+        !isUnderWay && unaskedPart(scenario),
         openQuestionPart(scenario),
         repeatPart(scenario, context.again),
       ],

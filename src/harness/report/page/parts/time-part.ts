@@ -32,7 +32,7 @@ export function timePart(scenario: ScenarioResult, context: ScenarioContext, tra
   if (drawings.length === 0 && roles === undefined) return undefined;
   const isSplit = scenario.operationTimelines !== undefined && drawings.length > 0;
   return markup`<section class="part"><h3 class="unseen">Over time</h3>${drawings}${users}${roles}
-${isSplit && markup`<p><a class="onward" href="${`#${anchorOf(number, 'operations')}`}">Split by ${noun === 'request' ? noun : 'operation'}</a></p>`}</section>`;
+${isSplit && markup`<p class="onward"><a href="${`#${anchorOf(number, 'operations')}`}">Split by ${noun === 'request' ? noun : 'operation'}</a></p>`}</section>`;
 }
 
 /** Shows whole iterations over time. Absent if the main charts show them already. */

@@ -5,15 +5,7 @@ import { showFixedRequests } from '../../../result/shown-names.ts';
 import { type Figures, timesLegend, warmUpLegend } from '../figures/figures.ts';
 import { FEW_LEGEND, FEW_MARK } from '../figures/headline.ts';
 import { RANK } from '../layout/fit-screen.ts';
-import {
-  type Block,
-  type MarkedCell,
-  numberColumn,
-  paragraph,
-  type Shortening,
-  type Table,
-  textColumn,
-} from '../layout/block.ts';
+import { type Block, paragraph, type Shortening, type Table } from '../layout/block.ts';
 import { type Phrase, quote } from '../layout/phrase.ts';
 import { addSurveyColumns, describeHiddenRows, explainSurveyColumns } from './routes.ts';
 import { plural } from '../../../../runtime/numbers.ts';
@@ -21,6 +13,7 @@ import type { SurveyResult } from '../../../result/parts/survey.ts';
 import { describeSuite } from '../figures/suite-sentences.ts';
 import { surveyTable } from './survey.ts';
 import { isAboutFailures } from '../../../result/evidence.ts';
+import { hasMark } from '../figures/figure-table.ts';
 
 /** Findings and warnings cannot push this many routes off the screen. */
 const MIN_SHOWN_ROUTES = 8;
@@ -29,8 +22,7 @@ const BOUND_LEGEND = '≤ too few responses for this percentile, so this is the 
 /** @param isBrief leaves out the legends that would not change how a reader takes the figures */
 export function figureBlocks(scenario: ScenarioResult, tables: readonly Figures[], isBrief = false): Block[] {
   if (scenario.survey?.suite !== undefined) return suiteBlocks(scenario.survey);
-  const values = tables.flatMap(({ rows }) => rows.flatMap((row) => row.values));
-  const has = (mark: string): boolean => values.some((text) => text.includes(mark));
+  const has = (mark: string): boolean => tables.some(({ table }) => hasMark(table, mark));
   const legend = (text: Phrase, shortening: Shortening): Block => paragraph(text, { indent: 4, tone: 'faint', shortening });
   return [
     ...tables.map((figures) => toTable(figures, scenario)),
@@ -59,23 +51,12 @@ function suiteBlocks(survey: SurveyResult): Block[] {
   ];
 }
 
-function toTable({ heads: [nameHead, ...valueHeads], rows, totals, routes }: Figures, scenario: ScenarioResult): Table {
+function toTable({ table: whole, totals, routes }: Figures, scenario: ScenarioResult): Table {
   const { steps, survey } = scenario;
   const more = (count: number): string => describeHiddenRows(routes ?? [], count);
   // If the screen is full, routes are among the last to be dropped. Other rows only split the total by load or operation.
   const hasRoutes = steps !== undefined || survey !== undefined || showFixedRequests(scenario).size > 1;
   const shortening: Shortening = hasRoutes ? { rank: RANK.figure, keep: MIN_SHOWN_ROUTES, more } : { rank: RANK.aside };
-  const table: Table = {
-    kind: 'table',
-    indent: 4,
-    columns: [textColumn(nameHead), ...valueHeads.map(numberColumn)],
-    rows: rows.map(({ name, values, hasFailures }) => ({
-      cells: [
-        quote(name),
-        ...values.map((text, at): MarkedCell => ({ text, tone: valueHeads[at] === 'failed' && hasFailures ? 'bad' : undefined })),
-      ],
-    })),
-    shortening: { ...shortening, fixedRows: totals },
-  };
+  const table: Table = { ...whole, shortening: { ...shortening, fixedRows: totals } };
   return routes ? addSurveyColumns(table, routes, scenario) : table;
 }

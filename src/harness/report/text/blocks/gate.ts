@@ -36,6 +36,7 @@ import {
   type Row,
   type Table,
   textColumn,
+  type Outcome,
 } from '../layout/block.ts';
 import { entryLines, entryRemarks } from './gate-entries.ts';
 import { routeRemarks } from './gate-routes.ts';
@@ -314,7 +315,7 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
     drawing((style) => [
       fixedLines(path === undefined ? [] : [path, path.replace(/json$/, 'html')].map((each) => `  ${style.faint(each)}`)),
     ]),
-    outcome(gate),
+    gateOutcome(gate),
     { kind: 'list', marker: '-', only: 'terminal', items: failingRows(gate, changes) },
     { kind: 'list', marker: '-', place: 'top', items: gateFindings(gate) },
     ...queryHints(changes),
@@ -323,7 +324,7 @@ function verdict(gate: Gate, changes: readonly GateChange[], path: string | unde
   ];
 }
 
-function outcome(gate: Gate): Block {
+export function gateOutcome(gate: Gate): Outcome {
   const { code } = gate.exit;
   const common = { kind: 'outcome', words: judgeGate(gate).headline, exitCode: code } as const;
   if (code === EXIT.passed) return { ...common, symbol: '✓', tone: 'good', emoji: '✅' };

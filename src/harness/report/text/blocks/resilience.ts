@@ -3,74 +3,20 @@
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
-import { fit, plain } from '../../../../runtime/plain-text.ts';
-import { sum } from '../../../../runtime/sum.ts';
+import { plain } from '../../../../runtime/plain-text.ts';
 import { piecesOf } from '../../../result/parts/findings.ts';
 import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { hang } from '../layout/text.ts';
-import {
-  type Block,
-  drawing,
-  type Emoji,
-  GAP,
-  type Item,
-  type Outcome,
-  paragraph,
-  type Table,
-  textColumn,
-  type Tone,
-} from '../layout/block.ts';
+import { type Block, drawing, type Emoji, GAP, type Item, type Outcome, paragraph } from '../layout/block.ts';
 import { type Phrase, phrase, quote, quoteName } from '../layout/phrase.ts';
 import { describeImitation, describeVariables, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
 import { coverageBlocks } from './coverage.ts';
+import { MARK_TONES, OTHER_EFFECTS, matrixTable } from './resilience-matrix.ts';
 
-/** A cell or a row's verdict, as all formats show it. */
-export interface ShownCell {
-  readonly mark: '' | '✓' | '✗' | '!' | '?';
-  readonly text: string;
-}
-
-/** Heading of the column with the weaknesses that belong to no operation, such as a leak or a worker's lost writes. */
-const OTHER_EFFECTS = 'other effects';
-/** Limit for an operation's name in the matrix of a narrow terminal. */
-const MAX_NAME_LENGTH = 30;
-const MAX_BRIEF_LINES = 3;
 const MAX_LEFT_OUT = 10;
-const TONES: Readonly<Record<ShownCell['mark'], Tone | undefined>> = {
-  '': undefined,
-  '✓': 'good',
-  '✗': 'bad',
-  '!': 'doubtful',
-  '?': 'doubtful',
-};
 const EMOJIS: Readonly<Record<Outcome['symbol'], Emoji>> = { '✓': '✅', '✗': '❌', '!': '☑️', '?': '❔' };
-
-export function matrixHeadings({ operations, rows }: Resilience): string[] {
-  const hasOthers = rows.some(({ weaknesses }) => weaknesses.some(({ operation }) => operation === undefined));
-  return hasOthers ? [...operations, OTHER_EFFECTS] : [...operations];
-}
-
-/** Returns one cell for each of `matrixHeadings`. */
-export function matrixCells(result: Resilience, row: MatrixRow): ShownCell[] {
-  return matrixHeadings(result).map((_, at): ShownCell => {
-    const operation = result.operations[at];
-    if (row.outcome === 'untested') return { mark: '', text: at === 0 ? 'not tested' : '' };
-    const weaknesses = row.weaknesses.filter((each) => each.operation === operation);
-    const labels = weaknesses.map(({ label }) => label).join('; ');
-    if (weaknesses.some(({ isAccepted }) => !isAccepted)) return { mark: '✗', text: labels };
-    if (weaknesses.length > 0) return { mark: '!', text: labels };
-    if (operation === undefined) return { mark: '', text: '' };
-    return { mark: '', text: row.cells.find((cell) => cell.operation === operation)?.text ?? 'not known: not sent' };
-  });
-}
-
-export function rowMark({ outcome, problem }: MatrixRow): Outcome['symbol'] {
-  if (outcome === 'weak') return '✗';
-  if (problem !== undefined) return '?';
-  return outcome === 'accepted' ? '!' : '✓';
-}
 
 /** Counts the weaknesses and the untested rows, for the headline. */
 export function summariseRows({ rows }: Pick<Resilience, 'rows'>): string {
@@ -129,7 +75,7 @@ export function resilienceNotes(
 
 function outcomeFor(exitCode: number, words: string): Outcome {
   const symbol = exitCode === EXIT.passed ? '✓' : exitCode === EXIT.thresholds ? '✗' : '?';
-  return { kind: 'outcome', symbol, emoji: EMOJIS[symbol], tone: TONES[symbol] ?? 'doubtful', words, exitCode };
+  return { kind: 'outcome', symbol, emoji: EMOJIS[symbol], tone: MARK_TONES[symbol] ?? 'doubtful', words, exitCode };
 }
 
 export function resilienceFacts({ elapsedMs, timeoutMs, recoveryMs }: Resilience): string[] {
@@ -159,7 +105,7 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
     GAP,
     { kind: 'heading', text: quote(result.scenario), facts: resilienceFacts(result) },
     GAP,
-    matrixTable(result, width, isBrief),
+    matrixTable(result, { width, isBrief }),
     GAP,
     { kind: 'list', marker: '✗', items, shortening: { rank: RANK.cause, keep: 1, more: (count) => `${count} more on the page` } },
     {
@@ -231,56 +177,6 @@ function withNames(sentence: string): Phrase {
   return piecesOf(sentence).map(({ text, isName }) => (isName ? quoteName(text) : text));
 }
 
-function matrixTable(result: Resilience, width: number, isBrief: boolean): Table {
-  const headings = matrixHeadings(result);
-  const lines = result.rows.map((row, at) => ({
-    lead: [
-      { mark: '', text: row.subject === result.rows[at - 1]?.subject ? '' : row.subject },
-      { mark: rowMark(row), text: row.failure },
-    ] satisfies ShownCell[],
-    cells: matrixCells(result, row),
-  }));
-  const wide = lines.map(({ lead, cells }) => [...lead, ...cells]);
-  const widths = ['', '', ...headings].map((head, at) =>
-    Math.max(head.length, ...wide.map((cells) => cellText(cells[at]).length)),
-  );
-  if (sum(widths) + 2 * widths.length <= width) return tableOf(headings, wide);
-  const blank: ShownCell = { mark: '', text: '' };
-  const narrow = lines.flatMap(({ lead, cells }) => {
-    const notable = cells.flatMap((cell, at) =>
-      cell.text === 'ok' || cell.text === ''
-        ? []
-        : [
-            {
-              ...cell,
-              text: cell.text === 'not tested' ? cell.text : `${fit(headings[at] ?? '', MAX_NAME_LENGTH)}: ${cell.text}`,
-            },
-          ],
-    );
-    const [first] = notable;
-    if (first === undefined) return [[...lead, { ...blank, text: 'ok' }]];
-    if (isBrief && notable.length > MAX_BRIEF_LINES) {
-      const shown = notable.find(({ mark }) => mark === '✗') ?? notable.find(({ mark }) => mark !== '') ?? first;
-      return [[...lead, { ...shown, text: `${shown.text} (+${notable.length - 1} more)` }]];
-    }
-    return notable.map((cell, at) => [...(at === 0 ? lead : [blank, blank]), cell]);
-  });
-  return tableOf(['operations that were affected'], narrow);
-}
-
-function tableOf(headings: readonly string[], rows: readonly (readonly ShownCell[])[]): Table {
-  const marked = (cell: ShownCell) => ({ text: cell.text === '' ? '' : quote(cellText(cell)), tone: TONES[cell.mark] });
-  return {
-    kind: 'table',
-    columns: ['', '', ...headings].map((head) => textColumn(head)),
-    rows: rows.map((cells) => ({ cells: cells.map(marked) })),
-  };
-}
-
-export function cellText(cell: ShownCell | undefined): string {
-  return cell === undefined ? '' : `${cell.mark} ${cell.text}`.trim();
-}
-
 const CHANGE_MARKERS = { worse: '✗', better: '✓', changed: '·', unknown: '?' } as const satisfies Record<
   CellChange['verdict'],
   string
@@ -294,7 +190,7 @@ export function resilienceComparisonBlocks({ base, head, changes, questions = []
     const marker = CHANGE_MARKERS[verdict];
     return {
       marker,
-      tone: marker === '·' ? undefined : TONES[marker],
+      tone: marker === '·' ? undefined : MARK_TONES[marker],
       text: phrase`${quote(row)} ${quoteName(operation)}: ${quote(before)} → ${quote(after)}`,
     };
   });

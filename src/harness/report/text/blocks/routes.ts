@@ -1,4 +1,4 @@
-// The one table of routes in the short report: each route's times under load, beside its cost alone.
+// The one table of routes: each route's times under load, beside its cost alone.
 
 import { formatCount, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
@@ -6,7 +6,7 @@ import type { SurveyResult } from '../../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { failsAlikeUnderLoad } from '../../../result/survey-failures.ts';
 import { explainOrder, isFailing, type RouteRow } from '../figures/route-rows.ts';
-import { asMarkedCell, type Column, numberColumn, type Table } from '../layout/block.ts';
+import { asMarkedCell, type Column, numberColumn, type Table, type Row } from '../layout/block.ts';
 import { plainText } from '../layout/phrase.ts';
 import { listSurveyColumns, MAX_REMARKS, remarkOnRoute } from './survey.ts';
 
@@ -16,7 +16,7 @@ const OPTIONAL_HEADS = ['response', 'rows', 'p99', 'CPU', 'max', 'req/s', 'p95']
 const MAX_NAME_WIDTH = 44;
 const COLUMN_GAP = 2;
 
-/** Adds the survey's figures to a table that has one line for each of `rows`. */
+/** Adds the survey's figures after the last figure of a table that has one line for each of `rows`. */
 export function addSurveyColumns(table: Table, rows: readonly RouteRow[], scenario: ScenarioResult): Table {
   const { survey } = scenario;
   if (survey === undefined) return table;
@@ -25,15 +25,19 @@ export function addSurveyColumns(table: Table, rows: readonly RouteRow[], scenar
     surveyed && !failsAlikeUnderLoad(surveyed, scenario) ? remarkOnRoute(surveyed) : undefined,
   );
   const shown = [...new Set(remarks)].filter((text) => text !== undefined).slice(0, MAX_REMARKS);
+  const position = table.columns.findLastIndex(({ align }) => align === 'right') + 1;
+  const toCells = ({ kind, surveyed }: RouteRow): Row['cells'] => {
+    const figures = surveyed?.figures;
+    if (figures === undefined) return added.map(() => (kind === 'request' ? '–' : ''));
+    return added.map(({ format, value }) => ({ text: format(figures), value: value(figures) }));
+  };
   const whole: Table = {
     ...table,
-    columns: [...table.columns, ...added.map(({ head }) => numberColumn(nameSurveyColumn(head)))],
-    rows: rows.map(({ kind, label, surveyed }, at) => ({
-      cells: [
-        ...(table.rows[at]?.cells ?? []),
-        ...added.map(({ format }) => (surveyed?.figures ? format(surveyed.figures) : kind === 'request' ? '–' : '')),
-      ],
-      note: { name: label, text: shown.includes(remarks[at] ?? '') ? `in the survey, ${remarks[at]}` : undefined },
+    columns: table.columns.toSpliced(position, 0, ...added.map(({ head }) => numberColumn(nameSurveyColumn(head)))),
+    rows: rows.map((row, at) => ({
+      ...table.rows[at],
+      cells: (table.rows[at]?.cells ?? []).toSpliced(position, 0, ...toCells(row)),
+      note: { name: row.label, text: shown.includes(remarks[at] ?? '') ? `in the survey, ${remarks[at]}` : undefined },
     })),
     nameRows: namesInShort,
     caption: `${explainSurveyColumns(survey)} ${explainOrder(rows)}`.trim(),
@@ -42,7 +46,7 @@ export function addSurveyColumns(table: Table, rows: readonly RouteRow[], scenar
 }
 
 /** Beside the times under load, the survey's time needs a heading that tells them apart. */
-export function nameSurveyColumn(head: string): string {
+function nameSurveyColumn(head: string): string {
   return head === 'time' ? 'alone' : head;
 }
 

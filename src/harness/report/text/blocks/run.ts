@@ -10,7 +10,7 @@ import { slowestLink, tracePlaces } from '../causes/path-table.ts';
 import { plainDeep, type Style } from '../layout/text.ts';
 import { afterBench, benchLegend } from './bench.ts';
 import { type Block, drawing, type List, OPTIONAL_GAP, paragraph, type Outcome } from '../layout/block.ts';
-import { phrase, quote } from '../layout/phrase.ts';
+import { phrase, quote, quoteSentence } from '../layout/phrase.ts';
 import { scenarioBlocks } from './scenario.ts';
 import { coverageBlocks } from './coverage.ts';
 import { briefMicrobenchmarks } from '../sections/microbenchmarks.ts';
@@ -25,6 +25,8 @@ export interface RunFiles {
 }
 
 const MAX_REASON_LINES = 4;
+/** The page folds further reasons, so that the figures stay on its first screen. */
+const MAX_UNFOLDED_REASONS = 3;
 
 /**
  * Returns the short report of a run. Only the terminal shows the paths in `files`, because a reader of Markdown is on another
@@ -63,12 +65,13 @@ function verdict(run: Run): Block[] {
   ];
 }
 
-function reasonList(reasons: readonly string[]): List {
+export function reasonList(reasons: readonly string[]): List {
   return {
     kind: 'list',
     marker: '-',
     place: 'top',
-    items: reasons.map((reason) => ({ text: quote(reason) })),
+    items: reasons.map((reason) => ({ text: quoteSentence(reason) })),
+    maxUnfolded: MAX_UNFOLDED_REASONS,
     maxLines: MAX_REASON_LINES,
     shortening: { rank: RANK.verdict, keep: 1, more: (count) => `and ${formatCount(count)} more` },
   };

@@ -1,9 +1,9 @@
-// The findings of a scenario as text.
+// The findings of a scenario as blocks.
 
 import { type Finding, type FindingLink, type OpenQuestion, linkKind } from '../../../result/parts/findings.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { type Item, type List, type Section, section } from '../layout/block.ts';
-import { quote } from '../layout/phrase.ts';
+import { quote, type Phrase, quoteSentence } from '../layout/phrase.ts';
 
 /** The short report has only the headlines of further findings. */
 const MAX_IN_BRIEF = 2;
@@ -11,7 +11,21 @@ const MAX_IN_BRIEF = 2;
 /** Lists the findings with their evidence, and then the open questions. */
 export function findingSection({ diagnosis }: Pick<ScenarioResult, 'diagnosis'>): Section {
   const { findings = [], notKnown = [] } = diagnosis ?? {};
-  return section('findings', [{ kind: 'list', marker: '▸', items: findings.map(describeInFull) }, openQuestionList(notKnown)]);
+  return section('findings', [findingList(findings), openQuestionList(notKnown)]);
+}
+
+/**
+ * Lists findings with their evidence.
+ * @param pointTo says where to read more
+ * @param maxOpen the page folds the evidence of further findings
+ */
+export function findingList(
+  findings: readonly Finding[],
+  pointTo: (link: FindingLink) => Phrase | undefined = describeLink,
+  maxOpen = Infinity,
+): List {
+  const items = findings.map((each, at) => ({ ...describeInFull(each, pointTo(each.link)), isFolded: at >= maxOpen }));
+  return { kind: 'list', marker: '▸', isBoxed: true, items };
 }
 
 export function briefFindings(findings: readonly Finding[]): List {
@@ -19,36 +33,38 @@ export function briefFindings(findings: readonly Finding[]): List {
   return { kind: 'list', marker: '▸', items };
 }
 
-function toHeadline({ headline, sentence }: Finding): Item {
-  return { text: quote(headline ?? sentence), tone: 'strong' };
+export function toHeadline({ headline, sentence }: Finding): Item {
+  return { text: headline === undefined ? quoteSentence(sentence) : quote(headline), tone: 'strong' };
 }
 
-function describeInFull(finding: Finding): Item {
-  const body = finding.headline === undefined ? undefined : quote(finding.sentence);
-  return { ...toHeadline(finding), body, detail: quote(evidenceText(finding)) };
+function describeInFull(finding: Finding, onward: Phrase | undefined): Item {
+  const body = finding.headline === undefined ? undefined : quoteSentence(finding.sentence);
+  return { ...toHeadline(finding), body, evidence: listEvidence(finding), onward };
 }
 
 /** A finding without a remedy keeps its evidence, which then says what to do. */
 function describeInBrief(finding: Finding): Item {
   const { sentence, conclusion = sentence, place, remedy } = finding;
-  if (remedy === undefined) return describeInFull(finding);
+  if (remedy === undefined) return describeInFull(finding, describeLink(finding.link));
   return { ...toHeadline(finding), paragraphs: [conclusion, place, remedy].filter((text) => text !== undefined).map(quote) };
 }
 
 /** Returns the evidence, and the remedy unless the evidence has it. */
-export function listEvidence({ evidence, remedy }: Finding): string[] {
+function listEvidence({ evidence, remedy }: Finding): string[] {
   return remedy === undefined || evidence.some((text) => text.includes(remedy)) ? evidence : [...evidence, remedy];
 }
 
 /** Lists the open questions, each with what to add to the next run to answer it. */
 export function openQuestionList(notKnown: readonly OpenQuestion[]): List {
-  const items = notKnown.map(({ sentence, wouldTell }): Item => ({ text: quote(sentence), detail: quote(wouldTell) }));
-  return { kind: 'list', marker: '?', tone: 'doubtful', items };
+  const items = notKnown.map(({ sentence, wouldTell }): Item => ({
+    text: quoteSentence(sentence),
+    detail: quoteSentence(wouldTell),
+  }));
+  return { kind: 'list', marker: '?', tone: 'doubtful', isBoxed: true, items };
 }
 
-function evidenceText(finding: Finding): string {
-  const { link } = finding;
-  return [...listEvidence(finding), `See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`].join(' ');
+function describeLink(link: FindingLink): Phrase {
+  return quote(`See ${linkWords(link)}${linkKind(link) !== link.to ? ' on the page' : ''}.`);
 }
 
 const CHARTS = { cpu: 'CPU', memory: 'memory', gc: 'garbage collection' } as const;

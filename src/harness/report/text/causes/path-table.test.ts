@@ -6,7 +6,7 @@ import { pathSentence, pathTable } from './path-table.ts';
 import { formatPercent } from '../../../../runtime/numbers.ts';
 import { styleOf } from '../layout/text.ts';
 import { terminalLines } from '../layout/terminal-renderer.ts';
-import { verdictTable } from '../verdict/verdict-lines.ts';
+import { verdictsOf, verdictTable } from '../verdict/verdict-lines.ts';
 
 const { scenario } = tracedRun();
 const linesOf = (of: ScenarioResult, width = 80) => pathTable(of, styleOf(false), width);
@@ -141,7 +141,7 @@ describe('where the time went', () => {
 
 test('the verdict says whether the slowest requests are explained', () => {
   const said = (of: ScenarioResult) =>
-    terminalLines([verdictTable(of)], styleOf(false), 200).find((line) => line.includes('explained?'));
+    terminalLines([verdictTable(verdictsOf(of))], styleOf(false), 200).find((line) => line.includes('explained?'));
   expect(said(scenario)).toMatch(/✓ complete +timeline, fault windows and complete traces of 29 of the slowest requests$/);
   const verdicts = { ...scenario.verdicts, explained: 'partial' as const };
   expect(said({ ...scenario, verdicts })).toMatch(/are incomplete: n1 was killed at 10\.0s before it had sent its last spans$/);

@@ -10,7 +10,7 @@ import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import type { RouteCount } from '../../../result/documents/gate.ts';
 import { showFigure } from '../../../result/shown-names.ts';
-import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, textColumn } from '../layout/block.ts';
+import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, unnamedColumn } from '../layout/block.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../layout/phrase.ts';
 
 /** The kinds of change, in the order of a report. A small change is certain, but within its limit. */
@@ -86,7 +86,7 @@ export function changeText(ratio: number | undefined): string {
 }
 
 /** Formats the size of a change. Failures often rise from 0, where a ratio says nothing. */
-export function sizeText({ quantity, base, ratio }: Change): string {
+function sizeText({ quantity, base, ratio }: Change): string {
   return changeText(quantity === 'failures' || base.value === 0 ? undefined : ratio);
 }
 
@@ -156,7 +156,7 @@ function nameWithoutLine({ kind, name, service, code }: GateCause): Phrase {
   return kind === 'statement' || service === '' ? shown : phrase`${shown} ${kind === 'call' ? 'to' : 'in'} ${quoteName(service)}`;
 }
 
-export function listStatistics(changes: readonly Change[]): string[] {
+function listStatistics(changes: readonly Change[]): string[] {
   return [...new Set(changes.flatMap(({ statistics = {} }) => Object.keys(statistics)))];
 }
 
@@ -169,7 +169,7 @@ export function changesTable(title: string, changes: readonly Change[], foldedUn
       each.figure,
       each.base.text,
       each.head.text,
-      sizeText(each),
+      { text: sizeText(each), pageTone: CHANGE_MARKS[each.direction].tone },
       ...statistics.map((head) => each.statistics?.[head] ?? ''),
       { text: each.word, ...CHANGE_MARKS[each.direction] },
     ],
@@ -189,15 +189,15 @@ export function changesTable(title: string, changes: readonly Change[], foldedUn
     title,
     keepsNames: true,
     columns: [
-      textColumn(),
-      textColumn(),
+      unnamedColumn('name'),
+      unnamedColumn('figure'),
       ...['BASE', 'HEAD', 'change'].map(numberColumn),
       ...statistics.map((head, at) => ({
         ...numberColumn(head),
         isSecondary: true,
         minScreenWidth: hasCounts ? widthWith(at + 1) : 0,
       })),
-      textColumn(),
+      unnamedColumn('verdict'),
     ],
     rows,
     nameRows: listNames,

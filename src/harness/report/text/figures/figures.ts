@@ -1,20 +1,20 @@
 // The tables of a scenario's main figures and their legends, for the screen, the summary and Markdown.
 
-import { formatCount, formatLatency, formatRate, formatShare, plural } from '../../../../runtime/numbers.ts';
+import { formatLatency, plural } from '../../../../runtime/numbers.ts';
 import { metricNameOf } from '../../../result/metric-names.ts';
 import type { ScenarioResult, Statistic } from '../../../result/schema.ts';
 import { type FigureRow, rateHead, subjectNoun } from './figure-row.ts';
 import { figureRows } from './figure-rows.ts';
-import { headlineRows, headlineTitle, percentileText, shownPhases } from './headline.ts';
+import { headlineRows, headlineTitle, shownPhases } from './headline.ts';
 import { countOf } from './latency-table.ts';
 import { fromHeadline } from './older-rows.ts';
 import { asRequests } from './request-view.ts';
 import { listRankedRows, type RouteRow } from './route-rows.ts';
+import type { Table } from '../layout/block.ts';
+import { briefColumns, figureTable } from './figure-table.ts';
 
 export interface Figures {
-  /** Column headings. The first heading belongs to the column with the row names. */
-  readonly heads: readonly string[];
-  readonly rows: readonly { readonly name: string; readonly values: readonly string[]; readonly hasFailures: boolean }[];
+  readonly table: Table;
   /** Number of leading rows that cover all loads together. The other rows break them down. */
   readonly totals: number;
   /** The source of each row, in a table of routes. */
@@ -24,13 +24,13 @@ export interface Figures {
 /** Returns the table of the whole scenario: its total, and a row for each load, request and step. */
 export function requestFigures(scenario: ScenarioResult): Figures {
   const rows = figureRows(scenario);
-  return { ...tableOf('', rateHead(scenario), rows), totals: rows.length };
+  return { table: tableOf('', rateHead(scenario), rows), totals: rows.length };
 }
 
 function routeFigures(scenario: ScenarioResult): Figures {
   const routes = listRankedRows(scenario);
   const totals = routes.slice(0, 2).filter(({ kind }) => kind === 'total' || kind === 'iteration').length;
-  return { ...tableOf('', rateHead(scenario), routes), totals, routes };
+  return { table: tableOf('', rateHead(scenario), routes), totals, routes };
 }
 
 /** Returns the tables of the short report. With faults, a table of phases takes the place of a table that has no flows. */
@@ -39,37 +39,14 @@ export function shortFigures(scenario: ScenarioResult): Figures[] {
   if (scenario.faults.length === 0 || phases.length === 0) return [routeFigures(scenario)];
   const names = headlineRows(scenario).map(({ name }) => name);
   const rows = phases.map((each, at) => fromHeadline(each, 'total', names[at] ?? ''));
-  const ofPhases = { ...tableOf(headlineTitle(scenario), 'ok/s', rows), totals: rows.length };
+  const ofPhases = { table: tableOf(headlineTitle(scenario), 'ok/s', rows), totals: rows.length };
   return scenario.steps === undefined && scenario.survey === undefined
     ? [ofPhases]
     : [{ ...routeFigures(scenario), totals: 1 }, ofPhases];
 }
 
-function tableOf(title: string, rate: string, rows: readonly FigureRow[]): Omit<Figures, 'totals'> {
-  const ifDrops = (text: string): string[] => (rows.some(({ dropped }) => dropped > 0) ? [text] : []);
-  const chosen = Object.keys(rows.find((row) => row.chosen)?.chosen ?? {}).filter((name) => name !== 'count');
-  const timesOf = (row: FigureRow): string[] =>
-    chosen.length > 0
-      ? chosen.map((name) => formatLatency(row.chosen?.[name]))
-      : [...(['p50', 'p95', 'p99'] as const).map((name) => percentileText(row, name)), formatLatency(row.max)];
-  const valuesOf = (row: FigureRow): string[] => [
-    formatCount(row.ended),
-    formatRate(row.perSecond),
-    row.ended === 0 ? '–' : formatShare(row.failed / row.ended),
-    ...ifDrops(formatCount(row.dropped)),
-    ...timesOf(row),
-  ];
-  return {
-    heads: [
-      title,
-      'count',
-      rate,
-      'failed',
-      ...ifDrops('dropped'),
-      ...(chosen.length > 0 ? chosen : ['p50', 'p95', 'p99', 'max']),
-    ],
-    rows: rows.map((row) => ({ name: row.label, values: valuesOf(row), hasFailures: row.failed > 0 })),
-  };
+function tableOf(title: string, rate: string, rows: readonly FigureRow[]): Table {
+  return figureTable(title, briefColumns(rate, rows), rows);
 }
 
 /**

@@ -4,7 +4,7 @@
 import { formatCount } from '../../../../runtime/numbers.ts';
 import type { ScreenPart } from './fit-screen.ts';
 import type { Style } from './text.ts';
-import { type Phrase, quoteSentence } from './phrase.ts';
+import { type Phrase, quoteSentence, plainText, quote } from './phrase.ts';
 
 export type Block = Outcome | Sides | Heading | Section | Alarm | Paragraph | Verbatim | List | Table | Gap | Drawing;
 
@@ -120,6 +120,8 @@ export interface List extends Placed {
   readonly maxDetailLines?: number;
   /** The page folds the items beyond this number. Default: no limit. */
   readonly maxUnfolded?: number;
+  /** Whether the page draws a box around each item. A box has no `paragraphs`, `facts` or `below`. */
+  readonly isBoxed?: boolean;
   readonly shortening?: Shortening;
 }
 
@@ -137,6 +139,10 @@ export interface Item {
   readonly paragraphs?: readonly Phrase[];
   /** Faint text below the item and its body. */
   readonly detail?: Phrase | undefined;
+  /** Replaces `detail`. A box on the page lists these sentences, and the other media join them. */
+  readonly evidence?: readonly string[];
+  /** Says where to read more, after the evidence. */
+  readonly onward?: Phrase | undefined;
   /** Labelled texts below the item. A fact without text is left out. */
   readonly facts?: readonly Fact[];
   readonly below?: readonly Block[];
@@ -181,6 +187,8 @@ export interface Table extends Placed {
 
 export interface Column {
   readonly head: string;
+  /** Replaces `head` on the page, where screen readers need a heading for each column. */
+  readonly pageHead?: string;
   readonly align: 'left' | 'right';
   /** Common heading of neighbouring columns. Markdown leaves it out. */
   readonly above?: string | undefined;
@@ -197,14 +205,19 @@ export interface Column {
 export interface Row {
   /** One cell for each column. */
   readonly cells: readonly (Phrase | MarkedCell)[];
-  /** A note on the row. The terminal prints it below the table, after `name`. Markdown adds it to the last cell, or makes a footnote if rows share it. */
+  /**
+   * A note on the row. The terminal prints it below the table, after `name`, and the page makes a footnote. Markdown adds it to
+   * the last cell, or makes a footnote if rows share it.
+   */
   readonly note?: { readonly name: string; readonly text: string | undefined };
-  /** Further text that Markdown adds to the last cell. The terminal has no room for it. */
+  /** Further text that Markdown adds to the last cell, and the page lists below the row. The terminal has no room for it. */
   readonly details?: readonly Phrase[] | undefined;
   /** Markdown moves the row into a closed section with this title. */
   readonly foldedUnder?: string | undefined;
   /** The phase of a scenario, whose colour the page gives the row. */
   readonly phase?: string;
+  /** Sorting on the page keeps the rows of a group together. */
+  readonly group?: string;
   /** Blocks across the whole table. Markdown adds their paragraphs to the last cell. */
   readonly below?: readonly Block[];
   /** Replaces the table's `shortening`. The terminal keeps the rows that share this object together. */
@@ -216,6 +229,15 @@ export interface MarkedCell {
   readonly tone?: Tone | undefined;
   readonly emoji?: Emoji | undefined;
   readonly mark?: Mark | undefined;
+  /** The value by which the page sorts the column. */
+  readonly value?: number | string | undefined;
+  /** Replaces `tone` on the page. */
+  readonly pageTone?: Tone | undefined;
+  /** Faint text that the page shows before `text`. */
+  readonly aside?: string;
+  readonly tooltip?: string;
+  /** Counts that the page shows as badges after `text`. */
+  readonly badges?: readonly { readonly name: string; readonly count: number; readonly isBad: boolean }[];
 }
 
 /** A symbol before the text of a cell. */
@@ -281,6 +303,11 @@ export function textColumn(head = ''): Column {
   return { head, align: 'left' };
 }
 
+/** Returns a column of text that has a heading only on the page. */
+export function unnamedColumn(pageHead: string): Column {
+  return { ...textColumn(), pageHead };
+}
+
 export function numberColumn(head: string): Column {
   return { head, align: 'right' };
 }
@@ -303,4 +330,10 @@ export function asMarkedCell(cell: Phrase | MarkedCell): MarkedCell {
 /** Puts an empty line after each part. The terminal prints adjacent empty lines once. */
 export function separate(parts: readonly (Block | readonly Block[])[]): Block[] {
   return parts.flatMap((part) => [part, GAP].flat());
+}
+
+/** Returns the faint text below an item, for the media that do not list its evidence. */
+export function joinDetail({ detail, evidence, onward }: Item): Phrase | undefined {
+  if (evidence === undefined) return detail;
+  return quote([...evidence, plainText(onward ?? '')].join(' ').trim());
 }

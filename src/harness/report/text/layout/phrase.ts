@@ -11,6 +11,8 @@ export interface Quote {
   readonly hasNames?: boolean;
   /** Path of a file from the folder of the result. A page shows a link to it instead of the text. */
   readonly file?: string;
+  /** Address to which the page links the text. The caller must have checked its scheme. */
+  readonly href?: string;
 }
 
 export interface Series {
@@ -35,6 +37,10 @@ export function quoteSentence(sentence: string): Quote {
 
 export function quoteFile(file: string, shownPath = file): Quote {
   return { ...quote(shownPath), file };
+}
+
+export function quoteLink(text: string, href: string): Quote {
+  return { ...quote(text), href };
 }
 
 /** Joins items. The terminal prefers to break lines between them. */

@@ -13,6 +13,7 @@ import {
   type Table,
   type Section,
   selectBlocks,
+  joinDetail,
 } from './block.ts';
 import type { Phrase } from './phrase.ts';
 import { clip, fitScreen, fixedLines, LONG_TABLE_ROWS, RANK, type ScreenPart } from './fit-screen.ts';
@@ -106,7 +107,7 @@ function layOutList(list: List, style: Style, width: number): ScreenPart {
 }
 
 function itemLines(item: Item, list: List, style: Style, width: number): string[] {
-  const { text, marker = list.marker, tone = list.tone, markerTone, body = '', paragraphs = [], detail = '', facts = [] } = item;
+  const { text, marker = list.marker, tone = list.tone, markerTone, body = '', paragraphs = [], facts = [] } = item;
   const labelWidth = Math.max(0, ...facts.map(({ label }) => `${label}: `.length));
   const lines = clip(wrapAfter(`    ${marker} `, text, width), list.maxLines ?? Infinity, width);
   const paintMarker = (line: string, at: number): string =>
@@ -115,7 +116,7 @@ function itemLines(item: Item, list: List, style: Style, width: number): string[
     ...lines.map(paintMarker).map(paintWith(tone, style)),
     ...wrapAfter('      ', body, width),
     ...paragraphs.flatMap((each) => wrapAfter('      ', each, width)),
-    ...clip(wrapAfter('      ', detail, width), list.maxDetailLines ?? Infinity, width).map(style.faint),
+    ...clip(wrapAfter('      ', joinDetail(item) ?? '', width), list.maxDetailLines ?? Infinity, width).map(style.faint),
     ...facts.flatMap((fact) =>
       wrapAfter(`      ${`${fact.label}:`.padEnd(labelWidth)}`, fact.text, width).map(paintWith(fact.tone, style)),
     ),

@@ -15,7 +15,7 @@ import { formatCount, formatPercent, plural } from '../../../../runtime/numbers.
 import { sum } from '../../../../runtime/sum.ts';
 import { type Marker, type Row, type Table, textColumn } from '../layout/block.ts';
 import { showLoad } from '../../../result/shown-names.ts';
-import { quoteSentence } from '../layout/phrase.ts';
+import { quoteSentence, quoteLink } from '../layout/phrase.ts';
 import { shownThresholds } from './threshold-table.ts';
 
 type Verdicts = Required<ScenarioResult['verdicts']>;
@@ -69,10 +69,12 @@ export function askedVerdicts(scenario: ScenarioResult): Pick<ShownVerdict, 'sym
   return [{ ...VERDICT_MARKS[correct], words: `${correct === 'valid' ? 'correct: ' : ''}${correctWords(scenario)}` }];
 }
 
-export function verdictTable(scenario: ScenarioResult): Table {
-  const rows = verdictsOf(scenario).map(({ question, verdict, symbol, mood: tone, words }): Row => ({
-    cells: [question, { text: verdict, tone, mark: { symbol, tone } }, { text: quoteSentence(words), tone: 'faint' }],
-  }));
+/** @param violationHref the address of the drawing to which the page links the verdict `violated` */
+export function verdictTable(verdicts: readonly ShownVerdict[], violationHref?: string): Table {
+  const rows = verdicts.map(({ question, verdict, symbol, mood: tone, words }): Row => {
+    const text = verdict === 'violated' && violationHref !== undefined ? quoteLink(verdict, violationHref) : verdict;
+    return { cells: [question, { text, tone, mark: { symbol, tone } }, { text: quoteSentence(words), tone: 'faint' }] };
+  });
   const columns = [textColumn('question'), { ...textColumn('verdict'), minWidth: '? inconclusive'.length }, textColumn('reason')];
   return { kind: 'table', indent: 4, asList: 'wrap', columns, rows };
 }

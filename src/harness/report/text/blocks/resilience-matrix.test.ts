@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matrixCells, matrixHeadings } from './resilience.ts';
+import { matrixCells, matrixHeadings } from './resilience-matrix.ts';
 
 test("a worker's lost writes are not put down to the service that failed", () => {
   const label = 'worker: 3 of 40 writes not done';
