@@ -82,7 +82,7 @@ const PICTURES: Readonly<Record<string, () => Promise<void>>> = {
     quote('matrix', `windtunnel ${args.join(' ')}`, await outputOf(args, EXIT.thresholds, { WEAKNESS: 'hangs' }), [
       /^ +GET .*\n(?: .*\n)+/m,
     ]);
-    await photograph('matrix', findPage('resilience/*/report.html'), 'GET /orders', 334);
+    await photograph('matrix', findPage('resilience/*/report.html'), 'GET /orders', 454);
   },
 
   async jaeger() {
