@@ -4,6 +4,9 @@ import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
 import { renderRunMarkdown } from '../formats/run-markdown.ts';
 import { renderContent } from '../page/page.ts';
+import type { SurveyResult } from '../../result/parts/survey.ts';
+import { explainSurveyColumns } from './blocks/routes.ts';
+import { describeSuite } from './figures/suite-sentences.ts';
 import { percentileText } from './figures/headline.ts';
 import { renderScreen } from './screen.ts';
 import { renderSummary } from './summary.ts';
@@ -85,4 +88,19 @@ test('all media have the same words for saturation', () => {
   const texts = render({ saturation: { load: 'registers', limitMs: 250, outcome: 'below-first-step', steps: [step] } });
   for (const text of Object.values(texts))
     expect(text).toMatch(/a step holds with p99 below 250ms[^]*2 dropped[^]*below 9\/s: no step held/);
+});
+
+test('the heading of a scenario that never began has no duration', () => {
+  expect(render({ name: 'shop', durationMs: 0 }).screen).toMatch(/^ +shop +seed /m);
+});
+
+test('the notes on a test suite explain only what the screen has', () => {
+  const explain = (requests: number, repeats: number): string => {
+    const one = { min: 1, median: 1, max: 1 };
+    const figures = { timeMs: one, statements: one, rows: one, calls: one, links: [], repeats };
+    const survey = { routes: [{ figures }], suite: { requests, log: 'tests.log' } } as unknown as SurveyResult;
+    return [explainSurveyColumns(survey), ...describeSuite(survey)].join(' ');
+  };
+  expect(explain(1, 5)).toMatch(/'repeats'.*one at a time/);
+  expect(explain(0, 1)).not.toMatch(/'repeats'|one at a time/);
 });
