@@ -163,6 +163,11 @@ describe('what cannot be compared is named, with exit code 1', () => {
     ['truncated', (path) => truncateSync(path, 2_000), /spoiled\/run\.json is cut off after 2000 bytes/],
     ['empty', (path) => truncateSync(path, 0), /spoiled\/run\.json is empty/],
     ['not JSON', (path) => appendFileSync(path, '}'), /spoiled\/run\.json is not JSON/],
+    [
+      'of a gate',
+      (path) => writeFileSync(path, '{"schema":"windtunnel-gate"}'),
+      /is a result of `windtunnel gate`, and not of a run/,
+    ],
     ['foreign', (path) => writeFileSync(path, '{"schema":"k6"}'), /spoiled\/run\.json is not a result of Windtunnel/],
     [
       'of a newer schema',

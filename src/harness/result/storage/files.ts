@@ -72,10 +72,12 @@ export async function readRun(path: string): Promise<Run> {
   const value = parseJson(await readSavedText(file), file);
   const { schema, schemaVersion: version } = (value ?? {}) as { schema?: unknown; schemaVersion?: unknown };
   if (typeof value !== 'object' || Array.isArray(value) || schema !== 'windtunnel-run') {
-    throw new ResultError(
-      'not-a-result',
-      `${file} is not a result of Windtunnel: it lacks "schema": "windtunnel-run". Name the folder of a run, or its run.json`,
-    );
+    const command = ['gate', 'hunt', 'resilience'].find((name) => schema === `windtunnel-${name}`);
+    const problem =
+      command === undefined
+        ? 'is not a result of Windtunnel: it lacks "schema": "windtunnel-run"'
+        : `is a result of \`windtunnel ${command}\`, and not of a run`;
+    throw new ResultError('not-a-result', `${file} ${problem}. Name the folder of a run, or its run.json`);
   }
   if (typeof version === 'number' && version > SCHEMA_VERSION) {
     throw new ResultError(
