@@ -41,7 +41,9 @@ export function checkGateRows(trial: Trial, subjects: readonly GateSubject[], jo
       // A job also acknowledges itself to the queue.
       const truths = new Set(entries.flatMap((each) => (each.route === route ? each.statements + Number(isOfJobs) : [])));
       const shown = values[side] ?? NaN;
-      if (!(shown >= Math.min(...truths) - Number(isOfJobs) && shown <= Math.max(...truths)))
+      // A row that states a range must have the truth in it.
+      const highest = count.atMost?.[side] ?? shown;
+      if (!(highest >= Math.min(...truths) - Number(isOfJobs) && shown <= Math.max(...truths)))
         return wrong(
           isOfJobs ? "the gate's count of a job" : "the gate's count",
           `${shown} in ${side}, but it made ${[...truths].join(' or ')}`,

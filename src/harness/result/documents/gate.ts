@@ -83,6 +83,12 @@ const routeCount = z.strictObject({
   risen: z.int().min(1).optional().describe('Present if only this many requests of HEAD have risen. `head` is then their median'),
   causedBy: z.string().optional().describe('For a count of a worker, the route whose jobs these are'),
   limit: z.number().min(0).describe('The highest value of HEAD that passes'),
+  atMost: z
+    .strictObject({ base: z.number(), head: z.number() })
+    .optional()
+    .describe(
+      "Present if the counts are not exact. They include the calls that may be a timer's, which `base` and `head` leave out",
+    ),
 });
 export type RouteCount = z.infer<typeof routeCount>;
 

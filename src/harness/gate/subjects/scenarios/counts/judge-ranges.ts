@@ -1,5 +1,6 @@
 // Judges a route whose counts are ranges, because timers may have made some of its calls.
 
+import { formatCount } from '../../../../../runtime/numbers.ts';
 import { compareMedians } from '../../../../compare/figures/compare-samples.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
 import type { CountedRoute } from './counted-routes.ts';
@@ -30,9 +31,10 @@ export function judgeRanges(lowest: CountedRoute, highest: CountedRoute, context
   // The same timers run on both sides, so they cancel out between the like ends of the ranges.
   const ofLowest = judgeRoute(lowest, context);
   const ofHighest = judgeRoute(highest, context);
-  const atBothEnds = ofLowest.subjects.filter(
-    (each) => isSlower(each) && ofHighest.subjects.some((other) => other.id === each.id && isSlower(other)),
-  );
+  const atBothEnds = ofLowest.subjects.filter(isSlower).flatMap((each) => {
+    const upper = ofHighest.subjects.find((other) => other.id === each.id && isSlower(other));
+    return upper === undefined ? [] : addUpperEnds(each, upper);
+  });
   const risen = atBest.subjects.filter((each) => isSlower(each) || each.counted?.risen !== undefined);
   // The highest values of BASE have a timer's calls, so the lowest are shown where they fail too.
   const certain = [...new Map([...risen, ...atBothEnds].map((each) => [each.id, each])).values()];
@@ -55,6 +57,15 @@ export function judgeRanges(lowest: CountedRoute, highest: CountedRoute, context
     ],
     hasOutlier: atBest.hasOutlier || ofHighest.hasOutlier,
   };
+}
+
+/** Says that a row shows the lower ends of ranges, so that nobody takes them for exact counts. */
+function addUpperEnds(subject: GateSubject, { base = 0, head = 0 }: GateSubject): GateSubject {
+  const { counted, reason, base: lowBase = 0, head: lowHead = 0 } = subject;
+  if (counted === undefined || (base <= lowBase && head <= lowHead)) return subject;
+  const atMost = { base: Math.max(base, lowBase), head: Math.max(head, lowHead) };
+  const remark = `with the calls that may be a timer's, the counts are ${formatCount(atMost.base)} and ${formatCount(atMost.head)}`;
+  return { ...subject, counted: { ...counted, atMost }, reason: reason === undefined ? remark : `${reason}; ${remark}` };
 }
 
 /** A timer's calls would raise a limit that is a share, so only the allowance for a count of 0 applies here. */
