@@ -140,7 +140,8 @@ export function decideRow(runs: readonly JudgedRun[], openNeed: LongerRun | unde
   // A run that asks for the longest watch may only have been too short.
   const spoiled = runs.filter((run) => run.problem !== undefined && !run.needs.includes('watchesLongest'));
   const canRepeat = runs.length < MAX_RUNS && spoiled.length < MAX_SPOILED_RUNS;
-  const doubt = open && `one run showed '${open.detector.kind}', and no other confirmed it: run this test again with --only`;
+  const advice = canRepeat ? '' : ': run this test again with --only';
+  const doubt = open && `one run showed '${open.detector.kind}', and no other confirmed it${advice}`;
   const unfinished =
     openNeed === undefined ? doubt : `${SIGNS[openNeed]}${lastProblem === undefined ? '' : `, but ${lastProblem}`}`;
   const problem = tested.length === 0 ? lastProblem : unfinished;

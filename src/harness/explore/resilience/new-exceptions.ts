@@ -1,7 +1,7 @@
 // Collects the exceptions that members began to log during the failures of rows. A row may pass although it has some.
 
 import { plural } from '../../../runtime/numbers.ts';
-import { isException, isUncaught, quoteLoggedError } from '../../observe/logs/logged-error.ts';
+import { findExceptionLine, isException, isUncaught, quoteLoggedError } from '../../observe/logs/logged-error.ts';
 import type { LogPattern } from '../../result/parts/members.ts';
 import type { RowEvidence } from './evidence.ts';
 import { rowId } from './rows.ts';
@@ -31,7 +31,10 @@ export class NewExceptions {
 
   /** Returns one note for each exception with its rows. Those that the log calls uncaught come first. */
   describe(): string[] {
-    const ranked = [...this.#seen.values()].toSorted((a, b) => Number(isUncaught(b.logged)) - Number(isUncaught(a.logged)));
+    const all = [...this.#seen.values()];
+    const ranked = all
+      .filter(({ logged, rows }) => !all.some((outer) => rows.isSubsetOf(outer.rows) && wraps(outer.logged, logged)))
+      .toSorted((a, b) => Number(isUncaught(b.logged)) - Number(isUncaught(a.logged)));
     const notes = ranked.flatMap(({ logged, rows }) => {
       const named = [...rows].slice(0, MAX_NAMED_ROWS).join(', ');
       const more = rows.size > MAX_NAMED_ROWS ? ` and ${plural(rows.size - MAX_NAMED_ROWS, 'more test')}` : '';
@@ -48,4 +51,12 @@ export class NewExceptions {
 
 function makeKey({ member, pattern }: LogPattern): string {
   return `${member}\n${pattern}`;
+}
+
+/** Whether an exception quotes the type and the message of another, as those of an ORM do with their driver's. */
+function wraps(outer: LogPattern, inner: LogPattern): boolean {
+  const outerLine = findExceptionLine(outer.example) ?? '';
+  const innerLine = findExceptionLine(inner.example);
+  if (innerLine === undefined || outer.member !== inner.member || isUncaught(inner)) return false;
+  return outerLine.length > innerLine.length && innerLine.split(': ').every((part) => outerLine.includes(part));
 }

@@ -24,11 +24,15 @@ export function isException(logged: LogPattern): boolean {
 export function quoteLoggedError(patterns: NonNullable<ScenarioResult['logPatterns']>): string[] {
   const candidates = patterns
     .filter(({ pattern }) => !ACCESS_LINE.test(pattern))
-    .map((each) => ({ ...each, exception: each.example.split('\n').findLast((line) => EXCEPTION_LINE.test(line)) }));
+    .map((each) => ({ ...each, exception: findExceptionLine(each.example) }));
   const found = candidates.find(({ exception }) => exception !== undefined) ?? candidates[0];
   if (found === undefined) return [];
   const [first = ''] = found.example.split('\n');
   // The message of a line in JSON may come after the cut.
   const line = found.exception ?? (first.startsWith('{') ? found.pattern : first);
   return [`\`${found.member}\` logged: ${fit(line.trim().replaceAll('`', ''), MAX_LINE_LENGTH)}`];
+}
+
+export function findExceptionLine(text: string): string | undefined {
+  return text.split('\n').findLast((line) => EXCEPTION_LINE.test(line));
 }

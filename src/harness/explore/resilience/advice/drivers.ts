@@ -42,7 +42,7 @@ export const DRIVERS: readonly Driver[] = [
     logged: /\bpsycopg2?[./]/,
     settings: {
       [REMEDIES.timeouts]:
-        'connect with `connect_timeout=2, tcp_user_timeout=2000, keepalives_idle=1, keepalives_interval=1`, and test with dropped packets, because it has no setting against a frozen server',
+        'connect with `connect_timeout=2, tcp_user_timeout=2000, keepalives_idle=1, keepalives_interval=1`, and test with --drop-packets, because psycopg has no setting against a frozen server',
       [REMEDIES.lockTimeout]: "connect with `options='-c lock_timeout=500'`",
     },
   },

@@ -115,18 +115,21 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
       maxLines: 6,
       items: untestedRows(result).map(({ rows, problem }) => ({ text: phrase`${quote(rows)}: ${quote(problem)}` })),
     },
-    {
-      kind: 'list',
-      marker: '-',
-      tone: 'faint',
-      items: resilienceNotes(result, MAX_LEFT_OUT).map((note) => ({ text: withNames(note) })),
-    },
+    ...noteBlocks(resilienceNotes(result, MAX_LEFT_OUT)),
     ...repeatBlocks(groups),
     linkBlock(groups),
     GAP,
     resilienceOutcome(result),
     ...coverageBlocks(result.questions),
     paragraph(page === undefined ? '' : phrase`page: ${quote(page)}`, { only: 'terminal', tone: 'faint' }),
+  ];
+}
+
+function noteBlocks(notes: readonly string[]): Block[] {
+  if (notes.length === 0) return [];
+  return [
+    paragraph('notes:', { only: 'terminal', tone: 'faint' }),
+    { kind: 'list', marker: '-', tone: 'faint', items: notes.map((note) => ({ text: withNames(note) })) },
   ];
 }
 
