@@ -87,6 +87,13 @@ describe('where the time went', () => {
     expect(linesOf(two).filter((line) => /^ {2}(registers|bank)$/.test(line))).toEqual(['  registers', '  bank']);
   });
 
+  test('has no heading for a load with nothing to show', () => {
+    const failedPaths = [
+      { ...scenario.traces.criticalPaths[0], load: 'bank', code: 'timeout', shares: [{ part: 'other', share: 1 }] },
+    ];
+    expect(linesOf({ ...scenario, traces: { ...scenario.traces, failedPaths } })).not.toContain('  bank');
+  });
+
   test('of a run with other phases only is shown all the same, and of one without traces not at all', () => {
     const after = {
       ...scenario,

@@ -51,6 +51,7 @@ export function pathTable({ traces, configuration, routes }: ScenarioResult, sty
       ...path,
       head: path.code,
     }));
+    if (ok.length + failed.length === 0) return [];
     return [
       ...(loads.length > 1 ? [`  ${style.faint(labelLoad(load, { configuration, routes }))}`] : []),
       ...loadTable(ok, '', style, width),

@@ -9,8 +9,8 @@ import { type Row, type Section, numberColumn, paragraph, section, textColumn } 
 import { quote } from '../layout/phrase.ts';
 import { labelLoad } from '../load-labels.ts';
 
-/** Labels that say whether an operation with this outcome was applied. */
-const CERTAINTY = { ok: 'ok, applied', fail: 'fail, not applied', info: 'info, maybe applied' };
+/** Labels that say whether an operation with this outcome was applied. A read that timed out is a `fail`, but the server may have run it. */
+const CERTAINTY = { ok: 'ok, applied', fail: 'fail', info: 'info, maybe applied' };
 
 /** @param maxCodes the number of error codes that are listed for each load */
 export function errorSection(scenario: ScenarioResult, maxCodes = Infinity): Section {
