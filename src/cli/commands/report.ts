@@ -40,6 +40,7 @@ type ReportInvocation = Invocation<typeof OPTIONS>;
 export const report: CommandDefinition<typeof OPTIONS> = {
   options: OPTIONS,
   notes: `RESULT is a path, a commit or ref (its newest result), 'latest' (the default) or 'baseline'.
+Results of gate and resilience are not among them: open the page that those commands name.
 
 Examples:
   windtunnel report --open
