@@ -54,7 +54,7 @@ function locate(given: string, written: WrittenProfile, { repository, service }:
   const file = repository.find({ path: installed ?? path, bytes: written.sizes[given], service });
   if (file !== undefined) return { file, isInRepository: true };
   if (installed !== undefined) return inLibrary(installed);
-  // A launcher such as bin/gunicorn is at the bottom of every stack, and a template's lines are those of generated code.
+  // A launcher such as bin/gunicorn is at the bottom of every stack.
   if (!path.endsWith('.py') || path.endsWith('/windtunnel_sampler.py')) return { file: path, library: 'python' };
   const near = relative(written.folder, path);
   return { file: near.startsWith('..') ? path : near };

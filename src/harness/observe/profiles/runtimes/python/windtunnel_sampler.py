@@ -55,12 +55,25 @@ def current_frames() -> dict:
         gc.enable()
 
 
+def to_source_line(frame: object, line: int) -> int:
+    """A template runs as generated Python under the template's file name. Returns the line in that file, or 0 if it is unknown."""
+    if line == 0 or frame.f_code.co_filename.endswith(".py"):
+        return line
+    template = frame.f_globals.get("__jinja_template__")
+    if template is not None:
+        return template.get_corresponding_lineno(line)
+    # A script such as bin/server or app.wsgi is a module, and so has a name.
+    return line if "__name__" in frame.f_globals else 0
+
+
 class Recording:
     def __init__(self, main_thread: int, of_requests: bool) -> None:
         self.main_thread = main_thread
         self.of_requests = of_requests
         self.interval = REQUEST_SAMPLE_SECONDS if of_requests else LOAD_SAMPLE_SECONDS
         self.frames: dict[tuple, int] = {}
+        # The keys of `frames`, in the same order, with the lines of their source files.
+        self.source_frames: list[tuple] = []
         self.stacks: dict[tuple, int] = {}
         self.samples: list[tuple] = []
         self.waits: list[tuple] = []
@@ -83,7 +96,11 @@ class Recording:
         while frame is not None and len(stack) < MAX_FRAMES:
             code = frame.f_code
             key = (code.co_name, code.co_filename, code.co_firstlineno, frame.f_lineno or 0)
-            stack.append(self.frames.setdefault(key, len(self.frames)))
+            index = self.frames.setdefault(key, len(self.frames))
+            if index == len(self.source_frames):
+                name, path, first_line, running_line = key
+                self.source_frames.append((name, path, to_source_line(frame, first_line), to_source_line(frame, running_line)))
+            stack.append(index)
             frame = frame.f_back
         return self.stacks.setdefault(tuple(stack), len(self.stacks))
 
@@ -122,7 +139,7 @@ class Recording:
     def describe(self) -> dict:
         paths = {path for _, path, _, _ in self.frames}
         return {
-            "frames": list(self.frames),
+            "frames": self.source_frames,
             "stacks": list(self.stacks),
             "samples": self.samples,
             "waits": self.waits,
