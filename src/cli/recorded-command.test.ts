@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { known } from '../runtime/assert.ts';
 import { parseInvocation } from './command.ts';
 import { allCommands } from './main.ts';
@@ -68,10 +68,22 @@ test.each([
 
 test.each([
   ['run', './my?.scenario.ts', '-u', '1000', '-d', '30s', '--ui', '--seed', '150690221843704'],
+  ['run', 'compose.yaml', '-H', '@headers.txt'],
   ['http', '-H', 'accept: text/html', '-d', '@body.json', '-F', 'a=@b.png', '--threshold', 'errors{code:HTTP_500}:count==0'],
   ['grpc', 'localhost:1', 'a.B/C', '-d', '{"id":7}'],
   ['gate', '--command', 'GOMAXPROCS=1 go test -bench BenchmarkSHA256Sum1K', '--prepare', 'python -u make.py --no-auth release'],
   ['gate', '--command', 'ONLY=BenchmarkSHA256Sum1K ./run --key-size 2048 --auth basic --tokens 1000,2000'],
 ])('harmless values of %s stay', (...args) => {
+  expect(record(args)).toEqual(args);
+});
+
+test("a password that is the folder's name leaves the command as it is", () => {
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue('/home/ada/microblog');
+  vi.stubEnv('DATABASE_URL', 'postgres://ada:microblog@db');
+  onTestFinished(() => {
+    cwd.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  const args = ['run', 'compose.yaml', '--app', 'gunicorn microblog:app'];
   expect(record(args)).toEqual(args);
 });

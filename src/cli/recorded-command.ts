@@ -1,6 +1,7 @@
 // Hides the secrets in the command line that a result records. The command's own options say what each value is, because one
 // letter has several meanings: -e is a variable for `run`, and a URL for `http`.
 
+import { basename } from 'node:path';
 import {
   type OnSecret,
   secretsOfEnvironment,
@@ -11,7 +12,7 @@ import {
   shownUser,
 } from '../runtime/hidden-values.ts';
 import { isSecretName, SECRET_FLAG } from '../runtime/secret-names.ts';
-import { HIDDEN, hideSecrets, rememberSecrets } from '../runtime/secrets.ts';
+import { declarePublicNames, HIDDEN, hideSecrets, rememberSecrets } from '../runtime/secrets.ts';
 import { findTokens } from '../runtime/tokens.ts';
 import type { CommandLine, OptionSpec } from './command.ts';
 import { mayNameOperation } from '../harness/result/routes/find-operation.ts';
@@ -26,6 +27,8 @@ const hideInUrls: HidingRule = (text, onSecret) =>
 const hidePassword: HidingRule = (value, onSecret) => shownData(value, onSecret, 'password') as string;
 
 const hideHeader: HidingRule = (line, onSecret) => {
+  // '@headers.txt' names a file of headers.
+  if (/^@[^:]+$/.test(line)) return line;
   const [, start, name = '', value = ''] = /^(([^:\s]+):\s*)(.*)$/s.exec(line) ?? [];
   return start === undefined ? shownHeader('', line, onSecret) : start + shownHeader(name, value, onSecret);
 };
@@ -117,6 +120,7 @@ export function recordCommand({ line }: { readonly line?: CommandLine }): string
     // The parser has added '=' to a flag whose value was left out.
     else if (option?.spec.valueIfMatches !== undefined) args[at] = `--${option.name}`;
   }
+  declarePublicNames([basename(process.cwd())]);
   rememberSecrets(found);
   return [line.command, ...args.map((arg) => hideSecrets(arg))];
 }

@@ -44,11 +44,32 @@ let table = inheritedMemory && new FingerprintTable(inheritedMemory);
 /** Hashes of secrets that have not yet been sent to another process. Undefined if no process collects them. */
 let unreported: number[] | undefined;
 
+/** Names that `rememberSecrets` ignores in this thread. */
+const publicNames = new Set<string>();
+const PLAIN_NAME = /^[A-Za-z][a-z_-]{0,30}\d{0,2}$/;
+
+/**
+ * Declares names that reports show anyway, such as that of the project. A development password often equals such a name. Hiding
+ * that word would garble paths and commands, and the gaps would give the password away. It stays hidden where its context marks it
+ * as a credential, as in a URL's login. A name that does not consist of plain words is ignored.
+ */
+export function declarePublicNames(names: readonly string[]): void {
+  const before = secrets.size;
+  for (const name of names.filter((each) => PLAIN_NAME.test(each) && !tokenSpellings.includes(each))) {
+    publicNames.add(name);
+    secrets.delete(name);
+  }
+  if (secrets.size !== before) applySecrets();
+}
+
 /** From now on, `hideSecrets` hides these values, also in threads that start later. */
 export function rememberSecrets(values: Iterable<string>): void {
   const before = secrets.size;
-  for (const value of values) if (secrets.size < MAX_SECRETS) secrets.add(value);
-  if (secrets.size === before) return;
+  for (const value of values) if (secrets.size < MAX_SECRETS && !publicNames.has(value)) secrets.add(value);
+  if (secrets.size !== before) applySecrets();
+}
+
+function applySecrets(): void {
   spellings = spellingsOf(secrets);
   setEnvironmentData(INHERITED, [...secrets]);
 }
@@ -125,6 +146,7 @@ export function addFingerprints(entries: Int32Array): void {
 /** Forgets all secrets. Test files share a process, and one file's password may be an ordinary word in the next. */
 export function forgetSecrets(): void {
   secrets.clear();
+  publicNames.clear();
   spellings = [];
   tokenSpellings = [];
   table = undefined;

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { HIDDEN, hideSecrets, rememberTokens } from '../../../runtime/secrets.ts';
+import { HIDDEN, hideSecrets, rememberSecrets, rememberTokens } from '../../../runtime/secrets.ts';
 import { rememberSecretsOf, runWithoutSecrets, withoutSecrets } from './secrets.ts';
 import type { Run } from '../schema.ts';
 
@@ -74,4 +74,18 @@ test('the options that a protocol names as secret are hidden too', () => {
   const configuration = { loads: { a: { workload: { greeting: 'open sesame', method: 'GET' } } } };
   expect(withoutSecrets(configuration)).toEqual(configuration);
   expect(withoutSecrets(configuration, ['greeting']).loads.a.workload).toEqual({ greeting: HIDDEN, method: 'GET' });
+});
+
+test("a password that is the scenario's name is hidden only where it is marked as a credential", () => {
+  rememberSecrets(['microblog', 'microblog-4471']);
+  rememberSecretsOf({ name: 'microblog', system: { store: 'postgres://ada:microblog@db' } });
+  expect(hideSecrets('gunicorn microblog:app')).toBe('gunicorn microblog:app');
+  expect(hideSecrets('postgres://ada:microblog@db DB_PASSWORD=microblog microblog-4471')).toBe(
+    'postgres://***@db DB_PASSWORD=*** ***',
+  );
+});
+
+test('a random secret stays hidden even if a scenario is named after it', () => {
+  rememberSecretsOf({ name: 'k7f3a90c1d2e', system: { adminPassword: 'k7f3a90c1d2e' } });
+  expect(hideSecrets('refused k7f3a90c1d2e')).toBe('refused ***');
 });

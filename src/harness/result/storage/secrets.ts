@@ -9,7 +9,7 @@ import {
   shownUrl,
 } from '../../../runtime/hidden-values.ts';
 import { isSecretName, SECRET_OPTION } from '../../../runtime/secret-names.ts';
-import { HIDDEN, hideSecrets, hideTokens, rememberSecrets } from '../../../runtime/secrets.ts';
+import { declarePublicNames, HIDDEN, hideSecrets, hideTokens, rememberSecrets } from '../../../runtime/secrets.ts';
 import { findTokens } from '../../../runtime/tokens.ts';
 import type { Run } from '../schema.ts';
 import { mayNameOperation } from '../routes/find-operation.ts';
@@ -41,7 +41,8 @@ export function rememberSecretsOf(
   sent: readonly string[] = [],
   given: readonly string[] = [],
 ): void {
-  const plain = JSON.parse(JSON.stringify(configuration)) as { readonly description?: string };
+  const plain = JSON.parse(JSON.stringify(configuration)) as { readonly name?: string; readonly description?: string };
+  if (plain.name !== undefined) declarePublicNames([plain.name]);
   const named = secretsOfEnvironment(process.env);
   const others: string[] = [];
   const collect: OnSecret = (secret, name) => {

@@ -1,12 +1,12 @@
 // Asks Compose for the model of a scenario's compose files.
 
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { attempt } from '../../../../runtime/attempt.ts';
 import { secretsOfEnvironment } from '../../../../runtime/hidden-values.ts';
 import { readSavedTextSync } from '../../../../runtime/saved-text.ts';
-import { rememberSecrets } from '../../../../runtime/secrets.ts';
+import { declarePublicNames, rememberSecrets } from '../../../../runtime/secrets.ts';
 import { askCompose, type Command, installedCompose, MissingError } from './compose-program.ts';
 import { type ComposeModel, mountApiSocket, parseComposeModel } from './model.ts';
 import { hasComposeFiles, type ValidComposeFile } from './options.ts';
@@ -56,6 +56,7 @@ export function readProject(source: ComposeSource, folder: string, name = 'windt
   const args = ['--project-name', name, ...(envFile === undefined ? [] : ['--env-file', envFile])];
   const files = isFolder ? [] : paths.flatMap((path) => ['--file', path]);
   const model = parseComposeModel(askCompose([...program, ...args, ...files, 'config'], { cwd: directory, env }));
+  declarePublicNames([basename(directory), ...Object.keys(model.services ?? {})]);
   for (const { environment = {} } of Object.values(model.services ?? {})) rememberSecrets(secretsOfEnvironment(environment));
   if (model.name === undefined) {
     const saved = attempt(() => parseEnv(readSavedTextSync(envFile ?? join(directory, '.env'))));
