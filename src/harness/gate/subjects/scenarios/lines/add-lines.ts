@@ -27,6 +27,12 @@ export interface LineSource extends Pick<CountedScenario, 'routes'> {
   readonly profileHead: (surroundings: Surroundings) => Promise<readonly SingleRequest[]>;
 }
 
+interface ProfiledHead {
+  readonly requests: readonly SingleRequest[];
+  /** The reason to give if these requests show no line for a call. Absent after an error, which has its own note. */
+  readonly whyNoLine?: string;
+}
+
 export function toLineSource({ experiment, routes = {} }: CountedScenario, { onStep }: GateContext): LineSource {
   const play = async (surroundings: Surroundings): Promise<readonly SingleRequest[]> => {
     await using cleanup = createCleanup();
@@ -48,15 +54,21 @@ export async function addLines(
 ): Promise<readonly GateSubject[]> {
   const { trees, clock, signal } = context;
   if (!existsSync(trees.head.folder)) return subjects;
-  let profiled: readonly SingleRequest[] | undefined;
+  let profiled: ProfiledHead | undefined;
   /** @param route given if the line is worth the start of a further system */
   const findLine = async (cause: GateCause, route?: string): Promise<IssuingLine | undefined> => {
     const isStatement = cause.kind === 'statement';
     const ofText = isStatement ? await findStatementText(cause.name, trees, clock) : undefined;
     if (ofText?.foundBy === 'text') return ofText;
     if (route !== undefined) profiled ??= await profileHead(source, context);
-    const ofProfile = findInProfiles(cause, profiled?.filter(({ name }) => makeId(name) === makeId(route ?? '')) ?? []);
-    return ofProfile ?? ofText ?? (isStatement && route !== undefined ? findChangedMention(cause.name, trees, clock) : undefined);
+    const ofProfile = findInProfiles(cause, profiled?.requests.filter(({ name }) => makeId(name) === makeId(route ?? '')) ?? []);
+    if (route === undefined) return ofProfile ?? ofText;
+    const line = ofProfile ?? ofText ?? (isStatement ? await findChangedMention(cause.name, trees, clock) : undefined);
+    if (line === undefined && profiled?.whyNoLine !== undefined && !signal.aborted)
+      source.notes.add(
+        `The gate looked for the source line of a ${isStatement ? 'query' : 'call'}, and found none: ${profiled.whyNoLine}.`,
+      );
+    return line;
   };
   const locate = async (causes: readonly GateCause[], route?: string): Promise<GateCause[]> => {
     const located: GateCause[] = [];
@@ -71,7 +83,7 @@ export async function addLines(
   const withLines: GateSubject[] = [];
   for (const subject of subjects) {
     const { id, verdict, causes, counted } = subject;
-    const isWanted = verdict === 'slower' && causes !== undefined && id.startsWith(`${source.id} `);
+    const isWanted = verdict === 'slower' && causes !== undefined && id.startsWith(`${makeId(source.id)} `);
     withLines.push(isWanted ? { ...subject, causes: await locate(causes, counted?.route) } : subject);
   }
   return withLines;
@@ -85,15 +97,22 @@ function findInProfiles({ name, service }: GateCause, requests: readonly SingleR
 }
 
 /** A failure becomes a note, because the verdict does not depend on profiles. */
-async function profileHead(source: LineSource, context: GateContext): Promise<readonly SingleRequest[]> {
-  if (areProfilesOff(context)) return [];
+async function profileHead(source: LineSource, context: GateContext): Promise<ProfiledHead> {
+  if (areProfilesOff(context)) return { requests: [], whyNoLine: 'profiles are turned off' };
   const { changed } = await compareTrackedFiles(context.trees.base.folder, context.trees.head.folder, context.signal);
-  if (isBeyondProfilers(changed)) return [];
+  if (isBeyondProfilers(changed))
+    return { requests: [], whyNoLine: 'no profiler can find it in the language of the changed code' };
   context.onNote?.('A count fails the gate. HEAD starts once more, with profilers, to find the line that makes the calls.');
   const surroundings = makeSurroundings(context, 'lines');
-  return blaming('head', surroundings, source.profileHead(surroundings)).catch((error: unknown) => {
+  try {
+    const requests = await blaming('head', surroundings, source.profileHead(surroundings));
+    const whyNoLine = requests.some(({ profiles }) => profiles !== undefined && profiles.size > 0)
+      ? 'the profiles of HEAD point to no single line of the repository. This happens with asynchronous clients, very short calls, or a busy machine'
+      : 'no service of HEAD delivered a profile';
+    return { requests, whyNoLine };
+  } catch (error) {
     if (error instanceof ExperimentError) source.notes.add(`An error ended the search for source lines: ${error.message}`);
     else if (!context.signal.aborted) throw error;
-    return [];
-  });
+    return { requests: [] };
+  }
 }
