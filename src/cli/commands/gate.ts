@@ -18,6 +18,7 @@ import { createProgress } from '../../harness/report/text/progress.ts';
 import { canaryEnvironment } from '../../harness/run/process/canaries.ts';
 import { choice, type CommandDefinition, firstGiven, flag, list, optionNames, text, wholeNumber } from '../command.ts';
 import { resultsFolder } from '../../runtime/folders.ts';
+import { createCleanupProgress } from '../gate/cleanup-progress.ts';
 import { GATE_OPTIONS, type GateInvocation } from '../gate/gate-options.ts';
 import { readGateReports, saveAndReport } from '../gate/gate-reports.ts';
 import { EVERYDAY_INPUTS, INPUT_NOTE, resolveProfileFlag, SIZE_OPTIONS } from '../inputs/input-options.ts';
@@ -146,6 +147,7 @@ Examples:
         'a duration in --min-change requires a scenario or a compose file. For benchmarks, give a share such as 10%',
       );
     const { patterns, commands } = subjectsOf(invocation, inputs);
+    using cleanupProgress = createCleanupProgress({ stream: process.stderr, clock: systemClock, colour: false });
     // The operations are tried on the working tree, where a server error may be the very regression that the gate should find.
     await using loaded = await loadInputs(inputs, { leavesOut: 'refused', repeatsLoad: true });
     await checkGrowth(growth, loaded.scenarios);
@@ -212,6 +214,7 @@ Examples:
     }
     const code = await saveAndReport(measured, results, reports);
     printCoverage(loaded, code);
+    cleanupProgress.begin();
     return code;
   },
 };
