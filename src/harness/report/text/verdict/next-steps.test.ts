@@ -29,6 +29,9 @@ test('a command stands there once, with its most serious reason; what must be me
   expect(nextSteps(run).map(({ why }) => why)).toEqual(['after fixing the INVALID reasons']);
   scenario.variables = ['RATE', 'URL'];
   expect(nextSteps(run)[0]?.why).toBe('after fixing the INVALID reasons, with the same RATE, URL in the environment');
+  scenario.variables = ['HEADER_COOKIE'];
+  expect(nextSteps(run)[0]?.why).toContain('HEADER_COOKIE');
+  expect(nextSteps({ ...run, command: ['run', '-H', '@headers.txt'] })[0]?.why).not.toContain('HEADER_COOKIE');
   delete scenario.variables;
   scenario.verdicts = { ...scenario.verdicts, fast: 'unknown' };
   expect(nextSteps(run).map(({ why }) => why)).toEqual(['with a longer duration, for more evidence']);

@@ -25,7 +25,7 @@ function stepsAfter(run: Run): NextStep[] {
   const again = (scenario: ScenarioResult, why: string) => {
     const command = runAgain(run, scenario);
     // If several reasons suggest the same command, show it once, with the first and most serious reason.
-    if (!steps.some((step) => step.command === command)) steps.push({ command, why: why + withVariables(scenario) });
+    if (!steps.some((step) => step.command === command)) steps.push({ command, why: why + withVariables(run, scenario) });
   };
   if (run.exit.code === EXIT.interrupted) steps.push({ command: commandLine(run.command), why: 'from the beginning' });
   const violated = find(({ verdicts }) => verdicts.correct === 'violated' || verdicts.nodes === 'violated');
@@ -58,13 +58,16 @@ function afterSuccess(run: Run): NextStep[] {
   if (run.profile === 'quick') steps.push({ command: 'npm run bench -- --preset full', why: 'longer, with tighter intervals' });
   if (last === undefined)
     steps.push({ command: 'npx --no-install windtunnel bench', why: "also load Windtunnel's own reference system" });
-  else steps.push({ command: runAgain(run, last), why: `one scenario, the same operations${withVariables(last)}` });
+  else steps.push({ command: runAgain(run, last), why: `one scenario, the same operations${withVariables(run, last)}` });
   return steps;
 }
 
 /** Reminds the user to set the same environment variables. Results store only their names, because values may be secret. */
-function withVariables({ variables = [] }: ScenarioResult): string {
-  return variables.length === 0 ? '' : `, with the same ${variables.join(', ')} in the environment`;
+function withVariables({ command }: Run, { variables = [] }: ScenarioResult): string {
+  // A header flag sets its variable anew.
+  const setsHeaders = command.some((arg) => /^(-H|--header\b)/.test(arg));
+  const needed = variables.filter((name) => !(setsHeaders && name.startsWith('HEADER_')));
+  return needed.length === 0 ? '' : `, with the same ${needed.join(', ')} in the environment`;
 }
 
 /**
