@@ -92,3 +92,22 @@ test('slugs that are learned after a load can be given to the next run', () => {
   next.addSlugs(Object.values(table.learned.slugs));
   expect(learn([['/items/top-sellers', '/items/tea-pot']], undefined, next)).toEqual(['/items/top-sellers', '/items/:slug']);
 });
+
+test.for([
+  ['/admin', 20, {}, 1],
+  ['', 20, {}, 1],
+  ['/admin', 19, {}, 19],
+  ['/admin', 20, { calls: ['SELECT user'] }, 20],
+  ['/admin', 20, { responseBytes: 900 }, 20],
+])('after "%s", %d pages whose first differs by %j are %d routes', ([prefix, length, difference, expected]) => {
+  const table = new RouteTable();
+  const requests = Array.from({ length }, (_, round) => ({
+    route: resolve(table, `${prefix}/mug-${String.fromCodePoint(103 + round)}`),
+    round,
+    calls: ['SELECT item'],
+    responseBytes: 500,
+    ...(round === 0 && difference),
+  }));
+  table.learn('users', requests);
+  expect(table.list()).toHaveLength(expected);
+});

@@ -9,6 +9,8 @@ import { printRoute, type Route, type SlugRoute } from '../parts/routes.ts';
 const MIN_ROUNDS = 8;
 /** Fewer rounds suffice if no round has failed to bring a new slug, and the requests have calls or pages that can be compared. */
 const MIN_UNBROKEN_ROUNDS = 4;
+/** Where APIs name their operations, as in /api/create-order, this many reads must behave as one. */
+const MIN_SLUGS_AMONG_OPERATIONS = 20;
 /** The pages of one template differ in size by up to this factor. */
 const MAX_SIZE_RATIO = 1.1;
 
@@ -26,10 +28,9 @@ export type SlugPlace = Omit<SlugRoute, 'load'>;
 export function listSlugPatterns(route: Route): Route[] {
   if (route.name !== printRoute(route)) return [];
   const segments = route.path.split('/');
-  const places = [...segments.keys()].filter(
-    (at) => isSlug(segments[at] as string) && mayPrecedeSlugs(segments.slice(0, at).join('/')),
-  );
-  const choices = [...places.map((at) => [at]), ...(places.length > 1 ? [places] : [])];
+  const places = [...segments.keys()].filter((at) => isSlug(segments[at] as string));
+  const usual = places.filter((at) => mayPrecedeSlugs(segments.slice(0, at).join('/')));
+  const choices = [...places.map((at) => [at]), ...(usual.length > 1 ? [usual] : [])];
   return choices.map((chosen) => {
     const path = segments.map((segment, at) => (chosen.includes(at) ? ':slug' : segment)).join('/');
     const { formerName: _, ...parts } = { ...route, path };
@@ -45,7 +46,9 @@ export function findSlugPlaces(requests: readonly RoundRequest[]): SlugPlace[] {
   const varying = [...Map.groupBy(instances, ({ pattern }) => pattern)].flatMap(([name, all]) => {
     const except = listSteadyRoutes(all);
     const rest = all.filter(({ route }) => !except.includes(route.name));
-    return keepsChanging(rest) && doSameWork(rest) ? { name, except, rest } : [];
+    const prefix = name.slice(name.indexOf('/'), name.indexOf('/:slug'));
+    const isOneHandler = mayPrecedeSlugs(prefix) ? doSameWork(rest) : areManyEqualReads(rest);
+    return keepsChanging(rest) && isOneHandler ? { name, except, rest } : [];
   });
   // A pattern with several slugs must not take in other routes, if one slug explains why it varies.
   const isExplained = (place: (typeof varying)[number]): boolean =>
@@ -87,6 +90,18 @@ function haveSimilarPages(requests: readonly RoundRequest[]): boolean {
 /** One handler may have a few branches, as for a miss of its cache. Different pages have about as many as there are pages. */
 function doSameWork(requests: readonly RoundRequest[]): boolean {
   const known = requests.filter(({ calls }) => calls !== undefined);
-  const branches = new Set(known.map(({ calls }) => [...new Set(calls)].sort().join('\n')));
-  return 2 * branches.size <= new Set(known.map(({ route }) => route.name)).size;
+  return 2 * countBranches(known) <= countRoutes(known);
+}
+
+function areManyEqualReads(requests: readonly RoundRequest[]): boolean {
+  const known = requests.filter(({ calls }) => calls !== undefined);
+  return countRoutes(known) >= MIN_SLUGS_AMONG_OPERATIONS && countBranches(known) === 1 && haveSimilarPages(requests);
+}
+
+function countBranches(requests: readonly RoundRequest[]): number {
+  return new Set(requests.map(({ calls }) => [...new Set(calls)].sort().join('\n'))).size;
+}
+
+function countRoutes(requests: readonly RoundRequest[]): number {
+  return new Set(requests.map(({ route }) => route.name)).size;
 }
