@@ -5,6 +5,7 @@ import { secretsOfEnvironment, shownUrl } from '../../../runtime/hidden-values.t
 import { rememberSecrets } from '../../../runtime/secrets.ts';
 import { type CommonDefinition, environment, type Member } from './options.ts';
 import { valueFor } from './member-values.ts';
+import { type CheckedPort, waitUntilAccepted } from './accept-queue.ts';
 import { Readiness } from './readiness.ts';
 import { type ProcessEnd, endingOf } from '../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../members/server-process.ts';
@@ -79,11 +80,21 @@ export abstract class ServiceMember<M extends Member, Service extends CommonDefi
     return args;
   }
 
-  protected serves(signal: AbortSignal): Promise<void> {
+  /** Returns the port to which the readiness check has only connected. Undefined for other checks. */
+  protected abstract findCheckedPort(): Promise<CheckedPort | undefined>;
+
+  /** @param startedMs the reading of the clock when the member was spawned */
+  protected async serves(signal: AbortSignal, startedMs = this.clock.now()): Promise<void> {
     const { member, service, direct } = this.#options;
     // Use a new readiness check for each start, so that output from before a restart does not count.
     this.#readiness = new Readiness(service.ready, { ...member, ...direct }, this.clock);
-    return this.#readiness.wait(signal);
+    await this.#readiness.wait(signal);
+    // A restart happens under load, which may keep the accept queue of a working server filled.
+    if (signal.aborted || this.firstStartMs !== undefined) return;
+    const checked = await this.findCheckedPort().catch(() => undefined);
+    // Other members may keep that queue filled too, so this wait ends before it would fail the start.
+    const timeoutMs = (startedMs + service.readyWithin - this.clock.now()) / 2;
+    if (checked !== undefined) await waitUntilAccepted(checked, this.clock, { timeoutMs, signal });
   }
 
   /** The reason why the member is not ready yet. */

@@ -19,6 +19,7 @@ export interface IpSocket {
 
 /** TCP states in which no data can flow: SYN_SENT, TIME_WAIT and CLOSE. */
 const WITHOUT_DATA: readonly string[] = ['02', '06', '07'];
+const LISTEN = '0A';
 
 /**
  * Parses /proc/net/tcp or /proc/net/udp.
@@ -37,6 +38,14 @@ export function ipSockets(
     return [
       { inode: Number(inode), protocol, local: endOf(local), remote: remote.endsWith(':0000') ? undefined : endOf(remote) },
     ];
+  });
+}
+
+/** Whether connections to `port` wait to be accepted. For a listening socket, the column rx_queue of /proc/net/tcp counts them. */
+export function hasQueuedConnections(table: string, port: number): boolean {
+  return rows(table).some((row) => {
+    const [, local = '', , state, queues = ''] = row.trim().split(/\s+/);
+    return state === LISTEN && endOf(local).port === port && !queues.endsWith(':00000000');
   });
 }
 

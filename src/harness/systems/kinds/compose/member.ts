@@ -5,7 +5,7 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { abortable, withTimeout } from '../../../../runtime/wait.ts';
 import { checkContainerPort } from '../../docker/container-port.ts';
-import { listeningPortsOf } from '../../docker/listening-ports.ts';
+import { listeningPortsOf, localProcessOf } from '../../docker/listening-ports.ts';
 import type { ProcessEnd, ProcessHandle } from '../../members/process-handle.ts';
 import type { ServerProcessOptions } from '../../members/server-process.ts';
 import { LaunchError, type SystemEvent } from '../../running-system.ts';
@@ -14,6 +14,7 @@ import { ServiceMember } from '../../services/service-member.ts';
 import { ServiceHandle } from './service-handle.ts';
 import type { ServiceContainer } from './container.ts';
 import { isStorePort } from './front.ts';
+import type { CheckedPort } from '../../services/accept-queue.ts';
 import { HealthWatch } from './health-watch.ts';
 import { hasHealthCheck, recentHealth } from './health.ts';
 import {
@@ -196,6 +197,13 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
     // part of its start.
     if (isReady) this.#handle?.settle();
     this.#state = becomeServing(this.#state, isReady ? 'ready' : 'given-up');
+  }
+
+  protected async findCheckedPort(): Promise<CheckedPort | undefined> {
+    const { outline, member } = this.#options;
+    const { ready } = outline.settings;
+    const checksPort = ready === undefined ? this.#awaitsPort : ready === 'tcp';
+    return checksPort ? { port: member.port, procFolder: await localProcessOf(await this.#container.inspect()) } : undefined;
   }
 
   get #isLaunched(): boolean {

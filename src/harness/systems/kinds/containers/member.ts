@@ -13,6 +13,8 @@ import type { MountCopies } from '../../docker/mount-copies.ts';
 import type { ProcessHandle } from '../../members/process-handle.ts';
 import type { ServiceMemberOptions } from '../../services/service-member.ts';
 import { SupervisedMember } from '../../services/supervised-member.ts';
+import type { CheckedPort } from '../../services/accept-queue.ts';
+import { localProcessOf } from '../../docker/listening-ports.ts';
 import type { MemberProfiling } from '../../members/member-profiling.ts';
 import { attachToContainer, parseVariables } from '../../docker/container-profiling.ts';
 
@@ -55,6 +57,12 @@ export class ContainerMember extends SupervisedMember<Member, ContainerServiceDe
 
   get container(): string | undefined {
     return this.#container;
+  }
+
+  protected async findCheckedPort(): Promise<CheckedPort | undefined> {
+    const { service, member, engine } = this.#options;
+    if (service.ready !== 'tcp' || this.#container === undefined) return undefined;
+    return { port: member.port, procFolder: await localProcessOf(await engine.container.getById(this.#container).inspect()) };
   }
 
   protected async deleteData(): Promise<void> {

@@ -74,6 +74,14 @@ describe('a system of programs', () => {
     return system;
   };
 
+  test.runIf(process.platform === 'linux')('a server that listens before it has loaded is ready when it accepts', async () => {
+    const source = `require('node:net').createServer().listen(process.env.PORT);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500);
+      require('node:fs').writeFileSync('state', 'loaded');`;
+    await launch({ api: { command: [process.execPath, '-e', source] } });
+    expect(readFileSync(join(folder, 'state'), 'utf8')).toBe('loaded');
+  });
+
   if (process.platform !== 'linux')
     process.stderr.write('\n!!! SKIPPED: the search for files and servers outside a run was NOT tested: it needs /proc\n\n');
 

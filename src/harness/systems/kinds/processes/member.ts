@@ -26,6 +26,7 @@ import { INSIDE, isInside, withoutCapabilities } from '../../namespaces/namespac
 import { adviceFor } from './start-advice.ts';
 import { type SystemUser, userFor } from '../../members/system-user.ts';
 import { inheritedEnvironment } from '../../members/tracing-environment.ts';
+import type { CheckedPort } from '../../services/accept-queue.ts';
 import type { MemberProfiling } from '../../members/member-profiling.ts';
 
 export interface MemberProcessOptions extends ServiceMemberOptions<ProcessMember, ServiceDefinition> {
@@ -79,6 +80,11 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
   protected override async serves(signal: AbortSignal): Promise<void> {
     await super.serves(signal);
     if (!signal.aborted) await this.#options.disk?.ready();
+  }
+
+  protected async findCheckedPort(): Promise<CheckedPort | undefined> {
+    const { service, member } = this.#options;
+    return service.ready === 'tcp' ? { port: member.port, procFolder: `/proc/${this.family?.root ?? 'self'}` } : undefined;
   }
 
   /** Empties the data folder. The folder itself stays, because it may be a mount point. */

@@ -11,6 +11,7 @@ import { MARK } from '../../../members/process-family.ts';
 import type { ChildHandle, ProcessEnd, ProcessHandle } from '../../../members/process-handle.ts';
 import { inheritedEnvironment } from '../../../members/tracing-environment.ts';
 import { type Happening, LaunchError } from '../../../running-system.ts';
+import type { CheckedPort } from '../../../services/accept-queue.ts';
 import type { CommonDefinition, Member } from '../../../services/options.ts';
 import { ServiceMember, type ServiceMemberOptions } from '../../../services/service-member.ts';
 import { isSidePort, mainFirst } from '../ports.ts';
@@ -143,8 +144,14 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
+    const startedMs = this.clock.now();
     if (this.#options.plan.isPrivate) await poll(this.clock, { intervalMs: POLL_MS, signal }, () => this.#findListener());
-    await super.serves(signal);
+    await super.serves(signal, startedMs);
+  }
+
+  protected async findCheckedPort(): Promise<CheckedPort | undefined> {
+    const { service, network } = this.#options;
+    return service.ready === 'tcp' ? network.locateListener() : undefined;
   }
 
   protected override get missing(): string {

@@ -17,6 +17,7 @@ import { LINKS_LISTEN } from '../../../members/launched-system.ts';
 import { childrenOf } from '../../../members/process-family.ts';
 import { enterMounts } from '../../../namespaces/namespaces.ts';
 import { LaunchError, type SystemEvent } from '../../../running-system.ts';
+import type { CheckedPort } from '../../../services/accept-queue.ts';
 import { type End, ipSockets } from '../../../sockets/socket-tables.ts';
 import type { AppFiles } from './app-files.ts';
 import { APP } from './options.ts';
@@ -124,6 +125,12 @@ export class AppNetwork {
         host: host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? 'localhost' : host,
         port,
       }));
+  }
+
+  async locateListener(): Promise<CheckedPort | undefined> {
+    // On a busy machine, the entrance may not have forwarded the connection of the port check yet. A round trip gives it a turn.
+    await this.#inbound.counters();
+    return this.listener && { port: this.listener.port, procFolder: `/proc/${this.#holder ?? 'self'}` };
   }
 
   /** Leads the plan's entrance to the application in its private network. No fault acts on those connections. */
