@@ -145,3 +145,17 @@ test.for([
   const [row] = failureRows({ configuration, faults: [], errors: [], failures: [failure('a', 1, { code, message })] });
   expect(row?.sample).toMatch(advice);
 });
+
+test.for([
+  ['constant-arrival-rate', 200, 0, /, or lower --rate, because single requests were quick enough$/],
+  ['constant-vus', 200, 0, /, or lower --vus/],
+  ['constant-arrival-rate', 3_000, 0, /take longer$/],
+  ['constant-arrival-rate', 200, 1, /take longer$/],
+] as const)('a timeout under %s, after %i ms and %i failures alone', ([executor, max, failed, advice]) => {
+  const [row] = failureRows({
+    configuration: { operationTimeoutMs: 2_000, loads: { a: { executor } } },
+    survey: { routes: [{ load: 'a', failed, figures: { timeMs: { max } } }] },
+    failures: [failure('a', 3, { code: 'deadline-exceeded' })],
+  });
+  expect(row?.sample).toMatch(advice);
+});

@@ -26,7 +26,7 @@ export interface FailureRow {
 export function failureRows(
   scenario: Pick<
     ScenarioResult,
-    'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures' | 'faults' | 'casualties'
+    'configuration' | 'errors' | 'errorsByPhase' | 'failures' | 'stepFailures' | 'faults' | 'casualties' | 'survey'
   >,
 ): FailureRow[] {
   const { errors, errorsByPhase = [], failures } = scenario;
@@ -43,7 +43,7 @@ export function failureRows(
   }));
 }
 
-type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'faults' | 'casualties'>;
+type Circumstances = Pick<ScenarioResult, 'configuration' | 'stepFailures' | 'faults' | 'casualties' | 'survey'>;
 
 function withAdvice(row: FailureRow, scenario: Circumstances): FailureRow {
   const advice = adviceOn(row, scenario);
@@ -85,7 +85,7 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     const isFromFault = [...row.phases.keys()].every((phase) => phase === 'fault' || phase === 'recovery');
     const remedy = isFromFault
       ? 'the fault made requests hang'
-      : `raise ${ownMs === undefined ? '--timeout' : 'it'} if responses may take longer`;
+      : `raise ${ownMs === undefined ? '--timeout' : 'it'} if responses may take longer${adviseOnOverload(load, limitMs, scenario)}`;
     const late = sample === undefined || SAYS_LATE.test(sample) ? LATE : 'not complete within';
     return `${late} ${option} (${formatDuration(limitMs)}): ${remedy}`;
   }
@@ -114,6 +114,18 @@ function adviceOn(row: FailureRow, scenario: Circumstances): string | undefined 
     ...(isInFlow ? ['run --once shows each request and response'] : []),
   ];
   return parts.length === 0 ? undefined : parts.join('; ');
+}
+
+/** Continues the advice on a timeout if the load's requests were quick enough in the survey. Otherwise returns ''. */
+function adviseOnOverload(load: string | undefined, limitMs: number, { survey, configuration }: Circumstances): string {
+  const routes = survey?.routes.filter((route) => route.load === load) ?? [];
+  const isQuickAlone = routes.every(
+    ({ failed, figures }) => failed === 0 && figures !== undefined && figures.timeMs.max < limitMs,
+  );
+  if (load === undefined || routes.length === 0 || !isQuickAlone) return '';
+  type Loads = Partial<Record<string, { readonly executor?: string }>>;
+  const hasRate = (configuration['loads'] as Loads | undefined)?.[load]?.executor?.endsWith('arrival-rate') === true;
+  return `, or lower ${hasRate ? '--rate' : '--vus'}, because single requests were quick enough`;
 }
 
 /** Advises only on a load that sends one URL, because a flow has its own ways to log in. */
