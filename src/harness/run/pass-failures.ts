@@ -11,6 +11,7 @@ import { blamesSystem } from '../verdict/blame.ts';
 import { reasonsFor } from '../verdict/decide.ts';
 import { hasBlockedFailure } from '../result/parts/survey.ts';
 import type { OutsideNeededError } from './outside/confine.ts';
+import { describeShortLoad } from './survey-notes.ts';
 import { summariseFailure } from '../verdict/summaries.ts';
 
 export interface SurveyReasons {
@@ -31,9 +32,16 @@ export function judgeSurveyPass(result: ScenarioResult): SurveyReasons {
     const sentence = `in the survey, ${describeReason(reason, result) ?? kind}`;
     if (kind === 'violation' || kind === 'script-stopped')
       failures.push({ pass: 'survey', exitCode, summary: summariseFailure(reason, [result]), reason: sentence });
-    else if (kind !== 'casualty' && !isOnCalls(reason, result)) loadFailures.push(sentence);
+    else if (kind !== 'casualty' && !isOnCalls(reason, result)) {
+      const details = isOnFailedOperations(reason, result) ? describeShortLoad(result) : [];
+      loadFailures.push(...(details.length > 0 ? details : [sentence]));
+    }
   }
-  return { failures, problem: findProblem(result), loadFailures: hasBlockedFailure(result.survey) ? [] : loadFailures };
+  return {
+    failures,
+    problem: findProblem(result),
+    loadFailures: hasBlockedFailure(result.survey) ? [] : [...new Set(loadFailures)],
+  };
 }
 
 export function blameForDeaths(pass: PassFailure['pass'], deaths: readonly Death[]): PassFailure[] {
@@ -80,6 +88,11 @@ export function withPassFailures(result: ScenarioResult, added: readonly PassFai
 
 export function withNotes(result: ScenarioResult, added: readonly string[]): ScenarioResult {
   return added.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...added] };
+}
+
+function isOnFailedOperations(reason: Reason, { thresholds }: ScenarioResult): boolean {
+  if (reason.kind !== 'threshold') return reason.kind === 'load-without-success';
+  return thresholds[reason.threshold]?.metric.startsWith('operations_failed') === true;
 }
 
 /** A survey has no thresholds but those on calls, and the default ones on failures and dropped iterations. */

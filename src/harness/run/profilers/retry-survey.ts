@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { discardFolder } from '../../../runtime/clean-up.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { printNoteOnce } from '../../../runtime/printed-notes.ts';
 import { type Death, findDeaths } from '../../faults/members/member-failures.ts';
 import type { SurveyResult } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -12,6 +13,7 @@ import { LaunchError } from '../../systems/running-system.ts';
 import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { hasProfilers, type StartedSystem } from '../started-system.ts';
+import { describeTotalFailure } from '../survey-notes.ts';
 import type { ProfilerGuard } from './profiler-guard.ts';
 import { OutsideNeededError } from '../outside/confine.ts';
 
@@ -56,7 +58,9 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   if (guard === undefined) return survey(options);
   const first = await attempt(guard, options, survey);
   const causes = listRetryCauses(first);
-  if (causes.length === 0 || !first.hadProfilers || signal.aborted) return unwrap(first);
+  if (causes.length === 0 || signal.aborted) return unwrap(first);
+  noteTotalFailure(first, options);
+  if (!first.hadProfilers) return unwrap(first);
 
   const [cause] = causes;
   const folder = join(options.folder, name);
@@ -75,6 +79,15 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   const outcome = unwrap({ ...second, deaths: guard.deaths });
   if (outcome.result.survey !== undefined) options.onSurvey(outcome.result.survey);
   return outcome;
+}
+
+/** Further starts of the system may take minutes, so a mistake such as a missing login is reported before them. */
+function noteTotalFailure({ outcome, hadProfilers }: Attempt<Surveyed>, { onNote = printNoteOnce }: SurveyOptions): void {
+  if (outcome.status === 'rejected') return;
+  const { result } = outcome.value;
+  const startsAgain = hadProfilers || result.configuration['passes'] === 'both';
+  const note = describeTotalFailure(result);
+  if (startsAgain && note !== undefined) onNote(note);
 }
 
 /** @throws HiddenSettingError, OutsideNeededError */

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { describeShortLoad, describeTotalFailure } from './survey-notes.ts';
+
+function makeSurvey(failures: object[], more = {}) {
+  return {
+    configuration: { loads: { url1: { workload: { kind: 'http', method: 'GET', url: '/explore' } } } },
+    loads: [{ load: 'url1' }],
+    totals: { started: 40, ok: 0 },
+    survey: { routes: [{ sent: 3, failed: 3 }] },
+    faults: [],
+    failures: failures.map((each) => ({ load: 'url1', outcome: 'fail', phase: 'baseline', ...each })),
+    ...more,
+  };
+}
+
+test('an overload of the short load is explained, and hides no error', () => {
+  const survey = makeSurvey([
+    { code: 'cut-off', count: 20 },
+    { code: 'deadline-exceeded', count: 5 },
+    { code: 'HTTP_500', count: 1, message: 'deadlock' },
+  ]);
+  expect(describeShortLoad(survey)).toEqual([
+    "in the survey's short load, 1 of 40 requests failed, most often in GET /explore: HTTP_500: deadlock",
+    expect.stringMatching(/25 of 40 requests did not finish in time, most often in GET \/explore.*neither the counts.*--rate/),
+  ]);
+});
+
+const TO_LOGIN = [{ code: 'HTTP_302', count: 40, message: 'redirects to /auth/login' }];
+
+test('a survey without any success names the cause and the remedy', () => {
+  expect(describeTotalFailure(makeSurvey(TO_LOGIN))).toMatch(/GET \/explore: HTTP_302: redirects to \/auth\/login.* with -H/);
+});
+
+test.for([{ totals: { ok: 1 } }, { survey: { routes: [{ sent: 3, failed: 2 }] } }, { outside: {} }])(
+  'a survey with %j gets no early note',
+  (more) => expect(describeTotalFailure(makeSurvey(TO_LOGIN, more))).toBeUndefined(),
+);
