@@ -4,7 +4,7 @@ import { countRequests, makeEvidence, makeMember, stepsOf } from '../testing/evi
 import { MadeRequest } from '../testing/made-run.ts';
 import { exception } from './exception.ts';
 
-function detect({ code = 'HTTP_500', count = 4, requests = [], logs = [], group = 'failed', ...more }) {
+function detect({ code = 'HTTP_500', count = 4, requests = [], logs = [], group = 'failed', system, ...more }) {
   const failures = [
     { load: 'web', phase: 'baseline', code, count },
     { load: 'web', phase: 'baseline', code: 'HTTP_404', count: 50 },
@@ -24,7 +24,7 @@ function detect({ code = 'HTTP_500', count = 4, requests = [], logs = [], group 
       api: {},
       members: [makeMember('db')],
       sample: { group, code, requests },
-      result: { ...countRequests(100), failures, logPatterns },
+      result: { ...countRequests(100), failures, logPatterns, ...(system && { target: system.kind, configuration: { system } }) },
       ...more,
     }),
   );
@@ -109,3 +109,16 @@ test.for([
   [{}, { code: 'UNKNOWN_HOST' }, 0],
   [{}, { code: 'HOST_UNKNOWN' }, 0],
 ])('a log with %j and failures with %j', ([log, more, count]) => expect(detect({ logs: [log], ...more })).toHaveLength(count));
+
+const COMPOSE = { kind: 'compose-file', file: 'compose.yaml' };
+
+test.for([
+  ['relation "user" does not exist at character <*>', COMPOSE, /starts empty. Create the tables with --setup/],
+  ["Table 'shop.user' doesn't exist", { ...COMPOSE, setup: [{}] }, /starts empty. Check that the command of --setup/],
+  ['no such table: user', { ...COMPOSE, file: [] }, /^Create the tables with --setup/],
+  ['no such table: user', { kind: 'processes' }, /^Run the migrations/],
+  ['column "age" of relation "user" does not exist', COMPOSE, /^usual$/],
+])('the remedy for %s in %j', ([pattern, system, expected]) => {
+  for (const source of [{ logs: [{ pattern }] }, { requests: [failWith(pattern)] }])
+    expect(detect({ ...source, system })[0].remedy ?? 'usual').toMatch(expected);
+});

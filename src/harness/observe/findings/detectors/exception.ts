@@ -15,6 +15,9 @@ export const SERVER_ERROR = /^(HTTP_5\d\d|(GRPC_)?(INTERNAL|UNKNOWN))$/;
 /** Matches the folder part of an absolute path in a stack frame. */
 const FOLDERS = /(?<=^|\()(file:\/\/)?\/[^()]*\//;
 
+/** The messages of PostgreSQL, MySQL, SQLite, SQL Server, Oracle and Prisma. 'column "a" of relation "b"' is about a column. */
+const MISSING_TABLE = /(?<!of )\b(relation|table) (\S+|or view) does(n't| not) exist|no such table|invalid object name/i;
+
 export const exception: Detector = {
   kind: 'exception',
   title: 'Error',
@@ -52,9 +55,23 @@ function fromSpans(evidence: Evidence): Detection[] {
       ],
       steps: [],
       link: { to: 'trace', traceId },
+      ...adviseOnMissingTable(text, evidence),
       explainsFailures: true,
     };
   });
+}
+
+function adviseOnMissingTable(error: string, { result }: Evidence): Pick<Detection, 'remedy'> {
+  if (!MISSING_TABLE.test(error)) return {};
+  if (result.target !== 'compose-file') return { remedy: 'Run the migrations that create this table before the load begins.' };
+  const { file, setup = [] } = result.configuration['system'] as { file?: string | string[]; setup?: unknown[] };
+  // An application without a compose file uses the data that the project has.
+  const cause = file?.length === 0 ? '' : "The run's database starts empty. ";
+  const remedy =
+    setup.length > 0
+      ? 'Check that the command of --setup creates this table.'
+      : "Create the tables with --setup 'SERVICE: COMMAND', where the command runs your migrations.";
+  return { remedy: cause + remedy };
 }
 
 function quote({ type, message }: Pick<RecordedException, 'type' | 'message'>): string {
@@ -88,6 +105,7 @@ function fromLogs(evidence: Evidence): Detection[] {
       evidence: [`It logged that ${plural(count, 'time')}, about once for each such failure. No span recorded an exception.`],
       steps: [],
       link: { to: 'log', member },
+      ...adviseOnMissingTable(pattern, evidence),
       explainsFailures: true,
     },
   ];
