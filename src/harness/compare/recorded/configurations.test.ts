@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { compareRuns } from './compare.ts';
 import { emptyRun, sample } from '../testing/recordings.ts';
+import { comparisonBlocks } from '../../report/text/blocks/comparison.ts';
 import { trendsOf } from '../trends/trends.ts';
 
 function composed(id: string, more: Partial<ScenarioResult>): Run {
@@ -52,4 +53,18 @@ test('a survey is named, and not the settings that follow from it', () => {
   const survey = withUrls({ durationMs: 4_000 }, {}, { passes: 'survey' });
   expect(compareRuns(withUrls(), survey).measurements[0]?.reason).toMatch(/^HEAD has only a survey.*--passes both$/);
   expect(compareRuns(survey, withUrls()).measurements[0]?.reason).toMatch(/^BASE has only a survey/);
+});
+
+const SLOW = withUrls({ rate: 0.5, startTimeMs: 500 }, {}, { operationTimeoutMs: 10_000 });
+
+test.for([
+  [{ rate: 1 }, 10_000, /: rate of each load: 0.5 in BASE, 1 in HEAD. Record both again with --rate 0.5$/],
+  [{ rate: 0.2, durationMs: 20_000 }, 2_000, /with --rate 0.2 and --timeout 10s and --duration 20s$/],
+  [{ rate: 0.5 }, 10_000, /: start time .* with the same --rate$/],
+] as const)('a load of another size, %j, gets a remedy that is printed once', ([load, operationTimeoutMs, reason]) => {
+  const comparison = compareRuns(SLOW, withUrls({ ...load, startTimeMs: 0 }, {}, { operationTimeoutMs }));
+  expect(comparison.measurements[0]?.reason).toMatch(reason);
+  const measurements = comparison.measurements.map((each) => ({ ...each, head: { value: 0 } }));
+  const blocks = comparisonBlocks({ ...comparison, measurements }, { all: false });
+  expect(JSON.stringify(blocks.filter(({ only }) => only !== 'markdown')).match(/Record both again/g)).toHaveLength(1);
 });

@@ -2,10 +2,13 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
-import { findUrlRoute, theLoad } from '../../result/shown-names.ts';
+import { findUrlRoute, isGeneratedLoad, isUrlLoad, theLoad } from '../../result/shown-names.ts';
 import { type ConfigurationDifference, configurationDifferences, loadOf } from './configurations.ts';
 
 const MAX_DIFFERENCES = 3;
+
+/** The settings of a generated load that Windtunnel chooses together with its rate. */
+const FOLLOWS_RATE = new Set(['startTimeMs', 'gracefulStopMs', 'preAllocatedVUs', 'maxVUs']);
 
 /** Words for the keys that are unclear even when split at their capitals. */
 const SETTING_WORDS = new Map([
@@ -35,17 +38,44 @@ export function describeDifferences(base: ScenarioResult, head: ScenarioResult):
   if (before !== undefined && after !== undefined && before !== after)
     return `other rates: the load was ${before} in BASE and ${after} in HEAD. Run bench with the same --load-size for both`;
   // The total duration follows from the other settings.
-  const differences = all.filter(({ path }) => all.length === 1 || path[0] !== 'totalDurationMs');
-  const loadCount = Object.keys(base.configuration['loads'] ?? {}).length;
+  const own = all.filter(({ path }) => all.length === 1 || path[0] !== 'totalDurationMs');
+  const loads = Object.keys(base.configuration['loads'] ?? {});
+  const isGenerated = base.script === undefined && loads.length > 0 && loads.every(isGeneratedLoad);
+  const hasOtherRate = isGenerated && listNumbers(own, 'rate').length > 0;
+  const differences = own.filter(({ path }) => !hasOtherRate || !FOLLOWS_RATE.has(path[2] ?? ''));
+  const remedy = isGenerated ? adviseOnSize(own, loads.every(isUrlLoad)) : '';
   const groups = Map.groupBy(differences, ({ path, ...values }) =>
     JSON.stringify([path[0] === 'loads' ? path.toSpliced(1, 1) : path, values]),
   );
   const texts = [...groups.values()].flatMap((same) =>
-    same.map((each) => describeDifference(each, base, head, loadCount > 1 && same.length === loadCount)),
+    same.map((each) => describeDifference(each, base, head, loads.length > 1 && same.length === loads.length)),
   );
   const distinct = [...new Set(texts)];
   const more = distinct.length - MAX_DIFFERENCES;
-  return `another configuration: ${distinct.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+  return `another configuration: ${distinct.slice(0, MAX_DIFFERENCES).join('; ')}${more > 0 ? `; and ${more} more` : ''}${remedy}`;
+}
+
+/** Windtunnel fits a generated load to the speed of the system, so one command may give two sizes. Names the flags that fix one. */
+function adviseOnSize(differences: readonly ConfigurationDifference[], hasOnlyUrls: boolean): string {
+  const rates = listNumbers(differences, 'rate');
+  const timeoutsMs = listNumbers(differences, 'operationTimeoutMs');
+  const durationsMs = listNumbers(differences, 'durationMs');
+  const flags: string[] = [];
+  // For an OpenAPI document with several flows, the stored rate is a multiple of --rate.
+  if (rates.length > 0) flags.push(hasOnlyUrls ? `--rate ${Number(Math.min(...rates).toPrecision(3))}` : 'the same --rate');
+  // Only a rate that Windtunnel has chosen staggers the URLs.
+  else if (hasOnlyUrls && listNumbers(differences, 'startTimeMs').length > 0) flags.push('the same --rate');
+  if (timeoutsMs.length > 0) flags.push(`--timeout ${Math.max(...timeoutsMs) / 1_000}s`);
+  if (flags.length === 0) return '';
+  if (durationsMs.length > 0) flags.push(`--duration ${Math.max(...durationsMs) / 1_000}s`);
+  return `. Record both again with ${flags.join(' and ')}`;
+}
+
+/** Returns the values of both sides for a setting of the scenario or of its loads. */
+function listNumbers(differences: readonly ConfigurationDifference[], setting: string): number[] {
+  return differences
+    .filter(({ path }) => path[path[0] === 'loads' ? 2 : 0] === setting)
+    .flatMap(({ base, head }) => (typeof base === 'number' && typeof head === 'number' ? [base, head] : []));
 }
 
 function isSurvey({ configuration }: ScenarioResult): boolean {
