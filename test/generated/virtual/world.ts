@@ -104,6 +104,8 @@ export class World implements VirtualMachine {
   async launch(names: readonly string[], context: LaunchContext): Promise<Launched> {
     const { clock } = this;
     const side = this.#findSide(context.folder);
+    // The gate starts both sides at once, so their real file operations race. A timer fires only after those have ended.
+    if (side === 'head') await sleep(clock, 0);
     const application = this.sides[side];
     const random = new Random(this.trial.seed).fork(`system ${this.#systems.size}`);
     const links = application.isComposed === true ? chooseComposeLinks(application, this.folder) : undefined;
