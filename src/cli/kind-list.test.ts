@@ -10,6 +10,6 @@ test.each([60, 120])('every kind has its line, in %d columns', (width) => {
   const names = lines.filter((line) => /^\S+ {2}/.test(line)).map((line) => line.split(' ')[0]);
   expect(names.slice(-faultKinds.all().length)).toEqual(faultKinds.all().map(({ kind }) => kind));
   expect(names).toContain('ramping-vus');
-  expect(text.replaceAll(/\s+/g, ' ')).toContain('kills the member with SIGKILL, and restarts it when the fault ends');
+  expect(text.replaceAll(/\s+/g, ' ')).toContain('kills the target with SIGKILL, and restarts it when the fault ends');
   expect(stripVTControlCharacters(kindList({ width, colour: true }))).toBe(text);
 });

@@ -33,7 +33,9 @@ export class NewExceptions {
   describe(): string[] {
     const all = [...this.#seen.values()];
     const ranked = all
-      .filter(({ logged, rows }) => !all.some((outer) => rows.isSubsetOf(outer.rows) && wraps(outer.logged, logged)))
+      .filter(
+        ({ logged, rows }) => !all.some((outer) => [...rows].every((row) => outer.rows.has(row)) && wraps(outer.logged, logged)),
+      )
       .toSorted((a, b) => Number(isUncaught(b.logged)) - Number(isUncaught(a.logged)));
     const notes = ranked.flatMap(({ logged, rows }) => {
       const named = [...rows].slice(0, MAX_NAMED_ROWS).join(', ');

@@ -102,7 +102,7 @@ test.for([
 ])('after "%s", %d pages whose first differs by %j are %d routes', ([prefix, length, difference, expected]) => {
   const table = new RouteTable();
   const requests = Array.from({ length }, (_, round) => ({
-    route: resolve(table, `${prefix}/mug-${String.fromCodePoint(103 + round)}`),
+    route: resolve(table, `${prefix as string}/mug-${String.fromCodePoint(103 + round)}`),
     round,
     calls: ['SELECT item'],
     responseBytes: 500,
