@@ -129,7 +129,10 @@ export class ContainerMonitors {
 
   async #startFirewall({ Id: id }: Inspected, boundary: Boundary): Promise<Firewall> {
     this.#image ??= makeFirewallImage(this.#containers);
-    return Firewall.start(this.#containers, await this.#image, id, boundary, this.#options.clock);
+    const image = await this.#image;
+    const start = (from: FirewallImage): Promise<Firewall> =>
+      Firewall.start(this.#containers, from, id, boundary, this.#options.clock);
+    return image.mounts === undefined ? start(image) : start(image).catch(() => start({ ...image, mounts: undefined }));
   }
 
   #monitorOnHost(member: string, { State: state }: Inspected, folder: string | undefined): ConnectionMonitor | undefined {

@@ -1,7 +1,7 @@
 // A helper container that runs `nft` in the network of a member's container. The member itself gets no capability.
 
 import { randomBytes } from 'node:crypto';
-import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import type { ContainerRuntimeClient } from 'testcontainers';
 import type { Clock } from '../../../runtime/clock.ts';
 import { withTimeout } from '../../../runtime/wait.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from '../docker/container-handle.ts';
@@ -9,6 +9,7 @@ import { controlGroupOf, labelsOf } from '../docker/docker-engine.ts';
 import { NOT_EXPOSED } from '../docker/hidden-settings.ts';
 import { makeEmptyImage } from '../docker/switch-container.ts';
 import { type CopiedFile, toolFiles } from '../docker/switch-files.ts';
+import { type FileMount, MountingContainer, planMounts } from '../docker/tool-mounts.ts';
 import { readLines } from '../members/output-lines.ts';
 import type { End } from '../sockets/socket-tables.ts';
 import type { Boundary } from './boundary.ts';
@@ -25,6 +26,8 @@ export interface FirewallImage {
   readonly name: string;
   /** `nft` and its libraries, unless the image has them. */
   readonly files: readonly CopiedFile[];
+  /** Present if those files are mounted, and not copied. */
+  readonly mounts?: readonly FileMount[] | undefined;
 }
 
 /** The cleanup for `owner` removes the image. @throws if there is no `nft` that the engine could run. */
@@ -33,7 +36,7 @@ export async function makeFirewallImage({ engine, owner }: ContainersInEngine): 
   if (given) return { name: given, files: [] };
   const files = await toolFiles((await engine.container.dockerode.version()).Arch, ['nft']);
   if (files === undefined) throw new Error('install nftables on Linux, or name an image with nft in WINDTUNNEL_SWITCH_IMAGE');
-  return { name: await makeEmptyImage(engine, labelsOf(owner)), files };
+  return { name: await makeEmptyImage(engine, labelsOf(owner)), files, mounts: await planMounts(engine, files) };
 }
 
 /** The rules last as long as the member's network, even if the helper container ends. */
@@ -102,13 +105,14 @@ export class Firewall {
   }
 }
 
-class FirewallContainer extends GenericContainer {
-  constructor({ name, files }: FirewallImage, controlGroup: string | undefined) {
+class FirewallContainer extends MountingContainer {
+  constructor({ name, files, mounts }: FirewallImage, controlGroup: string | undefined) {
     super(name);
     this.withUser('0')
       .withEntrypoint(['nft', '--json', '--interactive'])
       .withEnvironment(files.length === 0 ? {} : { PATH: '/bin', LD_LIBRARY_PATH: '/lib' })
-      .withCopyFilesToContainer([...files])
+      .withFileMounts(mounts ?? [])
+      .withCopyFilesToContainer(mounts === undefined ? [...files] : [])
       .withDroppedCapabilities('ALL')
       .withAddedCapabilities('NET_ADMIN')
       .withWaitStrategy(READY_BY_ITS_OUTPUT);

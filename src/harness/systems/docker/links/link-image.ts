@@ -1,40 +1,24 @@
 // Makes the image of the link containers: Node, and the program of the links.
 
-import { constants, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import { type ContainerRuntimeClient, GenericContainer } from 'testcontainers';
+import type { ContainerRuntimeClient } from 'testcontainers';
 import { sourcePath } from '../../../../runtime/package-files.ts';
 import { endingOf } from '../../members/process-handle.ts';
 import { LaunchError } from '../../running-system.ts';
 import { ContainerHandle, READY_BY_ITS_OUTPUT } from '../container-handle.ts';
 import { labelsOf } from '../docker-engine.ts';
-import { enginePlace } from '../engine-place.ts';
 import { NOT_EXPOSED } from '../hidden-settings.ts';
 import { hasImage, sharedImages } from '../shared-images.ts';
 import { DEFAULT_IMAGE, makeEmptyImage } from '../switch-container.ts';
 import { type CopiedFile, placeOf, programFiles, SWITCH_FOLDER, toolFiles } from '../switch-files.ts';
+import { type FileMount, MountingContainer, planMounts } from '../tool-mounts.ts';
 
 export const LINK_PROGRAM = sourcePath('harness/systems/docker/links/link-program.ts');
-
-interface FileMount {
-  readonly Type: 'bind';
-  readonly Source: string;
-  readonly Target: string;
-  readonly ReadOnly: true;
-}
 
 export interface LinkImage {
   readonly name: string;
   /** Node and its libraries, unless the image has them. */
   readonly mounts: readonly FileMount[];
-}
-
-class MountingContainer extends GenericContainer {
-  /** Unlike `withBindMounts`, this does not create a missing source on the engine's machine. */
-  withFileMounts(mounts: readonly FileMount[]): this {
-    this.hostConfig.Mounts = [...mounts];
-    return this;
-  }
 }
 
 /** The image that a system of this process is making for all systems of its command. */
@@ -55,19 +39,13 @@ async function makeIfMissing(engine: ContainerRuntimeClient, owner: string): Pro
   const node =
     givenImage() === undefined ? await toolFiles((await engine.container.dockerode.version()).Arch, ['node']) : undefined;
   const withCopies = (): Promise<LinkImage> => buildImage(engine, owner, node, []);
-  // Copying Node takes seconds, so an engine on this machine mounts it.
-  if (node === undefined || (await enginePlace(engine)).kind !== 'here' || !node.every(isOpenToAll)) return withCopies();
-  const mounts = node.map(({ source, target }): FileMount => ({ Type: 'bind', Source: source, Target: target, ReadOnly: true }));
+  const mounts = node && (await planMounts(engine, node));
+  if (mounts === undefined) return withCopies();
   return buildImage(engine, owner, [], mounts).catch(withCopies);
 }
 
 function givenImage(): string | undefined {
   return process.env['WINDTUNNEL_SWITCH_IMAGE'] || undefined;
-}
-
-/** A link container has no capabilities, so it cannot read a file that is private to its owner. */
-function isOpenToAll({ source }: CopiedFile): boolean {
-  return (statSync(source).mode & constants.S_IROTH) !== 0;
 }
 
 /** @param node the files to copy into an empty image. Undefined to begin with an image that has Node. */
