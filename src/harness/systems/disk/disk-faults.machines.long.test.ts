@@ -47,6 +47,12 @@ describe.skipIf(missing !== undefined)('on a simulated disk', () => {
     expect(text).toContain('simulated disks');
     expect(page()).toContain('the disks were simulated');
   });
+
+  test('a start during a power failure waits for the disk', async () => {
+    const { code, text, proofs } = await run({ faults: [fault('restart-in-power-failure')] });
+    expect(code, text).toBe(0);
+    expect(proofs, text).toEqual(['proven: it was down']);
+  });
 });
 
 describe.skipIf(missing !== undefined)('on a simulated disk', { tags: 'nightly' }, () => {

@@ -13,7 +13,10 @@ import { LaunchError } from '../running-system.ts';
 type Use = Pick<DiskCounts, 'fsyncs' | 'writtenBytes'>;
 const UNUSED: Use = { fsyncs: 0, writtenBytes: 0 };
 
-/** One member's simulated disk. The member calls `starting` before each start, and `ready` when it is ready. */
+/**
+ * One member's simulated disk. The member calls `starting` before each start, and `ready` when it is ready, both inside
+ * `exclusively`.
+ */
 export class MemberDisk {
   readonly #model: DiskModel;
   readonly #onFailure: (reason: string) => void;
@@ -25,11 +28,23 @@ export class MemberDisk {
    * progress.
    */
   #beforeStart: Use | undefined = UNUSED;
-  #recovery: Promise<unknown> = Promise.resolve();
+  /** Resolves when all work that was passed to `exclusively` has ended. */
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(model: DiskModel, onFailure: (reason: string) => void) {
     this.#model = model;
     this.#onFailure = onFailure;
+  }
+
+  /**
+   * Runs `work` after all earlier work on these disks, and before all later work. During a power failure, a disk first blocks
+   * writers and is then unmounted, which exposes the real folder. So nothing may prepare, settle or empty it meanwhile.
+   * `work` must not wait for later work on the same disks.
+   */
+  static exclusively<T>(disks: readonly MemberDisk[], work: () => Promise<T>): Promise<T> {
+    const result = Promise.all(disks.map((disk) => disk.#queue)).then(work);
+    for (const disk of disks) disk.#queue = result.catch(() => {});
+    return result;
   }
 
   get mounted(): SimulatedDisk {
@@ -38,7 +53,6 @@ export class MemberDisk {
 
   /** Resolves when the member may use `folder`. @throws LaunchError */
   async starting(folder: string): Promise<void> {
-    await this.recovered();
     if (this.#disk !== undefined) {
       this.#beforeStart = await this.inService();
       return;
@@ -73,26 +87,14 @@ export class MemberDisk {
     await this.#disk?.settle();
   }
 
-  /**
-   * Waits until the disk has recovered from a power failure. Until then the disk is unmounted, and the real folder is exposed.
-   */
-  async recovered(): Promise<void> {
-    await this.#recovery;
-  }
-
   async inService(): Promise<Use> {
     if (this.#disk === undefined) return UNUSED;
     const counts = await this.#disk.counts();
     return this.#beforeStart ?? less(counts, this.#ofStarts);
   }
 
-  /** Keeps the member from starting until `recovery` has settled. */
-  holdUntil(recovery: Promise<unknown>): void {
-    this.#recovery = recovery.catch(() => {});
-  }
-
   async unmount(): Promise<void> {
-    await this.#recovery;
+    await this.#queue;
     await this.#disk?.unmount();
   }
 }
@@ -105,7 +107,7 @@ export interface MemberDisksOptions {
   /** Members that get a simulated disk. Empty if the scenario needs none. */
   readonly members: readonly string[];
   readonly model: DiskModel;
-  readonly server: (member: string) => Pick<ServerProcess, 'kill' | 'isRunning'>;
+  readonly server: (member: string) => Pick<ServerProcess, 'kill' | 'family'>;
   readonly onFailure: (member: string, reason: string) => void;
 }
 
@@ -130,9 +132,8 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
   }
 
   cutPower(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<readonly PowerLoss[]> {
-    const losses = this.#cut(victims, beforeKill);
-    for (const { member } of victims) this.#disk(member).holdUntil(losses);
-    return losses;
+    const disks = victims.map(({ member }) => this.#disk(member));
+    return MemberDisk.exclusively(disks, () => this.#cut(victims, beforeKill));
   }
 
   async #cut(victims: readonly PowerCut[], beforeKill?: () => Promise<unknown>): Promise<PowerLoss[]> {
@@ -143,7 +144,8 @@ export class MemberDisks implements SimulatedDisks, Injector<DiskInjection, Disk
     const losses = await Promise.all(
       victims.map(async ({ member, tornSeed }) => {
         const [server, disk] = [this.#server(member), this.#disk(member).mounted];
-        const how = server.isRunning ? await server.kill() : undefined;
+        // A start that waits for this power failure has no process yet, and `kill` would wait for that start forever.
+        const how = server.family === undefined ? undefined : await server.kill();
         const loss = await disk.loseUnsynced(tornSeed === undefined ? {} : { tornSeed });
         return { ...loss, member, how, writtenBytes: (await disk.counts()).writtenBytes };
       }),

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { withTimeout } from '../../../../runtime/wait.ts';
 import { commandInTree, environmentForTree, GATED_CHECKOUT } from '../../../../runtime/tree-path.ts';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
-import type { MemberDisk } from '../../disk/member-disks.ts';
+import { MemberDisk } from '../../disk/member-disks.ts';
 import { command } from '../../services/options.ts';
 import type { Departure } from '../../parts.ts';
 import { LaunchError } from '../../running-system.ts';
@@ -56,10 +56,18 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     this.#mark = `${options.run}/${options.member.name}`;
   }
 
-  protected async spawnOnce(): Promise<ProcessHandle> {
-    const { member, service } = this.#options;
-    await this.#prepare();
-    return this.#run(valueFor('command', command, service.command, member), this.#mark, this.#options.profiling);
+  protected spawnOnce(): Promise<ProcessHandle> {
+    const { member, service, profiling } = this.#options;
+    return this.#withDisk(async () => {
+      await this.#prepare();
+      return this.#run(valueFor('command', command, service.command, member), this.#mark, profiling);
+    });
+  }
+
+  /** Runs `work` between the power failures of the member's disk. */
+  #withDisk<T>(work: () => Promise<T>): Promise<T> {
+    const { disk } = this.#options;
+    return disk === undefined ? work() : MemberDisk.exclusively([disk], work);
   }
 
   async #prepare(): Promise<void> {
@@ -68,7 +76,7 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     if (this.#isPrepared) return;
     mkdirSync(member.data, { recursive: true, mode: 0o700 });
     // Deletes data that an earlier launch attempt may have left before it failed on a taken port.
-    await this.deleteData();
+    await this.#emptyFolder();
     if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
     const args = await service.prepare?.(member);
     if (args !== undefined)
@@ -79,7 +87,9 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
 
   protected override async serves(signal: AbortSignal): Promise<void> {
     await super.serves(signal);
-    if (!signal.aborted) await this.#options.disk?.ready();
+    await this.#withDisk(async () => {
+      if (!signal.aborted) await this.#options.disk?.ready();
+    });
   }
 
   protected async findCheckedPort(): Promise<CheckedPort | undefined> {
@@ -87,11 +97,14 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     return service.ready === 'tcp' ? { port: member.port, procFolder: `/proc/${this.family?.root ?? 'self'}` } : undefined;
   }
 
+  protected deleteData(): Promise<void> {
+    return this.#withDisk(() => this.#emptyFolder());
+  }
+
   /** Empties the data folder. The folder itself stays, because it may be a mount point. */
-  protected async deleteData(): Promise<void> {
+  async #emptyFolder(): Promise<void> {
     const { member, disk } = this.#options;
     this.#isPrepared = false;
-    await disk?.recovered();
     for (const name of existsSync(member.data) ? await readdir(member.data) : [])
       await rm(join(member.data, name), { recursive: true, force: true });
     await disk?.settle();
