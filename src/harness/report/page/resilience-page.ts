@@ -1,16 +1,8 @@
 // The page of `windtunnel resilience`: the matrix with a link to each run, and the weaknesses.
 
-import { plural } from '../../../runtime/numbers.ts';
 import type { MatrixRow, Resilience, Weakness } from '../../result/documents/resilience.ts';
-import { resilienceFacts, resilienceNotes, resilienceOutcome, untestedRows } from '../text/blocks/resilience.ts';
-import {
-  describeImitation,
-  describeVariables,
-  groupWeaknesses,
-  HARM_TEXTS,
-  oneOfEachKind,
-  type WeaknessGroup,
-} from '../text/blocks/weakness-groups.ts';
+import { caveatBlocks, groupDetails, resilienceFacts, resilienceOutcome } from '../text/blocks/resilience.ts';
+import { groupWeaknesses, HARM_TEXTS, type WeaknessGroup } from '../text/blocks/weakness-groups.ts';
 import { plainDeep } from '../text/layout/text.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import { renderDocument } from './html/document.ts';
@@ -52,9 +44,8 @@ export function renderResiliencePage(original: Resilience, folder: string, runPa
 ${groups.length > 1 && markup`<ol aria-label="Findings, the most harmful first">${summary}</ol>`}
 ${result.rows.length > 0 && matrixPart(result, { toRuns: runLinks, numberOf })}
 <p class="note">Each failure ran on a fresh system. A quick error does not count as a weakness while a required dependency fails. Times with an arrow are the medians before and during the failure. ${result.survey !== undefined && markup`The dependencies were found in ${link(`${result.survey}/${runPage}`, 'a healthy run')}.`}</p>
-${untestedRows(result).map(({ rows: which, problem }) => markup`<p class="alarm doubtful">${which}: ${withNames(problem)}</p>`)}
-${resilienceNotes(result).map((note) => markup`<p class="note">${withNames(note)}</p>`)}</section>
-${groups.map((group, at) => weaknessPart(group, at + 1, link))}
+${blockParts(caveatBlocks(result))}</section>
+${groups.map((group, at) => weaknessPart(group, at + 1, toHref))}
 </main>`.text;
   return renderDocument(
     { title: `Resilience of ${result.scenario} · Windtunnel`, body, data: new ChartPlaces().data },
@@ -62,23 +53,14 @@ ${groups.map((group, at) => weaknessPart(group, at + 1, link))}
   );
 }
 
-function weaknessPart(group: WeaknessGroup, number: number, link: (path: string, text: Part) => Markup): Markup {
-  const { first, rows, all, operations } = group;
-  const shown = oneOfEachKind(group);
-  const describe = ({ sentence, evidence }: Weakness) =>
-    markup`<p>${withNames(sentence)}</p><ul>${evidence.map((each) => markup`<li>${withNames(each)}</li>`)}</ul>`;
-  const repeat = ({ repeat: how }: Weakness) =>
-    markup`<p class="note">To repeat it with ${link(how.file, 'its scenario')}: <code>${how.command}</code> ${describeVariables(how)}</p>`;
-  const others = all.filter((each) => !shown.includes(each));
-  const reach = `${operations.length > 0 ? `${plural(operations.length, 'operation')} in ` : ''}${rows.map(({ id }) => id).join(', ')}`;
+function weaknessPart(group: WeaknessGroup, number: number, toHref: (path: string) => string): Markup {
+  const { first } = group;
   const title = emphasise(
     `${first.isAccepted ? '!' : '✗'} ${number}. ${nameGroup(group)}`,
     first.isAccepted ? 'doubtful' : 'bad',
   );
   return markup`<section class="weakness" id="finding-${number}"><h2>${title} <span class="note">${first.harm && HARM_TEXTS[first.harm]}</span></h2>
-<p class="note">${reach}. ${withNames(describeImitation(group))}</p>${shown.map(describe)}
-<p><strong>Remedy:</strong> ${withNames(first.remedy)}</p>${repeat(first)}
-${others.length > 0 && markup`<details><summary>${others.length} more with this cause</summary>${others.map((each) => [describe(each), repeat(each)])}</details>`}</section>`;
+${blockParts([groupDetails(group, toHref)])}</section>`;
 }
 
 function nameGroup({ first }: WeaknessGroup): string {

@@ -33,7 +33,10 @@ function surveyBadge({ surveyed }: RouteRow): Part {
 }
 
 function nameKind(kind: string): string {
-  return kind === 'n-plus-one' ? 'N+1' : kind.replace('statement', 'query').replaceAll('-', ' ');
+  if (kind === 'n-plus-one') return 'N+1';
+  // This kind also covers slow code on a machine that is otherwise idle.
+  if (kind === 'saturated-cpu') return 'high CPU use';
+  return kind.replace('statement', 'query').replaceAll('-', ' ');
 }
 
 /** @param statements undefined on a live page, which is sent every second */

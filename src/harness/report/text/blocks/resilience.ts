@@ -5,11 +5,11 @@ import { EXIT } from '../../../../runtime/exit-code.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { plain } from '../../../../runtime/plain-text.ts';
 import { piecesOf } from '../../../result/parts/findings.ts';
-import type { CellChange, MatrixRow, Resilience, ResilienceComparison } from '../../../result/documents/resilience.ts';
+import type { CellChange, MatrixRow, Resilience, ResilienceComparison, Weakness } from '../../../result/documents/resilience.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { hang } from '../layout/text.ts';
 import { type Block, drawing, type Emoji, GAP, type Item, type Outcome, paragraph } from '../layout/block.ts';
-import { type Phrase, phrase, quote, quoteName } from '../layout/phrase.ts';
+import { type Phrase, phrase, quote, quoteLink, quoteName, quoteSentence } from '../layout/phrase.ts';
 import { describeImitation, describeVariables, groupWeaknesses, oneOfEachKind, type WeaknessGroup } from './weakness-groups.ts';
 import { isBlocking, judgeQuestions } from '../../../verdict/questions.ts';
 import { coverageBlocks } from './coverage.ts';
@@ -55,9 +55,9 @@ function countOperations({ operationCount = 0, leftOut = [] }: Resilience): stri
 }
 
 /** Returns the notes, after those on the operations and rows that were left out. */
-export function resilienceNotes(
+function resilienceNotes(
   { leftOut = [], leftOutRows = [], notes, questions = [], exitCode }: Resilience,
-  maxLeftOut = Infinity,
+  maxLeftOut: number,
 ): string[] {
   const open = exitCode === EXIT.invalid ? questions.filter(isBlocking).filter((each) => each.answer === 'not answered') : [];
   const [gap] = open.every(({ remedy }) => remedy !== undefined) ? open : [];
@@ -87,7 +87,7 @@ export function resilienceFacts({ elapsedMs, timeoutMs, recoveryMs }: Resilience
 }
 
 /** Returns why rows were not tested. Rows with the same reason share an entry. */
-export function untestedRows({ rows, problem }: Resilience): { readonly rows: string; readonly problem: string }[] {
+function untestedRows({ rows, problem }: Resilience): { readonly rows: string; readonly problem: string }[] {
   if (problem !== undefined) return [{ rows: 'nothing could be tested', problem }];
   return [...Map.groupBy(rows, (row) => row.problem)].flatMap(([reason, same]) =>
     reason === undefined ? [] : [{ rows: `${same.map(({ id }) => id).join(', ')} not tested`, problem: reason }],
@@ -108,20 +108,22 @@ export function resilienceBlocks(result: Resilience, page: string | undefined, w
     matrixTable(result, { width, isBrief }),
     GAP,
     { kind: 'list', marker: '✗', items, shortening: { rank: RANK.cause, keep: 1, more: (count) => `${count} more on the page` } },
-    {
-      kind: 'list',
-      marker: '?',
-      tone: 'doubtful',
-      maxLines: 6,
-      items: untestedRows(result).map(({ rows, problem }) => ({ text: phrase`${quote(rows)}: ${quote(problem)}` })),
-    },
-    ...noteBlocks(resilienceNotes(result, MAX_LEFT_OUT)),
+    ...caveatBlocks(result, MAX_LEFT_OUT),
     ...repeatBlocks(groups),
     linkBlock(groups),
     GAP,
     resilienceOutcome(result),
     ...coverageBlocks(result.questions),
     paragraph(page === undefined ? '' : phrase`page: ${quote(page)}`, { only: 'terminal', tone: 'faint' }),
+  ];
+}
+
+/** Lists what was not tested, and then the notes. */
+export function caveatBlocks(result: Resilience, maxLeftOut = Infinity): Block[] {
+  const items = untestedRows(result).map(({ rows, problem }) => ({ text: phrase`${quote(rows)}: ${quoteSentence(problem)}` }));
+  return [
+    { kind: 'list', marker: '?', tone: 'doubtful', maxLines: 6, items },
+    ...noteBlocks(resilienceNotes(result, maxLeftOut)),
   ];
 }
 
@@ -134,17 +136,51 @@ function noteBlocks(notes: readonly string[]): Block[] {
 }
 
 function weaknessItem(group: WeaknessGroup, isBrief: boolean): Item {
+  const item = describeGroup(group, isBrief);
+  return group.first.isAccepted ? { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', item.text] } : item;
+}
+
+function describeGroup(group: WeaknessGroup, isBrief: boolean): Item {
   const { first, rows, operations } = group;
   const shown = oneOfEachKind(group);
   const sentences = withNames(shown.map(({ sentence }) => sentence).join(' '));
   const reach = operations.length > shown.length ? `${plural(operations.length, 'operation')} in ` : '';
-  const where = phrase` (${reach}${quote(rows.map(({ id }) => id).join(', '))})`;
-  if (first.isAccepted) return { marker: '!', markerTone: 'doubtful', text: ['Accepted: ', sentences, where] };
-  const remedy = `Remedy: ${first.remedy}`;
-  if (isBrief) return { markerTone: 'bad', text: [sentences, where], paragraphs: [remedy] };
-  const evidence = [...new Set(shown.flatMap((each) => each.evidence))].map((text) => text.replaceAll('`', ''));
-  const paragraphs = [...evidence.map((text) => phrase`Evidence: ${quote(text)}`), remedy];
-  return { markerTone: 'bad', text: [sentences, where], paragraphs, detail: describeImitation(group) || undefined };
+  const text = phrase`${sentences} (${reach}${quote(rows.map(({ id }) => id).join(', '))})`;
+  const remedy = ['Remedy: ', withNames(first.remedy)];
+  if (isBrief) return { markerTone: 'bad', text, paragraphs: [remedy] };
+  const imitation = describeImitation(group);
+  return {
+    markerTone: 'bad',
+    text,
+    paragraphs: [...listEvidence(shown), remedy],
+    detail: imitation === '' ? undefined : withNames(imitation),
+  };
+}
+
+function listEvidence(weaknesses: readonly Weakness[]): Phrase[] {
+  const sentences = new Set(weaknesses.flatMap(({ evidence }) => evidence));
+  return [...sentences].map((text) => phrase`Evidence: ${quote(text.replaceAll('`', ''))}`);
+}
+
+/**
+ * Describes a group with all its weaknesses, accepted or not, for the page.
+ * @param toHref turns the path of a scenario in the result's folder into a link
+ */
+export function groupDetails(group: WeaknessGroup, toHref: (path: string) => string): Block {
+  const toRepeat = ({ repeat }: Weakness): Block[] => {
+    const scenario = quoteLink('its scenario', toHref(repeat.file));
+    return [
+      paragraph(phrase`To repeat it with ${scenario}: ${quoteName(repeat.command)} ${describeVariables(repeat)}`, {
+        tone: 'faint',
+      }),
+    ];
+  };
+  const shown = oneOfEachKind(group);
+  const main = { ...describeGroup(group, false), below: toRepeat(group.first) };
+  const others = group.all
+    .filter((each) => !shown.includes(each))
+    .map((each) => ({ text: withNames(each.sentence), paragraphs: listEvidence([each]), below: toRepeat(each) }));
+  return { kind: 'list', marker: '-', items: [main, ...others], maxUnfolded: 1 };
 }
 
 /** The terminal gets each command on one line, so that it can be copied. */
