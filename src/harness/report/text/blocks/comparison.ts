@@ -13,6 +13,7 @@ import {
   effectOf,
   looksMuchSlower,
   measurementLabel,
+  noteOnTime,
   openingOf,
   quantityText,
   ratioIntervalText,
@@ -156,10 +157,7 @@ function largestOtherTimes(others: readonly Measurement[], isAlone: boolean): Bl
     ...(unchanged === 0 ? [] : [`${plural(unchanged, 'other time')} without a clear change`]),
     ...(incomparable === 0 ? [] : [`${plural(incomparable, 'time')} that cannot be compared`]),
   ];
-  // The summary has said why a scenario cannot be compared.
-  const rows = largest.map((each) =>
-    each.kind === 'scenario' && each.verdict === 'incomparable' ? { ...each, reason: undefined } : each,
-  );
+  const rows = largest.map((each) => ({ ...each, reason: noteOnTime(each) }));
   return [
     timesTable('the largest of the other differences, all of which may be noise', rows, isAlone),
     GAP,

@@ -12,7 +12,14 @@ import {
 } from '../../../result/documents/comparison.ts';
 import { unitOfQuantity } from '../../../result/documents/trends.ts';
 import { byImportance, type Change, findLargest, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
-import { looksDifferent, looksMuchSlower, quantityText, ratioIntervalText, showRowLabel } from './comparison-format.ts';
+import {
+  looksDifferent,
+  looksMuchSlower,
+  noteOnTime,
+  quantityText,
+  ratioIntervalText,
+  showRowLabel,
+} from './comparison-format.ts';
 import { trendValueText } from './trend-format.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 
@@ -99,7 +106,7 @@ function describeSurveyFigure({ figure, base, head, verdict }: SurveyComparison,
 }
 
 function describeTime(measurement: Measurement, name: string): Change {
-  const { row, label = row, metric, base, head, ratio, ratioInterval, verdict, reason } = measurement;
+  const { row, label = row, metric, base, head, ratio, ratioInterval, verdict } = measurement;
   const show = (value: number | undefined) => ({ value, text: quantityText(measurement, value) });
   const isShown =
     verdict === 'slower' ||
@@ -115,7 +122,7 @@ function describeTime(measurement: Measurement, name: string): Change {
     direction: isShown ? DIRECTIONS[verdict] : 'none',
     word: verdict,
     statistics: { interval: ratioIntervalText(ratioInterval) },
-    note: reason,
+    note: noteOnTime(measurement),
     isFolded: !isShown,
   };
 }

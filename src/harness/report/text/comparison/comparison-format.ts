@@ -152,6 +152,11 @@ export function looksDifferent({ kind, ratioInterval: [low, high] = [1, 1] }: Me
   return kind === 'scenario' && (low > CLOSELY || high < 1 / CLOSELY);
 }
 
+/** Returns the note below a table. `causePhrases` says why a scenario cannot be compared, so its times do not repeat that. */
+export function noteOnTime({ kind, verdict, reason }: Measurement): string | undefined {
+  return kind === 'scenario' && verdict === 'incomparable' ? undefined : reason;
+}
+
 const MAX_CAUSES = 6;
 
 /** Says which scenarios fail more or cannot be compared, where the time went, and which findings only HEAD has. */

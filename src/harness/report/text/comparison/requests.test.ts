@@ -246,3 +246,10 @@ test('queries that were not seen are no improvement', () => {
   const { requests } = compareRuns(runWithSurvey(1, {}, 21), runWithSurvey(1, { notSeen: ['statements', 'rows'] }, 0));
   expect(requests.map(({ quantity }) => quantity)).not.toContain('statements');
 });
+
+test('Markdown says once why a scenario cannot be compared', () => {
+  const head = runWith({ ms: 150 });
+  head.scenarios[0].invalid = ['arrivals were dropped'];
+  const markdown = renderComparisonMarkdown(compareRuns(runWith(), head));
+  expect(markdown.match(/arrivals were dropped/g), markdown).toHaveLength(1);
+});
