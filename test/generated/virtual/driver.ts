@@ -2,6 +2,8 @@
 
 import type { Invoke, SharedContext } from '../../../src/harness/workloads/driver.ts';
 import type { Answer } from '../../../src/harness/workloads/operation.ts';
+import { CUT_OFF } from '../../../src/harness/result/parts/subjects.ts';
+import { onAbort } from '../../../src/runtime/abort.ts';
 import { known } from '../../../src/runtime/assert.ts';
 import { sleep } from '../../../src/runtime/clock.ts';
 import type { RouteProgram } from '../model/program.ts';
@@ -10,6 +12,8 @@ import { iterate, makeRequest, type Request } from '../model/traffic.ts';
 import type { Application } from '../model/trial.ts';
 import type { VirtualServices } from './services.ts';
 import { RequestRoutes } from '../../../src/harness/workloads/clients/request-routes.ts';
+
+const UNFINISHED: Answer = { outcome: 'info', code: CUT_OFF };
 
 export interface Target {
   readonly load: Application['load'];
@@ -34,7 +38,7 @@ export function createDriver(
 
   const naming = new RequestRoutes();
   let iterations = 0;
-  return async ({ load }) => {
+  return async ({ load }, signal) => {
     const requests = iterate(routes, iterations++);
     for (let next = requests.next(); next.done !== true;) {
       const { method, url, json } = next.value;
@@ -45,7 +49,13 @@ export function createDriver(
       );
       await awaitTurn?.();
       const startMs = clock.now();
+      // The service still handles a request that is cut off, but the iteration sends no further one.
+      const stopListening = onAbort(signal, () =>
+        measures?.request(load, route.name, startMs, clock.now(), UNFINISHED, undefined, route),
+      );
       const { body, answer } = await send(next.value);
+      stopListening();
+      if (signal.aborted) return UNFINISHED;
       measures?.request(load, route.name, startMs, clock.now(), answer, undefined, route);
       // A flow's client throws for a failed request, whereas a k6 script goes on.
       if (answer.outcome !== 'ok' && kind === 'flow') return { outcome: 'fail', code: answer.code };
