@@ -110,6 +110,8 @@ export class Survey {
   /** Whether the latest request had a pause before it. */
   #isPaced = true;
   #focusedRounds = 0;
+  /** The first round after the latest `resume`. */
+  #resumedRound: number | undefined;
 
   constructor(options: SurveyOptions) {
     const { links, clock, signal, keepsThinkTime = false } = options;
@@ -168,6 +170,7 @@ export class Survey {
 
   /** Call this before further rounds, if the system has had other requests since the last `read`. */
   async resume(): Promise<void> {
+    this.#resumedRound = this.#rounds + 1;
     await this.#pacer.takeReports();
     this.#log?.skip(this.#options.clock.wallTime());
     this.#readIdleCores = this.#startIdleMeter();
@@ -186,7 +189,15 @@ export class Survey {
     await this.#pause(idleMs).catch(() => {});
     const reading = this.#evaluate();
     // Calls are attributed route by route, so they must be attributed again if routes were merged.
-    return this.mayHaveSlugs && learnRoutes(reading) ? { ...this.#evaluate(), hasMergedRoutes: true } : reading;
+    return this.mayHaveSlugs && this.#learnRoutes(reading) ? { ...this.#evaluate(), hasMergedRoutes: true } : reading;
+  }
+
+  /**
+   * A flow that goes through a list of slugs is at another position after a load, and may repeat those of the earlier rounds.
+   * That would make them look like fixed pages, so the later rounds are also examined by themselves.
+   */
+  #learnRoutes(reading: SurveyReading): boolean {
+    return learnRoutes(reading) || (this.#resumedRound !== undefined && learnRoutes(reading, this.#resumedRound));
   }
 
   /** Whether further rounds may show that several routes are one. */

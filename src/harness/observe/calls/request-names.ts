@@ -24,13 +24,15 @@ export function mayHaveSlugs(table: RouteTable | undefined, warmUp: readonly Sen
   return table.list().some((route) => !first.has(routeKey(route)) && listSlugPatterns(route).length > 0);
 }
 
-/** Returns whether the table has merged any routes. */
-export function learnRoutes({ routeTable, warmUp = [], sent = [], single, unpaced }: SurveyedRequests): boolean {
+/** Returns whether the table has merged any routes. @param firstRound earlier rounds are ignored */
+export function learnRoutes({ routeTable, warmUp = [], sent = [], single, unpaced }: SurveyedRequests, firstRound = 0): boolean {
   const counted = [...single, ...(unpaced?.single ?? [])];
   const callsByStart = new Map(counted.map(({ fromMs, calls }) => [fromMs, calls.filter(isCounted).map(({ name }) => name)]));
   const all = [...warmUp, ...sent, ...(unpaced?.sent ?? [])].sort((a, b) => a.fromMs - b.fromMs);
   const toRoundRequest = ({ route, round, fromMs, responseBytes }: SentRequest): RoundRequest[] =>
-    route === undefined || round === undefined ? [] : [{ route, round, responseBytes, calls: callsByStart.get(fromMs) }];
+    route === undefined || round === undefined || round < firstRound
+      ? []
+      : [{ route, round, responseBytes, calls: callsByStart.get(fromMs) }];
   return [...Map.groupBy(all, ({ load }) => load)]
     .map(([load, requests]) => routeTable?.learn(load, requests.flatMap(toRoundRequest)))
     .includes(true);
