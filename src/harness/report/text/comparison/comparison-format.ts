@@ -185,7 +185,9 @@ export function causePhrases({
     );
   // Without any span, a growth would only repeat that the requests got slower.
   const explained = growth.filter(({ parts }) => parts.some(({ part }) => part !== 'other'));
-  return [failures, distinctObstacles, explained.map(growthPhrase), findings, gaps].flatMap((all) => all.slice(0, MAX_CAUSES));
+  const details = [explained.map(growthPhrase), findings, gaps].flatMap((all) => all.slice(0, MAX_CAUSES));
+  // The obstacles have no limit, because no other part of a report gives their reasons.
+  return [...failures.slice(0, MAX_CAUSES), ...distinctObstacles, ...details];
 }
 
 /**

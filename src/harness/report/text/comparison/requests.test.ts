@@ -253,3 +253,13 @@ test('Markdown says once why a scenario cannot be compared', () => {
   const markdown = renderComparisonMarkdown(compareRuns(runWith(), head));
   expect(markdown.match(/arrivals were dropped/g), markdown).toHaveLength(1);
 });
+
+test('Markdown gives the reason for each of many scenarios that cannot be compared', () => {
+  const names = Array.from({ length: 9 }, (_, at) => `shop-${at}`);
+  const base = runWith();
+  const head = runWith({ ms: 150 });
+  base.scenarios = names.map((name) => ({ ...base.scenarios[0], name }));
+  head.scenarios = names.map((name) => ({ ...head.scenarios[0], name, invalid: [`${name} dropped arrivals`] }));
+  const markdown = renderComparisonMarkdown(compareRuns(base, head));
+  expect(markdown.match(/shop-\d(?= dropped arrivals)/g), markdown).toEqual(names);
+});
