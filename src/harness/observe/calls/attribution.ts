@@ -201,8 +201,13 @@ function attributeRoute(requests: readonly AloneRequest[], signals: Signals): Si
   const judges = new Map<Separated<unknown>, (isBeforeResponse: boolean) => boolean>();
   for (const limit of [Infinity, 4, 2, 1]) {
     const group = all.filter((each) => countSurplus(each) <= limit);
-    const judge = judgeSurplus(group, requests.length, signals.shares);
-    for (const each of group) judges.set(each, judge);
+    // The other requests must show by themselves that the route varies, or a branch would vouch for the one call of a timer.
+    const judgeGroup = judgeSurplus(group, requests.length, signals.shares, 1);
+    for (const each of group) judges.set(each, judgeGroup);
+  }
+  for (const [each, judgeGroup] of judges) {
+    const judgeAlone = judgeSurplus([each], requests.length, signals.shares, 0);
+    judges.set(each, (isBeforeResponse) => judgeAlone(isBeforeResponse) || judgeGroup(isBeforeResponse));
   }
   // Each test sends a route with other data, so its counts need not repeat.
   const areUnlike = isOfSuite(requests.map(({ request }) => request));
@@ -235,18 +240,22 @@ function toRepeat<Event>({ fromMs, toMs, window, idleBeforeMs }: AloneRequest, e
   return { fromMs, toMs, window, idleBeforeMs, events };
 }
 
-/** A route's counts vary by themselves if a timer would hardly have fallen into so many of its requests, and never beside one. */
+/**
+ * A route's counts vary by themselves if a timer would hardly have fallen into so many of its requests, and never beside one.
+ * @param ignored the number of requests with a surplus that do not count as evidence
+ */
 function judgeSurplus(
   all: readonly Separated<unknown>[],
   length: number,
   shares: Signals['shares'],
+  ignored: number,
 ): (isBeforeResponse: boolean) => boolean {
   const found = Array.from({ length }, (_, at) =>
     all.flatMap(({ surplus }) => surplus?.[at] ?? []).filter(({ amount }) => amount > 0),
   );
   const early = found.filter((own) => own.some(({ isBeforeResponse }) => isBeforeResponse)).length;
-  const isAnyOwn = shares.whole ** found.filter((own) => own.length > 0).length < MAX_CHANCE;
-  const isEarlyOwn = shares.early ** early < MAX_CHANCE;
+  const isAnyOwn = shares.whole ** (found.filter((own) => own.length > 0).length - ignored) < MAX_CHANCE;
+  const isEarlyOwn = shares.early ** (early - ignored) < MAX_CHANCE;
   return (isBeforeResponse) => isAnyOwn || (isBeforeResponse && isEarlyOwn);
 }
 
