@@ -7,6 +7,7 @@ import type { CallReport } from '../links/call-report.ts';
 import { ABANDONED_MS, TRAILING_MS } from '../observe/calls/background.ts';
 import { routeKey, type SentRequest } from '../observe/calls/call.ts';
 import { type LinkEvent, selectReached } from '../observe/calls/reach.ts';
+import { listPossibleKeys } from '../observe/calls/request-names.ts';
 import { MIN_REQUESTS } from '../observe/calls/own-share.ts';
 import { callKey, linkName } from '../result/parts/calls.ts';
 import type { SurveyLinks } from './survey-links.ts';
@@ -72,7 +73,10 @@ export class Pacer {
     for (const request of requests) {
       const followers = this.#followers.get(this.#lastRoute) ?? new Map<string, number>();
       this.#followers.set(this.#lastRoute, followers.set(routeKey(request), request.outcome === 'ok' ? lengthOf(request) : 0));
-      this.#afterSeries.set(this.#series, (this.#afterSeries.get(this.#series) ?? new Set<string>()).add(routeKey(request)));
+      this.#afterSeries.set(
+        this.#series,
+        new Set([...(this.#afterSeries.get(this.#series) ?? []), ...listPossibleKeys(request)]),
+      );
       this.#seriesLength = routeKey(request) === this.#lastRoute ? this.#seriesLength + 1 : 1;
       this.#lastRoute = routeKey(request);
     }

@@ -6,7 +6,7 @@ import { formatCount, plural } from '../../runtime/numbers.ts';
 import { sum } from '../../runtime/sum.ts';
 import { MIN_REQUESTS } from '../observe/calls/attribution.ts';
 import { routeKey, type SentRequest, type Traffic } from '../observe/calls/call.ts';
-import { renameRequests } from '../observe/calls/request-names.ts';
+import { listPossibleKeys, renameRequests } from '../observe/calls/request-names.ts';
 import type { SurveyResult } from '../result/parts/survey.ts';
 import { describeSurveyFailures } from '../result/survey-failures.ts';
 import { countCalls, findMissedBranches } from './missed-branches.ts';
@@ -152,6 +152,9 @@ export async function surveyRareRoutes(
   if (routes.size === 0 || routes.size > MANY_ROUTES || record.problem !== undefined) return record;
   const why = branches.size > 0 ? 'whose counts varied under load' : 'that only some iterations send';
   onProgress(`surveying ${plural(routes.size, 'route')} ${why}`);
+  // A rare route may have another slug each time. Those requests need pauses too, so that they count once the slugs are learned.
+  const samples = new Map([...survey.traffic().requests, ...expected].map((each) => [routeKey(each), each]));
+  for (const [key, request] of samples) if (routes.has(key)) for (const each of listPossibleKeys(request)) routes.add(each);
   const startMs = clock.now();
   const first = { rounds: 1 };
   const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> => {

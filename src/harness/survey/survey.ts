@@ -21,7 +21,7 @@ import { indexSamples } from './request-profiles.ts';
 import type { SurveyLinks } from './survey-links.ts';
 import { SurveyLog } from './survey-log.ts';
 import type { OutsideGuard } from '../systems/outside/outside-guard.ts';
-import { learnRoutes, renameRequests, mayHaveSlugs } from '../observe/calls/request-names.ts';
+import { learnRoutes, listPossibleKeys, renameRequests, mayHaveSlugs } from '../observe/calls/request-names.ts';
 
 /** A link reports a limited number of calls at a time, so it is also read during a slow request. */
 const POLL_INTERVAL_MS = 250;
@@ -255,7 +255,11 @@ export class Survey {
         if (!isFirst && needsPause) await this.#pace(focus);
         const step = await abortable((pending = this.#step(focus)), signal);
         // The pause was meant for another route, and this one keeps the samples that it has.
-        if (focus !== undefined && this.#ended.length > 0 && !this.#ended.some((each) => focus.routes.has(routeKey(each))))
+        if (
+          focus !== undefined &&
+          this.#ended.length > 0 &&
+          !this.#ended.flatMap(listPossibleKeys).some((key) => focus.routes.has(key))
+        )
           this.#isPaced = false;
         needsPause = isFirst || step.requests.length > 0;
         summary = {

@@ -24,6 +24,12 @@ export function mayHaveSlugs(table: RouteTable | undefined, warmUp: readonly Sen
   return table.list().some((route) => !first.has(routeKey(route)) && listSlugPatterns(route).length > 0);
 }
 
+/** Returns the request's `routeKey`, and the keys that it may get once its slugs are learned. */
+export function listPossibleKeys(request: SentRequest): string[] {
+  const patterns = request.route === undefined ? [] : listSlugPatterns(request.route);
+  return [routeKey(request), ...patterns.map(({ name }) => routeKey({ load: request.load, name }))];
+}
+
 /** Returns whether the table has merged any routes. @param firstRound earlier rounds are ignored */
 export function learnRoutes({ routeTable, warmUp = [], sent = [], single, unpaced }: SurveyedRequests, firstRound = 0): boolean {
   const counted = [...single, ...(unpaced?.single ?? [])];
