@@ -159,6 +159,7 @@ class Signals {
       amountOf: () => 1,
       largestIn: profile.indexLargest(() => 1),
       isTick: (call) => ticks.has(call),
+      keepsBeat: (events, size) => profile.keepsBeat(events, size),
       extras: profile.findExtras(),
     };
     this.#ofCalls.set(key, signal);

@@ -50,3 +50,13 @@ test.for([
     ).jobEndsAfterMs,
   ).toBe(endMs);
 });
+
+test.for([
+  ['on the beat', [0, 100, 200, 300, 400], 300, true],
+  ['between two beats', [0, 100, 200, 300, 340, 400], 340, false],
+  ['with too few beats in the idle time', [100, 200, 300, 400], 300, false],
+])('a burst of two calls %s', ([, starts, startMs, expected]) => {
+  const events = starts.flatMap((fromMs) => [{ fromMs }, { fromMs: fromMs + 1 }]);
+  const burst = events.filter(({ fromMs }) => fromMs === startMs || fromMs === startMs + 1);
+  expect(new IdleProfile(events, indexIdleTimes([between(0, 250)])).keepsBeat(burst, 2)).toBe(expected);
+});

@@ -92,6 +92,15 @@ export class IdleProfile<Event extends TimedEvent> {
     return 2 * this.#heard.filter(({ event }) => extras.has(event)).length > extras.size ? new Set() : extras;
   }
 
+  /** Whether these events all keep the beat of a timer that makes `size` calls at a time, and that does so in the idle time too. */
+  keepsBeat(events: readonly Event[], size: number): boolean {
+    if (this.#heard.length < MIN_PERIODS * size) return false;
+    const gapMs = (event: Event, at: number): number => Math.abs(event.fromMs - (this.#all[at]?.fromMs ?? Infinity));
+    const nearest = new Map(this.#all.map((event, at) => [event, Math.min(gapMs(event, at - size), gapMs(event, at + size))]));
+    const periodMs = medianOf(this.#heard.map(({ event }) => nearest.get(event) ?? 0));
+    return events.every((event) => Math.abs((nearest.get(event) ?? 0) - periodMs) < MAX_JITTER * periodMs);
+  }
+
   #findLargest(durationMs: number, amountOf: (event: Event) => number): number {
     const events = this.#heard.map(({ event }) => event);
     let [largest, amount, first] = [0, 0, 0];

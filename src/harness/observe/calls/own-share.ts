@@ -29,6 +29,8 @@ export interface Signal<Event extends TimedEvent> {
   readonly largestIn: (durationMs: number) => number;
   /** Whether an event keeps the beat of a timer. */
   readonly isTick: (event: Event) => boolean;
+  /** See `IdleProfile`. Absent where a beat proves nothing. */
+  readonly keepsBeat?: (events: readonly Event[], size: number) => boolean;
   /** The events that no regular timer explains. */
   readonly extras?: ReadonlySet<Event>;
 }
@@ -79,7 +81,7 @@ export function separateOwnShare<Event extends TimedEvent>(
 /** Returns undefined unless the lowest count repeats, and the idle system explains every higher one. */
 function findRepeated<Event extends TimedEvent>(
   repeats: readonly Repeat<Event>[],
-  { profile, amountOf, largestIn, extras }: Signal<Event>,
+  { profile, amountOf, largestIn, extras, keepsBeat }: Signal<Event>,
 ): OwnShare<Event>[] | undefined {
   const amounts = repeats.map(({ events }) => sum(events, amountOf));
   const lowest = quantileOf(amounts, 0);
@@ -87,6 +89,9 @@ function findRepeated<Event extends TimedEvent>(
   const higher = lengths.filter((_, at) => amounts[at] !== lowest);
   if (repeats.length - higher.length < Math.min(MIN_REQUESTS, repeats.length)) return undefined;
   if (lowest > 0 && profile.chanceWithin(sum(lengths) / lengths.length) ** repeats.length >= MAX_CHANCE_OF_ALL) return undefined;
+  // A timer that has met every request seems rarer in the idle time than it is, but its beat still shows.
+  const seen = repeats.flatMap(({ events }) => events);
+  if (lowest > 0 && keepsBeat?.(seen, lowest) === true) return undefined;
   // A rare branch of the route may run the timer's statement.
   if (lowest === 0 && repeats.some((each) => selectBeforeResponse(each).some((event) => extras?.has(event)))) return undefined;
   if (higher.length > 0) {
