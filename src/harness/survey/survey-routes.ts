@@ -27,7 +27,7 @@ const MANY_ROUTES_LIMIT_MS = 90_000;
 const RARE_ROUTE_LIMITS = [
   { rounds: 60, ms: 45_000 },
   { rounds: 20, ms: 150_000 },
-];
+] as const;
 /** A rare branch needs this many requests before it can be told from a timer. */
 const BRANCH_REQUESTS = 4;
 const PROGRESS_MS = 3_000;
@@ -154,7 +154,11 @@ export async function surveyRareRoutes(
   onProgress(`surveying ${plural(routes.size, 'route')} ${why}`);
   // A rare route may have another slug each time. Those requests need pauses too, so that they count once the slugs are learned.
   const samples = new Map([...survey.traffic().requests, ...expected].map((each) => [routeKey(each), each]));
-  for (const [key, request] of samples) if (routes.has(key)) for (const each of listPossibleKeys(request)) routes.add(each);
+  const listKeys = (key: string): string[] => {
+    const request = samples.get(key);
+    return request === undefined ? [key] : listPossibleKeys(request);
+  };
+  const playRound = (): Promise<number> => survey.playRound({ routes: new Set([...routes].flatMap(listKeys)) });
   const startMs = clock.now();
   const first = { rounds: 1 };
   const planMore = async ({ rounds, elapsedMs }: RoundProgress): Promise<RoundBatch | undefined> => {
@@ -164,11 +168,14 @@ export async function surveyRareRoutes(
       for (const key of listLacking()) routes.add(key);
     }
     const hasTime = RARE_ROUTE_LIMITS.some((limit) => rounds < limit.rounds && elapsedMs < limit.ms);
-    return hasTime && listLacking().some((key) => routes.has(key)) ? first : undefined;
+    const lacking = listLacking();
+    // The pauses of routes that have enough requests must not use up the time of the rarest ones.
+    if (elapsedMs >= RARE_ROUTE_LIMITS[0].ms) for (const key of routes) if (!lacking.includes(key)) routes.delete(key);
+    return hasTime && lacking.some((key) => routes.has(key)) ? first : undefined;
   };
   await survey.resume();
   // The run reports an interrupt or a failed generator itself.
-  await followPlan(clock, { first, planMore }, () => survey.playRound({ routes })).catch(() => {});
+  await followPlan(clock, { first, planMore }, playRound).catch(() => {});
   const settled = new Map(record.routes.flatMap((route) => (route.sent < MIN_REQUESTS ? [] : [[routeKey(route), route]])));
   const durationMs = record.durationMs + clock.now() - startMs;
   const latest = recordRoutes(await survey.read(), expected);
