@@ -54,7 +54,9 @@ test.for([
 test.for([
   ['on the beat', [0, 100, 200, 300, 400], 300, true],
   ['between two beats', [0, 100, 200, 300, 340, 400], 340, false],
-  ['with too few beats in the idle time', [100, 200, 300, 400], 300, false],
+  ['with one beat in the idle time', [200, 300, 400, 500], 300, true],
+  ['with no beat in the idle time', [300, 400, 500, 600], 300, false],
+  ['with only two periods', [100, 200, 300], 300, false],
 ])('a burst of two calls %s', ([, starts, startMs, expected]) => {
   const events = starts.flatMap((fromMs) => [{ fromMs }, { fromMs: fromMs + 1 }]);
   const burst = events.filter(({ fromMs }) => fromMs === startMs || fromMs === startMs + 1);

@@ -94,7 +94,7 @@ export class IdleProfile<Event extends TimedEvent> {
 
   /** Whether these events all keep the beat of a timer that makes `size` calls at a time, and that does so in the idle time too. */
   keepsBeat(events: readonly Event[], size: number): boolean {
-    if (this.#heard.length < MIN_PERIODS * size) return false;
+    if (this.#heard.length < size || this.#all.length <= MIN_PERIODS * size) return false;
     const gapMs = (event: Event, at: number): number => Math.abs(event.fromMs - (this.#all[at]?.fromMs ?? Infinity));
     const nearest = new Map(this.#all.map((event, at) => [event, Math.min(gapMs(event, at - size), gapMs(event, at + size))]));
     const periodMs = medianOf(this.#heard.map(({ event }) => nearest.get(event) ?? 0));
