@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Effect, LedgerEntry, LedgerResult } from '../../result/parts/ledger.ts';
 import { exitCodeOf } from './questions.ts';
+import { workerKill } from './failures/worker-stops.ts';
 import { type Model, testModel } from './testing/model.ts';
 
 const effect: Effect = {
@@ -124,4 +125,26 @@ test.for([
     respond: ({ atMs, fault }) => (fault === undefined ? { tookMs: 5 + slope * Math.max(0, atMs - 500) } : { error: 'HTTP_503' }),
   });
   expect([rows[0]?.outcome, rows[0]?.problem?.includes('steadily slower') ?? false]).toEqual([outcome, slope > 0]);
+});
+
+test('the last kill comes while the worker cannot reach the store of its results', () => {
+  const survey = {
+    effects: [{ ...effect, from: 'worker', to: 'db' }],
+    dependencies: [
+      { from: 'api', to: 'queue' },
+      { from: 'worker', to: 'queue' },
+      { from: 'worker', to: 'db' },
+    ],
+    fronts: ['api'],
+    workStartMs: 0,
+    hasTraffic: () => true,
+  };
+  const { faults, helpers } = workerKill.plan({ from: 'worker', to: 'worker' }, { survey, comebackMs: 1_000 });
+  const deadAt = ({ offsetMs: atMs }) =>
+    helpers
+      .filter(
+        ({ fault, offsetMs, durationMs }) => fault.kind === 'dead-connections' && offsetMs < atMs && atMs < offsetMs + durationMs,
+      )
+      .map(({ fault }) => fault.between[1]);
+  expect(faults.map(deadAt)).toEqual([[], [], ['queue'], ['db']]);
 });

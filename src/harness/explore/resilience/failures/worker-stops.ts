@@ -13,7 +13,7 @@ const SLACK_MS = { shutdown: 5_000, retry: 15_000 };
 const MAX_SHIFT_MS = 50;
 /** Time for which the worker works between its return and the slowing of its queue. */
 const WORKING_MS = 1_500;
-/** Time in which the running jobs finish their writes before the last kill, beyond their usual duration. */
+/** Time in which the running jobs finish their writes before a later kill, beyond their usual duration. */
 const FINISHING_MS = 1_000;
 
 const COMMON = {
@@ -46,7 +46,7 @@ export const workerKill: Failure = {
   ...COMMON,
   name: 'worker-kill',
   summary:
-    'like `worker-stop`, but with SIGKILL. If running a job twice would do harm, the worker is killed a third time, after a job has written its results and before it is acknowledged',
+    'like `worker-stop`, but with SIGKILL. The worker is also killed while a job waits to write its results. If running a job twice would do harm, it is killed once more, after a job has written its results and before it is acknowledged',
   plan: (row, context) => planStops('crash', row, context),
   whyUntested: whyIdle,
   imitates: () => 'a crash, or a kill for lack of memory',
@@ -60,6 +60,7 @@ export const workerKill: Failure = {
 /**
  * The first stop meets a busy worker before the write of its job. The second meets even a quick one while it waits for a reply.
  * Before a third kill, the connections to the queue go dead, so that the running jobs are done but never acknowledged.
+ * Before the last one, those to the stores of results go dead, so that a job has left the queue but cannot finish.
  */
 function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dependency, context: FailureContext): FailurePlan {
   const { survey, comebackMs, missedPremise } = context;
@@ -85,21 +86,27 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
   );
   const queues = links.filter((link) => link.isShortLived !== true && isJobQueue(link, survey));
   const isRepeatHarmful = survey.effects.some(({ from, isCumulative }) => from === service && isCumulative);
-  if (kind === 'restart' || survey.isOnPackets || queues.length === 0 || !isRepeatHarmful) return { faults, helpers };
-  const [deadMs, finishingMs] = [2 * secondMs, jobMs + FINISHING_MS];
-  return {
-    faults: [...faults, stop(deadMs + finishingMs)],
-    helpers: [
-      ...helpers,
-      ...links.filter(hasResults).map((link) => slow(link, deadMs - SLOWED_MS, deadMs)),
-      ...queues.map(({ to }) => ({
+  if (kind === 'restart' || survey.isOnPackets || queues.length === 0) return { faults, helpers };
+  const finishingMs = jobMs + FINISHING_MS;
+  let deadMs = 2 * secondMs;
+  const killBehind = (dead: readonly Dependency[]): void => {
+    faults.push(stop(deadMs + finishingMs));
+    for (const { to } of dead)
+      helpers.push({
         fault: { kind: 'dead-connections', between: [member, to] },
         offsetMs: deadMs,
         durationMs: finishingMs + STOPPED_MS,
         isKept,
-      })),
-    ],
+      });
+    deadMs += finishingMs + secondMs;
   };
+  if (isRepeatHarmful) {
+    helpers.push(...links.filter(hasResults).map((link) => slow(link, deadMs - SLOWED_MS, deadMs)));
+    killBehind(queues);
+  }
+  const stores = links.filter((link) => link.isShortLived !== true && hasResults(link));
+  if (stores.length > 0) killBehind(stores);
+  return { faults, helpers };
 }
 
 function whyIdle({ row, result, fault, parts }: RunEvidence): string | undefined {
