@@ -15,6 +15,7 @@ import { nPlusOne } from './detectors/n-plus-one.ts';
 import { DETECTORS } from './detectors/registry.ts';
 import { saturatedCpu } from './detectors/saturated-cpu.ts';
 import { slowDownstream } from './detectors/slow-downstream.ts';
+import { slowStatement } from './detectors/slow-statement.ts';
 import { tooFewWorkers } from './detectors/too-few-workers.ts';
 import type { Sample } from './samples.ts';
 
@@ -138,7 +139,7 @@ export function replaces(cause: Found, other: Found): boolean {
     return seen.service === service && seen.title === computingRoute.title;
   // A proxy waits for the service behind it, whose own finding says why.
   if (other.detector === slowDownstream && seen.peer === service && seen.service !== cause.detection.peer)
-    return cause.finding.share !== undefined && coversRoutes(cause.finding, other.finding);
+    return cause.finding.share !== undefined && coversRoutes(cause.finding, other.finding) && !isSmallerWait(cause, other);
   if (cause.detector === nPlusOne && other.detector === nPlusOne)
     return (
       other.sample.requests.length === 0 &&
@@ -149,6 +150,12 @@ export function replaces(cause: Found, other: Found): boolean {
   if (isQuickLoop(cause) || (cause.detector === nPlusOne && other.detector === lock)) return false;
   if (seen.subject === undefined || DETECTORS.indexOf(cause.detector) >= DETECTORS.indexOf(other.detector)) return false;
   return (subject === seen.subject && service === seen.service) || covers.includes(seen.subject);
+}
+
+/** A slow query or call of a service does not explain a wait for that service that takes more of the route's time. */
+function isSmallerWait(cause: Found, wait: Found): boolean {
+  const isOneCall = cause.detector === slowDownstream || cause.detector === slowStatement;
+  return isOneCall && wait.sample.links?.route !== undefined && cause.share < wait.share;
 }
 
 /** A finding without routes is about the whole service, and so may slow down any route. */
