@@ -30,7 +30,8 @@ export async function readLoggedStatements(app: App): Promise<Record<string, str
   const { client, statement } = DATABASES[database];
   const container = (await compose('ps', '--quiet', 'db')).trim();
   const mark = (): Promise<string> => runProgram(['docker', 'exec', container, ...client, "select 'next request'"]);
-  const sent = Array.from({ length: REPEATS }, () => Object.entries(routes)).flat();
+  // The repeats of a route follow each other, because a cache may be short-lived. Gitea keeps its settings for one second.
+  const sent = Object.entries(routes).flatMap((route) => Array.from({ length: REPEATS }, () => route));
   await mark();
   for (const [, path] of sent) {
     const response = await fetch(`http://localhost:${port}${path}`, {
