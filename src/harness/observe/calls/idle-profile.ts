@@ -25,6 +25,7 @@ export class IdleProfile<Event extends TimedEvent> {
   readonly #heard: readonly { readonly event: Event; readonly interval: number }[];
   readonly #idleMs: number;
   readonly #longestMs: number;
+  readonly #onBeatBySize = new Map<number, Set<Event>>();
   /** The latest time at which an event began, from the start of its idle interval. Infinity unless the events follow responses. */
   readonly jobEndsAfterMs: number;
 
@@ -95,10 +96,16 @@ export class IdleProfile<Event extends TimedEvent> {
   /** Whether these events all keep the beat of a timer that makes `size` calls at a time, and that does so in the idle time too. */
   keepsBeat(events: readonly Event[], size: number): boolean {
     if (this.#heard.length < size || this.#all.length <= MIN_PERIODS * size) return false;
+    const onBeat = this.#onBeatBySize.get(size) ?? this.#findOnBeat(size);
+    this.#onBeatBySize.set(size, onBeat);
+    return events.every((event) => onBeat.has(event));
+  }
+
+  #findOnBeat(size: number): Set<Event> {
     const gapMs = (event: Event, at: number): number => Math.abs(event.fromMs - (this.#all[at]?.fromMs ?? Infinity));
     const nearest = new Map(this.#all.map((event, at) => [event, Math.min(gapMs(event, at - size), gapMs(event, at + size))]));
     const periodMs = medianOf(this.#heard.map(({ event }) => nearest.get(event) ?? 0));
-    return events.every((event) => Math.abs((nearest.get(event) ?? 0) - periodMs) < MAX_JITTER * periodMs);
+    return new Set(this.#all.filter((event) => Math.abs((nearest.get(event) ?? 0) - periodMs) < MAX_JITTER * periodMs));
   }
 
   #findLargest(durationMs: number, amountOf: (event: Event) => number): number {
