@@ -23,10 +23,10 @@ const TIME_FOR_SLUGS_MS = 30_000;
 const TIME_FOR_RANGES_MS = 12_000;
 /** Among many routes, some are nearly always open. Further rounds must not hold back the table of the others beyond this time. */
 const MANY_ROUTES_LIMIT_MS = 90_000;
-/** Rounds wait for rare routes while either limit allows it. The second gives a slow load enough iterations. */
+/** Rounds wait for rare routes while either limit allows it. The second leaves each iteration of a slow load half a minute. */
 const RARE_ROUTE_LIMITS = [
   { rounds: 60, ms: 45_000 },
-  { rounds: 20, ms: 150_000 },
+  { rounds: 20, ms: 600_000 },
 ] as const;
 /** A rare branch needs this many requests before it can be told from a timer. */
 const BRANCH_REQUESTS = 4;
