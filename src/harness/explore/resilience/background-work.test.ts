@@ -127,24 +127,28 @@ test.for([
   expect([rows[0]?.outcome, rows[0]?.problem?.includes('steadily slower') ?? false]).toEqual([outcome, slope > 0]);
 });
 
-test('the last kill comes while the worker cannot reach the store of its results', () => {
+test.for([
+  { setting: 'lasting connections', blocked: ['dead-connections queue', 'dead-connections db'] },
+  { setting: 'a connection for each job', shortLived: 'db', blocked: ['dead-connections queue', 'hold db'] },
+  { setting: 'a connection for each poll', shortLived: 'queue', blocked: ['dead-connections db'] },
+  { setting: 'faults on packets', isOnPackets: true, blocked: ['hold db'] },
+])('with $setting, the last kill comes while the worker cannot store its results', ({ shortLived, isOnPackets, blocked }) => {
   const survey = {
     effects: [{ ...effect, from: 'worker', to: 'db' }],
     dependencies: [
       { from: 'api', to: 'queue' },
       { from: 'worker', to: 'queue' },
       { from: 'worker', to: 'db' },
-    ],
+    ].map((link) => ({ ...link, isShortLived: link.to === shortLived })),
+    isOnPackets,
     fronts: ['api'],
     workStartMs: 0,
     hasTraffic: () => true,
   };
   const { faults, helpers } = workerKill.plan({ from: 'worker', to: 'worker' }, { survey, comebackMs: 1_000 });
-  const deadAt = ({ offsetMs: atMs }) =>
+  const blockedAt = ({ offsetMs: atMs }) =>
     helpers
-      .filter(
-        ({ fault, offsetMs, durationMs }) => fault.kind === 'dead-connections' && offsetMs < atMs && atMs < offsetMs + durationMs,
-      )
-      .map(({ fault }) => fault.between[1]);
-  expect(faults.map(deadAt)).toEqual([[], [], ['queue'], ['db']]);
+      .filter(({ fault, offsetMs, durationMs }) => fault.kind !== 'latency' && offsetMs < atMs && atMs < offsetMs + durationMs)
+      .map(({ fault }) => `${fault.kind} ${fault.between[1]}`);
+  expect(faults.map(blockedAt)).toEqual([[], [], ...blocked.map((each) => [each])]);
 });

@@ -46,7 +46,7 @@ export const workerKill: Failure = {
   ...COMMON,
   name: 'worker-kill',
   summary:
-    'like `worker-stop`, but with SIGKILL. The worker is also killed while a job waits to write its results. If running a job twice would do harm, it is killed once more, after a job has written its results and before it is acknowledged',
+    'like `worker-stop`, but with SIGKILL. If the queue is a separate service, the worker is also killed while a job waits to write its results. If running a job twice would do harm, it is killed once more before a finished job is acknowledged. That kill needs a lasting connection to the queue through a proxy',
   plan: (row, context) => planStops('crash', row, context),
   whyUntested: whyIdle,
   imitates: () => 'a crash, or a kill for lack of memory',
@@ -60,7 +60,7 @@ export const workerKill: Failure = {
 /**
  * The first stop meets a busy worker before the write of its job. The second meets even a quick one while it waits for a reply.
  * Before a third kill, the connections to the queue go dead, so that the running jobs are done but never acknowledged.
- * Before the last one, those to the stores of results go dead, so that a job has left the queue but cannot finish.
+ * Before the last one, the stores of results are blocked, so that a job has left the queue but cannot finish.
  */
 function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dependency, context: FailureContext): FailurePlan {
   const { survey, comebackMs, missedPremise } = context;
@@ -84,27 +84,29 @@ function planStops(kind: 'restart' | 'crash', { from: member, to: service }: Dep
   const helpers = links.map((link) =>
     slow(link, secondMs - SLOWED_MS - (hasResults(link) ? WORKING_MS : 0), secondMs + STOPPED_MS),
   );
-  const queues = links.filter((link) => link.isShortLived !== true && isJobQueue(link, survey));
+  const queues = links.filter((link) => isJobQueue(link, survey));
+  const canGoDead = (link: Dependency): boolean => link.isShortLived !== true && !survey.isOnPackets;
   const isRepeatHarmful = survey.effects.some(({ from, isCumulative }) => from === service && isCumulative);
-  if (kind === 'restart' || survey.isOnPackets || queues.length === 0) return { faults, helpers };
+  if (kind === 'restart' || queues.length === 0) return { faults, helpers };
   const finishingMs = jobMs + FINISHING_MS;
   let deadMs = 2 * secondMs;
-  const killBehind = (dead: readonly Dependency[]): void => {
+  const killBehind = (blocked: readonly Dependency[]): void => {
     faults.push(stop(deadMs + finishingMs));
-    for (const { to } of dead)
+    for (const link of blocked)
       helpers.push({
-        fault: { kind: 'dead-connections', between: [member, to] },
+        // A hold also blocks new connections, but it delivers a write that was already sent.
+        fault: { kind: canGoDead(link) ? 'dead-connections' : 'hold', between: [member, link.to] },
         offsetMs: deadMs,
         durationMs: finishingMs + STOPPED_MS,
         isKept,
       });
     deadMs += finishingMs + secondMs;
   };
-  if (isRepeatHarmful) {
+  if (isRepeatHarmful && queues.some(canGoDead)) {
     helpers.push(...links.filter(hasResults).map((link) => slow(link, deadMs - SLOWED_MS, deadMs)));
-    killBehind(queues);
+    killBehind(queues.filter(canGoDead));
   }
-  const stores = links.filter((link) => link.isShortLived !== true && hasResults(link));
+  const stores = links.filter(hasResults);
   if (stores.length > 0) killBehind(stores);
   return { faults, helpers };
 }
