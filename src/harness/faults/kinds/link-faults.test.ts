@@ -85,6 +85,16 @@ describe('a partition', () => {
     expect(await fault.proof()).toEqual({ proven, observations: expect.arrayContaining([expect.stringMatching(text)]) });
   });
 
+  test('is proven by bytes that waited until their connection ended', async () => {
+    const { context, state, change } = world();
+    change('n1->n2', { bytesDiscarded: 5 });
+    const fault = await beginFault(partition(), context);
+    change('n1->n2', { bytesDiscarded: 45 });
+    state.term = 4;
+    await fault.end();
+    expect(await fault.proof()).toEqual({ proven: true, observations: expect.arrayContaining(['40 bytes waited']) });
+  });
+
   test('that cuts is proven by the connections that broke, too', async () => {
     const { context, links, state, change } = world();
     const apply = links.apply.bind(links);

@@ -44,7 +44,9 @@ function effectOf(disturbance: Disturbance, mode: 'hold' | 'cut'): Evidence[] {
   const readings = disturbance.readings();
   if (isOnPackets(readings)) return [demandBefore(readings), ...blockedPackets(readings, mode)];
   const leaked = rise(readings, 'bytesForwarded', 'inForce');
-  const waiting = sum(readings, ({ last }) => last.bytesHeld);
+  // A link discards the held bytes of a connection that breaks, as when its caller is killed.
+  const discarded = mode === 'hold' ? rise(readings, 'bytesDiscarded', 'inForce') : 0;
+  const waiting = sum(readings, ({ last }) => last.bytesHeld) + discarded;
   const attempts = rise(readings, 'connectionsTotal', 'inForce');
   const broken = rise(readings, 'resets', 'before');
   const pressure = [
