@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { styleOf } from '../harness/report/text/layout/text.ts';
-import { safeForTerminal } from './terminal-guard.ts';
+import { guardTerminal, safeForTerminal } from './terminal-guard.ts';
+import { CLEAR_LINE } from './terminal.ts';
 
 const TERMINAL = { isTerminal: true, hasColour: true };
 const PIPE = { isTerminal: false, hasColour: false };
@@ -31,4 +32,29 @@ test('JSON keeps its meaning', () => {
   const shown = safeForTerminal(JSON.stringify(value), PIPE);
   expect(shown).toMatch(/^[ -~]+$/);
   expect(JSON.parse(shown)).toEqual(value);
+});
+
+/** Returns guarded streams, and the lines that their terminal shows. */
+function openTerminal({ isOutputPiped = false } = {}) {
+  const written = { terminal: '', pipe: '' };
+  const open = (to) => ({ isTTY: to === 'terminal', write: (chunk) => void (written[to] += chunk) });
+  const streams = { stdout: open(isOutputPiped ? 'pipe' : 'terminal'), stderr: open('terminal') };
+  guardTerminal(streams);
+  return { ...streams, written, lines: () => written.terminal.split('\n').map((line) => line.split(CLEAR_LINE).at(-1)) };
+}
+
+test.for(['stderr', 'stdout'])('a message on %s replaces the progress line, and keeps its own parts', (name) => {
+  const terminal = openTerminal();
+  terminal.stderr.write(`${CLEAR_LINE}starting db (4.0s)`);
+  terminal[name].write(Buffer.from('the requests go '));
+  terminal[name].write('to api\n');
+  terminal.stderr.write(`${CLEAR_LINE}starting db (5.0s)`);
+  expect(terminal.lines()).toEqual(['the requests go to api', 'starting db (5.0s)']);
+});
+
+test('output into a pipe leaves the progress line alone', () => {
+  const terminal = openTerminal({ isOutputPiped: true });
+  terminal.stderr.write(`${CLEAR_LINE}starting db`);
+  terminal.stdout.write('{}\n');
+  expect(terminal.written).toEqual({ terminal: `${CLEAR_LINE}starting db`, pipe: '{}\n' });
 });

@@ -4,7 +4,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import { hideSecrets } from './secrets.ts';
-import { wantsColour } from './terminal.ts';
+import { CLEAR_LINE, wantsColour } from './terminal.ts';
 
 /* oxlint-disable no-control-regex -- these are what it looks for */
 /** Matches the sequence with which a progress line overwrites the previous one. */
@@ -34,18 +34,28 @@ function withoutControls(text: string): string {
 /**
  * Passes all later output through `safeForTerminal`, including that of threads and users' functions. Known secrets are masked on
  * standard error only: standard output may be a file that needs the secrets, such as a manifest.
+ * A progress line is erased before any other text, which would otherwise continue that line.
  */
-export function guardTerminal(): void {
-  guard(process.stdout, (text) => text);
-  guard(process.stderr, hideSecrets);
+export function guardTerminal({ stdout, stderr }: Record<'stdout' | 'stderr', NodeJS.WriteStream> = process): void {
+  const writeError = stderr.write.bind(stderr);
+  let isProgressShown = false;
+  const makeRoom = (text: string): void => {
+    if (text === '') return;
+    const isProgress = REDRAW.test(text);
+    if (isProgressShown && !isProgress) writeError(CLEAR_LINE);
+    isProgressShown = isProgress && text.replace(REDRAW, '') !== '';
+  };
+  guard(stdout, (text) => text, makeRoom);
+  guard(stderr, hideSecrets, makeRoom);
 }
 
-function guard(stream: NodeJS.WriteStream, hide: (text: string) => string): void {
+function guard(stream: NodeJS.WriteStream, hide: (text: string) => string, beforeShown: (text: string) => void): void {
   const write = stream.write.bind(stream) as (chunk: string | Uint8Array, ...rest: unknown[]) => boolean;
   const kind = { isTerminal: stream.isTTY, hasColour: wantsColour(stream) };
   const decoder = new StringDecoder();
   stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
-    if (typeof chunk === 'string') return write(safeForTerminal(hide(chunk), kind), ...rest);
-    return write(Buffer.from(safeForTerminal(hide(decoder.write(chunk)), kind)), ...rest);
+    const text = safeForTerminal(hide(typeof chunk === 'string' ? chunk : decoder.write(chunk)), kind);
+    if (kind.isTerminal) beforeShown(text);
+    return write(typeof chunk === 'string' ? text : Buffer.from(text), ...rest);
   };
 }

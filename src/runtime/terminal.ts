@@ -2,6 +2,9 @@
 
 import { fstatSync } from 'node:fs';
 
+/** Erases the terminal's current line, and returns to its beginning. */
+export const CLEAR_LINE = '\r\u001b[2K';
+
 /** NO_COLOR (no-color.org) and FORCE_COLOR override terminal detection. */
 export function wantsColour(stream: { isTTY?: boolean }): boolean {
   if (process.env['NO_COLOR']) return false;

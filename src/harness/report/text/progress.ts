@@ -8,6 +8,7 @@ import { tailOf } from './figures/seconds.ts';
 import { type Cell, type Style, styleOf } from './layout/text.ts';
 import { fit, plain, safeLine } from '../../../runtime/plain-text.ts';
 import { sum } from '../../../runtime/sum.ts';
+import { CLEAR_LINE } from '../../../runtime/terminal.ts';
 
 const REDRAW_MS = 200;
 const LINE_MS = 10_000;
@@ -17,8 +18,6 @@ const DEFAULT_COLUMNS = 80;
 const LONGEST_BAR = 24;
 const SHORTEST_BAR = 10;
 const SHORTEST_TITLE = 12;
-
-const CLEAR_LINE = '\r\u001b[2K';
 
 /** Stream to write progress to, such as process.stderr. */
 interface ProgressStream {
