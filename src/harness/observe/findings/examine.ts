@@ -12,7 +12,7 @@ import { findRoutes, writeHeadline } from './headline.ts';
 import type { Found } from './merge-findings.ts';
 import { isReached } from './reach.ts';
 import type { Sample } from './samples.ts';
-import { describeCallSites, findCallSites } from './survey-samples.ts';
+import { describeCallSites, findCallSites, isIssuedOnHotLine } from './survey-samples.ts';
 
 /**
  * Runs the detectors on one sample. `left` has the steps that no detector accounted for.
@@ -75,7 +75,8 @@ function foundOf(detector: Detector, detection: Detection, sample: Sample, resul
     ...(share !== undefined && group === 'tail' && !isMinor && { share }),
     ...(isMinor && { minor: true }),
   };
-  return [{ finding, detector, detection, sample, share: share ?? 0, costMs }];
+  const isOnHotLine = isIssuedOnHotLine(detection, sample, result);
+  return [{ finding, detector, detection, sample, share: share ?? 0, costMs, isOnHotLine }];
 }
 
 function traceOf({ steps }: Detection, { requests }: Sample): FindingLink | undefined {

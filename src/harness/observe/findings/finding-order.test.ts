@@ -183,3 +183,14 @@ test.for(
   const merged = mergeFindings([cause, { ...other, detection: { ...other.detection, subject: 'other' } }]);
   expect(merged.map(({ evidence }) => evidence)).toEqual(isSymptom ? [['As a result, effect']] : [[], []]);
 });
+
+test.for([
+  [true, {}, 'loop,code'],
+  [false, {}, 'code,loop'],
+  [true, { route: 'b' }, 'code,loop'],
+  [true, { service: 'bank' }, 'code,loop'],
+])('a minor loop on the hot line (%s), and slow code with %j, come as %s', ([isOnHotLine, more, order]) => {
+  const loop = { ...found(nPlusOne, { route: 'a', isMinor: true, costMs: 39 }, 'loop'), isOnHotLine };
+  const code = found(computingRoute, { route: 'a', subject: 'serialise', costMs: 45, ...more }, 'code');
+  expect(inBothOrders([loop, code])).toEqual([order, order]);
+});

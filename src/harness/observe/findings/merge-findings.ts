@@ -29,6 +29,8 @@ export interface Found {
   /** Share of the sample's time, and the time for each of its requests. Both are 0 if the finding is not about time. */
   readonly share: number;
   readonly costMs: number;
+  /** See `isIssuedOnHotLine`. */
+  readonly isOnHotLine?: boolean;
 }
 
 /** Identifies the findings that have the same cause. */
@@ -84,7 +86,14 @@ function rankFindings(found: readonly Found[], byCause: ReadonlyMap<string, read
   // One fix helps every route that has the cause.
   const totalMs = (each: Found): number => sum(byCause.get(causeKey(each))?.filter(isOfRoute) ?? [], ({ costMs }) => costMs);
   const ofRoutes = ranked.filter(isOfRoute).sort((a, b) => totalMs(b) - totalMs(a));
-  return ranked.map((each) => (isOfRoute(each) ? (ofRoutes.shift() ?? each) : each));
+  const byCost = ranked.map((each) => (isOfRoute(each) ? (ofRoutes.shift() ?? each) : each));
+  return [...new Set(byCost.flatMap((each) => [...byCost.filter((loop) => isLoopInCode(loop, each)), each]))];
+}
+
+/** Whether slow code is the line of a loop's query. The loop is the first thing to fix, although that line may compute more. */
+function isLoopInCode(loop: Found, code: Found): boolean {
+  if (loop.detector !== nPlusOne || code.detector !== computingRoute || loop.isOnHotLine !== true) return false;
+  return loop.detection.service === code.detection.service && loop.sample.links?.route === code.sample.links?.route;
 }
 
 /** A route may run the same statement without the problem. So routes whose own requests show it replace those that only run it. */

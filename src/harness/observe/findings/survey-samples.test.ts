@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { between, range, repeat } from '../calls/testing/builders.ts';
-import { describeCallSites, listSurveySamples } from './survey-samples.ts';
+import { describeCallSites, isIssuedOnHotLine, listSurveySamples } from './survey-samples.ts';
 
 const route = { load: 'web', name: 'GET /a' };
 const sample = (computing, { open, p50 } = {}) =>
@@ -65,4 +65,21 @@ test('the lines of a call are those of its route, or of three routes', () => {
     repeat(3, (at) => `\`r${at}\` issues it in \`list\`.`),
     ['`r3` issues it in `list`, called from `handle`.'],
   ]);
+});
+
+test.for([
+  [{}, {}, true],
+  [{ library: undefined }, {}, false],
+  [{ share: 0.5 }, {}, false],
+  [{ line: 106 }, {}, false],
+  [{}, { name: 'another query' }, false],
+  [{}, { from: 'bank' }, false],
+])('with the hottest function %j and the call site %j, the call is on the hot line: %s', ([hot, site, expected]) => {
+  const place = { name: 'to_representation', file: 'serializers.py', line: 105 };
+  const figures = {
+    computing: [{ service: 'api', functions: [{ ...place, library: 'django', share: 0.57, ...hot }] }],
+    callSites: [{ from: 'api', name: 'q', place, ...site }],
+  };
+  const survey = { routes: [{ name: 'GET /a', figures }] };
+  expect(isIssuedOnHotLine({ service: 'api', subject: 'q' }, { links: { route: 'GET /a' } }, { survey })).toBe(expected);
 });

@@ -1,6 +1,6 @@
 // Makes a sample of each surveyed route for which a service computes, and names the lines that issue a finding's call.
 
-import { describeCode } from '../../result/code-places.ts';
+import { describeCode, placeOf } from '../../result/code-places.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { timedFigures } from './alone.ts';
 import { type Detection, MIN_OBSERVATIONS } from './detector.ts';
@@ -31,6 +31,15 @@ export function listSurveySamples(result: ScenarioResult): Sample[] {
 /** Returns a sentence for each line that issues the detection's call. Another route may issue the same call elsewhere. */
 export function describeCallSites(detection: Detection, sample: Sample, result: ScenarioResult): string[] {
   return findCallSites(detection, sample, result).map(({ route, code }) => `${named(route)} issues it in ${code}.`);
+}
+
+/** Whether most of the route's CPU time is in a library, on the line that issues the detection's call. An ORM's work is there. */
+export function isIssuedOnHotLine({ service, subject }: Detection, { links }: Sample, { survey }: ScenarioResult): boolean {
+  const figures = survey?.routes.find(({ name }) => name === links?.route)?.figures;
+  const hot = figures?.computing?.find((each) => each.service === service)?.functions?.[0];
+  if (hot?.library === undefined || hot.line === undefined || hot.share <= 0.5) return false;
+  const sites = figures?.callSites ?? [];
+  return sites.some(({ from, name, place }) => from === service && name === subject && placeOf(place) === placeOf(hot));
 }
 
 export function findCallSites(
