@@ -115,7 +115,6 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     exitCode: exitCodeOf(matrix, status !== 'complete'),
   });
 
-  if (compose !== undefined) say(describeFiles(compose));
   systemKind(target.valid.system).noteExposure?.(target.valid.system, say);
   const player = await createPlayer({ folder, timeoutMs: target.timeoutMs, clock, signal, say });
   const { system, basedOn, module } = target.valid;
