@@ -122,3 +122,15 @@ test.for([
   for (const source of [{ logs: [{ pattern }] }, { requests: [failWith(pattern)] }])
     expect(detect({ ...source, system })[0].remedy ?? 'usual').toMatch(expected);
 });
+
+const missing = (table, count) => ({ pattern: `relation "${table}" does not exist`, count });
+
+test.for([
+  ['more often than requests fail', [missing('token', 14)], 'token'],
+  ['by each route for another table', [missing('note', 3), missing('tag', 4), missing('child', 3)], 'tag'],
+  ['much less often than requests fail', [missing('job', 7)], undefined],
+  ['beside an error with the count of the failures', [missing('job', 30), { count: 10 }], 'no coupon'],
+])('a missing table is logged %s', ([, logs, named]) => {
+  const subjects = detect({ count: 10, logs }).map(({ subject }) => subject);
+  expect(subjects).toEqual(named === undefined ? [] : [expect.stringContaining(named)]);
+});

@@ -3,6 +3,7 @@
 import { overlapMs } from '../../../../runtime/intervals.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { plural } from '../../../../runtime/numbers.ts';
+import type { LogPattern } from '../../../result/parts/members.ts';
 import type { RecordedException } from '../../../result/parts/path-details.ts';
 import { failuresOf } from '../../traces/exceptions.ts';
 import { type Detection, type Detector, type Evidence, MIN_OBSERVATIONS } from '../detector.ts';
@@ -17,6 +18,9 @@ const FOLDERS = /(?<=^|\()(file:\/\/)?\/[^()]*\//;
 
 /** The messages of PostgreSQL, MySQL, SQLite, SQL Server, Oracle and Prisma. 'column "a" of relation "b"' is about a column. */
 const MISSING_TABLE = /(?<!of )\b(relation|table) (\S+|or view) does(n't| not) exist|no such table|invalid object name/i;
+
+/** A logged error matches the failed requests if their counts differ by at most this factor. */
+const MAX_COUNT_RATIO = 1.25;
 
 export const exception: Detector = {
   kind: 'exception',
@@ -78,35 +82,45 @@ function quote({ type, message }: Pick<RecordedException, 'type' | 'message'>): 
   return [type, message].filter((each) => each !== undefined && each !== '').join(': ');
 }
 
-/** Finds an error that a member logged about as often as requests failed. */
+/** Finds an error that a member logged about as often as requests failed, or else a missing table. */
 function fromLogs(evidence: Evidence): Detection[] {
   const { result, sample } = evidence;
-  if (!SERVER_ERROR.test(sample.code ?? '')) return [];
+  // With fewer than three failures, the two counts may match by chance.
+  if (!SERVER_ERROR.test(sample.code ?? '') || failureCount(evidence) < MIN_OBSERVATIONS) return [];
   const withSameCode = (result.failures ?? []).filter(({ code }) => code === sample.code);
   const failures = sum(withSameCode, ({ count }) => count);
-  const distance = (count: number): number => Math.abs(Math.log(count / failures));
   const serviceOf = (member: string): string => result.memberResources?.find((each) => each.member === member)?.service ?? member;
-  const [best] = (result.logPatterns ?? [])
-    .filter(({ member }) => isReached(serviceOf(member), evidence.reached))
-    .filter(({ level, count, firstMs, lastMs }) => {
-      const isThen = overlapMs({ fromMs: firstMs - 1, toMs: lastMs + 1 }, sample.during) > 0;
-      return level === 'error' && isThen && distance(count) <= Math.log(1.25);
-    })
-    .toSorted((a, b) => distance(a.count) - distance(b.count));
-  // With fewer than three failures, the two counts may match by chance.
-  if (best === undefined || failureCount(evidence) < MIN_OBSERVATIONS) return [];
+  const errors = (result.logPatterns ?? [])
+    .filter(({ member, level }) => level === 'error' && isReached(serviceOf(member), evidence.reached))
+    .filter(({ firstMs, lastMs }) => overlapMs({ fromMs: firstMs - 1, toMs: lastMs + 1 }, sample.during) > 0);
+  const matching = findAsFrequent(errors, failures);
+  const best = matching ?? findMissingTable(errors, failures);
+  if (best === undefined) return [];
   const { member, pattern, count } = best;
+  const relation = matching === undefined ? '' : ', about once for each such failure';
   return [
     {
       service: member,
       metIn: serviceOf(member),
       subject: pattern,
       sentence: `${named(member)} logs ${named(pattern)}: ${failureWords(evidence)}`,
-      evidence: [`It logged that ${plural(count, 'time')}, about once for each such failure. No span recorded an exception.`],
+      evidence: [`It logged that ${plural(count, 'time')}${relation}. No span recorded an exception.`],
       steps: [],
       link: { to: 'log', member },
       ...adviseOnMissingTable(pattern, evidence),
       explainsFailures: true,
     },
   ];
+}
+
+function findAsFrequent(errors: readonly LogPattern[], failures: number): LogPattern | undefined {
+  const distance = ({ count }: LogPattern): number => Math.abs(Math.log(count / failures));
+  return errors.filter((each) => distance(each) <= Math.log(MAX_COUNT_RATIO)).toSorted((a, b) => distance(a) - distance(b))[0];
+}
+
+/** Without migrations, no single count matches: each route misses another table, and an error page may ask for further ones. */
+function findMissingTable(errors: readonly LogPattern[], failures: number): LogPattern | undefined {
+  const missing = errors.filter(({ pattern }) => MISSING_TABLE.test(pattern));
+  if (MAX_COUNT_RATIO * sum(missing, ({ count }) => count) < failures) return undefined;
+  return missing.toSorted((a, b) => b.count - a.count)[0];
 }
