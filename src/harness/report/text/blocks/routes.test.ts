@@ -70,3 +70,17 @@ test('routes are in the order of their p50, and a note names the exception', () 
   const hasNote = (count) => screenOf({ ...run, scenarios: [withLast(count)] }, 400).includes("or by 'alone'");
   expect([hasNote(50), hasNote(2)]).toEqual([false, true]);
 });
+
+test('a run that ended after its survey has no totals, and its table keeps its headings', () => {
+  const run = surveyedRun(2);
+  Object.assign(run.scenarios[0], {
+    status: 'interrupted',
+    requests: [],
+    statistics: [],
+    loads: [],
+    steps: undefined,
+    flows: [],
+    headline: undefined,
+  });
+  expect(screenOf(run)).toMatch(/alone .*queries.*\n {4}GET /);
+});

@@ -135,7 +135,7 @@ function layOutTable(block: Table, style: Style, width: number): ScreenPart[] {
   const toLines = (text: Phrase): string[] => wrapAfter(margin, text, width).map(style.faint);
   return [
     fixedLines(title === undefined ? [] : ['', rule(safeText(title), style, width)]),
-    { rank: RANK.fixed, head, items: groups.get(undefined) ?? [] },
+    fixedLines(items.length === 0 ? [] : [...head, ...(groups.get(undefined) ?? []).flat()]),
     ...[...groups].flatMap(([how, own]) =>
       how ? screenPart(own, how, (more) => style[how.tone ?? 'faint'](margin + more)) : [],
     ),
