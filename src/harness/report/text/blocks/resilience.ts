@@ -89,9 +89,11 @@ export function resilienceFacts({ elapsedMs, timeoutMs, recoveryMs }: Resilience
 /** Returns why rows were not tested. Rows with the same reason share an entry. */
 function untestedRows({ rows, problem }: Resilience): { readonly rows: string; readonly problem: string }[] {
   if (problem !== undefined) return [{ rows: 'nothing could be tested', problem }];
-  return [...Map.groupBy(rows, (row) => row.problem)].flatMap(([reason, same]) =>
-    reason === undefined ? [] : [{ rows: `${same.map(({ id }) => id).join(', ')} not tested`, problem: reason }],
-  );
+  return [...Map.groupBy(rows, (row) => row.problem)].flatMap(([reason, same]) => {
+    if (reason === undefined) return [];
+    const byState = Map.groupBy(same, ({ outcome }) => (outcome === 'weak' ? 'only partly tested' : 'not tested'));
+    return [...byState].map(([state, own]) => ({ rows: `${own.map(({ id }) => id).join(', ')} ${state}`, problem: reason }));
+  });
 }
 
 /**
