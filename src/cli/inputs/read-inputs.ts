@@ -202,7 +202,9 @@ function readApp(invocation: InputInvocation): ComposeInput['app'] {
 export function parseSetupCommand(value: string, flag = '--setup', example = 'npm run migrate'): SetupCommand {
   const [, service, command] = /^\s*([\w.-]+):\s*(\S.*)$/s.exec(value) ?? [];
   if (service === undefined || command === undefined)
-    throw new UsageError(`${flag} takes a service, a colon and a command, such as ${flag} 'api: ${example}'`);
+    throw new UsageError(
+      `${flag} takes a service, a colon and a command, such as ${flag} 'api: ${example}'. The service of --app is called app`,
+    );
   return { service, command };
 }
 

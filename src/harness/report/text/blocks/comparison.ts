@@ -159,7 +159,7 @@ function largestOtherTimes(others: readonly Measurement[], isAlone: boolean): Bl
   ];
   const rows = largest.map((each) => ({ ...each, reason: noteOnTime(each) }));
   return [
-    timesTable('the largest of the other differences, all of which may be noise', rows, isAlone),
+    timesTable('the largest of the differences that could not be judged', rows, isAlone),
     GAP,
     paragraph(hidden.length === 0 ? '' : `${hidden.join(', and ')}: --all lists them`, { tone: 'faint' }),
   ];

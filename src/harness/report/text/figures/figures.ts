@@ -75,6 +75,6 @@ export function warmUpLegend(scenario: ScenarioResult, onlyIfSlow = false): stri
   if (count === 0) return '';
   const isSlow = hiddenMs >= Math.max(2 * shownMs, shownMs + NOTABLY_SLOWER_MS);
   if (onlyIfSlow && !isSlow) return '';
-  const slowest = isSlow ? `, of which the slowest took ${formatLatency(hiddenMs)}` : '';
+  const slowest = isSlow ? `, ${count === 1 ? 'which' : 'of which the slowest'} took ${formatLatency(hiddenMs)}` : '';
   return `the times leave out the warm-up: ${plural(count, subjectNoun(scenario))}${slowest}`;
 }
