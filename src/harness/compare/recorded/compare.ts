@@ -1,5 +1,7 @@
 // Compares two results. Differences in time are only reported. Only wrong responses and exact counts, such as messages, can fail the comparison.
 
+import { formatPercent } from '../../../runtime/numbers.ts';
+import { findCrowding } from '../../observe/findings/usage.ts';
 import {
   COMPARISON_VERSION,
   type Comparison,
@@ -83,12 +85,22 @@ export function compareRuns(before: Run | ComparedSide, after: Run | ComparedSid
       base: sideOf(baseRun, moreOfBase),
       head: sideOf(headRun, moreOfHead),
       differences: environmentDifferences(baseRun.environment, headRun.environment),
-      onTimes: describeNoise(chooseFactor(baseRun, headRun)),
+      onTimes: [describeNoise(chooseFactor(baseRun, headRun)), ...describeCrowding(scenarios.filter(isChosen))].join(' '),
       ...(machine !== undefined && { machine }),
       ...compareFigures(scenarios.filter(isChosen), benchmarks.filter(isChosen)),
     },
     acceptSkipped(questions, scope.skip),
   );
+}
+
+function describeCrowding(pairs: readonly Paired<ScenarioResult>[]): string[] {
+  const { both } = splitPairs(pairs);
+  const sides = { BASE: both.map(([base]) => base), HEAD: both.map(([, head]) => head) };
+  return Object.entries(sides).flatMap(([side, scenarios]) => {
+    const shares = scenarios.flatMap((each) => findCrowding(each) ?? []);
+    if (shares.length === 0) return [];
+    return `Other programs used ${formatPercent(Math.max(...shares))} of the machine during ${side}, so its times may be too high.`;
+  });
 }
 
 function toSide(side: Run | ComparedSide): ComparedSide {

@@ -1,6 +1,7 @@
 // Compares what one request of each route costs when it is alone. Unlike the times of a load, this does not depend on the rate.
 
 import { routeKey } from '../../observe/calls/call.ts';
+import { findCrowding } from '../../observe/findings/usage.ts';
 import type { Quantity, SurveyComparison } from '../../result/documents/comparison.ts';
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -9,6 +10,7 @@ import { MIN_REQUESTS } from '../../observe/calls/own-share.ts';
 
 /** A few cold requests do not resolve smaller times. */
 const NOISE_MS = 2;
+const TIME_ALONE = 'time alone';
 
 interface AloneTime {
   readonly median: number;
@@ -34,7 +36,8 @@ export function compareSurveys(
     return [...listTimes(route.figures)].flatMap(([figure, after]): SurveyComparison[] => {
       const earlier = before.get(figure);
       if (earlier === undefined) return [];
-      const verdict = judgeTime(earlier, after, machine, clearly);
+      const judged = judgeTime(earlier, after, machine, clearly);
+      const verdict = figure === TIME_ALONE && mayBeCrowding(judged, base, head) ? 'inconclusive' : judged;
       return [
         { scenario: head.name, load: route.load, row: route.name, figure, base: earlier.median, head: after.median, verdict },
       ];
@@ -42,12 +45,18 @@ export function compareSurveys(
   });
 }
 
+/** Whether other programs crowded the slower run. Its requests then waited for a core, which the yardstick does not show. */
+function mayBeCrowding(verdict: SurveyComparison['verdict'], base: ScenarioResult, head: ScenarioResult): boolean {
+  if (verdict === 'slower') return findCrowding(head) !== undefined;
+  return verdict === 'faster' && findCrowding(base) !== undefined;
+}
+
 function listTimes({ timeMs, cpuMs = {}, computing = [] }: RouteFigures): Map<string, AloneTime> {
   const ofServices = Object.entries(cpuMs).map(([service, median]): [string, AloneTime] => {
     const min = computing.find((each) => each.service === service)?.minCpuMs ?? median;
     return [`CPU time of ${service}`, { median, min: Math.min(min, median) }];
   });
-  return new Map([...ofServices, ['time alone', timeMs]]);
+  return new Map([...ofServices, [TIME_ALONE, timeMs]]);
 }
 
 /** Noise only adds to a time, so the true value lies between the lowest and the median. */

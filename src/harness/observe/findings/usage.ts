@@ -48,6 +48,34 @@ export function othersShareOf(result: ScenarioResult, during: Interval): number 
   return Math.max(0, busyShareOf(result, during) - ours / (machineUse?.cores ?? 1));
 }
 
+/** The machine counts as full in an interval if this share of its cores was in use. */
+const FULL_SHARE = 0.95;
+/** From this share of a full machine on, other programs may be the only cause of slow responses. */
+const CROWDING_SHARE = 0.3;
+
+export interface MachineOverload {
+  readonly cores: number;
+  /** The share of the scenario in which no core was idle. */
+  readonly fullShare: number;
+  /** The share of the machine that other programs used. */
+  readonly othersShare: number;
+}
+
+/** Returns undefined unless the machine was full for most of the scenario. */
+export function findOverload(result: ScenarioResult): MachineOverload | undefined {
+  if (result.machineUse === undefined) return undefined;
+  const { cores, busyCores, at } = result.machineUse;
+  const fullShare = busyCores.filter((busy) => busy >= FULL_SHARE * cores).length / (busyCores.length || 1);
+  if (fullShare <= 0.5) return undefined;
+  return { cores, fullShare, othersShare: othersShareOf(result, { fromMs: 0, toMs: at.at(-1) ?? 0 }) };
+}
+
+/** Returns the share of the machine that other programs used, if they left the system too little of it. */
+export function findCrowding(result: ScenarioResult): number | undefined {
+  const share = findOverload(result)?.othersShare;
+  return share !== undefined && share >= CROWDING_SHARE ? share : undefined;
+}
+
 /** Returns the share of the machine's cores that was in use. Returns 0 if unknown. */
 export function busyShareOf({ machineUse }: ScenarioResult, during: Interval): number {
   const busy = machineUse?.busyCores.filter((_, at) => isWithin(machineUse.at[at] ?? -1, during)) ?? [];

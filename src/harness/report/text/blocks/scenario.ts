@@ -41,7 +41,7 @@ import { labelLoad } from '../load-labels.ts';
 import { countInstances } from '../causes/member-format.ts';
 import { describeOutsideServers } from '../causes/outside-servers.ts';
 import { describeSlowRoutes } from '../causes/slow-routes.ts';
-import { describeConditions } from '../figures/run-conditions.ts';
+import { describeConditions, describeCrowding } from '../figures/run-conditions.ts';
 import { briefThresholds } from '../sections/thresholds.ts';
 import { saturationSection } from '../sections/saturation.ts';
 
@@ -76,6 +76,7 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { ...sentences('!', describeLinkCost(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     OPTIONAL_GAP,
     ...briefThresholds(scenario),
+    { ...sentences('!', describeCrowding(scenario), { rank: RANK.cause, keep: 1 }), tone: 'doubtful' },
     sentences('·', describeLeftOut(scenario), { rank: RANK.cause, keep: 1 }),
     verdicts(scenario),
     { ...sentences('!', describeOutsideServers(scenario), { rank: RANK.cause, keep: 2 }), tone: 'doubtful' },

@@ -4,6 +4,9 @@ import { formatDuration } from '../../../../runtime/duration.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import { formatPercent, formatRate, plural, namesInShort } from '../../../../runtime/numbers.ts';
 import { trendOf } from '../../../load/statistics/distributions/mann-kendall.ts';
+import { findCrowding } from '../../../observe/findings/usage.ts';
+import { isAboutFailures } from '../../../result/evidence.ts';
+import { isUnanswered } from '../../../result/parts/subjects.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 
@@ -14,6 +17,17 @@ const MAX_PROBABILITY = 0.05;
 
 export function describeConditions(scenario: ScenarioResult): string[] {
   return [describeFit(scenario), describeElections(scenario), describeRise(scenario)].filter((text) => text !== undefined);
+}
+
+/** Names other programs beside a threshold that slow responses may have failed. The page always names an overloaded machine. */
+export function describeCrowding(scenario: ScenarioResult): string[] {
+  const hasTimeouts = scenario.failures?.some((each) => isUnanswered([each])) === true;
+  const mayBeCause = scenario.thresholds.some((each) => !each.passed && (hasTimeouts || !isAboutFailures(each)));
+  const share = mayBeCause ? findCrowding(scenario) : undefined;
+  if (share === undefined) return [];
+  return [
+    `other programs used ${formatPercent(share)} of the machine, so the times may be too high. Run again on an idle machine`,
+  ];
 }
 
 function describeFit({ machineFit }: ScenarioResult): string | undefined {
