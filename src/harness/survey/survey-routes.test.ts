@@ -105,7 +105,7 @@ describe('the rounds for rare routes', () => {
     ['quick rounds', record, 1, 100, 60],
     ['rounds of 1 s', withRare(1), 1, 1_000, 45],
     ['rounds of 5 s', record, 1, 5_000, 20],
-    ['60 routes and rounds of 10 s', record, 60, 10_000, 15],
+    ['60 routes and rounds of 40 s', record, 60, 40_000, 15],
     ['61 routes', record, 61, 100, 0],
     ['no rare route', record, 0, 100, 0],
     ['a route of the warm-up', withRare(0), 1, 100, 0],
