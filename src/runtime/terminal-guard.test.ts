@@ -39,7 +39,7 @@ function openTerminal({ isOutputPiped = false } = {}) {
   const written = { terminal: '', pipe: '' };
   const open = (to) => ({ isTTY: to === 'terminal', write: (chunk) => void (written[to] += chunk) });
   const streams = { stdout: open(isOutputPiped ? 'pipe' : 'terminal'), stderr: open('terminal') };
-  guardTerminal(streams);
+  guardTerminal(streams.stdout, streams.stderr);
   return { ...streams, written, lines: () => written.terminal.split('\n').map((line) => line.split(CLEAR_LINE).at(-1)) };
 }
 

@@ -36,7 +36,7 @@ function withoutControls(text: string): string {
  * standard error only: standard output may be a file that needs the secrets, such as a manifest.
  * A progress line is erased before any other text, which would otherwise continue that line.
  */
-export function guardTerminal({ stdout, stderr }: Record<'stdout' | 'stderr', NodeJS.WriteStream> = process): void {
+export function guardTerminal(stdout: NodeJS.WriteStream = process.stdout, stderr: NodeJS.WriteStream = process.stderr): void {
   const writeError = stderr.write.bind(stderr);
   let isProgressShown = false;
   const makeRoom = (text: string): void => {
