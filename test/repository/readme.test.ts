@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { ROOT, readRepositoryFile } from './testing/pages.ts';
 import { renderScreen } from '../../src/harness/report/text/screen.ts';
 import { surveyedRun } from '../../src/harness/report/page/testing/surveyed-run.ts';
-import { renderSummary } from '../../src/harness/report/text/summary.ts';
 import { readRun } from '../../src/harness/result/storage/files.ts';
 
 const readme = readRepositoryFile('README.md');
@@ -33,9 +32,9 @@ test("the README's partition has only lines of the screen of results/baseline", 
   expect(screen.split('\n')).toEqual(expect.arrayContaining(shownAfter('bench').trim().split('\n').slice(1)));
 });
 
-test("the README's survey has the table and the headline of `report`", () => {
-  for (const text of [shownAfter('survey'), renderSummary(surveyedRun(3), OPTIONS)]) {
-    expect(text).toMatch(/survey: one request alone +time +CPU +queries +repeats/);
+test("the README's survey has the table and the headline of the screen", () => {
+  for (const text of [shownAfter('survey'), renderScreen(surveyedRun(3), OPTIONS)]) {
+    expect(text).toMatch(/count .*failed +p50 +p95 .*alone .*queries +repeats/);
     expect(text).toMatch(/▸ N\+1 query in GET \S+: \d+ times/);
   }
 });
