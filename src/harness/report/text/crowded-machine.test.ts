@@ -8,7 +8,7 @@ import { renderScreen } from './screen.ts';
 const FAILURES = { metric: 'operations_failed', threshold: 'rate<0.01', observed: 0.1, passed: false };
 const SPEED = { metric: 'response_time', threshold: 'p(95)<10', observed: 90, passed: false };
 
-/** Of two cores, the run's generator uses `ownCores`. Its route takes `aloneMs`. */
+/** Makes a run on two cores, whose generator uses `ownCores`, and whose route takes `aloneMs` without load. */
 function makeRun({ busyCores = 2, ownCores = 0.4, aloneMs = 20, code = 'HTTP_500', thresholds = [] } = {}) {
   const run = surveyedRun(1);
   const [scenario] = run.scenarios;
