@@ -153,3 +153,14 @@ test.for(['own', 'internal'])('the time of an %s span is without its children', 
   });
   expect(slownessOf(groupsOf(steps, [kind])[0], evidence).takes).toBe('60.0ms');
 });
+
+test.for([
+  { name: 'a pool that grows on a busy machine', result: busy.result },
+  { name: 'a pool that grows on an idle machine', takes: '101ms' },
+  { name: 'every second request on a busy machine', served: 10, result: busy.result, takes: '101ms' },
+  { name: 'a pool that waits far beyond the noise', lengths: [900, 900, 900], result: useMachine(0.6), takes: '900ms' },
+])('slow connections of $name', ({ lengths = [65, 90, 101, 140, 281], served = 120, result, takes }) => {
+  const spans = [...stepsOf('connect', lengths), ...repeat(served, (at) => stepAt('own', 80 * at, 80 * at + 5))];
+  const [found] = slowStep.detect(makeEvidence({ steps: [stepAt('connect', 0, lengths[2])], spans, result }));
+  expect(found?.sentence.match(/\d+ms/)[0]).toBe(takes);
+});

@@ -46,7 +46,8 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
   const spans = spansOf(group, evidence);
   const lengths = spans.map(({ ms }) => ms);
   const [fastestMs, medianMs] = [quantileOf(lengths, 0), quantileOf(lengths, 0.5)];
-  const isSteady = fastestMs >= UNMISTAKABLE_MS || (fastestMs >= UNMISTAKABLE_MS / 2 && medianMs <= 3 * fastestMs);
+  const isNeverQuick = fastestMs >= UNMISTAKABLE_MS || (fastestMs >= UNMISTAKABLE_MS / 2 && medianMs <= 3 * fastestMs);
+  const isSteady = isNeverQuick && !isPoolGrowing(spans, group, evidence);
   const isAlways =
     lengths.length >= MIN_OBSERVATIONS && (isCalm(service, evidence) ? fastestMs >= MIN_MS / 2 && medianMs >= MIN_MS : isSteady);
   const isVerySlow = Math.min(medianMs, costOf(steps, sample)) >= VERY_SLOW_MS;
@@ -96,6 +97,16 @@ function cpuOfCallMs({ name, worst: { call }, steps }: Group, { result, activity
   const busy = unionOf(all);
   const cores = sum(membersOf(result, call.to), (member) => meanOf(member, 'cpu', [sample.during]));
   return share < 0.5 || call.kind !== 'statement' ? 0 : (share * cores * totalMs(busy)) / own.length;
+}
+
+/**
+ * Whether fewer than half of the service's requests opened a connection. A pool opens one when all others are in use, and a busy
+ * machine brings that about by its stalls. All such spans are then slow, even if connecting is quick at other times.
+ */
+function isPoolGrowing(spans: readonly TimedSpan[], { service, worst }: Group, { activity, sample }: Evidence): boolean {
+  if (worst.kind !== 'connect') return false;
+  const served = activity.executions({ service, kind: 'own' }).filter((each) => overlapMs(each, sample.during) > 0);
+  return spans.length < served.length / 2;
 }
 
 function isCalm(service: string, { result, sample: { during } }: Evidence): boolean {
