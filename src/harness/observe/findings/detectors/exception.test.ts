@@ -134,3 +134,12 @@ test.for([
   const subjects = detect({ count: 10, logs }).map(({ subject }) => subject);
   expect(subjects).toEqual(named === undefined ? [] : [expect.stringContaining(named)]);
 });
+
+test.for([
+  [4, `exist\`: ${FAILED}`, true],
+  [30, `exist\`, which may be why ${FAILED}`, false],
+])('whether a missing table that is logged %i times explains four failures', ([count, ending, explainsFailures]) => {
+  expect(detect({ logs: [missing('job', count)] })).toMatchObject([
+    { sentence: expect.stringContaining(ending), explainsFailures },
+  ]);
+});

@@ -97,18 +97,20 @@ function fromLogs(evidence: Evidence): Detection[] {
   const best = matching ?? findMissingTable(errors, failures);
   if (best === undefined) return [];
   const { member, pattern, count } = best;
-  const relation = matching === undefined ? '' : ', about once for each such failure';
+  // Only a matching count ties the error to the requests. A timer may miss a table while they fail for another reason.
+  const isCause = matching !== undefined;
+  const relation = isCause ? ', about once for each such failure' : ', which differs from the number of failures';
   return [
     {
       service: member,
       metIn: serviceOf(member),
       subject: pattern,
-      sentence: `${named(member)} logs ${named(pattern)}: ${failureWords(evidence)}`,
+      sentence: `${named(member)} logs ${named(pattern)}${isCause ? ':' : ', which may be why'} ${failureWords(evidence)}`,
       evidence: [`It logged that ${plural(count, 'time')}${relation}. No span recorded an exception.`],
       steps: [],
       link: { to: 'log', member },
       ...adviseOnMissingTable(pattern, evidence),
-      explainsFailures: true,
+      explainsFailures: isCause,
     },
   ];
 }
