@@ -1,7 +1,7 @@
 // Compares two results. Differences in time are only reported. Only wrong responses and exact counts, such as messages, can fail the comparison.
 
 import { formatPercent } from '../../../runtime/numbers.ts';
-import { findCrowding } from '../../observe/findings/usage.ts';
+import { findCrowding, findSurveyCrowding } from '../../observe/findings/usage.ts';
 import {
   COMPARISON_VERSION,
   type Comparison,
@@ -97,7 +97,7 @@ function describeCrowding(pairs: readonly Paired<ScenarioResult>[]): string[] {
   const { both } = splitPairs(pairs);
   const sides = { BASE: both.map(([base]) => base), HEAD: both.map(([, head]) => head) };
   return Object.entries(sides).flatMap(([side, scenarios]) => {
-    const shares = scenarios.flatMap((each) => findCrowding(each) ?? []);
+    const shares = scenarios.flatMap((each) => findCrowding(each) ?? findSurveyCrowding(each) ?? []);
     if (shares.length === 0) return [];
     return `Other programs used ${formatPercent(Math.max(...shares))} of the machine during ${side}, so its times may be too high.`;
   });

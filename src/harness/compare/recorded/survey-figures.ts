@@ -1,7 +1,7 @@
 // Compares what one request of each route costs when it is alone. Unlike the times of a load, this does not depend on the rate.
 
 import { routeKey } from '../../observe/calls/call.ts';
-import { findCrowding } from '../../observe/findings/usage.ts';
+import { findSurveyCrowding } from '../../observe/findings/usage.ts';
 import type { Quantity, SurveyComparison } from '../../result/documents/comparison.ts';
 import type { RouteFigures } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
@@ -47,8 +47,8 @@ export function compareSurveys(
 
 /** Whether other programs crowded the slower run. Its requests then waited for a core, which the yardstick does not show. */
 function mayBeCrowding(verdict: SurveyComparison['verdict'], base: ScenarioResult, head: ScenarioResult): boolean {
-  if (verdict === 'slower') return findCrowding(head) !== undefined;
-  return verdict === 'faster' && findCrowding(base) !== undefined;
+  if (verdict === 'slower') return findSurveyCrowding(head) !== undefined;
+  return verdict === 'faster' && findSurveyCrowding(base) !== undefined;
 }
 
 function listTimes({ timeMs, cpuMs = {}, computing = [] }: RouteFigures): Map<string, AloneTime> {

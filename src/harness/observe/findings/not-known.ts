@@ -10,7 +10,7 @@ import { SERVER_ERROR } from './detectors/exception.ts';
 import { isReached } from './reach.ts';
 import type { Step } from './samples.ts';
 import { isDisturbed } from '../../result/parts/subjects.ts';
-import { isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
+import { CROWDING_SHARE, isStarved, isStrained, meanOf, membersOf, othersShareOf } from './usage.ts';
 import { canProfile, failureWords, named, percent, time, whereWords } from './format.ts';
 
 type Question = Pick<OpenQuestion, 'sentence' | 'wouldTell'> & { readonly waiting?: WaitingRoute };
@@ -83,7 +83,7 @@ function aboutTime(left: Evidence): Question[] {
   const others = othersShareOf(result, sample.during);
   const hasWaited = (result.memberResources ?? []).some((member) => isStarved(member, steps));
   const machine =
-    others >= 0.3 && (hasWaited || !isBeyondNoise(steps, left))
+    others >= CROWDING_SHARE && (hasWaited || !isBeyondNoise(steps, left))
       ? `Other programs used ${percent(others)} of the machine, which may be the only cause. To find out, run again on an idle machine.`
       : undefined;
   return [

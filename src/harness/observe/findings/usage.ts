@@ -50,8 +50,8 @@ export function othersShareOf(result: ScenarioResult, during: Interval): number 
 
 /** The machine counts as full in an interval if this share of its cores was in use. */
 const FULL_SHARE = 0.95;
-/** From this share of a full machine on, other programs may be the only cause of slow responses. */
-const CROWDING_SHARE = 0.3;
+/** From this share of the machine on, other programs may be the only cause of slow responses. */
+export const CROWDING_SHARE = 0.3;
 
 export interface MachineOverload {
   readonly cores: number;
@@ -74,6 +74,12 @@ export function findOverload(result: ScenarioResult): MachineOverload | undefine
 export function findCrowding(result: ScenarioResult): number | undefined {
   const share = findOverload(result)?.othersShare;
   return share !== undefined && share >= CROWDING_SHARE ? share : undefined;
+}
+
+/** Is like `findCrowding`, for the pass in which the survey's times were measured. */
+export function findSurveyCrowding(result: ScenarioResult): number | undefined {
+  const ownSystem = result.survey?.ownSystem;
+  return ownSystem === undefined ? findCrowding(result) : ownSystem.othersShare;
 }
 
 /** Returns the share of the machine's cores that was in use. Returns 0 if unknown. */

@@ -2,6 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { compareRuns } from '../../compare/recorded/compare.ts';
+import { describeSurveyPass } from '../../run/observers/survey-pass.ts';
 import { surveyedRun } from '../page/testing/surveyed-run.ts';
 import { renderScreen } from './screen.ts';
 
@@ -47,4 +48,19 @@ test.for([
   const { survey, onTimes } = compareRuns(makeRun(base), makeRun(head));
   expect(survey.find(({ figure }) => figure === 'time alone').verdict).toBe(verdict);
   expect(onTimes.match(/(?<=of the machine during )\w+/g) ?? []).toEqual(crowded);
+});
+
+function makeTwoPasses(survey, timed) {
+  const run = makeRun(timed);
+  Object.assign(run.scenarios[0], describeSurveyPass({ result: makeRun(survey).scenarios[0] }));
+  return run;
+}
+
+test.for([
+  ['the survey', {}, IDLE, 'inconclusive'],
+  ['the timed pass', IDLE, {}, 'slower'],
+])('whether a request alone is slower if other programs have crowded only %s', ([, ofSurvey, ofTimedPass, verdict]) => {
+  const { survey, onTimes } = compareRuns(makeTwoPasses(IDLE, IDLE), makeTwoPasses({ ...ofSurvey, aloneMs: 400 }, ofTimedPass));
+  expect(survey.find(({ figure }) => figure === 'time alone').verdict).toBe(verdict);
+  expect(onTimes).toContain('of the machine during HEAD');
 });

@@ -89,6 +89,10 @@ export const surveyResult = z.strictObject({
       loadMs: ms.describe('Duration of the short load that followed the single requests'),
       requests: count.describe('Requests of that load. The totals in `calls` are theirs'),
       folder: z.string().describe("Folder of that system's logs, relative to run.json"),
+      othersShare: z
+        .number()
+        .optional()
+        .describe('The share of the machine that other programs used in that load. Absent unless they left too little of it'),
       problem: z.string().optional().describe('Why that pass did not end as planned, such as a service that exited'),
     })
     .optional()

@@ -1,6 +1,7 @@
 // Gives the timed pass the calls that the survey has read on a system of its own.
 
 import { join } from 'node:path';
+import { findCrowding } from '../../observe/findings/usage.ts';
 import type { ReceivedSpan } from '../../observe/traces/received-span.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { blamesSystem } from '../../verdict/blame.ts';
@@ -39,10 +40,12 @@ export function describeSurveyPass({
 }: SurveyPass): Pick<ScenarioResult, 'calls' | 'ledger' | 'survey' | 'passFailures' | 'outside'> {
   const { name, calls, ledger, survey = { durationMs: 0, rounds: 0, routes: [] }, durationMs, requests, totals } = result;
   const { problem, failures } = judgeSurveyPass(result);
+  const othersShare = findCrowding(result);
   const ownSystem = {
     loadMs: durationMs,
     requests: requests?.[0]?.count ?? totals.started,
     folder: join(SURVEY_FOLDER, name),
+    ...(othersShare !== undefined && { othersShare }),
     ...(problem !== undefined && { problem }),
   };
   return {

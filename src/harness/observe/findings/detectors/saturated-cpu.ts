@@ -8,7 +8,7 @@ import { type Detection, type Detector, type Evidence, languageOf, MIN_MS, matte
 import { holderOf } from '../queues.ts';
 import type { Step } from '../samples.ts';
 import { isStore } from '../service-names.ts';
-import { isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
+import { CROWDING_SHARE, isStrained, meanOf, membersOf, othersShareOf, readingsOf } from '../usage.ts';
 import { hotFunction, named, percent, profileOf, time } from '../format.ts';
 import { computingRoute } from './computing-route.ts';
 
@@ -53,7 +53,7 @@ function detectionOf(member: MemberResources, evidence: Evidence): Detection[] {
         ...(limit !== undefined && requestMs > 0 ? [`A request costs it ${time(requestMs)} of CPU.`] : []),
         hot.evidence,
         ...(mayBeCollecting ? ['It does not report the CPU time of its garbage collector, which may be the cause.'] : []),
-        ...(others > 0.3 ? [`Other programs used ${percent(others)} of the machine, which made it worse.`] : []),
+        ...(others > CROWDING_SHARE ? [`Other programs used ${percent(others)} of the machine, which made it worse.`] : []),
       ],
       steps,
       link:
