@@ -84,7 +84,8 @@ test("the threshold on calls fails by the survey's count", { tags: 'nightly' }, 
 });
 
 test('a route that fails only in the survey is no pass', { tags: 'nightly' }, async () => {
-  const { out } = await run(96, [], { FAILS_FIRST: '/one' });
+  const { out, err } = await run(96, [], { FAILS_FIRST: '/one' });
+  expect(err).toContain('windtunnel: GET /one always failed, so the survey is repeated without profilers');
   expect(out.replaceAll(/\s+/g, ' ')).toContain('GET /one worked under load, but always failed in the survey');
 });
 

@@ -54,7 +54,7 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   options: SurveyOptions,
   survey: (options: SurveyOptions) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { profilerGuard: guard, signal } = options;
+  const { profilerGuard: guard, signal, onNote = printNoteOnce } = options;
   if (guard === undefined) return survey(options);
   const first = await attempt(guard, options, survey);
   const causes = listRetryCauses(first);
@@ -65,7 +65,7 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   const [cause] = causes;
   const folder = join(options.folder, name);
   const firstFolder = `${folder}.with-profilers`;
-  options.onStep(`${cause}, so the survey is repeated without profilers`, 'surveying');
+  onNote(`${cause}, so the survey is repeated without profilers`);
   await rename(folder, firstFolder);
   guard.refusal = `with profilers, ${cause}, so the survey was repeated without them. Set WINDTUNNEL_PROFILES=off to skip the first attempt`;
   const second = await attempt(guard, { ...options, startedSystem: undefined, onSurvey: () => {} }, survey);
