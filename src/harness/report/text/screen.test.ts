@@ -361,6 +361,15 @@ describe('URLs that always fail', () => {
     expect(screenAfter('401').match(/.*401/g)).toEqual(['    - all 8 requests of GET /0 failed: HTTP_401']);
   });
 
+  test('are not all blamed on the most frequent of several errors', () => {
+    const loads = [{ load: 'web', ok: 0, ended: 10, failed: 10, dropped: 0, okPerSecond: 0 }];
+    const failures = [
+      { ...failure(0), load: 'web', code: 'HTTP_500', count: 7 },
+      { ...failure(0), load: 'web', code: 'deadline-exceeded', count: 3 },
+    ];
+    expect(screenOf(httpRun({ loads, failures }))).toMatch(/all 10 operations .*failed, most often with HTTP_500/);
+  });
+
   test('keep a different error of the survey', () => {
     expect(screenAfter('500')).toContain('GET /0: in the survey, every request failed (HTTP_500)');
   });

@@ -7,7 +7,7 @@ import type { Reason, ReasonOf } from '../../../result/parts/reasons.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { parseExpression, parseMetric, percentileWarning } from '../../../scenario/thresholds.ts';
 import { isWarning, reasonsFor } from '../../../verdict/decide.ts';
-import { mostFrequentFailure } from '../figures/failures.ts';
+import { failureRows, mostFrequentFailure } from '../figures/failures.ts';
 import { noSuccessWords } from '../figures/loads-table.ts';
 import { formatCount } from '../../../../runtime/numbers.ts';
 import { observedText, labelThresholds, warmUpWarning } from './threshold-table.ts';
@@ -121,7 +121,8 @@ function describeLoad(reason: ReasonOf<'cut-off'>, scenario: ScenarioResult): st
   if (reason.kind === 'out-of-rows')
     return `${theLoad(load, scenario)} ended early, after ${formatCount(ended)} iterations: its rows of data ran out at ${formatDuration(rowsRanOutAtMs)}. Add rows, or reuse them with order: 'in-turn'`;
   const why = mostFrequentFailure(scenario, load);
-  return `${noSuccessWords(result, scenario)}${why === undefined ? '' : `: ${why}`}`;
+  const codes = new Set(failureRows(scenario).flatMap((row) => (row.load === load ? row.code : [])));
+  return `${noSuccessWords(result, scenario)}${why === undefined ? '' : `${codes.size > 1 ? ', most often with' : ':'} ${why}`}`;
 }
 
 function describeBreakdown({ statusReason = 'no reason given', invalid }: ScenarioResult): string | undefined {
