@@ -2,6 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
 import type { Run, ScenarioResult } from '../../result/schema.ts';
 import { sampleRun } from '../../result/testing/sample-run.ts';
+import { surveyedRun } from '../page/testing/surveyed-run.ts';
 import { exitOf } from './verdict/exit.ts';
 import { nextSteps } from './verdict/next-steps.ts';
 import { renderSummary } from './summary.ts';
@@ -251,4 +252,11 @@ test('a run that was killed says so, with its notes, and its faults are not judg
   expect(text).toContain('UNFINISHED  the run was killed');
   expect(text).toContain('- the log of n1 was cut');
   expect(text).toMatch(/\? crash of n1, .*not judged/);
+});
+
+test('the mark for few responses is explained once, although several tables have it', () => {
+  const run = surveyedRun(1);
+  for (const row of run.scenarios[0].requests) row.timed = 12;
+  for (const cell of run.scenarios[0].statistics) cell.count = 12;
+  expect(summaryOf(run, 300).match(/fewer than 10 responses were slower/g)).toHaveLength(1);
 });

@@ -32,6 +32,8 @@ import { describeSetting, totalSection } from '../sections/totals.ts';
 import { figureBlocks } from './figures.ts';
 import { surveyTable } from './survey.ts';
 import { callSentences } from '../causes/call-lines.ts';
+import { hasMark } from '../figures/figure-table.ts';
+import { FEW_MARK } from '../figures/headline.ts';
 import { describeSlowRoutes } from '../causes/slow-routes.ts';
 
 const MAX_ERROR_CODES = 20;
@@ -46,6 +48,7 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
   const toParagraph = (sentence: string): Block => paragraph(quote(sentence));
   // Results of older versions have no table of requests, so their routes are in the table of latencies.
   const latencies = groupsOf(scenario).filter(({ group }) => group !== 'request' || requests === undefined);
+  const figures = requests === undefined ? undefined : requestFigures(scenario);
   const parts: (Block | Block[])[] = [
     [toParagraph(description), describeSetting(scenario)],
     memberAlarms(scenario),
@@ -54,14 +57,14 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
     thresholdSection(scenario),
     checkSection(scenario, folder, width),
     section('checks and metrics of flows', [ownFigureList(scenario)]),
-    section(`${subjectNoun(scenario)}s`, requests === undefined ? [] : figureBlocks(scenario, [requestFigures(scenario)])),
+    section(`${subjectNoun(scenario)}s`, figures === undefined ? [] : figureBlocks(scenario, [figures])),
     { ...surveyTable(survey), indent: 2 },
     sentenceList('·', [...describeSlowRoutes(scenario), ...callSentences(scenario)]),
     { ...growthTable(dataGrowth), indent: 2 },
     survey?.suite ? describeSuite(survey).map(toParagraph) : totalSection(scenario),
     loadsTable(scenario),
     saturationSection(scenario),
-    latencySection(latencies, width),
+    latencySection(latencies, width, figures !== undefined && hasMark(figures.table, FEW_MARK)),
     otherNamesHint(scenario).map(toParagraph),
     networkSection(scenario),
     diskSection(scenario),

@@ -64,6 +64,22 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
   ];
 }
 
+/** Leaves out the total of one method, such as 'all GET', where it has the figures of all requests. */
+export function omitRepeatedTotals(comparison: Comparison): Comparison {
+  const { measurements, requests = [] } = comparison;
+  return {
+    ...comparison,
+    measurements: keepDistinct(measurements, ({ name, base, head }) => [name, base?.value, head?.value].join()),
+    requests: keepDistinct(requests, ({ scenario, quantity, base, head }) => [scenario, quantity, base, head].join()),
+  };
+}
+
+function keepDistinct<Row extends Measurement | RequestComparison>(rows: readonly Row[], figuresOf: (row: Row) => string): Row[] {
+  const labelOf = ({ row = '', label = row }: Row): string => label;
+  const ofAll = new Set(rows.filter((row) => labelOf(row) === 'all').map(figuresOf));
+  return rows.filter((row) => !/^all [A-Z]+$/.test(labelOf(row)) || !ofAll.has(figuresOf(row)));
+}
+
 /** Returns the change that a comparison begins with: a count that rose, or else the largest, even if it is inconclusive. */
 export function findLeadingChange<Each extends Change>(changes: readonly Each[], counts: readonly Each[]): Each | undefined {
   return (

@@ -138,9 +138,9 @@ test.each([
 
 test('loads of one fixed request each have their own queries', () => {
   const names = ['orders', 'price'];
-  const withFixedLoads = (queries: number): Run => {
+  const withFixedLoads = (queries: number, ms = 10): Run => {
     const run = runWith();
-    const { cell, row } = measured('GET', 10);
+    const { cell, row } = measured('GET', ms);
     const total = { ...row, count: 800, load: undefined };
     const loads = Object.fromEntries(names.map((name) => [name, { workload: { method: 'GET', url: `/${name}` } }]));
     const routes = [
@@ -166,6 +166,8 @@ test('loads of one fixed request each have their own queries', () => {
   expect(renderComparison(compareRuns(withFixedLoads(1), withFixedLoads(1)), { ...TERMINAL, all: true })).toMatch(
     /^ {2}all requests p50 [^]*^ {2}all GET requests p50 /m,
   );
+  const slower = renderComparison(compareRuns(withFixedLoads(1), withFixedLoads(1, 100)), TERMINAL);
+  expect(new Set(slower.match(/all (GET )?requests/g))).toEqual(new Set(['all requests']));
 });
 
 test('one query fewer is an improvement', () => {

@@ -12,8 +12,8 @@ import { labelLoad, type LoadContext } from '../load-labels.ts';
 const NOTE = 'times are of successes only, and exclude the warm-up unless a row says warmup';
 const LOWER_BOUND = '≥ marks a lower bound, because dropped requests would have waited longer';
 
-export function noteOf(groups: readonly Group[]): string {
-  const hasFew = groups.some(({ statistics }) => restsOnFewSamples(countOf(statistics), 'p99'));
+export function noteOf(groups: readonly Group[], isFewExplained: boolean): string {
+  const hasFew = !isFewExplained && groups.some(({ statistics }) => restsOnFewSamples(countOf(statistics), 'p99'));
   const hasBound = groups.some(({ isLowerBound }) => isLowerBound);
   return [NOTE, ...(hasFew ? [FEW_LEGEND] : []), ...(hasBound ? [LOWER_BOUND] : [])].join('; ');
 }

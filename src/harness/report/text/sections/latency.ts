@@ -15,8 +15,11 @@ const SHORTEST_LABEL = 'baseline'.length;
 
 const TIME_NAMES: Readonly<Record<Time, string>> = { responseTime: 'response time', serviceTime: 'service time' };
 
-/** @param width of the terminal. If the two times do not fit side by side, each gets a table. */
-export function latencySection(groups: readonly Group[], width = Infinity): Section {
+/**
+ * @param width of the terminal. If the two times do not fit side by side, each gets a table.
+ * @param isFewExplained whether a table above has the legend of the mark for few responses
+ */
+export function latencySection(groups: readonly Group[], width = Infinity, isFewExplained = false): Section {
   if (groups.length === 0) return section('latency', []);
   const longestLabel = Math.max(SHORTEST_LABEL, ...groups.map(({ label }) => label.length));
   const tables =
@@ -27,7 +30,7 @@ export function latencySection(groups: readonly Group[], width = Infinity): Sect
           GAP,
           timeTable(TIME_NAMES.serviceTime, ['serviceTime'], groups, width),
         ];
-  return section('latency', [...tables, paragraph(noteOf(groups), { tone: 'faint' })], { titleIn: 'table' });
+  return section('latency', [...tables, paragraph(noteOf(groups, isFewExplained), { tone: 'faint' })], { titleIn: 'table' });
 }
 
 function timeTable(title: string, times: readonly Time[], groups: readonly Group[], width: number): Table {
