@@ -1,7 +1,7 @@
 // Joins the lines of a log into entries: an error and its stack trace form one entry.
 
 import { unstamped } from '../../systems/members/log-time.ts';
-import { type Trouble, troubleIn, withoutColours } from './trouble.ts';
+import { beginsEntry, type Trouble, troubleIn, withoutColours } from './trouble.ts';
 
 export interface LogEntry extends Trouble {
   readonly wallMs: number;
@@ -14,6 +14,8 @@ const CONTINUES = /^(?:\s|[}\]]$|Caused by: |goroutine \d+ \[)/;
 const TRACEBACK = 'Traceback (most recent call last):';
 /** Stack lines that are logged within this time after an error belong to the same entry. */
 const TOGETHER_MS = 100;
+/** The lines of an exception's message are written at once, so they arrive within this time. */
+const ONE_WRITE_MS = 10;
 
 const maskDigits = (text: string): string => text.replaceAll(/\d/g, '0');
 
@@ -23,6 +25,8 @@ export class EntryReader {
   #isInTraceback = false;
   /** The text before the open traceback's first line. Some loggers put it before each line, with a new time. */
   #prefix = '';
+  /** The last traceback's message may have further lines until this time, such as SQLAlchemy's query and link. */
+  #messageEndMs = -Infinity;
 
   constructor(onEntry: (entry: LogEntry) => void) {
     this.#onEntry = onEntry;
@@ -44,8 +48,11 @@ export class EntryReader {
       if (CONTINUES.test(text)) return;
       // The last line of a traceback names the exception.
       this.#open = { ...open, level: 'error', message: text };
+      this.#messageEndMs = Date.parse(time) + ONE_WRITE_MS;
       return this.end();
     }
+    if (Date.parse(time) <= this.#messageEndMs && !beginsEntry(text)) return;
+    this.#messageEndMs = -Infinity;
     if (CONTINUES.test(text) && (open !== undefined || /^\s+at /.test(text))) {
       if (open !== undefined && open.lines.length < MAX_LINES) open.lines.push(text);
       // An indented line continues the entry only if it arrives soon after the entry began, because some programs indent every

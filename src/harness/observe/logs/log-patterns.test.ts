@@ -156,6 +156,21 @@ test('a traceback is one entry even if the logger puts its time and level before
   expect(found).toMatchObject([{ pattern: "KeyError: 'sku'", example: lines.join('\n') }]);
 });
 
+test.for([
+  [100, '(Background on this error at: http://sqlalche.me/e/13/f405)', 1],
+  [100, '[SQL: SELECT id FROM jobs\nWHERE failed AND error IS NULL]', 1],
+  [100, '[ERROR] no stock\ncould not reach pricing', 3],
+  [100, 'TypeError: no stock', 2],
+  [200, 'could not reach pricing', 2],
+])('after a traceback at 100 ms, the lines at %i ms %j make %i patterns', async ([atMs, text, count]) => {
+  const traceback = 'Traceback (most recent call last):\n  File "app.py", line 1, in f\nProgrammingError: no such table\n';
+  const found = await patterns([
+    [100, traceback],
+    [atMs, text],
+  ]);
+  expect(found).toHaveLength(count);
+});
+
 test('messages that differ in one word are one pattern, and secrets stay hidden', async () => {
   rememberSecrets(['correct-horse']);
   const names = ['ann', 'bob', 'eve', 'joe'].map((name, at) => [at, `ERROR user ${name} has no cart`] as const);

@@ -55,6 +55,11 @@ export function namesException(line: string): boolean {
   return EXCEPTION.test(line);
 }
 
+/** Whether a line has the form of an entry of its own, and not only words such as 'error'. */
+export function beginsEntry(line: string): boolean {
+  return line.startsWith('{') || LEVEL.test(line.slice(0, HEAD)) || ACCESS.test(line) || namesException(line.slice(0, 4 * HEAD));
+}
+
 /** Recognises an error or warning. Undefined for an ordinary line. If a line names its level, that level decides. */
 export function troubleIn(line: string): Trouble | undefined {
   const record = line.startsWith('{') ? jsonObjectIn(line) : undefined;
