@@ -118,7 +118,7 @@ describe('statements', () => {
       { rate: 4 },
     );
     expect(kinds(result)).toEqual(['n-plus-one']);
-    expect(said(result)).toContain('As a result, `api` has too few workers');
+    expect(said(result)).toContain('As a result of this problem, `api` has too few workers');
   });
 
   test('a cheap loop beside a slow statement is not the cause', () => {

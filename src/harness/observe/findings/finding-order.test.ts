@@ -181,7 +181,7 @@ test.for(
   ]),
 )('%s causes %s: %s', ([, , isSymptom, cause, other]) => {
   const merged = mergeFindings([cause, { ...other, detection: { ...other.detection, subject: 'other' } }]);
-  expect(merged.map(({ evidence }) => evidence)).toEqual(isSymptom ? [['As a result, effect']] : [[], []]);
+  expect(merged.map(({ evidence }) => evidence)).toEqual(isSymptom ? [['As a result of this problem, effect']] : [[], []]);
 });
 
 test.for([

@@ -64,7 +64,7 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
     const [cause, ...others] = causes as [Found, ...Found[]];
     const symptoms = (byRoot.get(cause) ?? [])
       .filter((each) => each !== cause)
-      .map(({ finding }) => `As a result, ${finding.sentence}`);
+      .map(({ finding }) => `As a result of this problem, ${finding.sentence}`);
     const routes = joinRoutes([...causes, ...causes.flatMap((each) => byCause.get(causeKey(each)) ?? [])]);
     const more = others.length === 0 ? undefined : cause.detector.describeGroup?.(others.map(({ detection }) => detection));
     return {

@@ -95,7 +95,7 @@ test('the workers that wait for a lock are a symptom of the lock', () => {
   const workers = places(4);
   const result = diagnosed((request) => request.waitInFront(workers(request.nowMs, 205)).span('cart lock', 205));
   expect(kinds(result)).toEqual(['lock']);
-  expect(said(result)).toContain('As a result, `api` has too few workers');
+  expect(said(result)).toContain('As a result of this problem, `api` has too few workers');
 });
 
 test.each(['nodejs', 'ruby'])('one stall of a process in %s is no slow connection', (language) => {
