@@ -71,10 +71,8 @@ export function fitSize(given: SizeInput, flows: readonly (readonly number[])[],
 export function fitToSurvey(given: SizeInput): LoadFit {
   return {
     surveyTimeoutMs: given.timeoutMs ?? FIRST_TIMEOUT_MS,
-    resize(scenario: ValidScenario, { routes, rounds }: SurveyResult) {
-      const timesMs = routes.flatMap(({ figures, sent }) =>
-        figures === undefined ? [] : Array.from({ length: Math.ceil(sent / Math.max(1, rounds)) }, () => figures.timeMs.min),
-      );
+    resize(scenario: ValidScenario, survey: SurveyResult) {
+      const timesMs = listSingleTimesMs(survey);
       const rate = largestOf(Object.values(scenario.loads).map((load) => Number(load['rate'] ?? 0)));
       // These times include those of the links. So the rate stays, unless a server with one thread could not keep up.
       const keepsUp = (given.ratePerSecond ?? given.vus) !== undefined || rate * sum(timesMs) <= 1_000;
@@ -83,6 +81,13 @@ export function fitToSurvey(given: SizeInput): LoadFit {
       return { scenario: withOverrides(keepsUp ? scenario : staggerLoads(scenario, size.ratePerSecond ?? rate), size), note };
     },
   };
+}
+
+/** Returns the time of each request in one iteration of all loads, on the idle system. */
+export function listSingleTimesMs({ routes, rounds }: SurveyResult): number[] {
+  return routes.flatMap(({ figures, sent }) =>
+    figures === undefined ? [] : Array.from({ length: Math.ceil(sent / Math.max(1, rounds)) }, () => figures.timeMs.min),
+  );
 }
 
 /** Without this, the requests of all loads would arrive at the same instant, and wait for each other. */

@@ -2,15 +2,18 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { medianOf } from '../../../runtime/median.ts';
+import { plural } from '../../../runtime/numbers.ts';
+import { perSecond } from '../../load/statistics/rates.ts';
 import { growsThroughout } from '../../observe/ledger/job-waits.ts';
 import { classifyInvalid, describeUnproven } from '../../result/evidence.ts';
 import { whyWorkUnknown } from './background-work.ts';
+import { within } from './call-lists.ts';
 import { judgeCallerExit } from './caller-exits.ts';
 import { isFailedRestart } from './detectors/dies.ts';
 import type { RowEvidence } from './evidence.ts';
 import { bytesOnLink } from './run-evidence.ts';
 import { observeLink } from './link-use.ts';
-import { countCalls, describeFailures, failuresAmong } from './operations.ts';
+import { countCalls, describeFailures, failuresAmong, type Operation } from './operations.ts';
 import { hasLink, isOutage } from './rows.ts';
 
 /** Time after the recovery for which the load must have gone on. */
@@ -54,7 +57,8 @@ export function whyMismeasured({ result, giveUpMs }: RowEvidence): string | unde
 }
 
 /** Returns why the system was not working properly when the fault began, or undefined. A longer warm-up may help. */
-export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | undefined {
+export function whyCold(evidence: RowEvidence): string | undefined {
+  const { operations, warmupMs, fault } = evidence;
   const sick = operations.find(
     ({ before, isStep }) => !isStep && countCalls(before).failed > Math.max(1, UNHEALTHY * before.length),
   );
@@ -68,15 +72,26 @@ export function whyCold({ operations, warmupMs, fault }: RowEvidence): string | 
     return early.length >= MIN_EARLY_CALLS && before.length < early.length / 2;
   });
   return (
-    slow && `\`${slow.name}\` did not keep up after a warm-up of ${formatDuration(warmupMs)}: lower --rate, or raise --warmup`
+    slow &&
+    `\`${slow.name}\` did not keep up with ${describeRate(slow, evidence)} after a warm-up of ${formatDuration(warmupMs)}: lower --rate, or raise --warmup`
   );
 }
 
 /** A queue that grows before the fault makes requests fail sooner or later, so their failures say nothing about the recovery. */
-function whyOverloaded({ operations, assertions }: RowEvidence): string | undefined {
+function whyOverloaded(evidence: RowEvidence): string | undefined {
+  const { operations, assertions } = evidence;
   if ([...operations, ...assertions].every(({ late }) => failuresAmong(late).length === 0)) return undefined;
   const queueing = operations.find(({ before }) => growsThroughout(before.map(({ tookMs }) => tookMs)));
-  return queueing && `\`${queueing.name}\` got steadily slower even before the fault, so the load is too high: lower --rate`;
+  return (
+    queueing &&
+    `\`${queueing.name}\` got steadily slower even before the fault, so the load of ${describeRate(queueing, evidence)} is too high: lower --rate`
+  );
+}
+
+/** Names the rate at which an operation was sent before the fault, so that the user can choose a lower one. */
+function describeRate({ calls }: Operation, { warmupMs, fault }: RowEvidence): string {
+  const sent = within(calls, [warmupMs, fault.startMs]).length;
+  return `about ${plural(Math.max(1, Math.round(perSecond(sent, fault.startMs - warmupMs))), 'request')} a second`;
 }
 
 /** Returns why nothing that the run watched can speak for the row's link, or undefined. */

@@ -9,6 +9,7 @@ import type { Member } from '../../systems/running-system.ts';
 import { GUESSED_FRONT } from '../../systems/system-kind.ts';
 import { findJobs } from './jobs.ts';
 import { chooseLeftOut, type LeftOut } from './left-out.ts';
+import { type LoweredRate, lowerRate } from './load/lower-rate.ts';
 import { describeHealthyFailures, mostlyFails } from './operations.ts';
 import { hasReport, type Played, type PlayOutcome } from './player.ts';
 import type { ResilienceSession } from './session.ts';
@@ -16,7 +17,15 @@ import { mayBeStarting, timeUntilWorking } from './start-time.ts';
 import { readSurvey, type Survey, surveyProblem, type SurveyRun } from './survey.ts';
 import { type LoadWindow, surveyVariant } from './variant.ts';
 
-export type Surveyed = { readonly folder: string | undefined; readonly notes: readonly string[]; readonly runs: number } &
+interface SurveyAttempts {
+  readonly folder: string | undefined;
+  readonly notes: readonly string[];
+  readonly runs: number;
+  /** Present if the load of the last run was too high. */
+  readonly lowered?: LoweredRate | undefined;
+}
+
+export type Surveyed = SurveyAttempts &
   /** `leftOut` is present if the system may be healthy without some operations. */
   (
     | { readonly problem: string; readonly leftOut?: LeftOut | undefined }
@@ -46,13 +55,31 @@ export function playHealthy(
   return session.play({ ...variant, backgroundWork: { ...variant.backgroundWork, effects } }, folder, window.durationMs);
 }
 
-/** The single requests follow the load, which thus has a route for each slug. If they find slugs, the survey is taken again. */
-export async function takeFirstSurvey(
-  given: ResilienceSession,
+interface SurveyedSession {
+  readonly session: ResilienceSession;
+  readonly surveyed: Surveyed;
+}
+
+/** Takes the survey, and repeats it if the single requests, which follow its load, call for another load. */
+export async function takeFirstSurvey(given: ResilienceSession, members: readonly Member[]): Promise<SurveyedSession> {
+  const first = { session: given, surveyed: await takeSurvey(given, members) };
+  return repeatWithSlugs(await repeatAtLowerRate(first, members), members);
+}
+
+async function repeatAtLowerRate(earlier: SurveyedSession, members: readonly Member[]): Promise<SurveyedSession> {
+  const { lowered, notes } = earlier.surveyed;
+  if (lowered === undefined || earlier.session.signal.aborted) return earlier;
+  const session = { ...earlier.session, target: lowered.target };
+  session.onProgress(lowered.note);
+  return { session, surveyed: await takeSurvey(session, members, { ...earlier.surveyed, notes: [...notes, lowered.note] }) };
+}
+
+/** Until the slugs are known, the load has a route for each of them. */
+async function repeatWithSlugs(
+  { session: given, surveyed: first }: SurveyedSession,
   members: readonly Member[],
-): Promise<{ readonly session: ResilienceSession; readonly surveyed: Surveyed }> {
+): Promise<SurveyedSession> {
   const { target, signal } = given;
-  const first = await takeSurvey(given, members);
   const slugs = first.problem === undefined ? first.run.result.survey?.slugs : undefined;
   if (slugs === undefined || slugs.length === target.valid.slugs?.length || signal.aborted)
     return { session: given, surveyed: first };
@@ -103,6 +130,9 @@ export async function takeSurvey(session: ResilienceSession, members: readonly M
     if (invalid !== undefined && survey.fronts.length === 0)
       return { ...common, problem: `the script sent no request: ${invalid.message}. Set the variable that holds its address` };
     const hasDied = played.result.casualties?.some(({ member }) => !isJob(member)) === true;
+    // A repeated run must not hide the death of a service.
+    const lowered = earlier === undefined && !hasDied ? lowerRate(session.target, played) : undefined;
+    if (lowered !== undefined) return { ...common, problem: lowered.note, lowered };
     const mayWorkLater = startMs === undefined && !hasDied && mayBeStarting(played.details);
     if (problem !== undefined)
       return { ...common, problem, mayWorkLater, leftOut: hasDied ? undefined : chooseLeftOut(played.details, valid) };

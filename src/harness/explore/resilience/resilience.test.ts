@@ -286,7 +286,7 @@ describe('a row is not tested, and the exit code is 96', () => {
     ],
     ['failed before the fault', 'reset', { respond: (r) => r.run > 0 && FAILS }],
     ['api-1 ended', 'reset', { result: () => ({ casualties: [ended(100)] }) }],
-    ['did not keep up', 'silent', { respond: (r) => r.run > 0 && r.load === 'price' && HANGS }],
+    ['did not keep up with about 10 requests a second', 'silent', { respond: (r) => r.run > 0 && r.load === 'price' && HANGS }],
     ['was late', 'reset', { result: () => ({ invalid: ['the generator was late'] }) }],
     ["remove the request's own timeout", 'silent', during('orders', { ...HANGS, tookMs: 1_000 })],
     [

@@ -7,6 +7,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { formatDuration, durationText } from '../../../../runtime/duration.ts';
 import { plain } from '../../../../runtime/plain-text.ts';
 import { watchMachine } from '../scheduling/machine.ts';
+import { MIN_RATE } from '../load/lower-rate.ts';
 import { testResilience } from '../resilience.ts';
 import type { Matrix, ResilienceSession } from '../session.ts';
 import { rowId } from '../rows.ts';
@@ -91,8 +92,9 @@ export async function carryOutResilience(order: ResilienceOrder): Promise<number
     };
     return finishReports(result, folder, order.reports);
   };
-  // With less than one iteration a second, a short failure would meet no request.
-  const inputsOrCode = await loadInputs(order.inputs, { folder, say, minRate: 1, repeatsLoad: true }).catch(reportFailedTrial);
+  const inputsOrCode = await loadInputs(order.inputs, { folder, say, minRate: MIN_RATE, repeatsLoad: true }).catch(
+    reportFailedTrial,
+  );
   if (typeof inputsOrCode === 'number') return inputsOrCode;
   await using inputs = inputsOrCode;
   const loaded = await loadTarget(order, known(inputs.scenarios[0], 'one scenario was loaded')).catch(removeFolder);

@@ -67,6 +67,49 @@ describe('a closed loop', () => {
   });
 });
 
+describe('a generated load', () => {
+  const slowService = (capacity: number, timeMs = 1_000 / capacity): Model => ({
+    loads: open(10),
+    hasGeneratedLoads: true,
+    calls: queue({ capacity: () => capacity }),
+    everyResult: {
+      survey: {
+        rounds: 3,
+        routes: [{ load: 'orders', name: 'GET /orders', sent: 3, failed: 0, figures: { links: [], timeMs: { min: timeMs } } }],
+      },
+    },
+  });
+
+  test.for([
+    [5, 2],
+    [1.5, 1],
+  ])('on a service that carries %d requests a second sends %d', async ([capacity, rate]) => {
+    expect(await judge('reset', slowService(capacity))).toMatchObject({
+      rate,
+      notes: expect.stringMatching(`did not keep up with --rate 10, .* use --rate ${rate},`),
+    });
+  });
+
+  test.for([
+    ['the service handles its slow requests side by side', slowService(60, 400)],
+    ['the user has given the rate', { ...slowService(5), rate: 10 }],
+    ['the user has written the load', { ...slowService(5), hasGeneratedLoads: false }],
+  ] as const)('keeps its rate if %s', async ([, model]) => {
+    expect(await judge('reset', model)).toMatchObject({ rate: 10, notes: expect.not.stringContaining('did not keep up') });
+  });
+
+  test('does not hide a service that died of it', async () => {
+    const model = slowService(5);
+    const casualties = [{ member: 'api-1', reason: 'api-1 ran out of memory' }];
+    const { problem } = await testModel(['reset'], {
+      ...model,
+      onPlay: async (folder) => folder !== 'survey' && { problem: 'the run was repeated' },
+      everyResult: { ...model.everyResult, casualties },
+    });
+    expect(problem).toBe('api-1 ran out of memory');
+  });
+});
+
 describe.for(['stall', 'surge'])('%s', (row) => {
   test('names a queue that retries keep full', async () => {
     const { kinds, cells } = await judge(row, { loads: open(40) });

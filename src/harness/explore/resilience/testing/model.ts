@@ -68,6 +68,9 @@ export interface Model {
   readonly callTotals?: ScenarioResult['calls'];
   readonly hasOneReplica?: boolean;
   readonly loads?: Scenario['loads'];
+  /** Whether the command has written the loads, and the flag --rate. */
+  readonly hasGeneratedLoads?: boolean;
+  readonly rate?: number;
   readonly optional?: readonly string[];
   readonly accept?: readonly string[];
   readonly skip?: readonly string[];
@@ -112,7 +115,8 @@ export async function testModel(
       valid: validateScenario(written, 'shop', '/shop.ts'),
       written,
       dropsPackets: model.dropsPackets ?? false,
-      rate: undefined,
+      rate: model.rate,
+      hasGeneratedLoads: model.hasGeneratedLoads ?? false,
       drainTimeoutMs: model.drainTimeoutMs,
       timeoutMs: 10_000,
       recoveryMs: 5_000,
