@@ -25,6 +25,15 @@ test('an overload of the short load is explained, and hides no error', () => {
   ]);
 });
 
+test.for([
+  [10, 'a --rate below 10 avoids it'],
+  [3, 'a lower --rate avoids it'],
+])('the advice for loads at the rates 10 and %d is: %s', ([rate, advice]) => {
+  const workload = { kind: 'http', method: 'GET', url: '/explore' };
+  const configuration = { loads: { url1: { workload, rate: 10 }, url2: { workload, rate } } };
+  expect(describeShortLoad(makeSurvey([{ code: 'cut-off', count: 20 }], { configuration }))[0]).toContain(advice);
+});
+
 const TO_LOGIN = [{ code: 'HTTP_302', count: 40, message: 'redirects to /auth/login' }];
 
 test('a survey without any success names the cause and the remedy', () => {

@@ -1,12 +1,13 @@
 // Describes the failed requests of the survey's short load, which no table of the report has.
 
-import { formatCount } from '../../runtime/numbers.ts';
+import { formatCount, formatRate } from '../../runtime/numbers.ts';
 import { safeLine } from '../../runtime/plain-text.ts';
 import { sum } from '../../runtime/sum.ts';
 import { type FailureRow, failureRows } from '../report/text/figures/failures.ts';
 import { CUT_OFF } from '../result/parts/subjects.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { showFixedRequests, theLoad } from '../result/shown-names.ts';
+import type { ValidScenario } from '../scenario/valid-scenario.ts';
 
 const MAX_ERROR_LENGTH = 400;
 
@@ -24,9 +25,16 @@ export function describeShortLoad(result: ScenarioResult): string[] {
     sentences.push(`${describeShare(errors)} failed, most often in ${describeError(errors[0], result)}`);
   if (late[0] !== undefined)
     sentences.push(
-      `${describeShare(late)} did not finish in time, most often in ${nameSource(late[0], result)}. This affects neither the counts of single requests nor the timed pass. If the system was overloaded, a lower --rate avoids it`,
+      `${describeShare(late)} did not finish in time, most often in ${nameSource(late[0], result)}. This affects neither the counts of single requests nor the timed pass. If the system was overloaded, ${nameLowerRate(result)} avoids it`,
     );
   return sentences;
+}
+
+/** Names the rate of the loads if they all have the same one. */
+function nameLowerRate({ configuration }: ScenarioResult): string {
+  const loads = Object.values((configuration as Partial<ValidScenario>).loads ?? {});
+  const [rate, ...others] = new Set(loads.map((load) => load['rate']));
+  return typeof rate === 'number' && others.length === 0 ? `a --rate below ${formatRate(rate)}` : 'a lower --rate';
 }
 
 /** Names the cause if no request of the survey succeeded. A blocked outside server has its own note. */

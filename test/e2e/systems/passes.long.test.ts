@@ -24,6 +24,7 @@ const callStore = () => new Promise((done) => {
 http.createServer(async ({ url }, response) => {
   console.log('served ' + url);
   if (isFirst && process.env.FAILS_FIRST === url) return response.writeHead(500).end();
+  if (process.env.MISSING === url) return response.writeHead(404).end();
   for (let calls = url === '/list' ? 3 : 1; calls > 0; calls--) await callStore();
   response.end('ok');
 }).listen(process.env.PORT, '127.0.0.1');`,
@@ -87,6 +88,12 @@ test('a route that fails only in the survey is no pass', { tags: 'nightly' }, as
   const { out, err } = await run(96, [], { FAILS_FIRST: '/one' });
   expect(err).toContain('windtunnel: GET /one always failed, so the survey is repeated without profilers');
   expect(out.replaceAll(/\s+/g, ' ')).toContain('GET /one worked under load, but always failed in the survey');
+});
+
+test('a route that does not exist fails the run without a second survey', { tags: 'nightly' }, async () => {
+  const { out, err } = await run(99, [], { MISSING: '/one' });
+  expect(out).toContain('404');
+  expect(err).not.toContain('the survey is repeated');
 });
 
 test('--passes timed sends only the load, and counts the threshold on calls as left out', { tags: 'nightly' }, async () => {

@@ -9,6 +9,7 @@ import { printNoteOnce } from '../../../runtime/printed-notes.ts';
 import { type Death, findDeaths } from '../../faults/members/member-failures.ts';
 import type { SurveyResult } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
+import { toErrorCode } from '../../result/survey-failures.ts';
 import { LaunchError } from '../../systems/running-system.ts';
 import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
@@ -45,6 +46,18 @@ function listRetryCauses({ outcome, deaths }: Attempt<Surveyed>): string[] {
   ];
 }
 
+/** Whether every failure has the status 404. That is a mistake in a URL or missing data, which no profiler causes. */
+function lacksOnlyRoutes({ outcome, deaths }: Attempt<Surveyed>): boolean {
+  if (outcome.status === 'rejected' || deaths.length > 0) return false;
+  const { result } = outcome.value;
+  const { failures, problem = result.survey?.problem } = judgeSurveyPass(result);
+  const codes = new Set([
+    ...(result.survey?.routes ?? []).filter(({ failed }) => failed > 0).map(({ failure }) => toErrorCode(failure)),
+    ...(result.failures ?? []).map(({ code }) => code),
+  ]);
+  return problem === undefined && failures.length === 0 && codes.size === 1 && codes.has('HTTP_404');
+}
+
 /**
  * Resolves with the attempt that counts. The guard gets the deaths of all attempts. Rejects like `survey`.
  * @param name the scenario's name
@@ -59,8 +72,9 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   const first = await attempt(guard, options, survey);
   const causes = listRetryCauses(first);
   if (causes.length === 0 || signal.aborted) return unwrap(first);
-  noteTotalFailure(first, options);
-  if (!first.hadProfilers) return unwrap(first);
+  const isRepeated = first.hadProfilers && !lacksOnlyRoutes(first);
+  noteTotalFailure(first, isRepeated, options);
+  if (!isRepeated) return unwrap(first);
 
   const [cause] = causes;
   const folder = join(options.folder, name);
@@ -82,10 +96,10 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
 }
 
 /** Further starts of the system may take minutes, so a mistake such as a missing login is reported before them. */
-function noteTotalFailure({ outcome, hadProfilers }: Attempt<Surveyed>, { onNote = printNoteOnce }: SurveyOptions): void {
+function noteTotalFailure({ outcome }: Attempt<Surveyed>, isRepeated: boolean, { onNote = printNoteOnce }: SurveyOptions): void {
   if (outcome.status === 'rejected') return;
   const { result } = outcome.value;
-  const startsAgain = hadProfilers || result.configuration['passes'] === 'both';
+  const startsAgain = isRepeated || result.configuration['passes'] === 'both';
   const note = describeTotalFailure(result);
   if (startsAgain && note !== undefined) onNote(note);
 }
