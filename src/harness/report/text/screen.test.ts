@@ -121,6 +121,15 @@ describe('the screen', () => {
     expect(linesOf(screenOf(troubled, width)).length).toBeLessThanOrEqual(maxLines);
   });
 
+  test.for([
+    ['SELECT … FROM posts #5f3a9c01', 1],
+    ['SELECT id FROM posts', 0],
+  ])('of a finding on `%s` has %d legend of a digest', ([query, legends]) => {
+    const finding = { kind: 'x', sentence: `It runs \`${query}\`.`, evidence: [], link: { to: 'log', member: 'api' } };
+    const screen = screenOf(httpRun({ diagnosis: { findings: [finding, finding], notKnown: [], summary: '' } }));
+    expect(screen.match(/A mark such as .*is not SQL/g) ?? []).toHaveLength(legends);
+  });
+
   test('names the statement that failed most often', () => {
     const edge = { from: 'app', to: 'db', calls: 50 };
     const byName = [

@@ -2,6 +2,7 @@
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds, formatPercent, plural, namesInShort } from '../../../../runtime/numbers.ts';
+import { digestLegend } from './digest-legend.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
@@ -239,13 +240,10 @@ function queryHints(changes: readonly GateChange[]): Paragraph[] {
   const queries = byImportance(changes).flatMap(({ direction, isFolded, causes = [] }) =>
     causes.filter(({ kind }) => kind === 'statement' && !isFolded).map((cause) => ({ ...cause, direction })),
   );
-  const [digest] = queries.flatMap(({ name }) => /#[\da-f]{8}$/.exec(shortenStatement(name))?.[0] ?? []);
   const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if the service runs on Node, Python or the JVM.`;
   return [
     paragraph(queries.some(({ direction, issuedAt }) => direction === 'worse' && issuedAt === undefined) ? ofLine : ''),
-    paragraph(digest === undefined ? '' : phrase`A mark such as ${quote(digest)} is not SQL: it tells shortened queries apart.`, {
-      tone: 'faint',
-    }),
+    digestLegend(queries.map(({ name }) => shortenStatement(name))),
   ];
 }
 

@@ -26,9 +26,17 @@ export function totalSection(scenario: ScenarioResult): Section {
   const blocks = [
     plainTable(title, heads, [['', ...columns.map(([, cell]) => cell)]]),
     paragraph(all.info === 0 ? '' : 'info: the operation failed, but may have been applied', { only: 'page', tone: 'faint' }),
+    paragraph(hasOtherRate(scenario) ? 'this rate includes the warm-up' : '', { indent: 4, tone: 'faint' }),
     paragraph(conditionWords(all) ?? '', { indent: 4, tone: 'faint' }),
   ];
   return section('totals', blocks, { titleIn: 'table' });
+}
+
+/** Whether the table of requests, which leaves out the warm-up, has another rate for the same operations. */
+function hasOtherRate({ totals, requests: [total] = [] }: ScenarioResult): boolean {
+  return (
+    total?.count === totals.ok + totals.fail + totals.info && formatRate(total.okPerSecond) !== formatRate(totals.okPerSecond)
+  );
 }
 
 /** Explains successes that changed nothing. Undefined if there are none. */
