@@ -2,7 +2,7 @@
 
 import { EXIT } from '../../../../runtime/exit-code.ts';
 import { formatNanoseconds, formatPercent, plural, namesInShort } from '../../../../runtime/numbers.ts';
-import { digestLegend } from './digest-legend.ts';
+import { digestLegend, findDigest } from './digest-legend.ts';
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
 import { nameQuestion } from '../../../result/parts/questions.ts';
@@ -243,7 +243,7 @@ function queryHints(changes: readonly GateChange[]): Paragraph[] {
   const ofLine = phrase`With the same load on HEAD, ${quoteName('npx --no-install windtunnel run')} names the source line of a slow or repeated query, if the service runs on Node, Python or the JVM.`;
   return [
     paragraph(queries.some(({ direction, issuedAt }) => direction === 'worse' && issuedAt === undefined) ? ofLine : ''),
-    digestLegend(queries.map(({ name }) => shortenStatement(name))),
+    digestLegend(findDigest(queries.map(({ name }) => shortenStatement(name)))),
   ];
 }
 

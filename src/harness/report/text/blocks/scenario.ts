@@ -34,7 +34,7 @@ import {
   type Shortening,
   sentenceList,
 } from '../layout/block.ts';
-import { digestLegend } from './digest-legend.ts';
+import { digestLegend, findDigest } from './digest-legend.ts';
 import { figureBlocks } from './figures.ts';
 import { phrase, quote } from '../layout/phrase.ts';
 import { growthTable, warnOfEmptyLists } from '../causes/data-growth.ts';
@@ -199,6 +199,7 @@ function failureName({ load, code, outcome }: FailureRow, scenario: ScenarioResu
 /** Lists the findings. Open questions are added only if a threshold on speed was missed. */
 function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): Block[] {
   if (diagnosis === undefined) return [];
+  const digest = findDigest(diagnosis.findings.map(({ sentence, conclusion = sentence }) => conclusion));
   const isFastEnough = all.every((each) => each.passed || isAboutFailures(each));
   const more = (count: number): string =>
     `${plural(count, count < diagnosis.findings.length ? 'more finding' : 'finding')} on the page`;
@@ -208,7 +209,7 @@ function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): Block
       ...((survey?.routes.length ?? 0) > LONG_TABLE_ROWS && { maxDetailLines: MAX_EVIDENCE_LINES }),
       shortening: { rank: RANK.cause, keep: 1, more },
     },
-    { ...digestLegend(diagnosis.findings.map(({ sentence, conclusion = sentence }) => conclusion)), indent: 6 },
+    { ...digestLegend(digest), indent: 6, shortening: { rank: RANK.aside, explains: digest } },
     { ...openQuestionList(isFastEnough ? [] : diagnosis.notKnown), shortening: { rank: RANK.aside } },
   ];
 }
