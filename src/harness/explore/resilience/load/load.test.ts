@@ -86,7 +86,7 @@ describe('a generated load', () => {
   ])('on a service that carries %d requests a second sends %d', async ([capacity, rate]) => {
     expect(await judge('reset', slowService(capacity))).toMatchObject({
       rate,
-      notes: expect.stringMatching(`did not keep up with --rate 10, .* use --rate ${rate},`),
+      notes: expect.stringMatching(`did not keep up with 10 iterations a second, .* start ${rate} a second,`),
     });
   });
 

@@ -39,6 +39,6 @@ export function lowerRate(target: ResilienceTarget, { result, details }: Played)
   if (ratePerSecond >= usedRate) return undefined;
   return {
     target: { ...target, valid: withOverrides(valid, { ratePerSecond }) },
-    note: `The system did not keep up with --rate ${formatRate(usedRate)}, and one iteration takes ${formatDuration(iterationMs)} on the idle system. The failure tests use --rate ${formatRate(ratePerSecond)}, unless you give another.`,
+    note: `The system did not keep up with ${formatRate(usedRate)} iterations a second, because one takes ${formatDuration(iterationMs)} on the idle system. The failure tests start ${formatRate(ratePerSecond)} a second, unless you give --rate.`,
   };
 }
