@@ -193,4 +193,5 @@ test.for([
   const loop = { ...found(nPlusOne, { route: 'a', isMinor: true, costMs: 39 }, 'loop'), isOnHotLine };
   const code = found(computingRoute, { route: 'a', subject: 'serialise', costMs: 45, ...more }, 'code');
   expect(inBothOrders([loop, code])).toEqual([order, order]);
+  expect(mergeFindings([loop, code]).some(({ remedy }) => remedy?.includes('Fix the query first'))).toBe(order === 'loop,code');
 });

@@ -33,6 +33,9 @@ export interface Found {
   readonly isOnHotLine?: boolean;
 }
 
+const LOOP_FIRST =
+  'That line also issues an N+1 query. Fix the query first, because this may be the work of building and reading it.';
+
 /** Identifies the findings that have the same cause. */
 export function causeKey({ detector, detection: { service, subject = '' } }: Found): string {
   return JSON.stringify([detector.kind, service, subject]);
@@ -69,6 +72,7 @@ export function mergeFindings(found: readonly Found[]): Finding[] {
     const more = others.length === 0 ? undefined : cause.detector.describeGroup?.(others.map(({ detection }) => detection));
     return {
       ...cause.finding,
+      ...(found.some((loop) => isLoopInCode(loop, cause)) && { remedy: LOOP_FIRST }),
       ...(routes.length > 0 && { routes }),
       ...(routes.length > 1 &&
         cause.sample.links?.route !== undefined && {

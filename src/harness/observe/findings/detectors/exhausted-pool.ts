@@ -152,6 +152,7 @@ function busyPools({ sample, activity, maxOpen }: Evidence): Detection[] {
         `${Math.round(meanAtOnce(links.sent, crowded))} requests were in flight meanwhile. The limit is the size of its pool, or the number of its workers.`,
         ...(idleShare > 0.5 ? ['The connections were mostly idle in open transactions.'] : holderWords(holder, size)),
       ],
+      remedy: 'Speed up the work that holds the connections, or raise the limit, which is that of the pool or of the workers.',
       filledBy: holder?.name,
       steps: [],
       totalMs: waitedMs,
