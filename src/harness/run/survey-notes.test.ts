@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeShortLoad, describeTotalFailure } from './survey-notes.ts';
+import { describeMissingUrls, describeShortLoad, describeTotalFailure, isOverloadAvoided } from './survey-notes.ts';
 
 function makeSurvey(failures: object[], more = {}) {
   return {
@@ -32,6 +32,27 @@ test.for([
   const workload = { kind: 'http', method: 'GET', url: '/explore' };
   const configuration = { loads: { url1: { workload, rate: 10 }, url2: { workload, rate } } };
   expect(describeShortLoad(makeSurvey([{ code: 'cut-off', count: 20 }], { configuration }))[0]).toContain(advice);
+});
+
+test.for([
+  [['cut-off'], 1, true],
+  [['cut-off'], 10, false],
+  [['cut-off', 'HTTP_500'], 1, false],
+  [[], 1, false],
+] as const)('whether failures with %j at the rate 10 need no note after a timed pass at %d', ([codes, timedRate, isAvoided]) => {
+  const at = (rate: number) => ({ configuration: { loads: { url1: { workload: { kind: 'http', url: '/' }, rate } } } });
+  const failures = codes.map((code) => ({ code, count: 5 }));
+  expect(isOverloadAvoided(makeSurvey(failures, at(10)), makeSurvey([], at(timedRate)))).toBe(isAvoided);
+});
+
+test.for([
+  [{}, true],
+  [{ failed: 2 }, false],
+  [{ failure: '500' }, false],
+  [{ load: 'flow' }, false],
+])('whether a route that differs by %j from a missing URL is named early', ([more, isNamed]) => {
+  const survey = { routes: [{ load: 'url1', sent: 3, failed: 3, failure: '404', ...more }] };
+  expect(describeMissingUrls(makeSurvey([], { survey }))?.includes('404 for GET /explore') ?? false).toBe(isNamed);
 });
 
 const TO_LOGIN = [{ code: 'HTTP_302', count: 40, message: 'redirects to /auth/login' }];

@@ -8,6 +8,7 @@ import { blamesSystem } from '../../verdict/blame.ts';
 import { reasonsFor } from '../../verdict/decide.ts';
 import { judgeSurveyPass } from '../pass-failures.ts';
 import type { SurveyPass } from '../run-options.ts';
+import { isOverloadAvoided } from '../survey-notes.ts';
 import type { Observer } from './observer.ts';
 
 /** The folder beside run.json that has the files of the survey's system. */
@@ -24,7 +25,8 @@ export function observeSurveyPass(pass: SurveyPass): Observer {
         calls: calls && { ...calls, completeTrace: () => [], passSpans: () => calls.passSpans().map(markAsSurvey) },
       },
       describe(timed) {
-        if (!reasonsFor(timed).some(blamesSystem)) notes.push(...judgeSurveyPass(result).loadFailures);
+        if (!reasonsFor(timed).some(blamesSystem) && !isOverloadAvoided(result, timed))
+          notes.push(...judgeSurveyPass(result).loadFailures);
         if (result.failedTeardown !== undefined && result.outside === undefined && timed.failedTeardown === undefined)
           notes.push(`in the survey, ${result.failedTeardown}`);
         return describeSurveyPass(pass);

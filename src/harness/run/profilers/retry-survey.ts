@@ -14,7 +14,7 @@ import { LaunchError } from '../../systems/running-system.ts';
 import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { hasProfilers, type StartedSystem } from '../started-system.ts';
-import { describeTotalFailure } from '../survey-notes.ts';
+import { describeMissingUrls, describeTotalFailure, NOT_FOUND } from '../survey-notes.ts';
 import type { ProfilerGuard } from './profiler-guard.ts';
 import { OutsideNeededError } from '../outside/confine.ts';
 
@@ -55,7 +55,7 @@ function lacksOnlyRoutes({ outcome, deaths }: Attempt<Surveyed>): boolean {
     ...(result.survey?.routes ?? []).filter(({ failed }) => failed > 0).map(({ failure }) => toErrorCode(failure)),
     ...(result.failures ?? []).map(({ code }) => code),
   ]);
-  return problem === undefined && failures.length === 0 && codes.size === 1 && codes.has('HTTP_404');
+  return problem === undefined && failures.length === 0 && codes.size === 1 && codes.has(NOT_FOUND);
 }
 
 /**
@@ -73,7 +73,7 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   const causes = listRetryCauses(first);
   if (causes.length === 0 || signal.aborted) return unwrap(first);
   const isRepeated = first.hadProfilers && !lacksOnlyRoutes(first);
-  noteTotalFailure(first, isRepeated, options);
+  noteMistake(first, isRepeated, options);
   if (!isRepeated) return unwrap(first);
 
   const [cause] = causes;
@@ -96,11 +96,11 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
 }
 
 /** Further starts of the system may take minutes, so a mistake such as a missing login is reported before them. */
-function noteTotalFailure({ outcome }: Attempt<Surveyed>, isRepeated: boolean, { onNote = printNoteOnce }: SurveyOptions): void {
+function noteMistake({ outcome }: Attempt<Surveyed>, isRepeated: boolean, { onNote = printNoteOnce }: SurveyOptions): void {
   if (outcome.status === 'rejected') return;
   const { result } = outcome.value;
   const startsAgain = isRepeated || result.configuration['passes'] === 'both';
-  const note = describeTotalFailure(result);
+  const note = describeTotalFailure(result) ?? describeMissingUrls(result);
   if (startsAgain && note !== undefined) onNote(note);
 }
 
