@@ -209,7 +209,7 @@ function findings({ diagnosis, survey, thresholds: all }: ScenarioResult): Block
       ...((survey?.routes.length ?? 0) > LONG_TABLE_ROWS && { maxDetailLines: MAX_EVIDENCE_LINES }),
       shortening: { rank: RANK.cause, keep: 1, more },
     },
-    { ...digestLegend(digest), indent: 6, shortening: { rank: RANK.aside, explains: digest } },
+    { ...digestLegend(digest), indent: 4, shortening: { rank: RANK.aside, explains: digest } },
     { ...openQuestionList(isFastEnough ? [] : diagnosis.notKnown), shortening: { rank: RANK.aside } },
   ];
 }

@@ -59,9 +59,10 @@ export function routeLines(routes: readonly RouteCalls[], notes: readonly string
     .filter(({ byName }) => byName.length > 0)
     .flatMap((route) => [
       `${describeCallCount(route)} during ${shownText(route.name)}`,
-      ...route.byName.map(({ from, to, name, calls, rows }) => {
+      ...route.byName.map(({ from, to, name, calls, rows, role }) => {
+        const remark = role === 'control' ? '  (not counted)' : '';
         const returned = rows === undefined || rows.median === 0 ? '' : `  (${plural(rows.median, 'row')})`;
-        return `  ${formatPerRequest(calls).padStart(4)} × ${shownText(`${from} → ${to}  ${shortenStatement(name)}`)}${returned}`;
+        return `  ${formatPerRequest(calls).padStart(4)} × ${shownText(`${from} → ${to}  ${shortenStatement(name)}`)}${returned}${remark}`;
       }),
     ]);
   return [...lines, ...notes.map((note) => `! ${shownText(note)}`)];
