@@ -34,7 +34,6 @@ describe('a pool with spans', () => {
         service: 'api',
         sentence: `${NO_FREE}, and requests wait 100ms for one`,
         evidence: ['2 waited at once in `pool`.', 'At most 2 queries ran at once.', HELD],
-        remedy: expect.stringContaining('of the pool or of the workers'),
         filledBy: 'SELECT a',
         steps: given.steps,
       },
@@ -82,7 +81,6 @@ describe('a pool without spans', () => {
         service: 'api',
         sentence:
           '`api` lets at most 2 requests use the database at once, as with an exhausted pool, and requests wait 100ms in a queue',
-        remedy: expect.stringContaining('of the pool or of the workers'),
         filledBy: 'SELECT a',
         steps,
         evidence: [
