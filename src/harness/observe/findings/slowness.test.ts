@@ -118,6 +118,16 @@ test.for([
   },
 );
 
+test.for([
+  ['a second heavy statement', {}, 'Each costs `db` about 15.0ms of CPU time.'],
+  ['a heavy statement of another database', { to: 'archive' }, undefined],
+])('a statement with less than half of the calls, beside %s', ([, second, expected]) => {
+  const calls = [0, 100, 200].flatMap((at) => [callAt(at, at + 15), callAt(at + 20, at + 35, { name: 'SELECT b', ...second })]);
+  const background = [callAt(500, 546, { name: 'other' })];
+  const members = [makeMember('db', { cpu: 1 })];
+  expect(judge(makeLinkEvidence(makeRequests(1), calls, { background, members }))?.evidence[0]).toBe(expected);
+});
+
 const MEDIAN = 'That is the median of 3 measurements, which range from 100ms to 100ms.';
 test.for([
   [slowStep, 'internal', {}, ['`api` takes 100ms in `internal`', MEDIAN]],

@@ -8,6 +8,7 @@ import {
   costOf,
   type Evidence,
   type Group,
+  groupsOf,
   isBeyondNoise,
   isTrusted,
   MIN_MS,
@@ -87,16 +88,19 @@ export function slownessOf(group: Group, evidence: Evidence): Slowness | undefin
 
 /**
  * Returns the CPU time that the called service spends on one of these calls, which a busy machine does not change. Returns 0
- * unless they take most of the time in which that service is called.
+ * unless the statements that matter to the requests together take most of the time in which that service is called.
  */
-function cpuOfCallMs({ name, worst: { call }, steps }: Group, { result, activity, sample }: Evidence): number {
-  if (call === undefined || sample.links?.route !== undefined || !matters(steps, sample)) return 0;
+function cpuOfCallMs({ name, worst: { call }, steps }: Group, evidence: Evidence): number {
+  const { result, activity, sample } = evidence;
+  if (call?.kind !== 'statement' || sample.links?.route !== undefined || !matters(steps, sample)) return 0;
   const all = activity.calls.filter((each) => each.to === call.to && each.role !== 'wait' && overlapMs(each, sample.during) > 0);
+  const heavy = groupsOf(evidence.steps, ['statement']).filter((group) => matters(group.steps, sample));
+  if (totalMs(all.filter((each) => heavy.some((group) => group.name === each.name))) < totalMs(all) / 2) return 0;
   const own = all.filter((each) => each.name === name);
   const share = totalMs(own) / totalMs(all);
   const busy = unionOf(all);
   const cores = sum(membersOf(result, call.to), (member) => meanOf(member, 'cpu', [sample.during]));
-  return share < 0.5 || call.kind !== 'statement' ? 0 : (share * cores * totalMs(busy)) / own.length;
+  return (share * cores * totalMs(busy)) / own.length;
 }
 
 /**
