@@ -43,7 +43,7 @@ test.for([
   ['of one stall, and three beyond the noise', [...STALLED, ...later(60)], {}, 1],
   ['during which the service made calls', STALLED, { background: [callAt(140), callAt(280)] }, 1],
   ['that are all requests', STALLED, { links: { minMs: 0 } }, 1],
-])('slow requests %s', ([, sent, more, count]) => {
+] as const)('slow requests %s', ([, sent, more, count]) => {
   const result = { calls, instrument: { cpu: 0, eventLoopDelay: { p99: 20 } } };
   const evidence = makeLinkEvidence(sent, [], { result, links: { minMs: 30 }, ...more });
   expect(refusedConnections.detect(evidence)).toHaveLength(count);
