@@ -108,6 +108,8 @@ conf_dir = "${at('cni')}"
       `--root-dir=${at('kubelet')}`,
       `--cert-dir=${at('kubelet')}`,
       `--node-ip=${node}`,
+      // The garbage collector can remove an exited container while its successor starts. Tests read its exit code and its log.
+      '--minimum-container-ttl-duration=1h',
     ],
     'kube-proxy': [
       `--kubeconfig=${kubeconfig}`,
