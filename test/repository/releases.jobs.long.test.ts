@@ -53,6 +53,14 @@ const JOBS: readonly Job[] = [
     runJob('f7d9c935', './catalogue.ts --read-calls off', 'links/read-calls-off.json'),
     runJob('2b7adcc8', './drained.ts', 'passes/drained.json'),
     { ...runJob('2b7adcc8', './orders.ts --grow --grow-for 10s', 'passes/grown.json'), flawFile: 'unlimited' },
+    runJob('cbbcb1d5c', './articles.ts', 'routes/articles.json'),
+    {
+      release: 'cbbcb1d5c',
+      command: 'gate ./catalogue.ts --base HEAD --counts-only',
+      flawFile: 'n-plus-one',
+      exitCode: 94,
+      files: { '*/gate.json': 'cbbcb1d5c/results/*-dirty-gate/gate.json' },
+    },
     {
       release: 'f7d9c935',
       command: 'gate ./catalogue.ts --base HEAD --budget 70s',
@@ -75,7 +83,7 @@ const JOBS: readonly Job[] = [
       files: Object.fromEntries(
         ['resilience.json', '*/run-1/run.json', '*/run-1/*/details.json'].map((file) => [
           `resilience/2*/${file}`,
-          `{f7d9c935,2b7adcc8}/results/resilience/*/${file}`,
+          `{f7d9c935,2b7adcc8,cbbcb1d5c}/results/resilience/*/${file}`,
         ]),
       ),
     },
@@ -83,7 +91,7 @@ const JOBS: readonly Job[] = [
       release: '2b7adcc8',
       command: 'hunt ./catalogue.ts --faults crash --seed 7 --budget 20s',
       exitCode: 0,
-      files: { '*/hunt.json': '{f7d9c935,2b7adcc8}/results/*/hunt.json' },
+      files: { '*/hunt.json': '{f7d9c935,2b7adcc8,cbbcb1d5c}/results/*/hunt.json' },
     },
   ),
 ];

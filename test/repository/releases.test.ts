@@ -125,7 +125,7 @@ describe.each(RELEASES)('the release %s', (release) => {
   test('its validations of the gate are judged again', async () => {
     // The later releases have none, because they write them as the earlier ones do.
     expect(globSync(join(results, '*-validation', '*'))).toHaveLength(
-      ['8624b903', 'ff6fdde2', 'f7d9c935', '2b7adcc8'].includes(release) ? 0 : 1,
+      ['8624b903', 'ff6fdde2', 'f7d9c935', '2b7adcc8', 'cbbcb1d5c'].includes(release) ? 0 : 1,
     );
     for (const path of globSync(join(results, 'gate-validation', '*'))) {
       expect(await readValidations(path)).toEqual(readJson(path));
@@ -162,6 +162,7 @@ test.each([
   ['f7d9c935/links/links-off', 'passed (exit code 0)'],
   ['2b7adcc8/passes/grown', 'List without a limit in GET /orders'],
   ['2b7adcc8/passes/drained', 'drain_time'],
+  ['cbbcb1d5c/routes/articles', 'POST /graphql GetArticle'],
 ])('the run %s opens whole', async (name, text) => {
   const path = join(ROOT, 'releases', `${name}.json`);
   expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
@@ -180,6 +181,7 @@ describe.each([
   ['ff6fdde2', 'checkout', 'throttled'],
   ['f7d9c935', 'catalogue', 'api--prices--restart'],
   ['2b7adcc8', 'catalogue', 'api--prices--restart'],
+  ['cbbcb1d5c', 'catalogue', 'api--prices--restart'],
 ])('the matrices of %s', (release, scenario, row) => {
   const kept = join(ROOT, 'releases', release);
   const results = join(kept, 'results');
