@@ -91,7 +91,7 @@ a fresh system for each commit and runs the whole scenario. The gate judges the 
 each service, the response time or throughput of all loads together, and the time from each fault to the next write.
 Deterministic counts (messages, bytes, fsyncs, frames per operation) are compared exactly.
 
-results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies only until it is merged, that is, while the base commit's version of that file lacks it. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
+results/accepted.json lists accepted slowdowns: [{ "benchmark", "ratio", "reason" }]. An entry applies only until it is merged, that is, while the base commit's version of that file lacks it. An entry with a "commit" also applies while HEAD has that commit and the base commit does not. The measured ratio may exceed the listed one by up to 3%; its confidence interval is ignored.
 An entry { "benchmark", "unanswered": true, "reason" } lets the gate pass although that route, dependency or figure cannot be judged. Such an entry never expires, unless it has the name "BASE". That name lets a change pass although the base commit's system is missing or does not start, and applies only until the change is merged.
 
 results/thresholds.json sets how much slower the listed benchmarks may get before the gate fails: [{ "benchmark": "orders/*", "change": "10%" }].

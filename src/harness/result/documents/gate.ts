@@ -64,7 +64,7 @@ export const acceptanceSchema = z.strictObject({
     .string()
     .regex(/^[0-9a-f]{7,40}$/, 'a commit is 7 to 40 hexadecimal digits')
     .optional()
-    .describe('The commit that made it slower. The entry does not apply if BASE has that commit'),
+    .describe('The commit that made it slower. The entry applies while HEAD has that commit and BASE does not'),
 });
 export type Acceptance = z.infer<typeof acceptanceSchema>;
 
