@@ -49,11 +49,9 @@ test('a large slowdown opens the comparison, with the part that grew', () => {
 
 test('one that cannot be judged gets no tick either', () => {
   expect(renderAgainstBase(runOf(SLOW, { invalid: ['arrivals were dropped'] }))).toMatch(
-    /\? no regression found, but the times cannot be compared \(exit code 0\)/,
+    /\? the times cannot be compared, so a slowdown may go unseen \(exit code 0\)/,
   );
-  expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain(
-    '? no regression found, but the times',
-  );
+  expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [10] }, { invalid: ['late'] }))).toContain('? the times cannot be compared');
   expect(renderAgainstBase(runOf({ 'shop: SELECT ?': [19], 'pricing: GET /': [3] }))).toContain(
     '? up to 2.2 times slower, which may be noise',
   );

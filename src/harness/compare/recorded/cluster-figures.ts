@@ -25,12 +25,13 @@ const LIMITS = {
 /** Batches grow while nodes wait for a core. This difference in the share of time that they waited may explain a change. */
 const MAX_WAIT_DIFFERENCE = 0.2;
 
-/** Empty if the runs had different loads, because batches grow with the rate. */
+/** Empty if the runs had different loads, because batches grow with the rate. They also grow with the delay of links. */
 export function compareClusterFigures(base: ScenarioResult, head: ScenarioResult): ClusterComparison[] {
-  if (describeDifferences(base, head) !== undefined || findLinkedSide(base, head) !== undefined) return [];
+  if (describeDifferences(base, head) !== undefined) return [];
+  const hasSameLinks = findLinkedSide(base, head) === undefined;
   const doubt = describeCrowding(base, head);
-  const ofHead = listFigures(head);
-  return listFigures(base).flatMap(({ value, limit, ...figure }) => {
+  const ofHead = listFigures(head, hasSameLinks);
+  return listFigures(base, hasSameLinks).flatMap(({ value, limit, ...figure }) => {
     const after = ofHead.find(({ name }) => name === figure.name)?.value;
     if (after === undefined) return [];
     const verdict = judgeMove(value, after, figure.better, limit);
@@ -39,11 +40,15 @@ export function compareClusterFigures(base: ScenarioResult, head: ScenarioResult
   });
 }
 
-function listFigures({ nodeFigures = [], faults }: ScenarioResult): (NodeFigure & { limit: MoveLimit })[] {
+function listFigures(
+  { nodeFigures = [], faults }: ScenarioResult,
+  includesNodes: boolean,
+): (NodeFigure & { limit: MoveLimit })[] {
   const elections = faults.flatMap(({ kind, electionMs: value }, at) => {
     const name = `new leader after ${kind} ${at + 1}`;
     return value === undefined ? [] : ({ name, unit: 'ms', better: 'lower', value, limit: LIMITS.election } as const);
   });
+  if (!includesNodes) return elections;
   return [...nodeFigures.map((each) => ({ ...each, limit: LIMITS[each.unit] })), ...elections];
 }
 

@@ -3,6 +3,7 @@
 import { wentThroughLinks } from '../../result/link-use.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { withoutSecrets } from '../../result/storage/secrets.ts';
+import type { LinkedSide } from './across-links.ts';
 
 /** Configuration keys that do not affect the measurements. `readCalls` and `passes` matter only if they add links. */
 const WITHOUT_INFLUENCE = new Set([
@@ -56,7 +57,7 @@ function howReached(cluster: unknown): Record<string, unknown> {
 }
 
 /** Returns the only side whose times went through links. Undefined if both did, neither did, or an older result does not tell. */
-export function findLinkedSide(base: ScenarioResult, head: ScenarioResult): 'BASE' | 'HEAD' | undefined {
+export function findLinkedSide(base: ScenarioResult, head: ScenarioResult): LinkedSide | undefined {
   const [before, after] = [base, head].map(wentThroughLinks);
   if (before === undefined || after === undefined || before === after) return undefined;
   return before ? 'BASE' : 'HEAD';

@@ -5,6 +5,7 @@ import { unexcusedMemberFailures, isAboutFailures } from '../../result/evidence.
 import { PERCENTILES } from '../../result/parts/latency.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { findFailedSubject } from '../../verdict/decide.ts';
+import { explainLinkedSide, isDespiteLinks } from './across-links.ts';
 import { findLinkedSide } from './configurations.ts';
 import { describeDifferences } from './describe-differences.ts';
 import { type Compared, judge, type MachineSpeed, relate } from './judge.ts';
@@ -14,7 +15,16 @@ import { mergeTimes } from '../figures/request-rows.ts';
 import { COMPARED_PERCENTILES, type IdentifiedRow, identifyRows, nameRow } from '../figures/row-figures.ts';
 import { alignRoutes } from './align-routes.ts';
 
-const SUCCESSES = 'successes';
+export const SUCCESSES = 'successes';
+
+/** A figure that has a single value per run. */
+export interface SingleFigure {
+  readonly metric: string;
+  readonly unit: 'ms' | 'per second';
+  readonly value: number | undefined;
+  /** False if timers or the configured rate decide the value, so that runs with and without links can be compared. */
+  readonly dependsOnLinks: boolean;
+}
 
 export interface ScenarioComparison {
   readonly measurements: readonly Measurement[];
@@ -46,7 +56,12 @@ export function compareScenario(
   });
   const requests = rows.flatMap(({ counts }) => counts);
   const machineFor = ({ metric }: Compared) => (metric === SUCCESSES && hasFixedRate(head) ? undefined : machine);
-  const judgeOne = (each: Compared): Measurement => judge(relate(each, why), machineFor(each), clearly);
+  const linked = findLinkedSide(base, head);
+  const judgeOne = (each: Compared, dependsOnLinks = true): Measurement => {
+    const judged = judge(relate(each, why), machineFor(each), clearly);
+    if (why !== undefined || linked === undefined || !dependsOnLinks || isDespiteLinks(judged, linked)) return judged;
+    return judge(relate(each, explainLinkedSide(linked, base, head)), machineFor(each), clearly);
+  };
   const times = rows.flatMap(({ row, counts, times: own }) =>
     own.map((each) => doubtImprovement(judgeOne(each), row.kind === 'request' ? counts : requests)),
   );
@@ -56,7 +71,10 @@ export function compareScenario(
       .filter(({ id, load, name }) => load !== undefined && name !== undefined && !other.has(id))
       .map(({ label, labelWithPath = label }) => `${base.name} ${labelWithPath}`);
   return {
-    measurements: [...times, ...singles(base, head).map(judgeOne)],
+    measurements: [
+      ...times,
+      ...pairSingles(base, head).map(({ compared, dependsOnLinks }) => judgeOne(compared, dependsOnLinks)),
+    ],
     requests,
     hasUncounted:
       requests.some(({ causes }) => causes !== undefined) &&
@@ -76,9 +94,22 @@ function doubtImprovement(measurement: Measurement, counts: readonly RequestComp
 }
 
 /** Whether any load starts operations at a configured rate, which does not depend on the machine's speed. */
-function hasFixedRate({ configuration }: ScenarioResult): boolean {
+function hasFixedRate(scenario: ScenarioResult): boolean {
+  return listExecutors(scenario).some(isArrivalRate);
+}
+
+/** Whether all loads start operations at a configured rate, and none is meant to exceed what the system can serve. */
+function hasOnlyFixedRates(scenario: ScenarioResult): boolean {
+  return scenario.saturation === undefined && hasFixedRate(scenario) && listExecutors(scenario).every(isArrivalRate);
+}
+
+function listExecutors({ configuration }: ScenarioResult): string[] {
   const loads = (configuration['loads'] ?? {}) as Record<string, { readonly executor?: string } | null>;
-  return Object.values(loads).some((load) => String(load?.executor).endsWith('arrival-rate'));
+  return Object.values(loads).map((load) => String(load?.executor));
+}
+
+function isArrivalRate(executor: string): boolean {
+  return executor.endsWith('arrival-rate');
 }
 
 /** Returns both failure rates if HEAD's is much higher, regardless of the scenario's thresholds. */
@@ -122,12 +153,7 @@ function obstacleOf(base: ScenarioResult, head: ScenarioResult): string | undefi
   const [before, after] = [base, head].map(({ verdicts }) => verdicts.correct === 'violated');
   if (before && after) return 'responses were wrong in both';
   if (before !== after) return `responses were wrong in ${after ? 'HEAD' : 'BASE'}`;
-  const linked = findLinkedSide(base, head);
-  return (
-    describeDifferences(base, head) ??
-    (linked &&
-      `only the times of ${linked} went through Windtunnel's proxies, which slow each call; record ${linked} with --read-calls off, or both again in the same way`)
-  );
+  return describeDifferences(base, head);
 }
 
 function byId(scenario: ScenarioResult): Map<string, IdentifiedRow> {
@@ -155,26 +181,34 @@ function percentilesOf({ cells, responseTime }: IdentifiedRow): (Quantity | unde
   });
 }
 
-/** Returns the figures that have a single value per run. They have no confidence interval, and so get no verdict. */
-function singles(base: ScenarioResult, head: ScenarioResult): Compared[] {
-  const both = (metric: string, unit: 'ms' | 'per second', before?: number, after?: number): Compared[] => {
-    if (before === undefined || after === undefined) return [];
-    const better = unit === 'ms' ? 'lower' : 'higher';
-    return [{ kind: 'scenario', name: base.name, metric, unit, better, base: { value: before }, head: { value: after } }];
-  };
+/** Pairs the figures that have a single value per run. They have no confidence interval, and so get no verdict. */
+function pairSingles(base: ScenarioResult, head: ScenarioResult): { compared: Compared; dependsOnLinks: boolean }[] {
   if (head.survey?.suite !== undefined) return [];
-  const ofHead = faultTimes(head.faults);
+  const listSingles = (scenario: ScenarioResult): SingleFigure[] => [...listRates(scenario), ...listFaultTimes(scenario)];
+  const ofHead = listSingles(head);
+  return listSingles(base).flatMap(({ metric, unit, value, dependsOnLinks }, at) => {
+    const after = ofHead[at];
+    if (value === undefined || after?.value === undefined) return [];
+    const better = unit === 'ms' ? 'lower' : 'higher';
+    return {
+      compared: { kind: 'scenario', name: base.name, metric, unit, better, base: { value }, head: { value: after.value } },
+      dependsOnLinks: dependsOnLinks || after.dependsOnLinks,
+    };
+  });
+}
+
+export function listRates(scenario: ScenarioResult): SingleFigure[] {
   return [
-    ...both(SUCCESSES, 'per second', base.totals.okPerSecond, head.totals.okPerSecond),
-    ...both('knee', 'per second', base.saturation?.knee, head.saturation?.knee),
-    ...faultTimes(base.faults).flatMap(([metric, ms], at) => both(metric, 'ms', ms, ofHead[at]?.[1])),
+    { metric: SUCCESSES, unit: 'per second', value: scenario.totals.okPerSecond, dependsOnLinks: !hasOnlyFixedRates(scenario) },
+    { metric: 'knee', unit: 'per second', value: scenario.saturation?.knee, dependsOnLinks: true },
   ];
 }
 
-export function faultTimes(faults: ScenarioResult['faults']): (readonly [metric: string, ms: number | undefined])[] {
-  return faults.flatMap(({ kind, electionMs, firstWriteMs, recoveredMs }, at) => [
-    [`${kind} ${at + 1}: election`, electionMs],
-    [`${kind} ${at + 1}: first write`, firstWriteMs],
-    [`${kind} ${at + 1}: recovered`, recoveredMs],
+/** An election waits for a timer, and the first write for the election. Without one, that write is an ordinary response time. */
+export function listFaultTimes({ faults }: ScenarioResult): SingleFigure[] {
+  return faults.flatMap(({ kind, electionMs, firstWriteMs, recoveredMs }, at): SingleFigure[] => [
+    { metric: `${kind} ${at + 1}: election`, unit: 'ms', value: electionMs, dependsOnLinks: false },
+    { metric: `${kind} ${at + 1}: first write`, unit: 'ms', value: firstWriteMs, dependsOnLinks: electionMs === undefined },
+    { metric: `${kind} ${at + 1}: recovered`, unit: 'ms', value: recoveredMs, dependsOnLinks: true },
   ]);
 }

@@ -5,7 +5,6 @@ import { makeCommonNames } from '../../benchmarks/formats/names.ts';
 import type { Recording } from '../../benchmarks/formats/recording.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { unexcusedMemberFailures } from '../../result/evidence.ts';
-import { wentThroughLinks } from '../../result/link-use.ts';
 import { restsOnFewSamples } from '../../result/parts/latency.ts';
 import type { Run, ScenarioResult, Speed } from '../../result/schema.ts';
 import {
@@ -20,6 +19,7 @@ import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
 import { type CommitGraph, NO_COMMITS } from './commit-graph.ts';
+import { describeLinkChanges, isLinked, type PlacedScenario } from './link-changes.ts';
 import { describeMachineChanges, type MachineFacts, MachineList } from './machines.ts';
 import { FALSE_RATE, MIN_POINTS } from '../statistics/change-points.ts';
 import { loadOf } from '../recorded/configurations.ts';
@@ -27,7 +27,7 @@ import { countingFingerprintOf, fingerprintOf } from '../recorded/environments.t
 import { speedRatio } from '../recorded/machine-speed.ts';
 import { COMPARED_PERCENTILES, countsOfRow, identifyRows } from '../figures/row-figures.ts';
 import { listValues } from '../figures/request-counts.ts';
-import { faultTimes, hasTooManyFailures } from '../recorded/scenarios.ts';
+import { hasTooManyFailures, listFaultTimes, listRates, SUCCESSES } from '../recorded/scenarios.ts';
 import { acceptSkipped, listSelection } from '../recorded/scope.ts';
 import type { MeasuredResult } from './trend-gaps.ts';
 import { findLevels, type GrowingTrend } from './trend-levels.ts';
@@ -77,6 +77,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
   const origins = distinct(runs).map((run) => ({ ...(run.schema !== 'foreign' && run.environment.git), ...nameOf(run), run }));
   const results: Trends['results'] = [];
   const measured: MeasuredResult[] = [];
+  const scenarios: PlacedScenario[] = [];
   const series = new Map<string, GrowingTrend>();
   const latestFacts = new Map<string, MachineFacts>();
   // Reference speed of each machine: the first one that was measured on it (see yardstick.ts).
@@ -94,6 +95,9 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     const readings = readingsOf(run.schema === 'foreign' ? { ...run, figures: run.figures.map(rename) } : run, speeds.get(own));
     if (run.schema !== 'windtunnel-gate')
       measured.push({ ...nameOf(run), ...describeAttempt(run), branch, metrics: new Set(readings.map((each) => each.metric)) });
+    if (run.schema === 'windtunnel-run')
+      for (const scenario of run.scenarios)
+        if (scenario.status === 'complete') scenarios.push({ scenario, machine: own, branch });
     for (const { value, samples, condition = '', counts, formerLabels = [], ...what } of readings) {
       const formerMetric = what.metric.replace(/^\S+/, (id) => formerIds.get(id) ?? id);
       if (
@@ -125,6 +129,9 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
   }
   const commits = new Set(results.flatMap(({ commit }) => commit ?? []));
   const unknownCommits = [...commits].filter((commit) => !graph.hashes.has(commit)).length;
+  const hasSeries = ({ scenario }: PlacedScenario): boolean =>
+    [...series.values()].some((each) => each.metric.startsWith(`${scenario.name} `));
+  const notes = describeLinkChanges(scenarios.filter(hasSeries));
   const trends: Trends = {
     schema: 'windtunnel-history',
     schemaVersion: TRENDS_VERSION,
@@ -132,6 +139,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     results,
     refused: [...refused],
     ...(commits.size > 1 && unknownCommits > 0 && { unknownCommits }),
+    ...(notes.length > 0 && { notes }),
     falseRate: FALSE_RATE,
     leastPoints: MIN_POINTS,
     // Most requests never fail, and many make no calls.
@@ -252,9 +260,11 @@ function hasReliableTimes(scenario: ScenarioResult): boolean {
 
 /** Failures can make a run look fast. If it has too many, only the requests that never failed keep their times. */
 function ofScenario(scenario: ScenarioResult): TrendReading[] {
-  const { name, totals, saturation, faults } = scenario;
-  // A result that does not tell had faults on its network, and those use links unless they act on packets.
-  const condition = JSON.stringify([loadOf(scenario), wentThroughLinks(scenario) ?? true]);
+  const { name } = scenario;
+  const setUp = loadOf(scenario);
+  const condition = JSON.stringify([setUp, isLinked(scenario)]);
+  // The series of a figure that links do not change continues if they are added or removed.
+  const acrossLinks = { condition: JSON.stringify([setUp]) };
   const [isTimed, isFailing] = [hasReliableTimes(scenario), hasTooManyFailures(scenario)];
   const read = (metric: string, unit: TrendUnit, value: number | undefined, more?: Partial<TrendReading>): TrendReading[] => {
     const better = unit === 'per second' ? 'higher' : 'lower';
@@ -272,17 +282,15 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
     return [
       ...percentiles.flatMap((word) => read(`${row.id} ${word}`, 'ms', row.responseTime?.[word], label(word))),
       ...[...countsOfRow(row)].flatMap(([quantity, { value, samples }]) =>
-        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { ...label(quantity), quantity, samples }),
+        read(`${row.id} ${quantity}`, unitOfQuantity(quantity), value, { ...label(quantity), ...acrossLinks, quantity, samples }),
       ),
     ];
   });
   if (!isTimed) return ofRows;
   // The iterations of a script succeed, and come round sooner, if its requests fail quickly.
   const isRateInflated = isFailing && scenario.flows !== undefined;
-  return [
-    ...ofRows,
-    ...faultTimes(faults).flatMap(([metric, ms]) => read(metric, 'ms', ms)),
-    ...read('successes', 'per second', isRateInflated ? undefined : totals.okPerSecond),
-    ...read('knee', 'per second', saturation?.knee),
-  ];
+  const ofSingles = [...listFaultTimes(scenario), ...listRates(scenario)]
+    .filter(({ metric }) => metric !== SUCCESSES || !isRateInflated)
+    .flatMap(({ metric, unit, value, dependsOnLinks }) => read(metric, unit, value, dependsOnLinks ? {} : acrossLinks));
+  return [...ofRows, ...ofSingles];
 }

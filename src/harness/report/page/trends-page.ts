@@ -9,6 +9,7 @@ import { trendChanges, trendsOutcome } from '../text/comparison/trend-changes.ts
 import { plainDeep } from '../text/layout/text.ts';
 import { orderWarning, scalingNote, trendValueText } from '../text/comparison/trend-format.ts';
 import { type Trend, trendName, type TrendPoint, type Trends } from '../../result/documents/trends.ts';
+import { quote } from '../text/layout/phrase.ts';
 import { ChartPlaces } from './charts/chart-places.ts';
 import type { ChartData } from './client/chart-data.ts';
 import { renderDocument } from './html/document.ts';
@@ -29,7 +30,7 @@ export function renderTrendsPage(original: Trends): string {
   const warning = orderWarning(trends);
   const plotted = new Set(byInterest(trends.series).slice(0, MAX_CHARTS));
   const changes = trendChanges(trends);
-  const reasons = [...describeGaps(trends.questions), ...listRemedies(trends.questions)];
+  const reasons = [...describeGaps(trends.questions), ...listRemedies(trends.questions), ...(trends.notes ?? []).map(quote)];
   const facts = [
     ['first', trends.results[0]?.id ?? '–'],
     ['latest', trends.results.at(-1)?.id ?? '–'],

@@ -85,6 +85,10 @@ export const trendsSchema = z.strictObject({
     .min(1)
     .optional()
     .describe('Number of commits that git did not know. Their results are ordered by time'),
+  notes: z
+    .array(z.string())
+    .optional()
+    .describe('Why the times of a scenario began a new series, and how to continue the earlier one'),
   since: z
     .strictObject({
       ref: z.string(),

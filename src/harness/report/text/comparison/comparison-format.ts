@@ -105,12 +105,20 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
   const alone = comparisons.flatMap(({ survey = [] }) => survey);
   if (alone.some(({ verdict }) => verdict === 'slower'))
     return { symbol: '!', mood: 'bad', words: 'single requests got slower; times are only reported' };
-  if (suspect === undefined && measurements.length > 0 && measurements.every(({ verdict }) => verdict === 'incomparable'))
-    return { symbol: '?', mood: 'doubtful', words: 'no regression found, but the times cannot be compared' };
+  if (measurements.length > 0 && byWorsening.length === 0)
+    return { symbol: '?', mood: 'doubtful', words: 'the times cannot be compared, so a slowdown may go unseen' };
+  if (suspect === undefined && lacksResponseTimes(measurements))
+    return { symbol: '?', mood: 'doubtful', words: 'the response times cannot be compared, so a slowdown may go unseen' };
   if (suspect === undefined && measurements.some(isUnjudged))
     return { symbol: '?', mood: 'doubtful', words: 'no regression found, but not every scenario can be compared' };
   if (suspect === undefined) return { symbol: '✓', mood: 'good', words: 'no regression found' };
   return { symbol: '?', mood: 'doubtful', words: `${timesSlower(suspect)}, which may be noise between separate runs` };
+}
+
+/** Whether response times are incomparable, and only figures that get no verdict are left, such as the time of an election. */
+function lacksResponseTimes(measurements: readonly Measurement[]): boolean {
+  const withIntervals = measurements.filter(({ kind, row }) => kind !== 'scenario' || row !== undefined);
+  return withIntervals.some(isUnjudged) && !withIntervals.some(isCompared);
 }
 
 /**
@@ -171,9 +179,14 @@ export function causePhrases({
     ({ scenario, base, head }) =>
       phrase`${quoteName(scenario)}: ${formatShare(head)} of requests failed, ${formatShare(base)} before`,
   );
+  const compared = new Set(measurements.filter(isCompared).map(({ name }) => name));
   const obstacles = measurements
     .filter(isUnjudged)
-    .map(({ name, reason = '' }) => phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`);
+    .map(({ name, verdict, reason = '' }) =>
+      verdict === 'incomparable' && compared.has(name)
+        ? phrase`${quoteName(name)} can be compared only in part: ${quote(reason)}`
+        : phrase`${quoteName(name)} cannot be compared: ${quote(reason)}`,
+    );
   const distinctObstacles = [...new Map(obstacles.map((each) => [plainText(each), each])).values()];
   const findings = newFindings.map(({ sentence }) => phrase`new in HEAD: ${quoteSentence(sentence)}`);
   // Failed requests are not counted either, and --count-calls would not help there.

@@ -39,13 +39,14 @@ export function renderSince(trends: Trends, options: TextOptions): string {
 }
 
 function outcomeLines(trends: Trends, style: Style, width: number): string[] {
-  const { since, series, questions } = trends;
+  const { since, series, questions, notes = [] } = trends;
   const { symbol, mood, words, exitCode } = trendsOutcome(trends);
   const hint = since === undefined ? ' Only --since judges changes.' : '';
   return [
     ...hang(`  ${symbol} `, `${words} (exit code ${exitCode})`, width).map(style[mood]),
     ...(since?.regressions ?? []).flatMap(({ series: index, change }) => changeLines(series[index] as Trend, change, width)),
     ...[...describeGaps(questions), ...listRemedies(questions)].flatMap((text) => hang('    - ', plainText(text), width)),
+    ...notes.flatMap((note) => hang('    - ', note, width)),
     ...hang('  ', `${describeCoverage(questions)}${hint}`.trim(), width),
   ];
 }
