@@ -1,13 +1,20 @@
-// Repeats the jobs whose results are in releases/, and looks for every field that they wrote then. The schemas cannot show this
-// loss: a field stays in its schema, as an optional one, after the last job has stopped writing it.
+// Repeats the jobs whose results are in releases/. Each must still write every field and record every metric series, and its old
+// result must be comparable with its new one. The schemas cannot show such a loss: a field stays in its schema, as an optional
+// one, after the last job has stopped writing it.
 
-import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { cpSync, globSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { windtunnelIn } from '../../src/cli/testing/windtunnel.ts';
+import { installed, windtunnelIn } from '../../src/cli/testing/windtunnel.ts';
 import { GatedRepository } from '../../src/harness/gate/testing/gated-repository.ts';
+import { readGate } from '../../src/harness/gate/gate-files.ts';
+import type { Gate } from '../../src/harness/result/documents/gate.ts';
+import { type Hunt, huntSchema } from '../../src/harness/result/documents/hunt.ts';
+import { type Run, runSchema } from '../../src/harness/result/schema.ts';
+import { known } from '../../src/runtime/assert.ts';
 import { nightly } from '../../src/runtime/testing/nightly.ts';
 import { findLostFields, SMALL } from './testing/stored-results.ts';
+import { findEndedSeries, findLostMetrics, findUncompared, readStoredText } from './testing/upgrades.ts';
 
 const RELEASES = resolve(import.meta.dirname, '../../releases');
 
@@ -22,6 +29,12 @@ interface Job {
   readonly env?: Record<string, string>;
   /** An uncommitted file that makes the scenario's service worse. */
   readonly flawFile?: string;
+  /** The name of a scenario in scenarios/ that the job runs. */
+  readonly shipped?: string;
+  /** Lists for the gate that the job takes from its release's results. */
+  readonly lists?: readonly string[];
+  /** Fields, figures and metrics of the stored results that this job alone may lack. */
+  readonly mayLack?: readonly RegExp[];
   readonly exitCode: number;
   /** For each file below results/, the files below releases/ that the same job wrote. Both are globs. */
   readonly files: Readonly<Record<string, string>>;
@@ -31,6 +44,19 @@ interface Job {
 
 function runJob(release: string, args: string, stored: string): Job {
   return { release, command: `run ${args}`, exitCode: 0, files: { '*/run.json': `${release}/${stored}` } };
+}
+
+/** Runs a scenario of today's package as a variant without its thresholds on times, which depend on the machine. */
+function shippedJob(name: string, flags: string, release: string): Job {
+  const mayLack = [
+    // Only the thresholds on times have these fields.
+    /\.configuration\.thresholds\[\]\..*\.(phase|percentile)$/,
+    // A run has these figures only if it had enough requests in a phase, or was steady enough after its fault.
+    / p9[59]$/,
+    / recovered$/,
+    /\.faults\[\]\.recoveredMs$/,
+  ];
+  return { ...runJob(release, `./${name}.variant.ts${flags}`, `shipped/${name}.json.gz`), shipped: name, mayLack };
 }
 
 const JOBS: readonly Job[] = [
@@ -50,14 +76,25 @@ const JOBS: readonly Job[] = [
       files: { '*/run.json': `@(${FIRST_RELEASES})/results/*/run.json` },
     },
     runJob('f7d9c935', './catalogue.ts --links off', 'links/links-off.json'),
-    runJob('f7d9c935', './catalogue.ts --read-calls off', 'links/read-calls-off.json'),
+    {
+      // That release kept its links despite the flag. The next job is the remedy that `compare` prints.
+      ...runJob('f7d9c935', './catalogue.ts --read-calls off', 'links/read-calls-off.json'),
+      mayLack: [/record HEAD again with run --read-calls on,/, / p50$/, /^distributed_link_/],
+    },
+    runJob('f7d9c935', './catalogue.ts --read-calls on', 'links/read-calls-off.json'),
     runJob('2b7adcc8', './drained.ts', 'passes/drained.json'),
     { ...runJob('2b7adcc8', './orders.ts --grow --grow-for 10s', 'passes/grown.json'), flawFile: 'unlimited' },
     runJob('cbbcb1d5c', './articles.ts', 'routes/articles.json'),
+    ...['steady', 'leader-crash'].flatMap((name) => [
+      shippedJob(name, '', 'cbbcb1d5c'),
+      // The remedy that `compare` and `history` print for the results of this release.
+      shippedJob(name, ' --read-calls on', '2b7adcc8'),
+    ]),
     {
       release: 'cbbcb1d5c',
       command: 'gate ./catalogue.ts --base HEAD --counts-only',
       flawFile: 'n-plus-one',
+      lists: ['accepted.json', 'renamed.json', 'thresholds.json'],
       exitCode: 94,
       files: { '*/gate.json': 'cbbcb1d5c/results/*-dirty-gate/gate.json' },
     },
@@ -107,37 +144,144 @@ const TIMING_DEPENDENT: readonly RegExp[] = [
   /^\[\]\.subjects\[\]\.(reason|rerun|first\.(interval|confidence))/,
 ];
 
+/** Metrics that have a series only if a garbage collection ran, or if a scrape met a pending request. */
+const TIMING_DEPENDENT_METRICS: readonly RegExp[] = [/^nodejs_gc_duration_seconds/, /^nodejs_active_requests\{/];
+
+/** Metrics of the first release that cannot come back. */
+const REPLACED_METRICS: readonly RegExp[] = [
+  // All later releases record these times without the labels `outcome` and `phase`, which would end their series.
+  /^distributed_load_(response|service)_time_seconds\w+\{.*phase=/,
+  // The harness reads these metrics without a collector that could fail.
+  /^distributed_collect_errors_total\{metric="distributed_(link|load)_/,
+];
+
+/** These matrices were stored without the metrics of their row. */
+const WITHOUT_METRICS = /(f7d9c935|2b7adcc8)\/results\/resilience\//;
+
+function omit(names: readonly string[], patterns: readonly RegExp[]): string[] {
+  return names.filter((name) => !patterns.some((pattern) => pattern.test(name)));
+}
+
 function readAll(folder: string, glob: string): unknown[] {
   const files = globSync(glob, { cwd: folder });
   expect(files, glob).not.toEqual([]);
-  return files.map((file): unknown => JSON.parse(readFileSync(join(folder, file), 'utf8')));
+  return files.map((file): unknown => JSON.parse(readStoredText(join(folder, file))));
 }
 
-function expectStoredFields(glob: string, today: readonly unknown[]): void {
+function expectStoredFields(glob: string, today: readonly unknown[], { mayLack = [] }: Job): void {
   const lost = findLostFields(readAll(RELEASES, glob), today);
-  expect
-    .soft(
-      lost.filter((field) => !TIMING_DEPENDENT.some((pattern) => pattern.test(field))),
-      glob,
-    )
-    .toEqual([]);
+  expect.soft(omit(lost, [...TIMING_DEPENDENT, ...mayLack]), glob).toEqual([]);
 }
 
-test.each(JOBS)('$command writes every field that it wrote in the releases', { timeout: 300_000 }, async (job) => {
+function readStoredRun(path: string): Run {
+  return runSchema.parse(JSON.parse(readStoredText(path)));
+}
+
+function findMetricsFile(runPath: string): string {
+  return join(dirname(runPath), known(readStoredRun(runPath).scenarios[0]?.metricsFile, 'the scenario has metrics'));
+}
+
+/** A stored run that is a single file has its metrics beside it, as NAME.metrics.jsonl.gz. */
+function findStoredMetricsFile(runPath: string): string {
+  if (runPath.endsWith('/run.json')) return `${findMetricsFile(runPath)}.gz`;
+  return runPath.replace(/json(\.gz)?$/, 'metrics.jsonl.gz');
+}
+
+function expectSameMetrics(storedPath: string, todayPath: string, { mayLack = [] }: Job): void {
+  if (WITHOUT_METRICS.test(storedPath)) return;
+  const stored = findStoredMetricsFile(storedPath);
+  const replaced = storedPath.includes('/b721629/') ? REPLACED_METRICS : [];
+  const lost = findLostMetrics(stored, findMetricsFile(todayPath));
+  expect.soft(omit(lost, [...TIMING_DEPENDENT_METRICS, ...replaced, ...mayLack]), stored).toEqual([]);
+}
+
+function expectComparableRuns(storedPath: string, todayPath: string, { mayLack = [] }: Job): void {
+  const stored = readStoredRun(storedPath);
+  const today = readStoredRun(todayPath);
+  expect.soft(omit(findUncompared(stored, today), mayLack), storedPath).toEqual([]);
+  expect.soft(omit(findEndedSeries(stored, today), mayLack), storedPath).toEqual([]);
+}
+
+/** Counts do not depend on the machine, so the same ones must fail, under the names that accepted.json may list. */
+async function expectSameFailingCounts(storedPath: string, todayPath: string): Promise<void> {
+  const listFailing = ({ subjects }: Gate): string[] =>
+    subjects
+      .filter(({ measure, verdict }) => measure !== 'time' && measure !== 'cpu' && verdict === 'slower')
+      .map(({ id }) => id);
+  const stored = listFailing(await readGate(storedPath));
+  expect.soft(stored, storedPath).not.toEqual([]);
+  expect.soft(listFailing(await readGate(todayPath)), storedPath).toEqual(expect.arrayContaining(stored));
+}
+
+function readFirstTry(path: string): Hunt['tries'][number] {
+  return known(huntSchema.parse(JSON.parse(readStoredText(path))).tries[0], 'the hunt made a try');
+}
+
+/** A seed must still draw the same faults. The hunt of f7d9c935 had shorter tries, so it has only the first of them. */
+function expectSameFirstTry(storedPath: string, todayPath: string): void {
+  const stored = readFirstTry(storedPath);
+  const today = readFirstTry(todayPath);
+  const planned = storedPath.includes('/f7d9c935/') ? today.planned.slice(0, stored.planned.length) : today.planned;
+  expect.soft(planned, storedPath).toEqual(stored.planned);
+}
+
+/** Compares a stored result of a job with the one of today, in the way that fits its kind. */
+async function expectComparable(storedPath: string, todayPath: string, job: Job): Promise<void> {
+  switch (basename(todayPath)) {
+    case 'run.json':
+      expectSameMetrics(storedPath, todayPath, job);
+      // The API dies in the row of a matrix, so that run has no times to compare. Its matrix is compared instead.
+      if (!job.command.startsWith('resilience')) expectComparableRuns(storedPath, todayPath, job);
+      return;
+    case 'gate.json':
+      return expectSameFailingCounts(storedPath, todayPath);
+    case 'hunt.json':
+      return expectSameFirstTry(storedPath, todayPath);
+    case 'resilience.json':
+      return expectComparableMatrices(storedPath, todayPath);
+    default:
+      expect(basename(todayPath), 'no command compares this file').toBe('details.json');
+  }
+}
+
+/** Today's API dies. That is new beside a sound matrix, and no regression beside one that has the same weakness. */
+async function expectComparableMatrices(storedPath: string, todayPath: string): Promise<void> {
+  const { exitCode } = JSON.parse(readStoredText(storedPath)) as { exitCode: number };
+  const { code, out, err } = await windtunnelIn(dirname(todayPath), ['compare', storedPath, todayPath]);
+  expect.soft(code, out + err).toBe(exitCode === 0 ? 99 : 0);
+}
+
+function writeProject(folder: string, { release, shipped, lists = [] }: Job): void {
+  const writeScenario = (file: string, scenario: object): void =>
+    writeFileSync(join(folder, file), `export default ${JSON.stringify(scenario)};`);
+  cpSync(join(RELEASES, release, 'scenarios'), folder, { recursive: true });
+  for (const list of lists) cpSync(join(RELEASES, release, 'results', list), join(folder, 'results', list));
+  writeScenario('small.scenario.ts', SMALL);
+  writeScenario('limited.scenario.ts', LIMITED);
+  if (shipped === undefined) return;
+  const basedOn = join(installed().root, 'dist', 'scenarios', `${shipped}.js`);
+  writeScenario(`${shipped}.variant.ts`, { basedOn, name: shipped, thresholds: LIMITED.thresholds });
+}
+
+test.each(JOBS)('$command keeps its fields, figures and metrics', { timeout: 300_000 }, async (job) => {
   using repository = new GatedRepository();
   const { folder } = repository;
-  cpSync(join(RELEASES, job.release, 'scenarios'), folder, { recursive: true });
-  writeFileSync(join(folder, 'small.scenario.ts'), `export default ${JSON.stringify(SMALL)};`);
-  writeFileSync(join(folder, 'limited.scenario.ts'), `export default ${JSON.stringify(LIMITED)};`);
+  writeProject(folder, job);
   repository.commit({ steps: 1, messages: 1 });
   if (job.flawFile !== undefined) writeFileSync(join(folder, job.flawFile), '');
 
   const { code, out, err } = await windtunnelIn(folder, job.command.split(' '), job.env);
   expect(code, out + err).toBe(job.exitCode);
-  for (const [file, stored] of Object.entries(job.files)) expectStoredFields(stored, readAll(join(folder, 'results'), file));
+  for (const [file, stored] of Object.entries(job.files)) {
+    expectStoredFields(stored, readAll(join(folder, 'results'), file), job);
+    for (const todayPath of globSync(join(folder, 'results', file))) {
+      for (const storedFile of globSync(stored, { cwd: RELEASES }))
+        await expectComparable(join(RELEASES, storedFile), todayPath, job);
+    }
+  }
   for (const [command, stored] of Object.entries(job.printed ?? {})) {
     const printed = await windtunnelIn(folder, [...command.split(' '), '--format', 'json']);
     expect(printed.code, printed.err).toBe(0);
-    expectStoredFields(stored, [JSON.parse(printed.out)]);
+    expectStoredFields(stored, [JSON.parse(printed.out)], job);
   }
 });
