@@ -32,6 +32,8 @@ export interface StartOptions extends Pick<SpawnOptions, 'cwd' | 'uid' | 'gid' |
   readonly signal?: AbortSignal | undefined;
   /** The signal to send on abort. Default 'SIGTERM'. */
   readonly killSignal?: NodeJS.Signals;
+  /** Called at the exit. The pipes stay open until the result resolves, for descendants that may still write to them. */
+  readonly afterExit?: () => Promise<void> | undefined;
 }
 
 export interface Program {
@@ -83,7 +85,7 @@ export function describeEnd({ code, signal, startError }: ProgramEnd): string {
 
 /** Starts a program with which the caller communicates, or which keeps running. */
 export function startProgram([program = '', ...args]: CommandLine, options: StartOptions = {}): Program {
-  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, killSignal, ...rest } = options;
+  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, killSignal, afterExit, ...rest } = options;
   const child = spawn(program, args, { ...rest, stdio });
   // Writing to a program that has exited fails with EPIPE. `ended` reports the cause.
   child.stdin?.on('error', () => {});
@@ -92,12 +94,12 @@ export function startProgram([program = '', ...args]: CommandLine, options: Star
   const kill = (): void => void child.kill(killSignal);
   if (signal?.aborted) kill();
   const stopListening = signal && onAbort(signal, kill);
-  const ended = waitForEnd(child).finally(stopListening);
+  const ended = waitForEnd(child, afterExit).finally(stopListening);
   return { child, ended, stderrTail: () => tail.trim() };
 }
 
 /** Waits for the exit and the output. It does not use the event 'close', which Node never emits after `child.disconnect()`. */
-async function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
+async function waitForEnd(child: ChildProcess, afterExit: StartOptions['afterExit']): Promise<ProgramEnd> {
   const outputs = child.stdio.slice(1).flatMap((pipe) => pipe ?? []);
   const allRead = Promise.all([
     ...outputs.map((pipe) => new Promise((resolve) => pipe.once('close', resolve))),
@@ -109,6 +111,7 @@ async function waitForEnd(child: ChildProcess): Promise<ProgramEnd> {
     child.once('exit', (code, signal) => resolve({ code, signal }));
   });
   if (end.startError !== undefined) return end;
+  await afterExit?.();
   await withTimeout(systemClock, OUTPUT_GRACE_MS, allRead, async () => {
     // One more turn of the event loop reads what has arrived while this process was stalled.
     await new Promise<void>((resolve) => systemClock.scheduleImmediate(resolve));

@@ -150,7 +150,8 @@ async function onGrowingSystem<Value>(
       const plan = await (growth.awaitPlan?.() ?? growth);
       if (plan === undefined) throw new Error('the system was not needed');
       const measuring = { turns, clock: given.clock, unevenRoutes: new Set(plan.unevenRoutes) };
-      const system = command === undefined ? growByWrites(measuring, confinement) : growByCommand(measuring, command);
+      const system =
+        command === undefined ? growByWrites(measuring, confinement) : growByCommand(measuring, command, confinement.signal);
       return await use(system, { ...plan, clock: given.clock, onStep });
     });
     return { ...confined, deaths: findDeaths(events) };
@@ -229,7 +230,7 @@ function growByWrites(measuring: Measuring, { outsideGuard, signal }: Confinemen
   };
 }
 
-function growByCommand(measuring: Measuring, { service, command }: ServiceCommand): GrowingSystem {
+function growByCommand(measuring: Measuring, { service, command }: ServiceCommand, signal: AbortSignal): GrowingSystem {
   const { turns, clock } = measuring;
   const runCommand = known(turns.system.runCommand, 'a compose project runs commands');
   const runs: { readonly added: number; readonly ms: number }[] = [];
@@ -243,7 +244,10 @@ function growByCommand(measuring: Measuring, { service, command }: ServiceComman
       const size = Math.min(wanted, reached + Math.floor(limitMs / msPerItem));
       if (size < 2 * reached) return reached;
       const [startMs, added] = [clock.now(), size - reached];
-      await runCommand({ service, command: command.replaceAll('{size}', String(size)).replaceAll('{added}', String(added)) });
+      await runCommand(
+        { service, command: command.replaceAll('{size}', String(size)).replaceAll('{added}', String(added)) },
+        signal,
+      );
       runs.push({ added, ms: clock.now() - startMs });
       return (reached = size);
     },

@@ -114,8 +114,8 @@ export interface RunningSystem extends Parts {
   readonly tests?: TestSuite | undefined;
   /** The calls that should be read, but pass no link. */
   readonly linkGaps?: readonly LinkGap[];
-  /** Runs a command line in a service's first member. @throws LaunchError if it fails */
-  readonly runCommand?: ((command: ServiceCommand) => Promise<void>) | undefined;
+  /** Runs a command line in a service's first member. `signal` stops it. @throws LaunchError if it fails */
+  readonly runCommand?: ((command: ServiceCommand, signal: AbortSignal) => Promise<void>) | undefined;
   /** Connects to the members that give out spans. */
   readonly spans?: (() => Promise<readonly KeptSpans[]>) | undefined;
   /** Checks the members' reports against the system's invariants. Call it after `stop`. `operations` is the number of reports. */

@@ -3,6 +3,10 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { assert } from '../../../runtime/assert.ts';
+import { attempt } from '../../../runtime/attempt.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import { STOP_GRACE_MS } from '../../../runtime/step-timeout.ts';
+import { poll } from '../../../runtime/wait.ts';
 import { findByEnvironment, listWithPs } from './ps.ts';
 
 /** Environment variable that marks a member's processes, even those that left their parents. */
@@ -13,6 +17,8 @@ export interface Family {
   readonly root?: number | undefined;
   /** Value of `MARK` in the environment, if any. */
   readonly mark?: string | undefined;
+  /** Processes that were in the family a moment ago. Without the mark, nothing else finds one whose parent has ended since. */
+  readonly seen?: readonly number[] | undefined;
 }
 
 interface Process {
@@ -25,9 +31,10 @@ interface Process {
 const MAX_ROUNDS = 50;
 /** Maximum number of attempts to read a process's environment while it is inside execve(2). They are a millisecond apart. */
 const MAX_READS = 500;
+const STOP_POLL_MS = 50;
 
 /** Returns the PIDs of the root process, its descendants, its process group, and all processes whose `MARK` variable matches. */
-export function membersOfFamily({ root, mark }: Family, all: readonly Process[] = processes()): number[] {
+export function membersOfFamily({ root, mark, seen = [] }: Family, all: readonly Process[] = processes()): number[] {
   const found = new Set<number>();
   const add = (pid: number) => {
     if (found.has(pid)) return;
@@ -38,7 +45,8 @@ export function membersOfFamily({ root, mark }: Family, all: readonly Process[] 
   // processes started from outside.
   assert(root === undefined || root > 1, `a family begins with a process of ours, not with ${root}`);
   const isMarked = matchMark(mark);
-  for (const { pid, group } of all) if (pid === root || group === root || (!found.has(pid) && isMarked(pid))) add(pid);
+  for (const { pid, group } of all)
+    if (pid === root || group === root || seen.includes(pid) || (!found.has(pid) && isMarked(pid))) add(pid);
   return [...found];
 }
 
@@ -74,6 +82,22 @@ export function freeze(family: Family, before: (pid: number) => void = () => {})
 
 export function killFamily(family: Family): void {
   for (const pid of freeze(family)) signal(pid, 'SIGKILL');
+}
+
+/** Sends SIGTERM to every process of a family, and kills those that are left after the grace period. Never rejects. */
+export async function stopFamily(family: Family, clock: Clock): Promise<void> {
+  let seen: readonly number[] = [];
+  const hasEnded = (): boolean => {
+    seen = attempt(() => membersOfFamily({ ...family, seen })) ?? seen;
+    return seen.length === 0;
+  };
+  if (hasEnded()) return;
+  // A paused process handles SIGTERM only after SIGCONT. A process of another user refuses both.
+  for (const name of ['SIGTERM', 'SIGCONT'] as const) for (const pid of seen) attempt(() => signal(pid, name));
+  if (await poll(clock, { intervalMs: STOP_POLL_MS, timeoutMs: STOP_GRACE_MS }, hasEnded)) return;
+  attempt(() => killFamily({ ...family, seen }));
+  // `killFamily` gives up at a process of another user.
+  for (const pid of seen) attempt(() => signal(pid, 'SIGKILL'));
 }
 
 /** Sends a signal to a process. Does nothing if the process is gone. */

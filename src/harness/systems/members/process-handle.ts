@@ -7,7 +7,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { windtunnelProgram } from '../../../runtime/package-files.ts';
 import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
-import { type Family, killFamily } from './process-family.ts';
+import { type Family, killFamily, stopFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
 import type { UsageStream } from './seen-member.ts';
 
@@ -59,6 +59,7 @@ export class ChildHandle implements ProcessHandle {
   readonly #clock: Clock;
   readonly #mark: string | undefined;
   #isGone = false;
+  #stopping: Promise<void> | undefined;
 
   /** If the process cannot be started, `ended` resolves at once. */
   constructor({ program, args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
@@ -72,10 +73,13 @@ export class ChildHandle implements ProcessHandle {
       ...user,
       // Detached, because Ctrl-C in a terminal reaches the whole process group, and the harness must decide what stops.
       detached: true,
+      afterExit: () => this.#stopping,
     });
     this.#child = child;
     // Descendants must not outlive the child. Surviving descendants would also keep the child's stdout and stderr open.
-    if (mark !== undefined) child.once('exit', () => killFamily({ root: child.pid, mark }));
+    child.once('exit', () => {
+      if (mark !== undefined && this.#stopping === undefined) killFamily({ root: child.pid, mark });
+    });
     this.ended = ended.finally(() => {
       this.#isGone = true;
       // Close stdin, so that any helper process that watches stdin exits too. etcd runs with such a helper.
@@ -106,6 +110,15 @@ export class ChildHandle implements ProcessHandle {
   kill(signal: StopSignal | 'SIGKILL'): void {
     if (signal === 'SIGKILL' && this.#mark !== undefined && this.pid !== undefined) killFamily(this.#family(this.pid));
     else this.#child.kill(signal);
+  }
+
+  /**
+   * Sends SIGTERM to the child and all its descendants, and kills those that are left after `STOP_GRACE_MS`. They keep that time
+   * even if the child ends at once, as a shell does. Resolves like `ended`, which then waits for all of them.
+   */
+  stop(): Promise<ProcessEnd> {
+    if (this.family !== undefined) this.#stopping ??= stopFamily(this.family, this.#clock);
+    return this.ended;
   }
 
   pause(): Promise<PausedProcess> {

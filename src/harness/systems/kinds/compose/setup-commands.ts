@@ -4,7 +4,8 @@ import { known } from '../../../../runtime/assert.ts';
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { poll, withTimeout } from '../../../../runtime/wait.ts';
+import { RAISE_STEP_TIMEOUT, stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
+import { poll } from '../../../../runtime/wait.ts';
 import { LastLines } from '../../members/output-lines.ts';
 import { LaunchError } from '../../running-system.ts';
 import { indented } from '../../services/service-member.ts';
@@ -20,8 +21,12 @@ export interface CommandEnd {
 export interface SetupMember {
   /** Whether the member accepts connections, but does not count as ready. */
   listensUnready(): Promise<boolean>;
-  /** @throws LaunchError if the member does not run */
-  execute(args: readonly string[]): Promise<CommandEnd>;
+  /**
+   * Runs a command, and settles when it has ended.
+   * @param signal stops the command and all its processes
+   * @throws LaunchError if the member does not run
+   */
+  execute(args: readonly string[], signal: AbortSignal): Promise<CommandEnd>;
 }
 
 export interface SetupSurroundings {
@@ -77,23 +82,32 @@ export async function runSetupCommands(commands: readonly SetupCommand[], surrou
   }
 }
 
-/** @throws LaunchError */
+/** Settles only when the command has ended. @throws LaunchError, or the reason of the aborted `signal` */
 export async function runCommand(
   { service, command }: SetupCommand,
-  { memberOf, clock }: Pick<SetupSurroundings, 'memberOf' | 'clock'>,
+  { memberOf, clock, signal }: Pick<SetupSurroundings, 'memberOf' | 'clock' | 'signal'>,
   noun = 'the set-up command',
 ): Promise<void> {
   const subject = hideSecrets(`${noun} '${command}' in ${service}`);
   // Plain words run without a shell, which some images lack.
   const isPlain = /^[\w./-]+( [\w./:=@,+-]+)*$/.test(command) && !/^(\.|source|exec|exit|cd) /.test(command);
-  const running = known(memberOf(service), `${service} has started`).execute(
-    isPlain ? command.split(' ') : ['sh', '-c', command],
+  const member = known(memberOf(service), `${service} has started`);
+  const timeoutMs = stepTimeoutMs(JOB_WITHIN_MS);
+  const deadline = new AbortController();
+  const stopping = AbortSignal.any([signal, deadline.signal]);
+  stopping.throwIfAborted();
+  const cancel = clock.schedule(timeoutMs, () =>
+    deadline.abort(
+      new LaunchError(
+        `${subject} has not ended after ${formatDuration(timeoutMs)}. A set-up command must exit by itself, so it cannot start a server or wait for input. ${RAISE_STEP_TIMEOUT}`,
+      ),
+    ),
   );
-  const { exitCode, output } = await withTimeout(clock, JOB_WITHIN_MS, running, () => {
-    throw new LaunchError(
-      `${subject} has not ended after ${formatDuration(JOB_WITHIN_MS)}. A set-up command must exit by itself, so it cannot start a server or wait for input`,
-    );
-  });
+  const { exitCode, output } = await member
+    .execute(isPlain ? command.split(' ') : ['sh', '-c', command], stopping)
+    .finally(cancel);
+  // A command that is stopped may well exit with 0.
+  stopping.throwIfAborted();
   if (exitCode === 0) return;
   const tail = new LastLines();
   for (const line of hideSecrets(output).split(/\r?\n/)) tail.add(line);

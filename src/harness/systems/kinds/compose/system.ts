@@ -51,6 +51,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   #links: ContainerLinks | undefined;
   #appNetwork: AppNetwork | undefined;
   #endOutsideNotes: Promise<() => Promise<void>> | undefined;
+  #settingUp: Promise<void> | undefined;
   #networkStart: Promise<void> | undefined;
 
   constructor(options: ComposeSystemOptions, created: readonly Created[]) {
@@ -152,6 +153,8 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
     this.#options.project?.cancel();
+    // A set-up command gets its grace period while its servers still run.
+    await this.#settingUp?.catch(() => {});
     await this.#endOutsideNotes?.then((end) => end()).catch(() => {});
     await this.#options.outsideGuard?.release();
     await this.closeClients();
@@ -308,7 +311,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       this.servers.get(this.#created.find(({ outline }) => outline.name === service)?.name ?? service);
     const { onStep, outsideGuard } = this.#options;
     const beforeCommand = outsideGuard && (() => outsideGuard.cover(this.extent));
-    return runSetupCommands(commands, {
+    this.#settingUp = runSetupCommands(commands, {
       memberOf,
       beforeCommand,
       started,
@@ -316,11 +319,13 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       clock: this.clock,
       signal: this.#stopping.signal,
     });
+    return this.#settingUp;
   }
 
-  readonly runCommand = (command: SetupCommand): Promise<void> => {
+  readonly runCommand = (command: SetupCommand, interruption: AbortSignal): Promise<void> => {
     const member = this.#created.find(({ outline }) => outline.name === command.service)?.name ?? command.service;
-    return runCommand(command, { memberOf: () => this.servers.get(member), clock: this.clock }, 'the command');
+    const signal = AbortSignal.any([interruption, this.#stopping.signal]);
+    return runCommand(command, { memberOf: () => this.servers.get(member), clock: this.clock, signal }, 'the command');
   };
 
   async #startLinks(): Promise<void> {

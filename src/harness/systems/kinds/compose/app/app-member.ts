@@ -1,5 +1,6 @@
 // The member of a compose project that is a process on this machine.
 
+import { onAbort } from '../../../../../runtime/abort.ts';
 import { poll } from '../../../../../runtime/wait.ts';
 import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
 import { FIRST_EPHEMERAL_PORT } from '../../../docker/links/listeners.ts';
@@ -75,9 +76,11 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     return Promise.resolve(false);
   }
 
-  async execute(args: readonly string[]): Promise<CommandEnd> {
+  async execute(args: readonly string[], signal: AbortSignal): Promise<CommandEnd> {
     // When a program exits, all processes with its mark are killed, and the application may be running.
     const handle = (this.#setup = await this.#run(args, markCommands(this.#options.mark)));
+    if (signal.aborted) void handle.stop();
+    void handle.ended.then(onAbort(signal, () => void handle.stop()));
     const tail = new LastLines();
     const keep = (line: string): void => {
       tail.add(line);
