@@ -5,8 +5,11 @@ import { type ChildProcess, spawn, type SpawnOptions, spawnSync } from 'node:chi
 import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { onAbort } from './abort.ts';
+import { attempt } from './attempt.ts';
 import { systemClock } from './clock.ts';
 import { formatDuration } from './duration.ts';
+import { findTrees, killProcesses, listFromProc, stopProcesses, type TreeProcess } from './process-tree.ts';
+import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, raisedTimeoutMs } from './step-timeout.ts';
 import { withTimeout } from './wait.ts';
 
 /** A program and its arguments. */
@@ -28,12 +31,10 @@ export interface StartOptions extends Pick<SpawnOptions, 'cwd' | 'uid' | 'gid' |
   readonly readsStderr?: boolean;
   /** Gives the program its own process group, which Ctrl-C in a terminal does not reach. */
   readonly detached?: boolean;
-  /** When this signal is aborted, even before the start, the program gets `killSignal`. */
+  /** When this signal is aborted, even before the start, the program is stopped as by `stop`. */
   readonly signal?: AbortSignal | undefined;
-  /** The signal to send on abort. Default 'SIGTERM'. */
+  /** Replaces `stop` on abort: only the program gets this signal, and no kill follows. */
   readonly killSignal?: NodeJS.Signals;
-  /** Called at the exit. The pipes stay open until the result resolves, for descendants that may still write to them. */
-  readonly afterExit?: () => Promise<void> | undefined;
 }
 
 export interface Program {
@@ -42,12 +43,20 @@ export interface Program {
   readonly ended: Promise<ProgramEnd>;
   /** Returns the last 2,000 characters of stderr so far, trimmed. */
   stderrTail(): string;
+  /**
+   * Sends SIGTERM to the program and its descendants, and kills those that are left after the grace period. Resolves like `ended`,
+   * which then waits for all of them.
+   * @param stopAll does that in another way, such as one that finds more processes
+   */
+  readonly stop: (stopAll?: () => Promise<void>) => Promise<ProgramEnd>;
+  /** Kills the program and its descendants at once. */
+  readonly kill: () => void;
 }
 
 export interface RunOptions extends Pick<StartOptions, 'cwd' | 'env' | 'detached' | 'signal'> {
   /** Text for stdin. Default: none. */
   readonly input?: string;
-  /** After this time the program is killed. Default: no limit. */
+  /** After this time the program and its descendants are killed. Default: two hours, which --step-timeout can raise. */
   readonly timeoutMs?: number;
   /** Receives each line of stdout and stderr while the program runs. */
   readonly onLine?: ((line: string) => void) | undefined;
@@ -85,21 +94,54 @@ export function describeEnd({ code, signal, startError }: ProgramEnd): string {
 
 /** Starts a program with which the caller communicates, or which keeps running. */
 export function startProgram([program = '', ...args]: CommandLine, options: StartOptions = {}): Program {
-  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, killSignal, afterExit, ...rest } = options;
+  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, killSignal, ...rest } = options;
   const child = spawn(program, args, { ...rest, stdio });
   // Writing to a program that has exited fails with EPIPE. `ended` reports the cause.
   child.stdin?.on('error', () => {});
   let tail = '';
   if (!readsStderr) child.stderr?.setEncoding('utf8').on('data', (text: string) => (tail = (tail + text).slice(-TAIL_LENGTH)));
-  const kill = (): void => void child.kill(killSignal);
-  if (signal?.aborted) kill();
-  const stopListening = signal && onAbort(signal, kill);
-  const ended = waitForEnd(child, afterExit).finally(stopListening);
-  return { child, ended, stderrTail: () => tail.trim() };
+  const findTree = (seen: readonly number[]): number[] => {
+    // After the exit, another process may get the program's id.
+    const root = child.exitCode === null && child.signalCode === null ? child.pid : undefined;
+    return findTrees(listProcesses(), ({ pid, group }) => pid === root || group === root || seen.includes(pid));
+  };
+  let stopping: Promise<void> | undefined;
+  let hasEnded = false;
+  const kill = (): void => {
+    attempt(() => killProcesses(findTree));
+    child.kill('SIGKILL');
+  };
+  const beginStop = (stopAll = () => stopProcesses(findTree, systemClock)): void => {
+    // The list of processes needs `ps` outside Linux, which may fail.
+    if (!hasEnded) stopping ??= stopAll().catch(kill);
+  };
+  const abort = (): void => (killSignal === undefined ? beginStop() : void child.kill(killSignal));
+  if (signal?.aborted) abort();
+  const stopListening = signal && onAbort(signal, abort);
+  const ended = waitForEnd(child, () => stopping).finally(() => {
+    hasEnded = true;
+    stopListening?.();
+  });
+  const stop: Program['stop'] = (stopAll) => {
+    beginStop(stopAll);
+    return ended;
+  };
+  return { child, ended, stderrTail: () => tail.trim(), stop, kill };
+}
+
+/** Returns all processes of this machine, except zombies. */
+export function listProcesses(): TreeProcess[] {
+  if (process.platform === 'linux') return listFromProc();
+  const listing = runProgramSync(['ps', '-A', '-o', 'pid=', '-o', 'ppid=', '-o', 'pgid=', '-o', 'state=']);
+  return Array.from(listing.matchAll(/^ *(\d+) +(\d+) +(\d+) +[^Z\s]/gm), ([, pid, parent, group]) => ({
+    pid: Number(pid),
+    parent: Number(parent),
+    group: Number(group),
+  }));
 }
 
 /** Waits for the exit and the output. It does not use the event 'close', which Node never emits after `child.disconnect()`. */
-async function waitForEnd(child: ChildProcess, afterExit: StartOptions['afterExit']): Promise<ProgramEnd> {
+async function waitForEnd(child: ChildProcess, stopping: () => Promise<void> | undefined): Promise<ProgramEnd> {
   const outputs = child.stdio.slice(1).flatMap((pipe) => pipe ?? []);
   const allRead = Promise.all([
     ...outputs.map((pipe) => new Promise((resolve) => pipe.once('close', resolve))),
@@ -111,7 +153,8 @@ async function waitForEnd(child: ChildProcess, afterExit: StartOptions['afterExi
     child.once('exit', (code, signal) => resolve({ code, signal }));
   });
   if (end.startError !== undefined) return end;
-  await afterExit?.();
+  // Descendants may still write to the pipes in their grace period.
+  await stopping();
   await withTimeout(systemClock, OUTPUT_GRACE_MS, allRead, async () => {
     // One more turn of the event loop reads what has arrived while this process was stalled.
     await new Promise<void>((resolve) => systemClock.scheduleImmediate(resolve));
@@ -126,16 +169,18 @@ async function waitForEnd(child: ChildProcess, afterExit: StartOptions['afterExi
  */
 export async function runProgram(
   command: CommandLine,
-  { input, timeoutMs, onLine, ...options }: RunOptions = {},
+  { input, onLine, timeoutMs: givenMs, ...options }: RunOptions = {},
 ): Promise<string> {
   options.signal?.throwIfAborted();
   const stdio = [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'] as const;
-  const { child, ended } = startProgram(command, { ...options, stdio: [...stdio], readsStderr: true });
+  const timeoutMs = givenMs ?? raisedTimeoutMs(LONG_STEP_MS);
+  const program = startProgram(command, { ...options, stdio: [...stdio], readsStderr: true });
+  const { child, ended } = program;
   child.stdin?.end(input);
   let limit: string | undefined;
   const exceed = (reason: string): void => {
+    if (limit === undefined) program.kill();
     limit ??= reason;
-    child.kill('SIGKILL');
   };
   let bytes = 0;
   const outputs = [child.stdout, child.stderr].map((stream) => {
@@ -144,7 +189,7 @@ export async function runProgram(
     if (stream && onLine) createInterface({ input: stream }).on('line', onLine);
     return chunks;
   });
-  const cancel = timeoutMs === undefined ? undefined : systemClock.schedule(timeoutMs, () => exceed(tooSlow(timeoutMs)));
+  const cancel = systemClock.schedule(timeoutMs, () => exceed(tooSlow(timeoutMs, givenMs === undefined)));
   const end = await ended.finally(cancel);
   const [stdout = '', stderr = ''] = outputs.map((chunks) => Buffer.concat(chunks).toString());
   if (end.code === 0 && bytes <= MAX_OUTPUT_BYTES) return stdout;
@@ -155,7 +200,8 @@ export async function runProgram(
 /** Like `runProgram`, but blocks the thread. @throws ProgramError */
 export function runProgramSync(command: CommandLine, options: Omit<RunOptions, 'signal' | 'detached' | 'onLine'> = {}): string {
   const [program = '', ...args] = command;
-  const { timeoutMs: timeout, ...rest } = options;
+  const { timeoutMs, ...rest } = options;
+  const timeout = timeoutMs ?? raisedTimeoutMs(LONG_STEP_MS);
   const result = spawnSync(program, args, {
     ...rest,
     timeout,
@@ -165,13 +211,14 @@ export function runProgramSync(command: CommandLine, options: Omit<RunOptions, '
   });
   const error: NodeJS.ErrnoException | undefined = result.error;
   if (result.status === 0 && error?.code !== 'ENOBUFS') return result.stdout;
-  const limit = error?.code === 'ETIMEDOUT' ? tooSlow(timeout ?? 0) : error?.code === 'ENOBUFS' ? TOO_MUCH : undefined;
+  const limit =
+    error?.code === 'ETIMEDOUT' ? tooSlow(timeout, timeoutMs === undefined) : error?.code === 'ENOBUFS' ? TOO_MUCH : undefined;
   const end = { code: result.status, signal: result.signal, ...(error !== undefined && !result.pid && { startError: error }) };
   throw new ProgramError(command, end, result.stdout ?? '', result.stderr ?? '', limit);
 }
 
 const TOO_MUCH = `it printed more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`;
 
-function tooSlow(timeoutMs: number): string {
-  return `it took longer than ${formatDuration(timeoutMs)}`;
+function tooSlow(timeoutMs: number, isDefault: boolean): string {
+  return `it took longer than ${formatDuration(timeoutMs)}${isDefault ? `. ${RAISE_STEP_TIMEOUT}` : ''}`;
 }

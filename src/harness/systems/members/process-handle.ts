@@ -56,16 +56,17 @@ export interface ChildCommand {
 export class ChildHandle implements ProcessHandle {
   readonly ended: Promise<ProcessEnd>;
   readonly #child: Program['child'];
+  readonly #stop: Program['stop'];
   readonly #clock: Clock;
   readonly #mark: string | undefined;
   #isGone = false;
-  #stopping: Promise<void> | undefined;
+  #isStopping = false;
 
   /** If the process cannot be started, `ended` resolves at once. */
   constructor({ program, args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
     this.#clock = clock;
     this.#mark = mark;
-    const { child, ended } = startProgram([program, ...args], {
+    const { child, ended, stop } = startProgram([program, ...args], {
       stdio: ['pipe', 'pipe', 'pipe'],
       readsStderr: true,
       env: environment,
@@ -73,12 +74,12 @@ export class ChildHandle implements ProcessHandle {
       ...user,
       // Detached, because Ctrl-C in a terminal reaches the whole process group, and the harness must decide what stops.
       detached: true,
-      afterExit: () => this.#stopping,
     });
     this.#child = child;
+    this.#stop = stop;
     // Descendants must not outlive the child. Surviving descendants would also keep the child's stdout and stderr open.
     child.once('exit', () => {
-      if (mark !== undefined && this.#stopping === undefined) killFamily({ root: child.pid, mark });
+      if (mark !== undefined && !this.#isStopping) killFamily({ root: child.pid, mark });
     });
     this.ended = ended.finally(() => {
       this.#isGone = true;
@@ -117,7 +118,9 @@ export class ChildHandle implements ProcessHandle {
    * even if the child ends at once, as a shell does. Resolves like `ended`, which then waits for all of them.
    */
   stop(): Promise<ProcessEnd> {
-    if (this.family !== undefined) this.#stopping ??= stopFamily(this.family, this.#clock);
+    const { family } = this;
+    this.#isStopping = true;
+    if (family !== undefined) void this.#stop(() => stopFamily(family, this.#clock));
     return this.ended;
   }
 
