@@ -26,6 +26,15 @@ export class ConfigurationError extends ExpectedError {
   }
 }
 
+/** A signal has ended the command before it had a result. */
+export class InterruptedError extends ExpectedError {
+  override readonly name = 'InterruptedError';
+
+  override get exitCode(): number {
+    return EXIT.interrupted;
+  }
+}
+
 /** The command line is wrong. Exit code 1. */
 export class UsageError extends ExpectedError {
   override readonly name = 'UsageError';

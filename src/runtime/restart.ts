@@ -12,6 +12,11 @@ export function allowRestart(): void {
   isAllowed = true;
 }
 
+/** Whether this is the main thread of the windtunnel CLI. */
+export function isCommandLine(): boolean {
+  return isAllowed;
+}
+
 /**
  * Returns the command line that started this process.
  * @throws ConfigurationError if the process is not the CLI

@@ -14,6 +14,9 @@ export const RAISE_STEP_TIMEOUT = 'If it only needs more time, raise the limit w
 /** Default limit of a step that may rightly take long, such as a build. A lower one could fail a slow but healthy job. */
 export const LONG_STEP_MS = 2 * 3_600_000;
 
+/** The signals that interrupt a command. */
+export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
 /** Time between SIGTERM and SIGKILL. It is short, because CI systems kill a cancelled job some 10 s after their first signal. */
 export const STOP_GRACE_MS = 5_000;
 

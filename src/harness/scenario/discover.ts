@@ -3,7 +3,7 @@ import { readdir, realpath } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { importUserModule } from '../../runtime/user-modules.ts';
+import { importInTime } from '../../runtime/import-in-time.ts';
 import type { Share } from '../workloads/executors/share.ts';
 import { executors } from '../workloads/executors/registry.ts';
 import { faultKinds } from '../faults/kinds/registry.ts';
@@ -12,6 +12,7 @@ import { resolved, systemKinds, systemSchema } from '../systems/registry.ts';
 import type { SystemData } from '../systems/system-kind.ts';
 import type { Check } from '../workloads/checks.ts';
 import { didYouMean } from '../../runtime/did-you-mean.ts';
+import { InterruptedError } from '../../runtime/exit-code.ts';
 import { problemsOf, ScenarioError } from '../options/options.ts';
 import { bareNumberWarnings } from './bare-numbers.ts';
 import type { PreparedUsers } from '../k6/valid-script.ts';
@@ -120,7 +121,7 @@ export async function checkFiles(scenario: ValidScenario, origin: string): Promi
 
 /** Reads the system from another version of a scenario's module. Throws ScenarioError. */
 export async function systemIn(path: string): Promise<SystemData> {
-  const scenario = modernised((await importUserModule(path)).default).scenario as Scenario | undefined;
+  const scenario = modernised((await importInTime(path)).default).scenario as Scenario | undefined;
   const parsed = systemSchema.safeParse(scenario?.system ?? reference(), { reportInput: true });
   if (!parsed.success) throw new ScenarioError(problemsOf(parsed.error, `${path}: system`));
   return resolved(parsed.data, path, { folder: dirname(path) });
@@ -204,8 +205,9 @@ async function importScenario(path: string, origin: string, variants: readonly s
 async function importDefault(path: string, origin: string): Promise<unknown> {
   let module: { readonly default?: unknown };
   try {
-    module = await importUserModule(path);
+    module = await importInTime(path);
   } catch (error) {
+    if (error instanceof InterruptedError) throw error;
     const reason = !existsSync(path) ? 'there is no such file' : reasonOf(error);
     throw new ScenarioError([`${origin}: cannot be loaded: ${reason}`], { cause: error });
   }

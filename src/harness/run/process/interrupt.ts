@@ -3,6 +3,7 @@
 import { EXIT } from '../../../runtime/exit-code.ts';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
 import { exitWithoutThreads } from '../../../runtime/exit-at-once.ts';
+import { STOP_SIGNALS } from '../../../runtime/step-timeout.ts';
 
 /** Active signal handlers. Disposing removes them and restores the default behaviour. */
 export interface Interruption extends Disposable {
@@ -32,12 +33,11 @@ export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock,
     // Read the clock last, because saving a large result takes a while, and the echo is handled only afterwards.
     firstMs = clock.now();
   };
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-  for (const name of signals) process.on(name, onSignal);
+  for (const name of STOP_SIGNALS) process.on(name, onSignal);
   return {
     signal: controller.signal,
     [Symbol.dispose]: () => {
-      for (const name of signals) process.off(name, onSignal);
+      for (const name of STOP_SIGNALS) process.off(name, onSignal);
     },
   };
 }
