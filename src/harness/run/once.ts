@@ -25,10 +25,11 @@ import type { RunScenarioOptions } from './run-options.ts';
 import type { SingleRequests } from '../load/generators/single-requests.ts';
 import { countSuccesses, toChecks, verifyRules } from './steps/verification.ts';
 import type { CheckResult } from '../result/schema.ts';
-import type { HookOutcome } from '../scenario/hooks.ts';
+import { chooseHookGraceMs, type HookName, type HookOutcome } from '../scenario/hooks.ts';
 import type { LoadEvidence } from '../scenario/verify.ts';
 import { plural } from '../../runtime/numbers.ts';
 import { createCleanup, discardFolder } from '../../runtime/clean-up.ts';
+import { withGrace } from '../../runtime/step-timeout.ts';
 import { showOperation, theLoad } from '../result/shown-names.ts';
 
 export interface OnceOptions extends Pick<RunScenarioOptions, 'seed' | 'clock' | 'signal' | 'onStep'> {
@@ -87,10 +88,17 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   });
   cleanup.defer(() => drivers.close());
 
+  const runHook = (name: HookName, evidence?: LoadEvidence): Promise<HookOutcome> =>
+    withGrace(
+      clock,
+      signal,
+      chooseHookGraceMs(name),
+      async (givingUp) => (await drivers.runHook?.(name, evidence, givingUp)) ?? {},
+    );
   const passes = async (hook: 'setup' | 'teardown'): Promise<boolean> => {
     if (scenario.hooks?.[hook] !== true) return true;
     print(hook);
-    const { value, problem, rules = [] } = (await drivers.runHook?.(hook)) ?? {};
+    const { value, problem, rules = [] } = await runHook(hook);
     if (hook === 'setup') setup.value = frozen(value);
     if (problem !== undefined) print(`✗ ${shownText(problem)}`);
     return printChecks(toChecks('teardown', rules)) && problem === undefined;
@@ -119,7 +127,7 @@ export async function runOnce(scenario: ValidScenario, options: OnceOptions): Pr
   const { convergeWithinMs } = scenario.hooks ?? {};
   if (convergeWithinMs !== undefined && drivers.acknowledged !== undefined && !signal.aborted) {
     print('verify');
-    const attempt = async (evidence: LoadEvidence): Promise<HookOutcome> => (await drivers.runHook?.('verify', evidence)) ?? {};
+    const attempt = (evidence: LoadEvidence): Promise<HookOutcome> => runHook('verify', evidence);
     const evidence = { acknowledged: drivers.acknowledged, successes: countSuccesses(ended) };
     if (!printChecks(await verifyRules({ clock, signal, convergeWithinMs, attempt, ...evidence }))) isGood = false;
   }

@@ -5,6 +5,7 @@ import { deserialize, serialize } from 'node:v8';
 import { formatDuration } from '../../runtime/duration.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { raisedTimeoutMs, STOP_GRACE_MS } from '../../runtime/step-timeout.ts';
 import { addressBook, servicesOf } from '../workloads/addresses.ts';
 import type { Closable, DriverContext, SharedContext } from '../workloads/driver.ts';
 import { failureOf, stackOf } from '../workloads/function-errors.ts';
@@ -22,6 +23,14 @@ const MAX_RESULT_BYTES = 16 * 2 ** 20;
 
 export type HookName = 'setup' | 'verify' | 'teardown';
 
+/** `teardown` cleans up what would otherwise stay in the user's system, so it gets more time than other steps. */
+const TEARDOWN_GRACE_MS = 20_000;
+
+/** Returns how long a hook may still run after an interruption. */
+export function chooseHookGraceMs(name: HookName): number {
+  return name === 'teardown' ? raisedTimeoutMs(TEARDOWN_GRACE_MS) : STOP_GRACE_MS;
+}
+
 /** Outcome of a hook. `value` is a copy of what `setup` returned. `problem` is a sentence that says why the hook failed. */
 export interface HookOutcome {
   readonly value?: unknown;
@@ -36,6 +45,7 @@ export interface HookOutcome {
  * Runs a hook, without measuring its requests. Never rejects.
  * @param setup the result of `setup`, for the other hooks
  * @param evidence for `verify`
+ * @param signal ends the hook at once. It stands for an interruption whose grace period is over
  */
 export async function runHook(
   name: HookName,
@@ -43,6 +53,7 @@ export async function runHook(
   context: SharedContext & Pick<DriverContext, 'shared'>,
   setup: unknown,
   evidence?: LoadEvidence,
+  signal?: AbortSignal,
 ): Promise<HookOutcome> {
   const { hooks } = scenario;
   if (hooks?.[name] !== true) return {};
@@ -71,7 +82,7 @@ export async function runHook(
       httpEndpoints,
       signal: abort.signal,
     };
-    const value = await within({ clock, timeoutMs, giveUp }, async () =>
+    const value = await within({ clock, timeoutMs, giveUp, ...(signal && { signal }) }, async () =>
       call.run(() => hook?.({ ...given, setup, ...verification?.functions })),
     );
     if (use.mistake !== undefined) throw use.mistake;
@@ -83,6 +94,7 @@ export async function runHook(
     if (name === 'verify') return withRules({}, ...(value === false ? [brokenRule(name, 'it returned false')] : []));
     return { ...(name === 'setup' && copyOf(value)), ...(use.samples.length > 0 && { samples: use.samples }) };
   } catch (thrown) {
+    if (signal?.aborted === true) return { problem: `${name} was stopped, because the run was interrupted` };
     // If the hook timed out after an uncaught exception, report the exception, because it is the likely cause.
     const error = thrown instanceof OutOfTime ? (call.error ?? thrown) : thrown;
     if (error instanceof OutOfTime)

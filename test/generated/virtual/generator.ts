@@ -66,6 +66,7 @@ export class VirtualGenerator implements GeneratorWire {
         return { type: 'sent-single', step: await this.#single.step(order, players) };
       }
       case 'cancel-single':
+      case 'give-up':
         return this.#single.cancel();
       case 'begin':
         return this.#run();

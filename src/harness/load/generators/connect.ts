@@ -51,8 +51,8 @@ export interface Drivers {
    * and their `rows` of data.
    */
   readonly loads?: ValidScenario['loads'];
-  /** Runs a hook of the scenario, if it has that one. Never rejects. */
-  runHook?(name: HookName, evidence?: LoadEvidence): Promise<HookOutcome>;
+  /** Runs a hook of the scenario, if it has that one. `signal` ends it at once. Never rejects. */
+  runHook?(name: HookName, evidence?: LoadEvidence, signal?: AbortSignal): Promise<HookOutcome>;
   /** What the flows have acknowledged so far. */
   readonly acknowledged?: Acknowledged;
   /** Closes all drivers and connections. Never rejects. */
@@ -99,8 +99,8 @@ export async function connectDrivers({ scenario, setup, ...options }: ConnectOpt
   }
   const invoke: Invoke = (operation, signal, timeoutMs) =>
     known(byLoad.get(operation.load), 'every load has a driver').invoke(operation, signal, timeoutMs);
-  const runOwnHook = async (name: HookName, evidence?: LoadEvidence): Promise<HookOutcome> => {
-    const outcome = await runHook(name, scenario, context, setup?.value, evidence);
+  const runOwnHook = async (name: HookName, evidence?: LoadEvidence, signal?: AbortSignal): Promise<HookOutcome> => {
+    const outcome = await runHook(name, scenario, context, setup?.value, evidence, signal);
     rememberSecretsOfSetup(outcome.value);
     return outcome;
   };

@@ -76,6 +76,8 @@ class GeneratorHost {
   readonly #setup: SetupResult;
   readonly #single: SingleRounds | undefined;
   readonly #stop = new AbortController();
+  /** Replaced after each abort, so that `teardown` still runs. */
+  #givingUp = new AbortController();
   /** Reading of this thread's clock at the start of the scenario. */
   #originMs: number | undefined;
   #countUsers: (() => ActiveUsers) | undefined;
@@ -171,7 +173,10 @@ class GeneratorHost {
   async handle(message: ToGenerator): Promise<void> {
     switch (message.type) {
       case 'hook':
-        return this.#post({ type: 'hook-ended', ...(await this.#drivers.runHook?.(message.name, message.evidence)) });
+        return this.#post({
+          type: 'hook-ended',
+          ...(await this.#drivers.runHook?.(message.name, message.evidence, this.#givingUp.signal)),
+        });
       case 'take-acknowledged': {
         const { values = new Map<string, string[]>(), bytes = 0 } = this.#drivers.acknowledged ?? {};
         return this.#post({ type: 'acknowledged', values, bytes });
@@ -221,6 +226,10 @@ class GeneratorHost {
         return this.#single?.responses.hanging.noteBlocked(message.address);
       case 'stop':
         return this.#stop.abort(new Error('the load was stopped because the run is ending'));
+      case 'give-up':
+        this.#givingUp.abort();
+        this.#givingUp = new AbortController();
+        return this.#single?.cancel();
       case 'take-spans':
         for (const spans of this.#tracing?.take(message.traceIds) ?? []) {
           this.#post({ type: 'spans', spans });
@@ -272,6 +281,7 @@ class GeneratorHost {
       sink: this.#history.record,
       watchUsers: (count) => (this.#countUsers = count),
       signal: this.#stop.signal,
+      givingUp: this.#givingUp.signal,
     });
     cancelBegin();
     this.#runs++;

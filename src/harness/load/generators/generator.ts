@@ -5,6 +5,7 @@ import { assert } from '../../../runtime/assert.ts';
 import { type Cancel, type Clock, every } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { addFingerprints } from '../../../runtime/secrets.ts';
+import { onGraceOver, RAISE_STEP_TIMEOUT, STOP_GRACE_MS } from '../../../runtime/step-timeout.ts';
 import type { Span } from '../../../telemetry/span.ts';
 import type { Point } from '../../workloads/measures.ts';
 import type { OperationIds } from '../users/operation-ids.ts';
@@ -42,6 +43,8 @@ export interface GeneratorOptions {
    * How long a connected generator may send nothing before it counts as stuck. A working generator sends many batches a second.
    */
   readonly silenceLimitMs: number;
+  /** The run's interruption. From then on, each request has only its grace period. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 type Answer<T extends FromGenerator['type']> = Extract<FromGenerator, { readonly type: T }>;
@@ -53,6 +56,8 @@ interface Question {
 }
 
 const CHECK_EVERY_MS = 500;
+/** Time for a generator to respond after it was told to give up. One whose event loop is blocked never does. */
+const GIVE_UP_MS = 2_000;
 
 /** Controls one generator, with one request at a time. After a failure, it rejects all requests with the same GeneratorError. */
 export class Generator {
@@ -60,6 +65,7 @@ export class Generator {
   readonly ids: OperationIds | undefined;
   readonly #clock: Clock;
   readonly #wire: GeneratorWire;
+  readonly #signal: AbortSignal | undefined;
   readonly #cancelChecks: Cancel;
   #onBatch: (batch: GeneratorBatch) => void = () => {};
   onPoints: (points: readonly Point[]) => void = () => {};
@@ -75,7 +81,8 @@ export class Generator {
   /** Resolves when the generator has connected. */
   readonly ready: Promise<void>;
 
-  constructor({ name, wire, ids, clock, startLimitMs, silenceLimitMs }: GeneratorOptions) {
+  constructor({ name, wire, ids, clock, startLimitMs, silenceLimitMs, signal }: GeneratorOptions) {
+    this.#signal = signal;
     this.name = name;
     this.ids = ids;
     this.#clock = clock;
@@ -84,7 +91,7 @@ export class Generator {
     this.#wire = wire;
     wire.listen({
       message: (message) => this.#receive(message),
-      ended: (reason, cause) => this.#fail(reason, cause),
+      ended: (reason, cause) => this.fail(reason, cause),
     });
     this.#cancelChecks = every(clock, CHECK_EVERY_MS, () => this.#checkSilence());
     this.ready = this.#expect('ready').then(() => {
@@ -128,25 +135,39 @@ export class Generator {
     });
   }
 
-  /** Sends a message, and resolves with the response of this type. Rejects with GeneratorError if the generator has failed. */
-  ask<T extends FromGenerator['type']>(message: ToGenerator, type: T): Promise<Answer<T>> {
-    const answer = this.#expect(type);
+  /**
+   * Sends a message, and resolves with the response of this type. Rejects with GeneratorError if the generator has failed.
+   * @param graceMs time for the response after an interruption
+   */
+  ask<T extends FromGenerator['type']>(message: ToGenerator, type: T, graceMs?: number): Promise<Answer<T>> {
+    const answer = this.#expect(type, graceMs);
     if (this.#failure === undefined) this.tell(message);
     return answer;
   }
 
   async terminate(): Promise<void> {
     this.#wasEnded ||= this.#failure === undefined;
-    this.#fail('was ended');
+    this.fail('was ended');
     await this.#wire.terminate();
   }
 
-  #expect<T extends FromGenerator['type']>(type: T): Promise<Answer<T>> {
+  #expect<T extends FromGenerator['type']>(type: T, graceMs = STOP_GRACE_MS): Promise<Answer<T>> {
     assert(this.#question === undefined, `${this.name} is asked for '${type}' before it answered '${this.#question?.type}'`);
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    return new Promise((resolve, reject) => {
+    const cancel = this.#giveUpAfter(graceMs);
+    return new Promise<Answer<T>>((resolve, reject) => {
       this.#question = { type, resolve: (answer) => resolve(answer as Answer<T>), reject };
+    }).finally(cancel);
+  }
+
+  /** Ends the pending request `graceMs` after an interruption, if necessary together with the generator. */
+  #giveUpAfter(graceMs: number): Cancel {
+    if (this.#signal === undefined) return () => {};
+    let cancel = onGraceOver(this.#clock, this.#signal, graceMs, () => {
+      this.tell({ type: 'give-up' });
+      cancel = this.#clock.schedule(GIVE_UP_MS, () => this.fail('was stopped, because the run was interrupted'));
     });
+    return () => cancel();
   }
 
   #receive(message: FromGenerator): void {
@@ -154,7 +175,7 @@ export class Generator {
     if (this.#failure !== undefined) return;
     this.#heardAtMs = this.#clock.now();
     this.#wasSilent = false;
-    if (message.type === 'failed') this.#fail(`failed: ${message.reason}`);
+    if (message.type === 'failed') this.fail(`failed: ${message.reason}`);
     else if (message.type === 'batch') this.#onBatch(message);
     else if (message.type === 'points') this.onPoints(message.points);
     else if (message.type === 'refused-outside') this.onRefusal(message.address);
@@ -184,13 +205,14 @@ export class Generator {
     const silentMs = this.#clock.now() - this.#heardAtMs;
     if (silentMs <= this.#silenceLimitMs) return;
     if (this.#wasSilent)
-      this.#fail(
-        `did not respond for ${formatDuration(silentMs)}: its event loop is blocked. Look for an endless loop or a blocking call in the load's code`,
+      this.fail(
+        `did not respond for ${formatDuration(silentMs)}: its event loop is blocked. Look for an endless loop or a blocking call in the load's code. ${RAISE_STEP_TIMEOUT}`,
       );
     this.#wasSilent = true;
   }
 
-  #fail(reason: string, cause?: unknown): void {
+  /** Ends the generator as failed. @param reason follows its name in the error */
+  fail(reason: string, cause?: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = new GeneratorError(`${this.name} ${reason}`, { cause });
     this.#cancelChecks();

@@ -4,8 +4,10 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { type Clock, sharedTimeOffsetMs } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
+import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { mayUsePackage } from '../../../runtime/user-modules.ts';
 import { abortable } from '../../../runtime/wait.ts';
@@ -35,7 +37,7 @@ import { supplyAgents } from './agents/agents.ts';
 import { Generator } from './generator.ts';
 import { generatorThread } from './generator-thread.ts';
 import { GeneratorWatch } from './generator-watch.ts';
-import type { GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
+import type { FromGenerator, GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
 import { RunHooks } from './run-hooks.ts';
 import type { SingleStep, StepOrder } from './single-rounds.ts';
 import { joinWarmUps } from './warm-up.ts';
@@ -63,6 +65,8 @@ export interface GeneratorsOptions {
   readonly startLimitMs?: number;
   /** How long a generator may send nothing before it counts as stuck. Default 30 s, so that slow generators are not failed. */
   readonly silenceLimitMs?: number;
+  /** The run's interruption. From then on, hooks and operations in flight have only their grace period. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Gives access to the spans that one generator has recorded. The generator keeps its spans only for a short time. */
@@ -114,6 +118,9 @@ export interface Histories {
   readonly traces: readonly TraceCounts[];
 }
 
+/** A user's client may wait forever for its connection to close. */
+const CLOSE_LIMIT_MS = 600_000;
+
 export class Generators {
   /** Notes of the drivers for the run's report. Complete after `close`. */
   readonly notes: string[] = [];
@@ -126,7 +133,7 @@ export class Generators {
     this.#options = options;
     this.#threads = threads;
     for (const thread of threads) thread.onRefusal = (address) => options.onRefusal?.(address);
-    this.hooks = new RunHooks(options.scenario, options.addresses, options.clock, threads);
+    this.hooks = new RunHooks(options.scenario, options.addresses, options.clock, threads, options.signal);
   }
 
   /**
@@ -143,8 +150,8 @@ export class Generators {
       tracing,
       agents = [],
       startGenerator = generatorThread,
-      startLimitMs = 90_000,
-      silenceLimitMs = 30_000,
+      startLimitMs = raisedTimeoutMs(90_000),
+      silenceLimitMs = raisedTimeoutMs(30_000),
     } = options;
     const { scenario, notes } = agents.length === 0 ? { ...options, notes: [] } : await supplyAgents(agents, options.scenario);
     const of = scenario.generators * Math.max(1, agents.length);
@@ -163,6 +170,7 @@ export class Generators {
         clock,
         startLimitMs,
         silenceLimitMs,
+        signal: options.signal,
       });
     });
     const generators = new Generators(options, threads);
@@ -307,7 +315,7 @@ export class Generators {
 
   /** Ends the generators and merges their histories. Rejects with errors of reading or writing. */
   async close(): Promise<Histories> {
-    const closed = await Promise.allSettled(this.#living().map((thread) => thread.ask({ type: 'close' }, 'closed')));
+    const closed = await Promise.allSettled(this.#living().map((thread) => this.#closeOne(thread)));
     // Evaluated now, to include generators that failed during `close`.
     const complete = this.failures.length === 0;
     await this.terminate();
@@ -322,6 +330,14 @@ export class Generators {
 
   async terminate(): Promise<void> {
     await Promise.all(this.#threads.map((thread) => thread.terminate()));
+  }
+
+  #closeOne(thread: Generator): Promise<Extract<FromGenerator, { readonly type: 'closed' }>> {
+    const limitMs = raisedTimeoutMs(CLOSE_LIMIT_MS);
+    const cancel = this.#options.clock.schedule(limitMs, () =>
+      thread.fail(`has not closed its clients after ${formatDuration(limitMs)}. ${RAISE_STEP_TIMEOUT}`),
+    );
+    return thread.ask({ type: 'close' }, 'closed').finally(cancel);
   }
 
   #living(): Generator[] {

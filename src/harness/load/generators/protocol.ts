@@ -88,6 +88,8 @@ export type ToGenerator =
   | { readonly type: 'was-blocked'; readonly address: string }
   /** Starts no new operations. Operations in flight get their graceful stop. */
   | { readonly type: 'stop' }
+  /** Ends the running hook, and cuts off the operations in flight. The run is interrupted, and their grace period is over. */
+  | { readonly type: 'give-up' }
   /** Asks for the spans of these traces. Allowed at any time, but only one request at once. */
   | { readonly type: 'take-spans'; readonly traceIds: readonly string[] }
   /** Runs the final reads, which read back everything that the load has changed, and appends them to the history. */

@@ -5,12 +5,13 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { Random } from '../../../runtime/random.ts';
+import { withGrace } from '../../../runtime/step-timeout.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import { connectDrivers, type RunAddresses } from './connect.ts';
 import type { Generator } from './generator.ts';
 import { followMovedPorts, refuseEarlyConnections } from './moved-ports.ts';
 import type { KeptSample } from '../../workloads/clients/client-use.ts';
-import type { HookOutcome } from '../../scenario/hooks.ts';
+import { chooseHookGraceMs, type HookOutcome } from '../../scenario/hooks.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
 import { type Acknowledged, mergeAcknowledged } from '../../workloads/acknowledgements.ts';
 
@@ -26,10 +27,18 @@ export class RunHooks {
   readonly #addresses: RunAddresses;
   readonly #clock: Clock;
   readonly #generators: readonly Generator[];
+  readonly #signal: AbortSignal;
   #value: unknown;
   #owesTeardown = false;
 
-  constructor(scenario: ValidScenario, addresses: RunAddresses, clock: Clock, generators: readonly Generator[]) {
+  constructor(
+    scenario: ValidScenario,
+    addresses: RunAddresses,
+    clock: Clock,
+    generators: readonly Generator[],
+    signal = new AbortController().signal,
+  ) {
+    this.#signal = signal;
     this.#scenario = scenario;
     this.#addresses = addresses;
     this.#clock = clock;
@@ -85,9 +94,10 @@ export class RunHooks {
     const generator = this.#generators.find(({ isIdle }) => isIdle);
     // This thread cannot keep to a boundary, and such a system is thrown away.
     if (generator === undefined && this.#addresses.boundary !== undefined) return {};
+    const graceMs = chooseHookGraceMs('teardown');
     try {
-      const outcome: HookOutcome = await (generator?.ask({ type: 'hook', name: 'teardown' }, 'hook-ended') ??
-        this.#tearDownHere());
+      const outcome: HookOutcome = await (generator?.ask({ type: 'hook', name: 'teardown' }, 'hook-ended', graceMs) ??
+        withGrace(this.#clock, this.#signal, graceMs, (givingUp) => this.#tearDownHere(givingUp)));
       this.#keep(outcome.samples);
       return outcome;
     } catch (error) {
@@ -99,14 +109,14 @@ export class RunHooks {
    * Runs `teardown` in this thread, as a fallback. A flow may have crashed every generator, and the system must still be cleaned
    * up.
    */
-  async #tearDownHere() {
+  async #tearDownHere(givingUp: AbortSignal): Promise<HookOutcome> {
     const scenario = { ...this.#scenario, loads: {} };
     const setup = { value: this.#value };
     refuseEarlyConnections(this.#addresses.movedPorts);
     using _ports = followMovedPorts(this.#addresses.movedPorts);
     const drivers = await connectDrivers({ ...this.#addresses, scenario, clock: this.#clock, random: new Random(0), setup });
     try {
-      return (await drivers.runHook?.('teardown')) ?? {};
+      return (await drivers.runHook?.('teardown', undefined, givingUp)) ?? {};
     } finally {
       await drivers.close();
     }

@@ -52,6 +52,8 @@ export interface RunLoadsOptions {
   readonly watchUsers?: (count: () => ActiveUsers) => void;
   /** When aborted, no new operations begin. Operations in flight get their graceful stop. */
   readonly signal?: AbortSignal;
+  /** When aborted, the operations in flight are cut off, even within their graceful stop. */
+  readonly givingUp?: AbortSignal;
 }
 
 export interface LoadReport {
@@ -101,7 +103,7 @@ class LoadRun {
   }
 
   run(): Promise<LoadReport> {
-    const { signal, watchUsers } = this.#options;
+    const { signal, givingUp, watchUsers } = this.#options;
     watchUsers?.(() => this.#loads.map((load) => load.countUsers()));
     // End at once if this generator has no share of any load.
     if (this.#loads.length === 0) this.#maybeEnd();
@@ -110,6 +112,7 @@ class LoadRun {
       return this.#done.promise;
     }
     signal?.addEventListener('abort', this.#stop, { once: true });
+    givingUp?.addEventListener('abort', this.#cutOff, { once: true });
     if (this.#options.recorder.finishSecond !== undefined && this.#loads.length > 0) this.#scheduleTick();
     for (const load of this.#loads) load.start();
     return this.#done.promise;
@@ -162,8 +165,10 @@ class LoadRun {
   /** Ends the run after a recorder's error, but only in the next turn, so that the current operation is not interrupted. */
   #fail(error: unknown): void {
     this.#failure = { error };
-    this.#clock.scheduleImmediate(() => this.#loads.forEach((load) => load.cutOff()));
+    this.#clock.scheduleImmediate(this.#cutOff);
   }
+
+  readonly #cutOff = (): void => this.#loads.forEach((load) => load.cutOff());
 
   #scheduleTick(): void {
     const nextMs = (this.#finishedSeconds + 1) * 1_000;
@@ -185,6 +190,7 @@ class LoadRun {
     if (!this.#loads.every((load) => load.ended)) return;
     this.#cancelTick();
     this.#options.signal?.removeEventListener('abort', this.#stop);
+    this.#options.givingUp?.removeEventListener('abort', this.#cutOff);
     const durationMs = this.#clock.now() - this.#originMs;
     // If users' code ran, wait a moment before ending. Its timers and promises may still fail, and those errors count too.
     if (this.#loads.some((load) => load.runsUserCode)) this.#clock.schedule(LATE_FAILURE_WAIT_MS, () => this.#end(durationMs));

@@ -2,6 +2,8 @@
 
 import { relative } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { raisedTimeoutMs, STOP_GRACE_MS, withGrace } from '../../../runtime/step-timeout.ts';
+import { abortable } from '../../../runtime/wait.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { agentProblems, withCauses } from '../../load/generators/agents/agents.ts';
 import { scriptNotes } from '../../load/statistics/thresholds/script-result.ts';
@@ -63,18 +65,24 @@ async function judge(run: ComputedRun): Promise<ScenarioResult> {
 
 /** Calls the `handleSummary` of a k6 script, and returns notes. */
 async function summariseScript(
-  { scenario, options: { print }, generators }: ComputedRun,
+  { scenario, options: { print, clock, signal }, generators }: ComputedRun,
   result: ScenarioResult,
 ): Promise<string[]> {
   const summary = result.script?.summary && withoutTokens(result).script?.summary;
   if (summary === undefined || print === undefined) return [];
-  return handleScriptSummary(scenario, { summary, scenario, setup: generators.hooks.setupResult, print });
+  const handling = handleScriptSummary(scenario, { summary, scenario, setup: generators.hooks.setupResult, print });
+  return withGrace(clock, signal, STOP_GRACE_MS, (givingUp) =>
+    abortable(handling, givingUp).catch((error: unknown) => {
+      if (!givingUp.aborted) throw error;
+      return ['handleSummary was stopped, because the run was interrupted'];
+    }),
+  );
 }
 
 async function checkAnswers(run: ComputedRun, historyFiles: readonly string[]): Promise<CheckResult[]> {
   const { scenario, options, system, measured } = run;
   const { files, complete, problem } = run.histories;
-  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS } = options;
+  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = raisedTimeoutMs(CHECK_TIME_LIMIT_MS) } = options;
   const hasChecks = files.length + checkedKinds(scenario).length + Object.keys(scenario.checks).length > 0;
   if (!hasChecks && system.invariants === undefined) return [];
   const { checkHistories, checkInvariants, uncheckedHistories } = await import('../../check/check-histories.ts');

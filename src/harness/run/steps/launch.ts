@@ -166,7 +166,7 @@ async function launchSystem(
 export async function startGenerators(
   scenario: ValidScenario,
   folder: string,
-  { seed, clock, onSurvey, outsideGuard, traces, virtualMachine }: RunScenarioOptions,
+  { seed, clock, signal, onSurvey, outsideGuard, traces, virtualMachine }: RunScenarioOptions,
   { addresses, watch }: StartedSystem,
   agents: readonly Agent[] = [],
   { generatorTracing }: ObserverSettings = {},
@@ -188,6 +188,7 @@ export async function startGenerators(
       folder,
       seed,
       clock,
+      signal,
       tracing,
     });
     if (outsideGuard !== undefined) outsideGuard.onBlocked = (address) => generators.noteBlocked(address);
