@@ -20,11 +20,13 @@ import { LaunchError, type ServiceCommand, type SystemEvent } from '../systems/r
 import { factsOf } from '../systems/registry.ts';
 import type { RunScenarioOptions } from './run-options.ts';
 import { blameForDeaths, doubtDeaths, withNotes, withPassFailures } from './pass-failures.ts';
+import { failedResult } from './scenario-result.ts';
 import type { StartedSystem } from './started-system.ts';
 import { areProfilesOff } from './steps/with-profiler.ts';
 import { startTurns, type Turns } from './turns.ts';
 import { adviseOnOutside, describeConnections, type OutsideUse } from '../result/parts/outside.ts';
 import { confine, type Confined, type Confinement, OutsideNeededError } from './outside/confine.ts';
+import { INTERRUPTED_LAUNCH } from '../systems/members/launched-system.ts';
 
 export interface GrowthOptions {
   /** The time for adding data. */
@@ -170,8 +172,12 @@ export async function runWithGrowth(
 ): Promise<ScenarioResult> {
   const options = { seed, clock, signal, folder, onStep, onProgress: () => {} };
   const measure = (): Promise<DataGrowth> => measureGrowth(scenario, growth, options);
+  const startedWallMs = clock.wallTime();
   const first = growth.command === undefined ? undefined : await measure();
-  signal.throwIfAborted();
+  if (signal.aborted) {
+    const unstarted = failedResult(scenario, seed, startedWallMs, INTERRUPTED_LAUNCH);
+    return { ...(first === undefined ? unstarted : withGrowth(unstarted, first)), status: 'interrupted' };
+  }
   if (first !== undefined && hasSeedFailed(first) && first.outside === undefined)
     throw new LaunchError(`--grow-with added no data: ${first.problem}`);
   const result = await run();
@@ -238,7 +244,7 @@ function growByCommand(measuring: Measuring, { service, command }: ServiceComman
   return {
     source: 'command',
     async grow(wanted, limitMs) {
-      // A command cannot be stopped halfway, so the size is cut to what its last two runs suggest it can add in time.
+      // A command that is stopped halfway leaves an unknown size, so the size is cut to what its last two runs suggest it can add in time.
       const [before, last] = runs.slice(-2);
       const msPerItem = before && last && last.ms > 2 * before.ms ? (last.ms - before.ms) / (last.added - before.added || 1) : 0;
       const size = Math.min(wanted, reached + Math.floor(limitMs / msPerItem));

@@ -61,8 +61,8 @@ export async function startedOrStopped<Started extends RunningSystem>(
 export const INTERRUPTED_LAUNCH = 'the run was interrupted before its load began';
 
 /** Runs a step of a launch. @throws LaunchError as soon as `signal` is aborted; the step goes on until the system is stopped */
-export async function unlessInterrupted(step: () => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  if (signal === undefined) return step();
+export async function unlessInterrupted(step: () => Promise<unknown>, signal: AbortSignal | undefined): Promise<void> {
+  if (signal === undefined) return void (await step());
   try {
     signal.throwIfAborted();
     await abortable(step(), signal);

@@ -3,7 +3,8 @@
 
 import { attempt } from '../../../../runtime/attempt.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
-import { ProgramError, runProgram, runProgramSync } from '../../../../runtime/program.ts';
+import { ProgramError, type RunOptions, runProgram, runProgramSync } from '../../../../runtime/program.ts';
+import { raisedTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { findProgram } from '../../members/find-program.ts';
 import { LaunchError } from '../../running-system.ts';
 
@@ -43,7 +44,7 @@ export function installedCompose(): Command {
 /** Runs a Compose command, and returns its output. The call blocks, because validation is synchronous. @throws LaunchError */
 export function askCompose(command: Command, { cwd, env }: CommandPlace): string {
   try {
-    return runProgramSync(command, { cwd, env: { ...process.env, ...env }, timeoutMs: READ_TIMEOUT_MS });
+    return runProgramSync(command, { cwd, env: { ...process.env, ...env }, timeoutMs: raisedTimeoutMs(READ_TIMEOUT_MS) });
   } catch (error) {
     throw composeFailure('read the compose file', describeFailure(error));
   }
@@ -53,10 +54,10 @@ export function askCompose(command: Command, { cwd, env }: CommandPlace): string
 export async function runCompose(
   command: Command,
   { cwd, env }: CommandPlace,
-  onLine?: (line: string) => void,
+  options: Pick<RunOptions, 'onLine' | 'signal'> = {},
 ): Promise<{ readonly output: string; readonly problem: string | undefined }> {
   try {
-    return { output: await runProgram(command, { cwd, env: { ...process.env, ...env }, onLine }), problem: undefined };
+    return { output: await runProgram(command, { cwd, env: { ...process.env, ...env }, ...options }), problem: undefined };
   } catch (error) {
     return { output: error instanceof ProgramError ? error.stdout : '', problem: describeFailure(error) };
   }

@@ -5,13 +5,16 @@ import type { ContainerRuntimeClient } from 'testcontainers';
 import { jsonObjectIn } from '../../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
-import { abortable, poll } from '../../../../runtime/wait.ts';
+import { STOP_GRACE_MS } from '../../../../runtime/step-timeout.ts';
+import { abortable, poll, withTimeout } from '../../../../runtime/wait.ts';
 import { ContainerHandle } from '../../docker/container-handle.ts';
+import { uniqueName } from '../../docker/docker-network.ts';
 import { type ProcessEnd, endOfExitCode } from '../../members/process-handle.ts';
 import { LaunchError } from '../../running-system.ts';
 import { CHECK_ENGINE } from '../../remedies.ts';
 import type { ComposeProject } from './project.ts';
 import { START_FAILURE } from './publishing.ts';
+import { MARK } from '../../members/process-family.ts';
 
 export type ContainerFacts = Awaited<ReturnType<ContainerRuntimeClient['container']['inspect']>>;
 
@@ -22,6 +25,11 @@ interface Death {
 }
 
 const ASK_AGAIN_MS = 100;
+/** Time for the output of a stopped command to arrive. */
+const LAST_OUTPUT_MS = 1_000;
+/** Sends the signal $1 to the processes that have the entry $0 in their environment. Exits with 0 only if there is one. */
+const SIGNAL_MARKED =
+  'code=1; for file in $(grep -l "$0" /proc/[0-9]*/environ); do pid=${file#/proc/}; kill -"$1" "${pid%/*}" && code=0; done; exit $code';
 
 export class ServiceContainer {
   readonly #engine: ContainerRuntimeClient;
@@ -83,6 +91,29 @@ export class ServiceContainer {
   /** Runs a command in the container, as its user. */
   exec(command: readonly string[]): Promise<{ readonly exitCode: number; readonly output: string }> {
     return this.#engine.container.exec(this.#engine.container.getById(this.created.Id), [...command]);
+  }
+
+  /**
+   * Like `exec`. When `signal` is aborted, the command's processes get SIGTERM, and SIGKILL after the grace period. The engine
+   * cannot signal them, so that takes `sh` and `grep` in the image. Without those, the processes end with the container.
+   * @throws the reason of `signal`, if the command could not be stopped
+   */
+  async execStoppable(command: readonly string[], signal: AbortSignal): ReturnType<ServiceContainer['exec']> {
+    const mark = uniqueName('command');
+    const { container } = this.#engine;
+    const running = container.exec(container.getById(this.created.Id), [...command], { env: { [MARK]: mark } });
+    await abortable(running, signal).catch(() => {});
+    if (!signal.aborted) return running;
+    const send = (name: string): Promise<boolean> =>
+      this.exec(['sh', '-c', SIGNAL_MARKED, `${MARK}=${mark}`, name]).then(
+        ({ exitCode }) => exitCode === 0,
+        () => false,
+      );
+    const options = { intervalMs: ASK_AGAIN_MS, timeoutMs: STOP_GRACE_MS };
+    if ((await send('TERM')) && !(await poll(this.#clock, options, async () => !(await send('CONT'))))) await send('KILL');
+    return withTimeout(this.#clock, LAST_OUTPUT_MS, running, () => {
+      throw signal.reason;
+    });
   }
 
   /** Starts the container for the first time. @param by starts it in place of the engine's API. @throws LaunchError */

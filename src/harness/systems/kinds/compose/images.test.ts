@@ -11,7 +11,7 @@ test.for([
   const project = {
     engine: { container: { dockerode: { listImages: async () => [] } } },
     write: async () => {},
-    runWatched: (_, onLine) => runCompose(command, { cwd: '.' }, onLine),
+    runStep: (_, onLine) => runCompose(command, { cwd: '.' }, { onLine }),
   };
   const steps: string[] = [];
   await new BuiltImages(project).build({ services: { web: { build: {} } } }, [['web']], (each) => steps.push(each));

@@ -48,7 +48,7 @@ export class BuiltImages {
     let problem: string | undefined;
     for (const services of order) {
       const onLine = watchBuildSteps((step) => onStep(`${building}: ${step}`));
-      const result = await this.#project.runWatched(['build', '--force-rm', '--', ...services], onLine);
+      const result = await this.#project.runStep(['build', '--force-rm', '--', ...services], onLine);
       output += result.output;
       if ((problem = result.problem) !== undefined) break;
     }
@@ -128,7 +128,7 @@ export async function withImagePorts(
   if (missing.length > 0) {
     onStep(`pulling ${missing.join(', ')}`);
     await project.write(model);
-    const { problem } = await project.run('pull', '--quiet', '--', ...missing);
+    const { problem } = await project.runStep(['pull', '--quiet', '--', ...missing]);
     if (problem !== undefined) throw composeFailure(`pull the image of ${missing.join(', ')}`, problem);
   }
   return Promise.all(

@@ -1,6 +1,7 @@
 // A service that runs once and ends, such as a migration.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { RAISE_STEP_TIMEOUT, stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { type ProcessEnd, endingOf, type ProcessHandle } from '../../members/process-handle.ts';
 import { ServerProcess, type ServerProcessOptions } from '../../members/server-process.ts';
 import { indented } from '../../services/service-member.ts';
@@ -23,7 +24,12 @@ export class Job extends ServerProcess {
   #ended: Promise<ProcessEnd> | undefined;
 
   constructor(options: JobOptions) {
-    super({ ...options, id: options.container.member, startTimeoutMs: options.withinMs ?? JOB_WITHIN_MS, onEvent: () => {} });
+    super({
+      ...options,
+      id: options.container.member,
+      startTimeoutMs: options.withinMs ?? stepTimeoutMs(JOB_WITHIN_MS),
+      onEvent: () => {},
+    });
     this.#options = options;
   }
 
@@ -51,8 +57,11 @@ export class Job extends ServerProcess {
   }
 
   protected override problem(outputTail: string, end?: ProcessEnd): string {
-    const { withinMs = JOB_WITHIN_MS, logFile } = this.#options;
-    const what = end ? `failed (${endingOf(end)})` : `has not ended after ${formatDuration(withinMs)} (readyWithin)`;
-    return `the job ${this.id} ${what}.${end ? '' : ` ${WAIT_LONGER}.`} The end of ${logFile}:\n${indented(outputTail)}`;
+    const { withinMs, logFile } = this.#options;
+    const late =
+      withinMs === undefined
+        ? `has not ended after ${formatDuration(stepTimeoutMs(JOB_WITHIN_MS))}. ${RAISE_STEP_TIMEOUT}`
+        : `has not ended after ${formatDuration(withinMs)} (readyWithin). ${WAIT_LONGER}`;
+    return `the job ${this.id} ${end ? `failed (${endingOf(end)})` : late}. The end of ${logFile}:\n${indented(outputTail)}`;
   }
 }

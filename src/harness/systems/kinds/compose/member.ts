@@ -121,7 +121,7 @@ export class ComposeServiceMember extends ServiceMember<Member, CommonDefinition
 
   /** Runs a set-up command, and adds its output to the member's log. */
   async execute(args: readonly string[], signal: AbortSignal): Promise<CommandEnd> {
-    const end = await abortable(this.#container.exec(args), signal).catch((error: unknown) => {
+    const end = await this.#container.execStoppable(args, signal).catch((error: unknown) => {
       signal.throwIfAborted();
       throw new LaunchError(
         `a set-up command needs a service that keeps running, and cannot run in ${this.id}: ${errorMessage(error)}. Name another service for the command`,

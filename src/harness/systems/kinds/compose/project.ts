@@ -9,6 +9,10 @@ import { LaunchError } from '../../running-system.ts';
 import { composeFailure, runCompose } from './compose-program.ts';
 import { type ComposeModel, sharedWith } from './model.ts';
 import type { ReadProject } from './read-model.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, raisedTimeoutMs, stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
+import { withTimeout } from '../../../../runtime/wait.ts';
 
 type ClientOptions = Parameters<ContainerRuntimeClient['compose']['up']>[0];
 
@@ -47,18 +51,37 @@ export class ComposeProject {
 
   /** Runs a command whose output Testcontainers would not return. Never rejects. */
   run(...args: string[]): ReturnType<typeof runCompose> {
-    return this.runWatched(args);
+    return this.#run(args, {});
   }
 
-  /** Like `run`, and passes each line of the output to `onLine` as it arrives. */
-  runWatched(args: readonly string[], onLine?: (line: string) => void): ReturnType<typeof runCompose> {
+  /**
+   * Like `run`, for a build or a pull, which has the user's time limit.
+   * @param onLine gets each line of the output as it arrives
+   */
+  runStep(args: readonly string[], onLine?: (line: string) => void): ReturnType<typeof runCompose> {
+    const timeoutMs = stepTimeoutMs(LONG_STEP_MS);
+    const deadline = new AbortController();
+    const cancel = systemClock.schedule(timeoutMs, () => deadline.abort(new Error(describeLate(timeoutMs))));
+    return this.#run(args, { onLine, signal: deadline.signal }).finally(cancel);
+  }
+
+  #run(args: readonly string[], options: Parameters<typeof runCompose>[2]): ReturnType<typeof runCompose> {
     const { program, directory: cwd, env } = this.#read;
     const { composeOptions, files } = this.#options;
     return runCompose(
       [...program, ...composeOptions, '--file', files, ...args],
       { cwd, env: { ...env, [MARK]: this.name } },
-      onLine,
+      options,
     );
+  }
+
+  /** Limits a command that Testcontainers runs, and that may pull images. */
+  #inTime(command: Promise<unknown>): Promise<unknown> {
+    const timeoutMs = raisedTimeoutMs(LONG_STEP_MS);
+    return withTimeout(systemClock, timeoutMs, command, () => {
+      this.cancel();
+      throw new Error(describeLate(timeoutMs));
+    });
   }
 
   /** Makes networks, volumes and containers, and starts nothing. @throws LaunchError */
@@ -128,12 +151,13 @@ export class ComposeProject {
     await this.write(unordered);
     const { filePath, files, environment, ...client } = this.#options;
     try {
-      await new DockerComposeEnvironment(filePath, files)
+      const creating = new DockerComposeEnvironment(filePath, files)
         .withProjectName(this.name)
         .withEnvironment(environment as Record<string, string>)
         .withClientOptions({ ...client, commandOptions: ['--no-start', '--no-deps'] })
         .withDefaultWaitStrategy(READY_BY_ITS_OUTPUT)
         .up(services);
+      await this.#inTime(creating);
     } catch (error) {
       throw composeFailure('create the containers', errorMessage(error));
     }
@@ -146,9 +170,13 @@ export class ComposeProject {
       down: () => Promise.resolve(),
     });
     try {
-      await client.up({ ...this.#options, commandOptions }, services);
+      await this.#inTime(client.up({ ...this.#options, commandOptions }, services));
     } catch (error) {
       throw composeFailure(what, errorMessage(error));
     }
   }
+}
+
+function describeLate(timeoutMs: number): string {
+  return `it has not ended after ${formatDuration(timeoutMs)}. ${RAISE_STEP_TIMEOUT}`;
 }

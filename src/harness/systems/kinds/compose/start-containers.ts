@@ -3,6 +3,7 @@
 import { type Clock, sleep } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
+import { stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { poll, withTimeout } from '../../../../runtime/wait.ts';
 import { LaunchError } from '../../running-system.ts';
@@ -58,7 +59,9 @@ export async function startContainers(created: readonly Created[], options: Cont
 /** The start may wait for each member and job in turn. */
 function findTimeLimitMs(created: readonly Created[]): number {
   const waitsMs = created.map((each) =>
-    each.outline.isJob ? (each.outline.settings.readyWithin ?? JOB_WITHIN_MS) : placeOf(each).definition.readyWithin,
+    each.outline.isJob
+      ? (each.outline.settings.readyWithin ?? stepTimeoutMs(JOB_WITHIN_MS))
+      : placeOf(each).definition.readyWithin,
   );
   // Cap the time, because Node fires a timer at once if its delay is too long.
   return Math.min(COMPOSE_WITHIN_MS + sum(waitsMs), 2 ** 30);

@@ -153,8 +153,9 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
     this.#options.project?.cancel();
-    // A set-up command gets its grace period while its servers still run.
-    await this.#settingUp?.catch(() => {});
+    // Set-up commands and interrupted jobs get their grace period while their servers still run.
+    const jobs = this.#options.signal?.aborted === true ? this.#jobs : [];
+    await Promise.allSettled([this.#settingUp, ...jobs.map((job) => job.stop())]);
     await this.#endOutsideNotes?.then((end) => end()).catch(() => {});
     await this.#options.outsideGuard?.release();
     await this.closeClients();

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import type { Member } from '../../services/options.ts';
-import type { LocalSystemOptions } from '../../members/launched-system.ts';
+import { type LocalSystemOptions, unlessInterrupted } from '../../members/launched-system.ts';
 import type { DiskModel } from '../../disk/vocabulary.ts';
 import { known } from '../../../../runtime/assert.ts';
 import { MemberDisks } from '../../disk/member-disks.ts';
@@ -78,7 +78,7 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
 
   override async start(): Promise<void> {
     await super.start();
-    for (const member of this.#firsts) await this.server(member).runStep('setup');
+    for (const member of this.#firsts) await unlessInterrupted(() => this.server(member).runStep('setup'), this.#options.signal);
   }
 
   override async stop(): Promise<void> {
