@@ -23,7 +23,7 @@ export async function countMicrobenchmarks(
   const project = process.cwd();
   const clock = systemClock;
   await using cleanup = new AsyncDisposableStack();
-  cleanup.use(serveVitest());
+  cleanup.use(serveVitest(signal));
   const results = timed.map((each) => (each.status === 'ok' ? { ...each, notCounted: 'the run was interrupted' } : each));
   try {
     const { both } = await listBenchmarks({ base: project, head: project }, selection, {

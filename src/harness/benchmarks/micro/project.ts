@@ -2,8 +2,10 @@
 
 import { join } from 'node:path';
 import { type Cancel, LONGEST_TIMER_MS, systemClock } from '../../../runtime/clock.ts';
+import { formatDuration } from '../../../runtime/duration.ts';
 import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
+import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, raisedTimeoutMs, stepTimeoutMs } from '../../../runtime/step-timeout.ts';
 import type { Microbenchmark } from '../../result/schema.ts';
 import { benchmarkFiles, type Skipped } from './discover.ts';
 import type { FileJob, FileNews, FoundSuites, RepeatPlan } from './file-program.ts';
@@ -14,15 +16,11 @@ import { kindOf } from './file-kind.ts';
 import { countRepeats, joinRepeats } from './repeats.ts';
 import { chooseTimeLimitMs, type MicroProgress } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
-import { onAbort } from '../../../runtime/abort.ts';
 
 const PROGRAM = sourcePath('harness/benchmarks/micro/file-program.ts');
 
 /** A benchmark file's process times out if it sends no message for this long, plus the time for measuring one benchmark. */
 const SILENCE_MS = 60_000;
-
-/** Time for a suite to close after an interrupt. */
-const CLOSE_MS = 5_000;
 
 export interface ProjectProgress extends MicroProgress {
   /** Index of the repeat, from 0. `result` covers all repeats so far. */
@@ -58,7 +56,7 @@ export interface MeasuredProject {
 
 export async function measureProject(project: string, options: ProjectOptions): Promise<MeasuredProject> {
   await using cleanup = new AsyncDisposableStack();
-  cleanup.use(serveVitest());
+  cleanup.use(serveVitest(options.signal));
   const { filter = '' } = options;
   const all = await benchmarkFiles(project, options.patterns);
   const found = await findSuites(project, all.files, options);
@@ -202,20 +200,21 @@ async function runJob(
     stdio: ['ignore', isSuite ? 'inherit' : 'ignore', 'pipe', 'ipc'],
     detached: true,
     signal,
-    killSignal: isSuite ? 'SIGTERM' : 'SIGKILL',
   });
   const { child } = program;
   if (isSuite) child.stderr?.pipe(process.stderr, { end: false });
-  const unlisten = onAbort(signal, () => systemClock.scheduleBackground(CLOSE_MS, () => child.kill('SIGKILL')));
-  // A suite may take any time to prepare.
-  const limitMs = isSuite ? LONGEST_TIMER_MS : SILENCE_MS + 20 * timeBudgetMs;
+  // A suite may take long to prepare.
+  const limitMs = Math.min(
+    LONGEST_TIMER_MS,
+    (isSuite ? stepTimeoutMs(LONG_STEP_MS) : raisedTimeoutMs(SILENCE_MS)) + 20 * timeBudgetMs,
+  );
   let outcome = undefined as { readonly error?: string } | undefined;
   const startTimer = (): Cancel =>
     systemClock.schedule(limitMs, () => {
       outcome ??= {
-        error: `${subject} made no progress within ${limitMs} ms. Look in it for an endless loop, or a promise that never settles`,
+        error: `${subject} made no progress within ${formatDuration(limitMs)}. Look in it for an endless loop, or a promise that never settles. ${RAISE_STEP_TIMEOUT}`,
       };
-      child.kill('SIGKILL');
+      void program.stop();
     });
   let cancelTimer = startTimer();
   child.on('message', (news: FileNews) => {
@@ -227,7 +226,6 @@ async function runJob(
   child.send(job, () => {});
   const end = await program.ended;
   cancelTimer();
-  unlisten();
   if (outcome !== undefined || signal.aborted) return outcome?.error;
   return `${subject} ended its process (${describeEnd(end)}) ${program.stderrTail()}`.trim();
 }

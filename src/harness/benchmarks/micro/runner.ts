@@ -72,7 +72,8 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
         const before = after ?? options.speedNow?.();
         const threadUse = options.watchThread?.();
         const measured = await measure(id, benchmark, { timeBudgetMs, timeLimitMs, clock, now, warmer, signal });
-        if (measured === undefined) return;
+        // An interruption also stops a benchmark's programs, which is no failure of the benchmark.
+        if (measured === undefined || (signal.aborted && measured.error !== undefined)) return;
         const thread = threadUse?.();
         after = options.speedNow?.();
         const result = {

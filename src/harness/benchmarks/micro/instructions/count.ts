@@ -9,6 +9,7 @@ import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, runProgram, startProgram } from '../../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../../../runtime/clean-up.ts';
+import { raisedTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { commandInTree } from '../../../../runtime/tree-path.ts';
 import { NODE_FLAGS } from '../load.ts';
 import {
@@ -74,13 +75,13 @@ export async function countInstructions(
   const valgrind = startProgram(commandInTree(benchmark.project, command), {
     cwd: benchmark.project,
     signal,
-    killSignal: 'SIGKILL',
   });
+  const limitMs = raisedTimeoutMs(COUNT_LIMIT_MS);
   let isLate = false;
   cleanup.defer(
-    clock.schedule(COUNT_LIMIT_MS, () => {
+    clock.schedule(limitMs, () => {
       isLate = true;
-      valgrind.child.kill('SIGKILL');
+      valgrind.kill();
     }),
   );
   const end = await valgrind.ended;
@@ -88,7 +89,7 @@ export async function countInstructions(
   const answer = await readFile(join(folder, ANSWER_FILE), 'utf8').catch(() => undefined);
   if (answer !== undefined) return JSON.parse(answer) as CountAnswer;
   const ending = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
-  const how = isLate ? `did not end within ${COUNT_LIMIT_MS} ms` : ending;
+  const how = isLate ? `did not end within ${limitMs} ms (--step-timeout raises the limit)` : ending;
   const stderr = valgrind.stderrTail();
   return { is: 'failed', error: `the process under valgrind ${how}${stderr && `: ${stderr}`}` };
 }

@@ -12,6 +12,9 @@ import { sourcePath } from '../../../../runtime/package-files.ts';
 import { type Program, startProgram } from '../../../../runtime/program.ts';
 import { commandInTree, pathForTree } from '../../../../runtime/tree-path.ts';
 import { discardFolderSync } from '../../../../runtime/clean-up.ts';
+import { systemClock } from '../../../../runtime/clock.ts';
+import { formatDuration } from '../../../../runtime/duration.ts';
+import { LONG_STEP_MS, onGraceOver, RAISE_STEP_TIMEOUT, STOP_GRACE_MS, stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { describeUntested } from './vitest-project.ts';
 import { type FromServer, type Granted, receive, send, type ToServer, type Wanted } from './vitest-protocol.ts';
 
@@ -28,11 +31,15 @@ interface Server {
   readonly path: string;
   readonly child: Program['child'];
   readonly ended: Promise<unknown>;
+  readonly stop: Program['stop'];
   isIdle: boolean;
 }
 
-/** Starts the pool of servers. Each starts on first request, and all stop on disposal or when this process exits. */
-export function serveVitest(): AsyncDisposable {
+/**
+ * Starts the pool of servers. Each starts on first request, and all stop on disposal or when this process exits.
+ * @param signal the command's interruption, which leaves the project's global teardown only a grace period
+ */
+export function serveVitest(signal = new AbortController().signal): AsyncDisposable {
   // A socket's path is limited to about 100 bytes, which `makeTemporaryFolder` may exceed.
   const folder = mkdtempSync(join(tmpdir(), 'wt-vitest-'));
   const servers = new Set<Server>();
@@ -63,7 +70,16 @@ export function serveVitest(): AsyncDisposable {
       else process.env[ADDRESS] = before;
       listener.close();
       for (const { child } of servers) if (child.connected) child.disconnect();
+      const stopAll = (): void => servers.forEach(({ stop }) => void stop());
+      const timeoutMs = stepTimeoutMs(LONG_STEP_MS);
+      const cancelGrace = onGraceOver(systemClock, signal, STOP_GRACE_MS, stopAll);
+      const cancelDeadline = systemClock.schedule(timeoutMs, () => {
+        warnOnce(`vitest's global teardown has not ended after ${formatDuration(timeoutMs)}. ${RAISE_STEP_TIMEOUT}`);
+        stopAll();
+      });
       await Promise.all([...servers].map(({ ended }) => ended));
+      cancelGrace();
+      cancelDeadline();
       process.off('exit', remove);
       remove();
     },
@@ -95,7 +111,7 @@ function startServer(key: string, path: string, { root, project, forbidden }: Wa
     servers.delete(server);
     first.destroy();
   });
-  const server: Server = { key, path, child, ended, isIdle: false };
+  const server: Server = { key, path, child, ended, stop: program.stop, isIdle: false };
   // The project's configuration and global set-up may send messages too.
   child.on('message', (message) => {
     if (message === 'idle') server.isIdle = true;

@@ -3,6 +3,7 @@
 import type { Clock } from '../../../../runtime/clock.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
 import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
+import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { commandInTree, pathForTree } from '../../../../runtime/tree-path.ts';
 import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
 import { moveToCore, pinned } from '../cores.ts';
@@ -33,6 +34,7 @@ const CLOSE_LIMIT_MS = 5_000;
 export class BenchmarkProcess {
   readonly #options: BenchmarkProcessOptions;
   readonly #child: Program['child'];
+  readonly #stop: Program['stop'];
   readonly #exited: Promise<void>;
   #pending: PromiseWithResolvers<BenchmarkReply> | undefined;
   #end: BenchmarkProcessError | undefined;
@@ -55,6 +57,7 @@ export class BenchmarkProcess {
       detached: true,
     });
     this.#child = program.child;
+    this.#stop = program.stop;
     this.#child.on('message', (answer) => this.#settle((pending) => pending.resolve(answer as BenchmarkReply)));
     this.#exited = program.ended.then((end) => {
       const how = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
@@ -79,7 +82,10 @@ export class BenchmarkProcess {
   ): Promise<Extract<BenchmarkReply, { is: T }>> {
     const { signal, side } = this.#options;
     signal.throwIfAborted();
-    const answer = await this.#exchange(command, ANSWER_LIMIT_MS * ('names' in command ? command.names.length : 1));
+    const answer = await this.#exchange(
+      command,
+      raisedTimeoutMs(ANSWER_LIMIT_MS * ('names' in command ? command.names.length : 1)),
+    );
     if (expected.includes(answer.is as T)) return answer as Extract<BenchmarkReply, { is: T }>;
     throw new BenchmarkProcessError(
       answer.is === 'failed' ? `in ${side}: ${answer.error}` : `the process of ${side} replied '${answer.is}' to '${command.do}'`,
@@ -94,11 +100,11 @@ export class BenchmarkProcess {
       throw new BenchmarkProcessError(`the process of ${this.#options.side} could not be moved to core ${core}: ${problem}`);
   }
 
-  /** Closes the suite if possible. Resolves when the process is gone, killed if necessary. */
+  /** Closes the suite if possible. Resolves when the process and its descendants are gone, stopped if necessary. */
   async close(): Promise<void> {
     const idle = this.isAlive;
     if (idle) await this.#exchange({ do: 'close' }, CLOSE_LIMIT_MS).catch(() => {});
-    const cancel = this.#options.clock.schedule(idle ? CLOSE_LIMIT_MS : 0, () => this.#child.kill('SIGKILL'));
+    const cancel = this.#options.clock.schedule(idle ? CLOSE_LIMIT_MS : 0, () => void this.#stop());
     await this.#exited;
     cancel();
   }
@@ -109,7 +115,11 @@ export class BenchmarkProcess {
     const pending = Promise.withResolvers<BenchmarkReply>();
     this.#pending = pending;
     const cancel = clock.schedule(limitMs, () =>
-      pending.reject(new BenchmarkProcessError(`the process of ${side} did not respond to '${command.do}' within ${limitMs} ms`)),
+      pending.reject(
+        new BenchmarkProcessError(
+          `the process of ${side} did not respond to '${command.do}' within ${limitMs} ms. ${RAISE_STEP_TIMEOUT}`,
+        ),
+      ),
     );
     const onAbort = () => pending.reject(signal.reason);
     if (command.do !== 'close') signal.addEventListener('abort', onAbort, { once: true });

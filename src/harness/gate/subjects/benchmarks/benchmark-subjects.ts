@@ -27,7 +27,7 @@ const ROUND_MS = 1_400;
 
 export async function listBenchmarkSubjects(context: GateContext, given: GateLists): Promise<SubjectListing> {
   const { trees, clock, signal, random, shard } = context;
-  await using _servers = serveVitest();
+  await using _servers = serveVitest(context.signal);
   const projects = { base: trees.base.project, head: trees.head.project, checkout: trees.checkout };
   if (context.shareSuites) await shareHeadSuites(projects, context.patterns);
   context.onStep('listing the benchmarks of both commits');
@@ -72,7 +72,7 @@ async function prepareBenchmarks(
   const unread: string[] = [];
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
   const unaffected = measuresAll(context) ? [] : await findUnaffected(chosen, { ...context, onUnread });
-  context.cleanup.use(serveVitest());
+  context.cleanup.use(serveVitest(context.signal));
   const experiments = chosen
     .filter((each) => !unaffected.includes(each))
     .map((each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
