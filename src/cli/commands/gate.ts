@@ -206,7 +206,7 @@ Examples:
       };
       measured = await runGate(options, cleanup);
     } catch (error) {
-      // A Ctrl-C before the first measurement leaves nothing to judge, so just exit.
+      // Without the two commits, an interrupted gate has no result to save.
       if (interruption.signal.aborted) return EXIT.interrupted;
       throw error;
     } finally {

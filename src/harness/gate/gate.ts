@@ -29,6 +29,7 @@ import { listCommandSubjects } from './subjects/commands/command-subjects.ts';
 import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts';
 import type { GateContext, SubjectGroup, SubjectKind, SubjectListing } from './subjects/subject-group.ts';
 import { mayLackBase } from './trees/base-entry.ts';
+import { findCommits } from './trees/commits.ts';
 import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
 import { askAbout } from '../verdict/gate-questions.ts';
 
@@ -51,17 +52,69 @@ export interface GateOutcome {
 /**
  * Runs the gate.
  * @param cleanup stops all processes and removes both trees. Dispose it after the result is saved
- * @throws TreeError, BenchmarkProcessError or ResultError when the gate cannot start, and the signal's reason when it is
- * aborted before the first round
+ * @throws TreeError, BenchmarkProcessError or ResultError when the gate cannot start
  */
 export async function runGate(options: GateOptions, cleanup: AsyncDisposableStack): Promise<GateOutcome> {
-  const { clock, onProgress } = options;
+  const startedWallMs = options.clock.wallTime();
+  const startMs = options.clock.now();
+  try {
+    return await prepareAndJudge({ ...options, startMs, startedWallMs }, cleanup);
+  } catch (error) {
+    if (!options.signal.aborted) throw error;
+    return describeUnmeasured({ ...options, startMs, startedWallMs });
+  }
+}
+
+type StartedGate = GateOptions & Pick<PreparedGate, 'startMs' | 'startedWallMs'>;
+
+/** Returns the result of a gate that was interrupted before it had a measurement. @throws TreeError if a commit is unknown */
+async function describeUnmeasured(options: StartedGate): Promise<GateOutcome> {
+  const { clock, checkout, base, head } = options;
+  const commits = await findCommits(checkout, base, head ?? 'HEAD', clock);
+  const environment = await captureEnvironment(clock, { folder: checkout });
+  const gate = concludeGate({
+    ...describeHeading(options, environment),
+    base: sideOf({ commit: commits.base, dirty: false }, base),
+    head: sideOf({ commit: commits.head, dirty: head === undefined && environment.git?.dirty === true }, head),
+    seed: options.seed,
+    budgetSeconds: (options.budgetMs ?? MIN_BUDGET_MS) / 1_000,
+    setUpSeconds: (clock.now() - options.startMs) / 1_000,
+    pinnedTo: [],
+    ...(options.shard && { shard: options.shard }),
+    subjects: [],
+    counts: [],
+    added: [],
+    removed: [],
+    broken: [],
+    unused: [],
+  });
+  return { gate, profiles: new Map() };
+}
+
+type GateHeading = Pick<
+  Gate,
+  'schema' | 'schemaVersion' | 'id' | 'status' | 'startedAt' | 'finishedAt' | 'command' | 'environment'
+>;
+
+function describeHeading({ clock, signal, command, startedWallMs }: StartedGate, environment: Gate['environment']): GateHeading {
+  return {
+    schema: 'windtunnel-gate',
+    schemaVersion: GATE_VERSION,
+    id: `${resultId(startedWallMs, environment.git)}-gate`,
+    status: signal.aborted ? 'interrupted' : 'complete',
+    startedAt: new Date(startedWallMs).toISOString(),
+    finishedAt: new Date(clock.wallTime()).toISOString(),
+    command: [...command],
+    environment,
+  };
+}
+
+async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableStack): Promise<GateOutcome> {
+  const { clock, onProgress, startMs } = options;
   const valgrind = options.instructions === true ? await requireValgrind() : undefined;
   const entries = await readAccepted(options.acceptedPath, options.isAcceptedNamed);
   const renamings = await readRenamings(join(options.checkout, 'results', 'renamed.json'));
   const thresholds = await readThresholds(options.thresholdsPath);
-  const startedWallMs = clock.wallTime();
-  const startMs = clock.now();
   const folder = await makeGateFolder(cleanup);
   const onStep = (step: string) => onProgress({ step, elapsedMs: clock.now() - startMs, remainingMs: undefined });
   const hasOthers = options.scenarios.length + (options.commands?.length ?? 0) > 0;
@@ -74,7 +127,7 @@ export async function runGate(options: GateOptions, cleanup: AsyncDisposableStac
   const cores = pinnableCores();
   const lists = { acceptances, thresholds };
   const found = { trees, folder, gaps, renamings, valgrind, cores, lists, lapsed, warnings, environment };
-  return judgeTrees({ ...options, ...found, startMs, startedWallMs, cleanup, onStep });
+  return judgeTrees({ ...options, ...found, cleanup, onStep });
 }
 
 /** Everything that a gate has read from the repository and from the machine. */
@@ -87,10 +140,10 @@ export interface PreparedGate extends Omit<GateContext, 'random' | 'profiles'> {
   readonly startedWallMs: number;
 }
 
-/** Measures and judges two trees that are ready. Rejects like `runGate`. */
+/** Measures and judges two trees that are ready. Rejects like `runGate`, and with the signal's reason before the first round. */
 export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
-  const { lists, lapsed, environment, startMs, startedWallMs, ...options } = prepared;
-  const { clock, seed, signal, shard, trees, gaps, cores } = options;
+  const { lists, lapsed, environment, startMs, ...options } = prepared;
+  const { clock, seed, shard, trees, gaps, cores } = options;
   const random = new Random(seed).fork('gate');
   const profiles: GateContext['profiles'] = new Map();
   const context = { ...options, random, profiles };
@@ -107,14 +160,7 @@ export async function judgeTrees(prepared: PreparedGate): Promise<GateOutcome> {
   const measured = await measure(groups, rules, budgetMs, context);
   const warnings = [...(trees.isolation?.warnings ?? []), ...(prepared.warnings ?? [])];
   const result: Omit<Gate, 'exit'> = {
-    schema: 'windtunnel-gate',
-    schemaVersion: GATE_VERSION,
-    id: `${resultId(startedWallMs, environment.git)}-gate`,
-    status: signal.aborted ? 'interrupted' : 'complete',
-    startedAt: new Date(startedWallMs).toISOString(),
-    finishedAt: new Date(clock.wallTime()).toISOString(),
-    command: [...options.command],
-    environment,
+    ...describeHeading(prepared, environment),
     base: sideOf(trees.base, options.base),
     head: sideOf(trees.head, options.head),
     seed,
@@ -208,6 +254,6 @@ function findUnused(
   );
 }
 
-function sideOf({ commit, dirty }: Tree, ref: string | undefined): Gate['base'] {
+function sideOf({ commit, dirty }: Pick<Tree, 'commit' | 'dirty'>, ref: string | undefined): Gate['base'] {
   return { ...(ref !== undefined && { ref }), commit, dirty };
 }
