@@ -52,7 +52,9 @@ async function dispatch(argv: readonly string[]): Promise<number> {
     process.stdout.write(helpOf(command, widthOf(process.stdout), rest[helpAt + 1] === 'all' ? 'all' : 'everyday'));
     return EXIT.passed;
   }
-  return command.run(parseInvocation(command, rest));
+  const invocation = parseInvocation(command, rest);
+  if (!('step-timeout' in command.options)) return command.run(invocation);
+  return (await import('./run-steps.ts')).runSteps(command, invocation);
 }
 
 async function load(name: string): Promise<Command> {

@@ -27,6 +27,7 @@ import {
   recordingOf,
   SEED_OPTION,
 } from '../options/measure-options.ts';
+import { STEP_TIMEOUT_OPTION } from '../options/step-timeout.ts';
 import { SYSTEM_OPTIONS, systemOf } from '../options/system-options.ts';
 
 /** The preset 'quick' may take 150 seconds on two cores. 'full' is long enough for a stable p99.9. */
@@ -65,6 +66,7 @@ const OPTIONS = {
     defaultText: String(OBSERVER_ROUNDS),
   },
   seed: SEED_OPTION,
+  'step-timeout': STEP_TIMEOUT_OPTION,
   ...RECORDING_OPTIONS,
 } satisfies OptionSpecs;
 

@@ -5,6 +5,7 @@ import { requireValgrind } from '../../harness/benchmarks/micro/instructions/cou
 import { type CommandDefinition, flag, type OptionSpecs, text } from '../command.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 import { BENCHMARKS_OPTION, patternsOf, OUTPUT_OPTIONS, outputsOf } from '../options/measure-options.ts';
+import { STEP_TIMEOUT_OPTION } from '../options/step-timeout.ts';
 
 const TIME = '1s';
 
@@ -17,6 +18,7 @@ const OPTIONS = {
   },
   benchmarks: BENCHMARKS_OPTION,
   instructions: { description: 'also count the instructions of synchronous benchmarks with valgrind, for compare and history' },
+  'step-timeout': STEP_TIMEOUT_OPTION,
   ...OUTPUT_OPTIONS,
 } satisfies OptionSpecs;
 

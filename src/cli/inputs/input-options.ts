@@ -5,6 +5,7 @@ import { CURL_OPTIONS, EXPECT_STATUS_OPTION } from '../options/curl-options.ts';
 import { ENV_FILE_OPTION } from '../options/env-file.ts';
 import { OPENAPI_OPTIONS } from '../options/openapi-options.ts';
 import { ENV_OPTION } from '../options/script-options.ts';
+import { STEP_TIMEOUT_OPTION } from '../options/step-timeout.ts';
 
 export const TRAFFIC_OPTIONS = grouped('Load', {
   url: { multiple: true, placeholder: 'PATH', description: 'a path to request; may be repeated' },
@@ -98,6 +99,7 @@ export const SIZE_OPTIONS = grouped('Load', {
 export const INPUT_OPTIONS = {
   'env-file': ENV_FILE_OPTION,
   env: ENV_OPTION,
+  'step-timeout': STEP_TIMEOUT_OPTION,
   ...TRAFFIC_OPTIONS,
   ...TESTS_OPTIONS,
   ...COMPOSE_OPTIONS,

@@ -10,10 +10,11 @@ import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { attempt } from '../../runtime/attempt.ts';
-import type { Clock } from '../../runtime/clock.ts';
+import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
 import { type CommandLine, describeEnd, type Program, type ProgramEnd, startProgram } from '../../runtime/program.ts';
 import { hideSecrets } from '../../runtime/secrets.ts';
+import { onGraceOver } from '../../runtime/step-timeout.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { LastLines } from '../systems/members/output-lines.ts';
 
@@ -46,7 +47,7 @@ export interface ChildRunOptions<Result> {
   /** A child that still runs after `afterMs` gets SIGINT, and SIGKILL a minute later. Default: no limit. */
   readonly timeout?: { readonly clock: Clock; readonly afterMs: number };
   /**
-   * Kills the child when this process exits, as after a second Ctrl-C. The run's guard process then stops the members. Without
+   * Kills the child when this process exits, as after a second Ctrl-C, and a minute after `signal`. The run's guard process then stops the members. Without
    * this option, or if this process is killed, a child that got an `order` interrupts itself.
    */
   readonly killOnExit?: boolean;
@@ -78,8 +79,8 @@ export interface ChildRun<Result> {
 }
 
 const MAX_OUTPUT_BYTES = 2 ** 20;
-/** Time for a child to stop its system after its timeout. */
-const STOP_GRACE_MS = 60_000;
+/** Time for a child to stop its system after its timeout or an interruption. */
+const STOP_LIMIT_MS = 60_000;
 
 /** Starts the child at once. @throws if the order cannot be serialized, or the temporary folder cannot be written */
 export function startChildRun<Result>(options: ChildRunOptions<Result>): ChildRun<Result> {
@@ -125,21 +126,26 @@ function startChild(folder: string, options: ChildRunOptions<unknown>): Program 
 async function supervise<Result>(
   { child, ended }: Program,
   folder: string,
-  { timeout, killOnExit = false, readResult = readServedResult<Result> }: ChildRunOptions<Result>,
+  { timeout, signal, killOnExit = false, readResult = readServedResult<Result> }: ChildRunOptions<Result>,
 ): Promise<ChildOutcome<Result>> {
+  // The child's guard process must survive it, to stop the members.
+  const kill = (): void => void child.kill('SIGKILL');
   let timedOut = false;
   let cancelTimer = timeout?.clock.schedule(timeout.afterMs, () => {
     timedOut = true;
     child.kill('SIGINT');
-    cancelTimer = timeout.clock.schedule(STOP_GRACE_MS, () => child.kill('SIGKILL'));
+    cancelTimer = timeout.clock.schedule(STOP_LIMIT_MS, kill);
   });
+  // A child whose main thread is blocked cannot handle SIGINT.
+  const cancelKill = killOnExit && signal ? onGraceOver(timeout?.clock ?? systemClock, signal, STOP_LIMIT_MS, kill) : undefined;
   const onExit = (): void => {
-    child.kill('SIGKILL');
+    kill();
     removeFolder(folder);
   };
   if (killOnExit) process.once('exit', onExit);
   const end = await ended;
   cancelTimer?.();
+  cancelKill?.();
   process.off('exit', onExit);
 
   const output = await readTail(join(folder, CHILD_FILES.output));

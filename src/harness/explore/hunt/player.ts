@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { discardFolder } from '../../../runtime/clean-up.ts';
+import { raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { listPrintedNotes, runScenarioFile } from '../../run/run-file.ts';
 import type { Member } from '../../systems/running-system.ts';
 import { brokenOutcome, type Outcome, outcomeOf } from './outcome.ts';
@@ -34,12 +35,13 @@ export async function play(plan: Plan, number: number, options: PlayerOptions): 
   const file = join(folder, TRY_FILE);
   await mkdir(folder);
   await writeFile(file, options.sourceOf(plan, file));
-  const timeoutMs = plan.durationMs + MAX_OVERRUN_MS;
+  const overrunMs = raisedTimeoutMs(MAX_OVERRUN_MS);
+  const timeoutMs = plan.durationMs + overrunMs;
   const run = await runScenarioFile(file, { seed: plan.seed, folder, timeoutMs, clock, signal });
   for (const note of listPrintedNotes(run)) options.onNote?.(note);
   const outcome = run.problem === undefined ? outcomeOf(run.result, members) : brokenOutcome(run.problem);
   if (outcome.findings.length > 0) return { ...outcome, folder: name };
   await discardFolder(folder);
-  const hung = `it was stopped, because it took ${formatDuration(MAX_OVERRUN_MS)} longer than its load`;
+  const hung = `it was stopped, because it took ${formatDuration(overrunMs)} longer than its load (--step-timeout raises the limit)`;
   return run.timedOut ? { ...outcome, doubts: [hung, ...outcome.doubts] } : outcome;
 }

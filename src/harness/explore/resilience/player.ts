@@ -4,6 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { listedMachineTimes } from '../../observe/resources/listed-usage.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
 import { readTraces } from '../../observe/traces/trace-file.ts';
@@ -67,7 +68,7 @@ export async function playVariant(variant: Variant<string>, options: PlayOptions
   await mkdir(folder, { recursive: true });
   await writeFile(file, variantSource({ ...variant, recordDetails: true }, file, []));
   const [startMs, { busySeconds }] = [options.clock.now(), listedMachineTimes()];
-  const run = await runScenarioFile(file, { ...options, timeoutMs: durationMs + MAX_OVERRUN_MS });
+  const run = await runScenarioFile(file, { ...options, timeoutMs: durationMs + raisedTimeoutMs(MAX_OVERRUN_MS) });
   const surveyMs = run.result?.scenarios[0]?.survey?.durationMs ?? 0;
   const overheadMs = Math.max(0, options.clock.now() - startMs - durationMs - surveyMs);
   const cpuMs = 1_000 * (listedMachineTimes().busySeconds - busySeconds);
