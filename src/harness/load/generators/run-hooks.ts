@@ -36,7 +36,7 @@ export class RunHooks {
     addresses: RunAddresses,
     clock: Clock,
     generators: readonly Generator[],
-    signal = new AbortController().signal,
+    signal: AbortSignal = new AbortController().signal,
   ) {
     this.#signal = signal;
     this.#scenario = scenario;

@@ -39,7 +39,7 @@ interface Server {
  * Starts the pool of servers. Each starts on first request, and all stop on disposal or when this process exits.
  * @param signal the command's interruption, which leaves the project's global teardown only a grace period
  */
-export function serveVitest(signal = new AbortController().signal): AsyncDisposable {
+export function serveVitest(signal: AbortSignal = new AbortController().signal): AsyncDisposable {
   // A socket's path is limited to about 100 bytes, which `makeTemporaryFolder` may exceed.
   const folder = mkdtempSync(join(tmpdir(), 'wt-vitest-'));
   const servers = new Set<Server>();
