@@ -1,5 +1,13 @@
 // Ends this process although one of its threads is blocked in a system call. Node would wait for that thread.
 
+import { EXIT } from './exit-code.ts';
+
+/** Ends the process now, with the exit code of an interruption. */
+export function exitInterrupted(): void {
+  exitWithoutThreads();
+  process.exit(EXIT.interrupted);
+}
+
 /** Makes the process exit without waiting for its threads, whenever it exits. The exit code is preserved. */
 export function exitWithoutThreads(): void {
   if (!process.listeners('exit').includes(replaceProcess)) process.on('exit', replaceProcess);

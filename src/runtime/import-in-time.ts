@@ -4,31 +4,32 @@ import { type Clock, systemClock } from './clock.ts';
 import { formatDuration } from './duration.ts';
 import { InterruptedError } from './exit-code.ts';
 import { isCommandLine } from './restart.ts';
-import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, STOP_SIGNALS, stepTimeoutMs } from './step-timeout.ts';
+import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, stepTimeoutMs } from './step-timeout.ts';
+import { onStopSignal, withoutFallback } from './stop-signals.ts';
 import { importUserModule } from './user-modules.ts';
 
 /**
  * Like `importUserModule`, with a deadline.
- * @throws InterruptedError if a signal arrives that the command does not handle yet
+ * @throws InterruptedError if the command line gets a signal meanwhile
  */
-export async function importInTime(path: string, clock: Clock = systemClock): Promise<{ readonly default?: unknown }> {
-  const timeoutMs = stepTimeoutMs(LONG_STEP_MS);
-  const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
-  using cleanup = new DisposableStack();
-  // In the background, so that Node still ends at once if nothing is left that could settle the module's promise.
-  cleanup.defer(
-    clock.scheduleBackground(timeoutMs, () =>
+export function importInTime(path: string, clock: Clock = systemClock): Promise<{ readonly default?: unknown }> {
+  return withoutFallback(clock, async () => {
+    const timeoutMs = stepTimeoutMs(LONG_STEP_MS);
+    const { promise: givenUp, reject: giveUp } = Promise.withResolvers<never>();
+    // In the background, so that Node still ends at once if nothing is left that could settle the module's promise.
+    const cancelDeadline = clock.scheduleBackground(timeoutMs, () =>
       giveUp(new Error(`its top-level code has not ended after ${formatDuration(timeoutMs)}. ${RAISE_STEP_TIMEOUT}`)),
-    ),
-  );
-  const interrupt = (): void => giveUp(new InterruptedError(`interrupted while ${path} was loading`));
-  const listen = (): void => {
-    for (const name of STOP_SIGNALS) {
-      process.on(name, interrupt);
-      cleanup.defer(() => process.off(name, interrupt));
+    );
+    // A handler would keep a signal from ending an endless loop, so it is added only when the module yields.
+    let stopListening = clock.scheduleImmediate(() => {
+      if (isCommandLine())
+        stopListening = onStopSignal(() => giveUp(new InterruptedError(`interrupted while ${path} was loading`)));
+    });
+    try {
+      return await Promise.race([importUserModule(path), givenUp]);
+    } finally {
+      cancelDeadline();
+      stopListening();
     }
-  };
-  // A handler cannot run during an endless loop, and would keep the signal from ending the process. So wait until the module yields.
-  if (isCommandLine()) cleanup.defer(clock.scheduleImmediate(listen));
-  return await Promise.race([importUserModule(path), givenUp]);
+  });
 }

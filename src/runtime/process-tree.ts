@@ -76,13 +76,28 @@ export function killProcesses(find: FindProcesses): void {
 export async function stopProcesses(find: FindProcesses, clock: Clock): Promise<void> {
   let left = find([]);
   if (left.length === 0) return;
-  // A paused process handles SIGTERM only after SIGCONT.
-  for (const name of ['SIGTERM', 'SIGCONT'] as const) for (const pid of left) trySignal(pid, name);
+  terminate(left);
   const haveEnded = await poll(clock, { intervalMs: STOP_POLL_MS, timeoutMs: STOP_GRACE_MS }, () => {
     left = find(left);
     return left.length === 0;
   });
   if (haveEnded !== true) killProcesses((seen) => find([...left, ...seen]));
+}
+
+/** Like `stopProcesses`, but blocks the thread. */
+export function stopProcessesSync(find: FindProcesses): void {
+  let left = find([]);
+  terminate(left);
+  for (let waitedMs = 0; left.length > 0 && waitedMs < STOP_GRACE_MS; waitedMs += STOP_POLL_MS) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, STOP_POLL_MS);
+    left = find(left);
+  }
+  if (left.length > 0) killProcesses((seen) => find([...left, ...seen]));
+}
+
+function terminate(pids: readonly number[]): void {
+  // A paused process handles SIGTERM only after SIGCONT.
+  for (const name of ['SIGTERM', 'SIGCONT'] as const) for (const pid of pids) trySignal(pid, name);
 }
 
 function trySignal(pid: number, name: NodeJS.Signals): void {

@@ -14,8 +14,8 @@ export const RAISE_STEP_TIMEOUT = 'If it only needs more time, raise the limit w
 /** Default limit of a step that may rightly take long, such as a build. A lower one could fail a slow but healthy job. */
 export const LONG_STEP_MS = 2 * 3_600_000;
 
-/** The signals that interrupt a command. */
-export const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** Some 12 days. Callers add other times to a limit, and Node fires a timer at once if its delay is too long. */
+const MAX_TIMEOUT_MS = Math.floor(LONGEST_TIMER_MS / 2);
 
 /** Time between SIGTERM and SIGKILL. It is short, because CI systems kill a cancelled job some 10 s after their first signal. */
 export const STOP_GRACE_MS = 5_000;
@@ -27,7 +27,7 @@ export function stepTimeoutMs(defaultMs: number): number {
   const timeoutMs = attempt(() => parseDuration(text));
   if (timeoutMs === undefined || timeoutMs === 0)
     throw new UsageError(`--step-timeout and ${STEP_TIMEOUT} take a duration above 0, such as 90s or 2h, not '${text}'`);
-  return Math.min(timeoutMs, LONGEST_TIMER_MS);
+  return Math.min(timeoutMs, MAX_TIMEOUT_MS);
 }
 
 /**

@@ -1,11 +1,10 @@
 // Ctrl-C: the first one ends the work and keeps its results, the second one ends the process.
 
-import { EXIT } from '../../../runtime/exit-code.ts';
 import { type Clock, systemClock } from '../../../runtime/clock.ts';
-import { exitWithoutThreads } from '../../../runtime/exit-at-once.ts';
-import { STOP_SIGNALS } from '../../../runtime/step-timeout.ts';
+import { exitInterrupted } from '../../../runtime/exit-at-once.ts';
+import { onStopSignal } from '../../../runtime/stop-signals.ts';
 
-/** Active signal handlers. Disposing removes them and restores the default behaviour. */
+/** Active signal handlers. Disposing removes them. */
 export interface Interruption extends Disposable {
   readonly signal: AbortSignal;
 }
@@ -33,16 +32,5 @@ export function catchInterrupts(onFirst: () => void, clock: Clock = systemClock,
     // Read the clock last, because saving a large result takes a while, and the echo is handled only afterwards.
     firstMs = clock.now();
   };
-  for (const name of STOP_SIGNALS) process.on(name, onSignal);
-  return {
-    signal: controller.signal,
-    [Symbol.dispose]: () => {
-      for (const name of STOP_SIGNALS) process.off(name, onSignal);
-    },
-  };
-}
-
-function exitInterrupted(): void {
-  exitWithoutThreads();
-  process.exit(EXIT.interrupted);
+  return { signal: controller.signal, [Symbol.dispose]: onStopSignal(onSignal) };
 }

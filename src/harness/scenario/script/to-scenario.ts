@@ -4,8 +4,10 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
+import { systemClock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { shortPath } from '../../../runtime/folders.ts';
+import { withoutFallback } from '../../../runtime/stop-signals.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { partsOf } from '../../workloads/clients/client-parts.ts';
 import type { FlowContext } from '../../workloads/function/inputs.ts';
@@ -36,7 +38,7 @@ const scripts = new Map<string, Promise<LoadedScript>>();
 
 function loadScript(path: string, options: K6ScriptOptions): Promise<LoadedScript> {
   const key = JSON.stringify([path, options]);
-  const script = scripts.get(key) ?? LoadedScript.load(path, options, !isMainThread);
+  const script = scripts.get(key) ?? withoutFallback(systemClock, () => LoadedScript.load(path, options, !isMainThread));
   scripts.set(key, script);
   return script;
 }
