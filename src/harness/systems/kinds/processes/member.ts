@@ -6,7 +6,8 @@ import { isAbsolute, join, resolve } from 'node:path';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import { z } from 'zod';
-import { withTimeout } from '../../../../runtime/wait.ts';
+import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
+import { abortable, withTimeout } from '../../../../runtime/wait.ts';
 import { commandInTree, environmentForTree, GATED_CHECKOUT } from '../../../../runtime/tree-path.ts';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import { MemberDisk } from '../../disk/member-disks.ts';
@@ -47,6 +48,9 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
   readonly #options: MemberProcessOptions;
   readonly #user: SystemUser | undefined;
   readonly #mark: string;
+  readonly #cancelling = new AbortController();
+  /** The programs of `prepare`, `setup`, `join` and `leave` that run now. */
+  readonly #steps = new Set<ChildHandle>();
   #isPrepared = false;
 
   constructor(options: MemberProcessOptions) {
@@ -71,18 +75,33 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
   }
 
   async #prepare(): Promise<void> {
-    const { member, service, disk } = this.#options;
+    const { member, disk } = this.#options;
     await disk?.starting(member.data);
     if (this.#isPrepared) return;
     mkdirSync(member.data, { recursive: true, mode: 0o700 });
     // Deletes data that an earlier launch attempt may have left before it failed on a taken port.
     await this.#emptyFolder();
     if (this.#user) chownSync(member.data, this.#user.uid, this.#user.gid);
-    const args = await service.prepare?.(member);
+    const args = await this.#callPrepare();
     if (args !== undefined)
       await this.#runToEnd(checked(`${this.id}: prepare`, command, args), `${this.id} could not be prepared`, this.#mark);
     await disk?.settle();
     this.#isPrepared = true;
+  }
+
+  async #callPrepare(): Promise<unknown> {
+    const { member, service } = this.#options;
+    if (service.prepare === undefined) return undefined;
+    const timeoutMs = stepTimeoutMs(LONG_STEP_MS);
+    return withTimeout(this.clock, timeoutMs, abortable(service.prepare(member), this.#cancelling.signal), () => {
+      throw new LaunchError(`${this.id}: prepare has not returned after ${formatDuration(timeoutMs)}. ${RAISE_STEP_TIMEOUT}`);
+    });
+  }
+
+  /** Stops the programs of `prepare`, `setup`, `join` and `leave` with their descendants, and lets no further one run. */
+  async cancelSteps(): Promise<void> {
+    this.#cancelling.abort(new LaunchError(`${this.id}: a step was cancelled, because the system is being stopped`));
+    await Promise.all([...this.#steps].map((handle) => handle.stop()));
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
@@ -152,7 +171,11 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
 
   /** Runs a program, and rejects unless it exits with code 0 in time. @param failure begins the error's message */
   async #runToEnd(args: readonly string[], failure: string, mark: string): Promise<void> {
+    const { signal } = this.#cancelling;
+    signal.throwIfAborted();
     const handle = await this.#run(args, mark);
+    this.#steps.add(handle);
+    if (signal.aborted) void handle.stop();
     const printed = new LastLines();
     const keep = (line: string): void => {
       this.log(line);
@@ -163,10 +186,13 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     const cancel = this.clock.schedule(readyWithin, () => handle.kill('SIGKILL'));
     const end = await handle.ended;
     cancel();
+    this.#steps.delete(handle);
     await heard;
+    // A program that is stopped may well exit with 0.
+    signal.throwIfAborted();
     const { text } = printed;
     if (end.code === 0) return;
-    const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)}` : '';
+    const late = end.signal === 'SIGKILL' ? `, because it took longer than ${formatDuration(readyWithin)} (readyWithin)` : '';
     throw new LaunchError(
       `${failure}: ${args[0]} ended with ${endingOf(end)}${late}.${this.advice(text, end)} It printed:\n${indented(text)}`,
     );

@@ -82,6 +82,8 @@ export class ProcessSystem extends ServiceSystem<ProcessMember, ProcessPlace, Me
   }
 
   override async stop(): Promise<void> {
+    // A step gets its grace period while the members still run.
+    await Promise.all([...this.servers.values()].map((member) => member.cancelSteps()));
     await super.stop();
     await this.#options.packets?.close();
     await this.simulatedDisks.close();
