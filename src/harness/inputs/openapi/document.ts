@@ -10,6 +10,7 @@ import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { decodeSavedText } from '../../../runtime/saved-text.ts';
+import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { UsageError } from '../../../runtime/exit-code.ts';
 
 const MAX_BYTES = 32 << 20;
@@ -49,7 +50,10 @@ export async function readDocument(place: string, headers?: DocumentHeaders): Pr
   } catch (error) {
     // The message of fetch is always 'fetch failed'. The credentials and the query of a URL may be secret.
     const reason = errorMessage(error instanceof TypeError ? (error.cause ?? error) : error);
-    throw new UsageError(`cannot read ${url === undefined ? place : url.origin + url.pathname}: ${fit(plain(reason), 300)}`);
+    const advice = error instanceof Error && error.name === 'TimeoutError' ? `. ${RAISE_STEP_TIMEOUT}` : '';
+    throw new UsageError(
+      `cannot read ${url === undefined ? place : url.origin + url.pathname}: ${fit(plain(reason), 300)}${advice}`,
+    );
   }
 }
 
@@ -95,7 +99,7 @@ async function download(start: URL, given: DocumentHeaders = {}): Promise<AsyncI
     ...given,
   };
   const send = Object.keys(given).some((name) => name.toLowerCase() === 'host') ? fetchWithHost : fetch;
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = AbortSignal.timeout(Math.ceil(raisedTimeoutMs(TIMEOUT_MS)));
   const options = { headers, signal, redirect: 'manual' } as const;
   let url = start;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {

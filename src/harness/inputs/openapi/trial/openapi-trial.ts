@@ -16,7 +16,7 @@ import { errorMessage } from '../../../../runtime/error-message.ts';
 import { EXIT, ExpectedError, UsageError } from '../../../../runtime/exit-code.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
-import { poll } from '../../../../runtime/wait.ts';
+import { abortable, poll } from '../../../../runtime/wait.ts';
 import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../openapi-flow.ts';
 import { describeLeftOut } from '../left-out-lines.ts';
@@ -192,7 +192,7 @@ async function tryOperations(
       join(folder, `trial-${++modules}.scenario.ts`),
     );
 
-  let flow = isServed && !isExternal ? undefined : await plan();
+  let flow = isServed && !isExternal ? undefined : await abortable(plan(), signal);
   if (flow !== undefined && leavesOut === 'none') return { flow, fastestMs: new Map() };
   const scenario = await load(flow);
   systemKind(scenario.system).noteExposure?.(scenario.system, say);
@@ -204,7 +204,7 @@ async function tryOperations(
     const { movedPorts = {} } = running.started.addresses;
     source = `http://${findPublishedHost(movedPorts, running.endpoint) ?? running.endpoint}${place}`;
     using _ports = followMovedPorts(movedPorts);
-    flow = await waitForDocument(plan, place, signal);
+    flow = await abortable(waitForDocument(plan, place, signal), signal);
   }
   if (leavesOut === 'none') return { flow, fastestMs: new Map() };
   return settleFlow(flow, {
