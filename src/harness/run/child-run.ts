@@ -47,8 +47,8 @@ export interface ChildRunOptions<Result> {
   /** A child that still runs after `afterMs` gets SIGINT, and SIGKILL a minute later. Default: no limit. */
   readonly timeout?: { readonly clock: Clock; readonly afterMs: number };
   /**
-   * Kills the child when this process exits, as after a second Ctrl-C, and a minute after `signal`. The run's guard process then stops the members. Without
-   * this option, or if this process is killed, a child that got an `order` interrupts itself.
+   * Kills the child when this process exits, as after a second Ctrl-C, and a minute after `signal`. The run's guard process then
+   * stops the members. Without this option, or if this process is killed, a child that got an `order` interrupts itself.
    */
   readonly killOnExit?: boolean;
   /**

@@ -244,7 +244,8 @@ function growByCommand(measuring: Measuring, { service, command }: ServiceComman
   return {
     source: 'command',
     async grow(wanted, limitMs) {
-      // A command that is stopped halfway leaves an unknown size, so the size is cut to what its last two runs suggest it can add in time.
+      // A command that is stopped halfway leaves an unknown size, so the size is cut to what its last two runs suggest it can
+      // add in time.
       const [before, last] = runs.slice(-2);
       const msPerItem = before && last && last.ms > 2 * before.ms ? (last.ms - before.ms) / (last.added - before.added || 1) : 0;
       const size = Math.min(wanted, reached + Math.floor(limitMs / msPerItem));

@@ -1,7 +1,7 @@
 // Measures all benchmarks of a project. Each repeat of each file has a child process of its own.
 
 import { join } from 'node:path';
-import { type Cancel, LONGEST_TIMER_MS, systemClock } from '../../../runtime/clock.ts';
+import { type Cancel, systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
@@ -204,10 +204,7 @@ async function runJob(
   const { child } = program;
   if (isSuite) child.stderr?.pipe(process.stderr, { end: false });
   // A suite may take long to prepare.
-  const limitMs = Math.min(
-    LONGEST_TIMER_MS,
-    (isSuite ? stepTimeoutMs(LONG_STEP_MS) : raisedTimeoutMs(SILENCE_MS)) + 20 * timeBudgetMs,
-  );
+  const limitMs = (isSuite ? stepTimeoutMs(LONG_STEP_MS) : raisedTimeoutMs(SILENCE_MS)) + 20 * timeBudgetMs;
   let outcome = undefined as { readonly error?: string } | undefined;
   const startTimer = (): Cancel =>
     systemClock.schedule(limitMs, () => {

@@ -2,7 +2,7 @@
 
 import { relative } from 'node:path';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { raisedTimeoutMs, STOP_GRACE_MS, withGrace } from '../../../runtime/step-timeout.ts';
+import { STOP_GRACE_MS, withGrace } from '../../../runtime/step-timeout.ts';
 import { abortable } from '../../../runtime/wait.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { agentProblems, withCauses } from '../../load/generators/agents/agents.ts';
@@ -82,7 +82,7 @@ async function summariseScript(
 async function checkAnswers(run: ComputedRun, historyFiles: readonly string[]): Promise<CheckResult[]> {
   const { scenario, options, system, measured } = run;
   const { files, complete, problem } = run.histories;
-  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = raisedTimeoutMs(CHECK_TIME_LIMIT_MS) } = options;
+  const { clock, seed, folder, checkTimeLimitMs: timeLimitMs = CHECK_TIME_LIMIT_MS } = options;
   const hasChecks = files.length + checkedKinds(scenario).length + Object.keys(scenario.checks).length > 0;
   if (!hasChecks && system.invariants === undefined) return [];
   const { checkHistories, checkInvariants, uncheckedHistories } = await import('../../check/check-histories.ts');

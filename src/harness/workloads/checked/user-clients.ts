@@ -25,6 +25,7 @@ import { LateFailures } from '../late-failures.ts';
 import { Abandoned, catchStrayErrors } from '../stray-errors.ts';
 import type { LateErrorListener } from '../user-call.ts';
 import { type Pin, PinnedHttp, pinnedTo, placesOf } from './members.ts';
+import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { OutOfTime, within } from '../within.ts';
 
 /** Time limit for creating a client and running its `setup`, before the load. */
@@ -128,14 +129,15 @@ class UserClients implements Driver<Call> {
       for (const [name, prepareWith] of Object.entries(parts.preparations))
         if (!this.without.includes(name)) await prepareWith(live.client, workload, this.#nameOf);
     };
+    const timeoutMs = raisedTimeoutMs(SETUP_TIMEOUT_MS);
     try {
-      await within({ clock, timeoutMs: SETUP_TIMEOUT_MS }, () => guard.run(prepare, (error) => this.#late.add(error)));
+      await within({ clock, timeoutMs }, () => guard.run(prepare, (error) => this.#late.add(error)));
     } catch (error) {
       if (error instanceof ScenarioError) throw error;
       const { code, message } = failureOf(error);
       const reason =
         error instanceof OutOfTime
-          ? `it took longer than ${formatDuration(SETUP_TIMEOUT_MS)}. Make sure that the client can reach the system, and that its promises settle`
+          ? `it took longer than ${formatDuration(timeoutMs)}. Make sure that the client can reach the system, and that its promises settle. ${RAISE_STEP_TIMEOUT}`
           : message || code;
       throw new ScenarioError([`${path} could not be set up: ${reason}`], { cause: error });
     }

@@ -35,7 +35,7 @@ export interface ComposeService extends Pick<CommonService<ComposeMember>, 'role
   readonly ready?: Readiness<ComposeMember>;
   /**
    * Time that a member has to become ready, or a job to end. Default: a minute more than its health
-   * check may take, and ten minutes for a job.
+   * check may take, and for a job ten minutes or `--step-timeout`.
    */
   readonly readyWithin?: Duration;
   /**
@@ -78,7 +78,7 @@ export interface ComposeFiles {
   readonly without?: readonly string[];
   /**
    * Commands that run one after another before the load, for migrations and seed data. Each must exit with code 0 within ten
-   * minutes.
+   * minutes, or within `--step-timeout`.
    */
   readonly setup?: readonly SetupCommand[];
   /** Values for the variables in the compose file, besides those of the harness's environment. */
