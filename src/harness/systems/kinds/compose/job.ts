@@ -46,6 +46,11 @@ export class Job extends ServerProcess {
     return new Promise((resolve) => void this.#ended?.then(({ code }) => code === 0 && resolve()));
   }
 
+  /** A job that is late gets its grace period too. */
+  protected override async abandon(): Promise<void> {
+    await this.stop();
+  }
+
   protected hear(): void {}
 
   protected ending(end: ProcessEnd): string {

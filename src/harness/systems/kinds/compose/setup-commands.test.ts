@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { sleep } from '../../../../runtime/clock.ts';
+import { STEP_TIMEOUT } from '../../../../runtime/step-timeout.ts';
 import { VirtualClock } from '../../../../runtime/virtual-clock.ts';
-import { runSetupCommands } from './setup-commands.ts';
+import { runCommand, runSetupCommands } from './setup-commands.ts';
 
 /** @param exitCodes those of the first executions. Later ones succeed. */
 function setUp(commands: readonly string[], { isUnready = false, exitCodes = [0] } = {}) {
@@ -60,4 +62,36 @@ test('after an early command, the progress returns to the wait', async () => {
   const { wait, steps } = setUp(['migrate'], { isUnready: true });
   await wait();
   expect(steps).toEqual(['running the set-up command in api', 'waiting for the services to be ready']);
+});
+
+/** Runs a command that needs an hour, and that exits with 0 when it is stopped. */
+function runSlowCommand(signal: AbortSignal) {
+  const clock = new VirtualClock();
+  const member = {
+    listensUnready: async () => false,
+    async execute(_: readonly string[], stopping: AbortSignal) {
+      await sleep(clock, 3_600_000, stopping).catch(() => {});
+      return { exitCode: 0, output: '' };
+    },
+  };
+  const running = runCommand({ service: 'api', command: 'seed' }, { memberOf: () => member, clock, signal });
+  return { clock, outcome: running.then(() => 'done', String) };
+}
+
+test.each([
+  ['', /the set-up command 'seed' in api has not ended after 10m.* --step-timeout/],
+  ['2h', /^done$/],
+])("a slow command has the step timeout '%s'", async (timeout, expected) => {
+  vi.stubEnv(STEP_TIMEOUT, timeout);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { clock, outcome } = runSlowCommand(new AbortController().signal);
+  await clock.advanceAsync(3_600_000);
+  expect(await outcome).toMatch(expected);
+});
+
+test('an interrupted command has not succeeded, although it exits with 0', async () => {
+  const interruption = new AbortController();
+  const { outcome } = runSlowCommand(interruption.signal);
+  interruption.abort(new Error('interrupted'));
+  expect(await outcome).toBe('Error: interrupted');
 });
