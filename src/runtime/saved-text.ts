@@ -24,3 +24,8 @@ export async function readSavedText(path: string | URL): Promise<string> {
 export function readSavedTextSync(path: string | URL): string {
   return decodeSavedText(readFileSync(path));
 }
+
+/** Ends every line with LF. Windows ends lines with CRLF, and some programs of the Mac with CR alone, which many parsers do not know. */
+export function withLineFeeds(text: string): string {
+  return text.replaceAll(/\r\n?/g, '\n');
+}

@@ -11,6 +11,7 @@ test.for([
   ['aliases that multiply', ['a0: &a0 x', ...aliases].join('\n'), 'alias count'],
   ['a page', '<!doctype html>', 'it is HTML or XML'],
   ['a syntax error', 'openapi: 3.0.0\npaths: a: b', 'line 2'],
+  ['a syntax error after a CR', 'openapi: 3.0.0\rpaths: a: b', 'line 2'],
   ['an empty file', '', "no field 'openapi' or 'swagger'"],
   ['an old version', 'swagger: "1.2"', 'its version is 1.2'],
 ])('%s is refused', ([, text, message]) => {
@@ -19,6 +20,11 @@ test.for([
 
 test('YAML may merge anchors, and leave its version unquoted', () => {
   expect(parseDocument('swagger: 2.0\na: &a { x: 1 }\nb: { <<: *a }')).toEqual({ swagger: 2, a: { x: 1 }, b: { x: 1 } });
+});
+
+test.for(['\n', '\r\n', '\r'])('the lines of YAML may end with %j', (end) => {
+  const text = ['# The shop', 'openapi: 3.0.0', 'info:', '  title: "a\\rb"', '  description: |', '    c', '    d', ''].join(end);
+  expect(parseDocument(text)).toEqual({ openapi: '3.0.0', info: { title: 'a\rb', description: 'c\nd\n' } });
 });
 
 test('a download follows redirects only within its server, and has a limit', async () => {

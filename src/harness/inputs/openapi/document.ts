@@ -9,8 +9,8 @@ import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
-import { decodeSavedText } from '../../../runtime/saved-text.ts';
 import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
+import { decodeSavedText, withLineFeeds } from '../../../runtime/saved-text.ts';
 import { UsageError } from '../../../runtime/exit-code.ts';
 
 const MAX_BYTES = 32 << 20;
@@ -146,7 +146,7 @@ function parseYaml(text: string): unknown {
   const parser = new Parser(lines.addNewLine);
   // Feed the parser by hand, to stop at the first place that is too deep.
   function* tokens() {
-    for (const lexeme of new Lexer().lex(text)) {
+    for (const lexeme of new Lexer().lex(withLineFeeds(text))) {
       yield* parser.next(lexeme);
       if (parser.stack.length > MAX_DEPTH + 2) throw new Error(TOO_DEEP);
     }
