@@ -5,6 +5,7 @@ import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { numberOf } from './csv-number.ts';
 import { type Dialect, QuoteError, RecordReader } from './csv-records.ts';
+import { looksLikeUnits } from './csv-units.ts';
 import { allocateIndex, nextLine } from './file-text.ts';
 import type { RowOptions } from './options.ts';
 
@@ -29,8 +30,16 @@ export interface CsvLayout extends Dialect {
   readonly decimal: RowOptions['decimal'];
 }
 
+interface CsvIndex {
+  /** Offset of each row. */
+  readonly starts: Uint32Array;
+  readonly csv: CsvLayout;
+  /** Names a row that is used as data, but may not be data. */
+  readonly warning: string | undefined;
+}
+
 /** Checks every row, and returns their offsets. */
-export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts: Uint32Array; readonly csv: CsvLayout } {
+export function indexCsv(bytes: Buffer, options: RowOptions): CsvIndex {
   // Honour a first line such as `sep=;`, with which a file tells Excel its delimiter.
   const named = /^"?sep=(.)"?[ \t,;]*(?:\r|\n)/i.exec(bytes.toString('utf8', 0, Math.min(nextLine(bytes, 0), 1 << 16)))?.[1];
   const fromLine = options.headerLine ?? (named === undefined ? 1 : 2);
@@ -42,6 +51,8 @@ export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts:
   for (let title = 0; title < at; title++) lines.next();
   const hasHeader = options.columns === undefined || options.headerLine !== undefined;
   const header = hasHeader ? lines.next().value : undefined;
+  if (options.unitsRow === true) lines.next();
+  const doubt = options.unitsRow === undefined ? describeUnitsRow(sample.slice(hasHeader ? at + 1 : at)) : undefined;
   const names = options.columns ?? header?.cells.map((cell) => cell.trim()) ?? [];
   const numbers = (options.numbers ?? []).flatMap((name) => columnOf(name, names) ?? []);
   const csv = { delimiter, trims, names, numbers, decimal: options.decimal };
@@ -52,8 +63,16 @@ export function indexCsv(bytes: Buffer, options: RowOptions): { readonly starts:
   if (unknown !== undefined) throw new Error(`numbers: ${noColumn(unknown, names)}`);
   if (last !== undefined && isTotal(last))
     throw new Error(`line ${last.line} looks like a row of totals, and not like data: remove it`);
-  if (problem !== undefined) throw problem;
-  return { starts, csv };
+  if (problem !== undefined)
+    throw doubt === undefined ? problem : new Error(`${doubt}. As data, the file has an error: ${problem.message}`);
+  return { starts, csv, warning: doubt && `${doubt}. It is used as data: if that is right, write unitsRow: false` };
+}
+
+/** Returns advice if the first row seems to hold units. The row is never skipped on a guess, because it may be data. */
+function describeUnitsRow([first, ...rest]: readonly Line[]): string | undefined {
+  const below = rest.map(({ cells }) => cells);
+  if (first === undefined || !looksLikeUnits(first.cells, below)) return undefined;
+  return `line ${first.line} looks like a row of units: skip it with the option unitsRow: true`;
 }
 
 interface Scan {

@@ -27,6 +27,11 @@ export interface DataFile {
   readonly columns?: readonly string[];
   /** Line of the CSV's header, from 1. Default: the first line that is not a title or a comment. */
   readonly headerLine?: number;
+  /**
+   * Whether the row below the CSV's header has units, such as kg, and is skipped. Default: the row is data, with a warning if it
+   * looks like units.
+   */
+  readonly unitsRow?: boolean;
 }
 
 export interface Token {

@@ -25,6 +25,7 @@ const dataFile = deferred(() =>
         .optional(),
       columns: names.min(1, 'must name a column').optional(),
       headerLine: integer(1, 1_000).optional(),
+      unitsRow: z.boolean('must be true or false').optional(),
     },
     "an object such as { file: 'users.csv' }",
   ),

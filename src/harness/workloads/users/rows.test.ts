@@ -37,9 +37,44 @@ describe('CSV', () => {
     ['ids that are kept from Excel', CLEAN.replaceAll(/^\d+/gm, '="$&"')],
     ['the row numbers of pandas', ',id,name,city\n0,007,Zoë,"Bonn, Beuel"\n1,010,Al,Oslo'],
     ['two files that were joined', CLEAN.replace('010', '\uFEFFid,name,city\n010')],
+    ['a row of units that is named', CLEAN.replace('\n', '\nno.,,\n'), { unitsRow: true }],
     ['no header', CLEAN.slice(13), { columns: ['id', 'name', 'city'] }],
   ])('gives the same rows with %s', (_, content, options) => {
     expect(rows(content, options)).toEqual(ROWS);
+  });
+
+  const warningOf = (content: string, options: Partial<RowOptions> = {}) => {
+    const read = readContent(Buffer.from(content), { file: 'users.csv', ...options });
+    return 'list' in read ? undefined : read.warning;
+  };
+
+  test.each([
+    ['item,weight\n,kg\nbox,1.5\n', 2],
+    ['Stock\n\nitem;weight;price\n-;[kg];€\nbox;1,5;12 €\nbag;;3 €\n', 4],
+    ['time,id,heat\nUTC,-,°C\n2026-01-02T03:04:05Z,1,-3e2\n', 2],
+    ['speed\nm/s2\n1\n2\n', 2],
+  ])('names a row of units, and keeps it unless it is told to skip it: %j', (content, line) => {
+    expect(warningOf(content)).toContain(`line ${line} looks like a row of units: skip it with the option unitsRow: true`);
+    expect(rows(content).slice(1)).toEqual(rows(content, { unitsRow: true }));
+    expect(rows(content, { unitsRow: false })).toEqual(rows(content));
+    expect([warningOf(content, { unitsRow: true }), warningOf(content, { unitsRow: false })]).toEqual([undefined, undefined]);
+  });
+
+  test.each([
+    'item,size\nshirt,m\nshoe,42\n',
+    'id,size\n1,m\n2,42\n',
+    'unit\nkg\nm\n',
+    'item,weight\n,n/a\nbox,1.5\n',
+    'item,weight\n,kg\n',
+  ])('takes a first row of data for data: %j', (content) => {
+    expect(warningOf(content)).toBeUndefined();
+    expect(rows(content)).toHaveLength(content.split('\n').length - 2);
+  });
+
+  test('names a row of units as the cause of a value that is no number', () => {
+    const content = 'item,weight\n,kg\nbox,1.5\n';
+    expect(() => rows(content, { numbers: ['weight'] })).toThrow(/line 2 looks like a row of units.*'kg' is not a number/);
+    expect(rows(content, { numbers: ['weight'], unitsRow: true })).toEqual([{ item: 'box', weight: 1.5 }]);
   });
 
   test('keeps values as they are', () => {

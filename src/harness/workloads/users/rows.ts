@@ -9,7 +9,7 @@ import { allocateIndex, endOfLine, nextLine, skipBlanks, toUtf8 } from './file-t
 import { frozen } from './frozen.ts';
 import type { RowOptions } from './options.ts';
 
-const OF_CSV = ['numbers', 'decimal', 'delimiter', 'columns', 'headerLine'] as const;
+const OF_CSV = ['numbers', 'decimal', 'delimiter', 'columns', 'headerLine', 'unitsRow'] as const;
 
 /**
  * Limits on the leading rows of a file that are parsed once before the load and cached. All other rows are parsed at each use.
@@ -25,6 +25,8 @@ export interface IndexedFile {
   readonly starts: Uint32Array;
   /** The layout of a CSV file. Undefined for JSON Lines. */
   readonly csv?: CsvLayout;
+  /** Names a row that is used as data, but may not be data. */
+  readonly warning?: string | undefined;
 }
 
 export type FileContent = IndexedFile | { readonly list: readonly unknown[] };
