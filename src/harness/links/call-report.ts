@@ -25,8 +25,11 @@ export interface CallName extends Edge {
   readonly role?: 'control' | 'wait' | undefined;
 }
 
-/** The fate of a write is unknown if the connection ended before the response to its commit. */
-export const FATES = ['committed', 'undone', 'unknown'] as const;
+/**
+ * The fate of a write is 'unknown' if the connection ended before the response to its commit. A 'prepared' write waits for the
+ * second phase of a two-phase commit, and an 'open' one for the end of its transaction.
+ */
+export const FATES = ['committed', 'undone', 'unknown', 'prepared', 'open'] as const;
 export type Fate = (typeof FATES)[number];
 
 export interface ObservedCall extends CallName {
@@ -54,6 +57,13 @@ export interface ObservedCall extends CallName {
   readonly savepoint?: number | undefined;
   /** Present if the call decides the fate of its transaction's writes, from its own `savepoint` on. */
   readonly fate?: Fate | undefined;
+  /**
+   * Present if the call's own writes do not simply share the fate of its transaction: those of `ROLLBACK; INSERT ...`, or those
+   * that a later error in their pipeline has undone. It holds even if the call has an `error`.
+   */
+  readonly ownFate?: Fate | undefined;
+  /** A digest of the name of the two-phase transaction that the call has prepared, or whose `fate` it decides. */
+  readonly preparedId?: string | undefined;
   /** The W3C trace context of a header or an SQL comment. */
   readonly traceId?: string | undefined;
   readonly parentSpanId?: string | undefined;

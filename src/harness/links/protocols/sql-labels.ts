@@ -1,5 +1,6 @@
 // Names the statements of SQL databases.
 
+import { createHash } from 'node:crypto';
 import { nameMaskedSql } from '../../../telemetry/literals.ts';
 import { maskSqlValues } from '../../../telemetry/sql-values.ts';
 import { MAX_STATEMENT_CHARACTERS } from '../../../telemetry/statement-names.ts';
@@ -13,20 +14,25 @@ const MAX_PREPARED = 10_000;
 const CONTROL =
   /^(?:(?:begin(?! not atomic)|start transaction|commit|end|rollback|abort|savepoint|release|set(?! statement\b)|reset|discard|deallocate|prepare|close|use|show|listen|unlisten)\b|select (?:\?$|@@|pg_advisory_unlock_all)|$)/i;
 
+const TWO_PHASE = String.raw`\b(?:prepare\s+transaction|(?:commit|rollback)\s+prepared)\b`;
+const HAS_TWO_PHASE = new RegExp(TWO_PHASE, 'i');
+const PREPARED_NAME = new RegExp(String.raw`${TWO_PHASE}\s*e?'((?:[^']|'')*)'`, 'gi');
+
 export class SqlLabels {
   /** The label of a statement whose preparation was not seen. */
   readonly unknown: CallLabel;
   readonly #protocol: string;
-  readonly #byMaskedText = cacheByText((masked): CallLabel => {
+  readonly #byMaskedText = cacheByText((masked): { readonly label: CallLabel; readonly isTwoPhase: boolean } => {
     const isControl = masked.split(';').every((statement) => CONTROL.test(statement.trim().replace(/\s+/, ' ')));
     const name = nameMaskedSql(masked) || '(empty)';
     const sql = masked.length > MAX_STATEMENT_CHARACTERS ? name : masked;
-    return this.#create(
+    const label = this.#create(
       name,
       isControl ? 'control' : undefined,
       sql,
       this.#protocol === 'postgresql' ? findCursor(masked) : undefined,
     );
+    return { label, isTwoPhase: HAS_TWO_PHASE.test(masked) };
   });
 
   constructor(protocol: 'postgresql' | 'mysql') {
@@ -35,9 +41,12 @@ export class SqlLabels {
   }
 
   statement(text: string, hasBackslashEscapes: boolean): CallLabel {
-    const label = this.#byMaskedText(maskSqlValues(text, { isMysql: this.#protocol === 'mysql', hasBackslashEscapes }));
+    const { label, isTwoPhase } = this.#byMaskedText(
+      maskSqlValues(text, { isMysql: this.#protocol === 'mysql', hasBackslashEscapes }),
+    );
     // This is the format of sqlcommenter.
     const trace = parseTrace(/[*,] ?traceparent='([\da-f-]{55})'/.exec(text)?.[1]);
+    if (isTwoPhase) return { ...label, trace, preparedId: findPreparedId(text) };
     return trace === undefined ? label : { ...label, trace };
   }
 
@@ -67,6 +76,12 @@ function findCursor(masked: string): CursorUse | undefined {
   if (/^\s*(?:close|discard)\s+all\b/i.test(masked)) return { action: 'close', id: undefined };
   const [, verb, name] = FETCH_OR_CLOSE.exec(masked) ?? [];
   return name === undefined ? undefined : { action: verb?.toLowerCase() === 'close' ? 'close' : 'fetch', id: toId(name) };
+}
+
+/** The name is a value, so only its digest is kept. Undefined unless the text has exactly one name in quotation marks. */
+function findPreparedId(text: string): string | undefined {
+  const [name, ...others] = Array.from(text.matchAll(PREPARED_NAME), ([, each]) => each);
+  return name === undefined || others.length > 0 ? undefined : createHash('sha256').update(name).digest('base64url');
 }
 
 export function rememberPrepared<Key>(prepared: Map<Key, CallLabel>, key: Key, label: CallLabel): void {

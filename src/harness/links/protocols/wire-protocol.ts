@@ -12,6 +12,8 @@ export interface CallLabel extends Pick<CallName, 'protocol' | 'kind' | 'name' |
   /** An SQL statement without its values. Unlike `name`, it keeps its lists, unless it is very long. */
   readonly sql?: string | undefined;
   readonly cursor?: CursorUse | undefined;
+  /** A digest of the name in PREPARE TRANSACTION, COMMIT PREPARED or ROLLBACK PREPARED. */
+  readonly preparedId?: string | undefined;
 }
 
 export interface CursorUse {
@@ -37,6 +39,10 @@ export interface PendingCall {
   transaction: number | undefined;
   savepoint: number | undefined;
   fate: Fate | undefined;
+  ownFate: Fate | undefined;
+  preparedId: string | undefined;
+  /** The number of statements of a simple query of PostgreSQL that have succeeded. */
+  completedStatements: number;
   /** Whether the response says that a write has changed no row, or that a commit has become a rollback. */
   hasNoEffect: boolean | undefined;
 }
@@ -56,6 +62,9 @@ export function createPendingCall(label: CallLabel, requestBytes: number, startM
     transaction: undefined,
     savepoint: undefined,
     fate: undefined,
+    ownFate: undefined,
+    preparedId: undefined,
+    completedStatements: 0,
     hasNoEffect: undefined,
   };
 }

@@ -1,7 +1,8 @@
 // Follows the statements of one connection, and finds the reply that commits each write.
 
 import type { Clock } from '../../../runtime/clock.ts';
-import { takeDecided, Transaction } from '../protocols/transaction.ts';
+import type { Fate } from '../call-report.ts';
+import { isSecondPhase, takeDecided, Transaction } from '../protocols/transaction.ts';
 import {
   type CallLabel,
   type CallSink,
@@ -29,6 +30,8 @@ export class CommitTracker implements CallSink {
   /** The tables from which the transaction has deleted. Redis has the one table `undefined`. */
   readonly #cleared = new Set<string | undefined>();
   #committed: Write[] = [];
+  /** The transaction that this connection has prepared last. Its commit is not seen if another connection sends it. */
+  #prepared: { readonly id: string | undefined; readonly writes: readonly Write[] } | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -67,12 +70,27 @@ export class CommitTracker implements CallSink {
     if (statement !== undefined) Object.assign(statement.record, { endMs, error });
     if (statement?.effect?.action === 'lock' && error !== undefined) statement.counters.timedOut++;
     this.#transaction.follow(call, this.#isInTransaction);
+    if (isSecondPhase(call)) return this.#finishPrepared(call);
+    const { fate, ownFate } = call;
     // An error may take the earlier writes of its batch with it.
     if (error !== undefined) for (const write of this.#committed) write.isCumulative = false;
-    else if (statement?.traits.write !== undefined) this.#addWrite(statement, call);
-    const decided = call.fate === undefined ? [] : takeDecided(this.#uncommitted, call);
-    if (call.fate === 'committed') for (const write of decided) this.#committed.push(write);
+    if (ownFate !== undefined) this.#decide(fate, call);
+    if (statement?.traits.write !== undefined && (error === undefined || ownFate !== undefined)) this.#addWrite(statement, call);
+    this.#decide(ownFate ?? fate, call);
     if (!this.#isInTransaction) this.#cleared.clear();
+  }
+
+  #decide(fate: Fate | undefined, call: PendingCall): void {
+    if (fate === undefined || fate === 'open') return;
+    const writes = takeDecided(this.#uncommitted, call);
+    if (fate === 'committed') for (const write of writes) this.#committed.push(write);
+    if (fate === 'prepared') this.#prepared = { id: call.preparedId, writes };
+  }
+
+  #finishPrepared({ fate, preparedId }: PendingCall): void {
+    if (this.#prepared === undefined || this.#prepared.id !== preparedId) return;
+    if (fate === 'committed') for (const write of this.#prepared.writes) this.#committed.push(write);
+    this.#prepared = undefined;
   }
 
   #addWrite(statement: OpenStatement, { hasNoEffect = false, savepoint }: PendingCall): void {

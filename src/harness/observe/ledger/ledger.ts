@@ -4,7 +4,7 @@ import type { Interval } from '../../../runtime/intervals.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { CallName, CallReport, Fate, ObservedCall } from '../../links/call-report.ts';
-import { takeDecided } from '../../links/protocols/transaction.ts';
+import { isSecondPhase, takeDecided } from '../../links/protocols/transaction.ts';
 import { callKey } from '../../result/parts/calls.ts';
 import { ABANDONED_MS, TRAILING_MS } from '../calls/background.ts';
 import { routeKey, type SentRequest } from '../calls/call.ts';
@@ -23,7 +23,8 @@ export interface RouteAccount {
 }
 
 interface OpenTransaction {
-  readonly number: number;
+  /** Undefined for a transaction that lies within one call, or that is prepared. */
+  readonly number: number | undefined;
   readonly writes: (ObservedCall & { readonly account: CallAccount })[];
 }
 
@@ -42,7 +43,7 @@ export class Ledger {
   readonly #accounts = new Map<string, CallAccount>();
   readonly #routes = new Map<string, RouteAccount>();
   readonly #requests: Interval[] = [];
-  /** By connection. */
+  /** By connection. A prepared transaction has left its connection, and has the key of `preparedKey`. */
   readonly #transactions = new Map<string, OpenTransaction>();
   #uncommitted = 0;
 
@@ -121,27 +122,42 @@ export class Ledger {
     const account = this.#findAccount(call);
     if (account !== undefined) account.responseBytes += call.responseBytes;
     account?.sent.add(call.endMs);
-    if (call.transaction === undefined) return account?.add(call);
+    if (isSecondPhase(call)) return this.#decide(preparedKey(call), call.fate, call);
+    if (call.transaction === undefined && call.ownFate === undefined) return account?.add(call);
     const connection = `${call.from} ${call.to} ${call.connection}`;
     if (this.#transactions.get(connection)?.number !== call.transaction) this.#decide(connection, 'unknown');
-    if (account?.write === undefined || (call.error !== undefined && call.error !== 'closed')) account?.add(call);
-    else {
-      const open = this.#transactions.get(connection) ?? { number: call.transaction, writes: [] };
-      this.#transactions.set(connection, open);
-      open.writes.push({ ...call, account });
-      if (++this.#uncommitted > MAX_UNCOMMITTED) this.#assumeCommits();
-    }
+    if (call.ownFate === undefined) this.#addToTransaction(connection, call, account);
     if (call.fate !== undefined) this.#decide(connection, call.fate, call);
+    if (call.ownFate === undefined) return;
+    this.#addToTransaction(connection, { ...call, error: undefined }, account);
+    this.#decide(connection, call.ownFate, call);
+  }
+
+  #addToTransaction(connection: string, call: ObservedCall, account: CallAccount | undefined): void {
+    if (account?.write === undefined || (call.error !== undefined && call.error !== 'closed')) return account?.add(call);
+    this.#openTransaction(connection, call.transaction).writes.push({ ...call, account });
+    if (++this.#uncommitted > MAX_UNCOMMITTED) this.#assumeCommits();
+  }
+
+  #openTransaction(key: string, number: number | undefined): OpenTransaction {
+    const open = this.#transactions.get(key) ?? { number, writes: [] };
+    this.#transactions.set(key, open);
+    return open;
   }
 
   /** @param end the call that decides. Without it, the fate is that of all open writes */
   #decide(connection: string, fate: Fate, end?: ObservedCall): void {
+    if (fate === 'open') return;
     const open = this.#transactions.get(connection)?.writes ?? [];
     for (const { account, ...write } of takeDecided(open, end ?? {})) {
+      if (fate === 'prepared' && end?.preparedId !== undefined) {
+        this.#openTransaction(preparedKey(end), undefined).writes.push({ ...write, account });
+        continue;
+      }
       this.#uncommitted--;
       if (fate === 'committed') account.add({ ...write, endMs: end?.endMs ?? write.endMs });
-      else if (fate === 'unknown') account.unanswered++;
-      else account.undo(write, end?.error);
+      else if (fate === 'undone') account.undo(write, end?.error);
+      else account.unanswered++;
     }
     if (open.length === 0) this.#transactions.delete(connection);
   }
@@ -183,6 +199,11 @@ export class Ledger {
     if (!this.#accounts.has(key) && this.#accounts.size < MAX_ACCOUNTS) this.#accounts.set(key, new CallAccount(call));
     return this.#accounts.get(key);
   }
+}
+
+/** Any connection to the database may finish a prepared transaction. */
+function preparedKey({ to, preparedId }: ObservedCall): string {
+  return `${to} prepared ${preparedId}`;
 }
 
 /** Whether a route's method says that it changes nothing. */

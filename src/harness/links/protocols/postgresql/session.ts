@@ -11,6 +11,7 @@ import {
   MAX_PENDING_CALLS,
   type PendingCall,
 } from '../wire-protocol.ts';
+import { ImplicitTransaction } from './implicit-transaction.ts';
 
 export const LABELS: SqlLabels = new SqlLabels('postgresql');
 
@@ -40,6 +41,7 @@ export class PostgresSession {
   responseBytes = 0;
   rows = 0;
   readonly #sink: CallSink;
+  readonly #implicit: ImplicitTransaction;
   readonly #pending = new RingQueue<Request>();
   readonly #statements = new Map<string, CallLabel>();
   readonly #portals = new Map<string, Portal>();
@@ -55,6 +57,7 @@ export class PostgresSession {
 
   constructor(sink: CallSink) {
     this.#sink = sink;
+    this.#implicit = new ImplicitTransaction(sink);
     this.#login = sink.begin(LABELS.control('CONNECT'), 0);
   }
 
@@ -116,7 +119,7 @@ export class PostgresSession {
     const request = this.#pending.first;
     expectReadable(request?.type === 'execute' || request?.type === 'query');
     if (tag !== '') this.#readTag(request.call, tag);
-    if (request.type === 'query') return;
+    if (request.type === 'query') return void request.call.completedStatements++;
     this.#pending.shift();
     if (request.portal.state !== 'done') this.#complete(request.call);
     request.portal.state = 'done';
@@ -144,6 +147,7 @@ export class PostgresSession {
     this.#rowsBeforeCopy = undefined;
     const { first } = this.#pending;
     const running = this.#login ?? (first?.type === 'query' ? first.call : this.#committing);
+    if (first?.type !== 'query') this.#implicit.fail(running === undefined && first === SYNC ? code : undefined);
     if (running !== undefined) return void (running.error = code);
     const skipped: Exclude<Request, { type: 'sync' }>[] = [];
     for (let next = first; next !== undefined && next.type !== 'sync'; next = this.#pending.first) {
@@ -170,13 +174,14 @@ export class PostgresSession {
     this.#committing = undefined;
     if (!isInTransaction) this.#releaseSuspended();
     if (call !== undefined) this.#endTurn(call);
-    this.#sink.setTransaction(isInTransaction, call);
+    this.#implicit.end(isInTransaction, call);
     if (call !== undefined) this.#sink.report(call);
   }
 
   close(): PendingCall[] {
     this.#releaseSuspended();
     if (this.#login?.error !== undefined) return [this.#login];
+    this.#implicit.close(this.#pending.length > 0);
     const calls = [...this.#pending].flatMap((each) => (each.type === 'query' || each.type === 'execute' ? [each.call] : []));
     return this.#committing === undefined ? calls : [this.#committing, ...calls];
   }
@@ -194,8 +199,8 @@ export class PostgresSession {
     const isIdle = call.label.role === 'control' && (boundary === undefined || boundary === 'begin');
     this.#endTurn(call, !isBatched ? undefined : isIdle ? 'no-work' : () => this.#listBatch());
     // Only ReadyForQuery has the state of the transaction, and it comes after the whole batch.
-    if (boundary !== undefined) this.#sink.setTransaction(boundary === 'begin', call);
-    this.#sink.report(call);
+    if (boundary !== undefined) this.#implicit.end(boundary === 'begin', call);
+    this.#implicit.report(call);
   }
 
   /** The server sends its responses at a Sync, at the end of a simple query, and when its buffer is full. */
@@ -233,7 +238,7 @@ export class PostgresSession {
     if (portal?.state === 'running') portal.state = 'closing';
     if (portal?.state !== 'suspended' || portal.call === undefined) return;
     portal.state = 'done';
-    this.#sink.report(portal.call);
+    this.#implicit.report(portal.call);
   }
 
   #addRequestBytes(request: Request | undefined): void {

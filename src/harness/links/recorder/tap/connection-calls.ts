@@ -2,7 +2,7 @@
 // decoder can read the connection, its round trips and bytes are counted.
 
 import { detectProtocol, type FirstBytes } from '../../protocols/detector.ts';
-import { Transaction } from '../../protocols/transaction.ts';
+import { mayDecideFate, Transaction } from '../../protocols/transaction.ts';
 import {
   type Batch,
   type CallDecoder,
@@ -120,7 +120,7 @@ export class ConnectionCalls implements CallSink {
   }
 
   report(call: PendingCall): void {
-    if (call.transaction !== undefined) this.#fates.follow(call, this.#transaction !== undefined);
+    if (call.transaction !== undefined || mayDecideFate(call)) this.#fates.follow(call, this.#transaction !== undefined);
     this.#cursors.add(call, this.#transaction !== undefined);
   }
 

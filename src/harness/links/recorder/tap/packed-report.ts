@@ -23,6 +23,8 @@ const COLUMN = {
   affectedRows: 11,
   savepoint: 12,
   fate: 13,
+  ownFate: 14,
+  preparedId: 15,
 };
 const COLUMNS = Object.keys(COLUMN).length;
 const ABSENT = -1;
@@ -31,7 +33,7 @@ export interface PackedReport extends Omit<CallReport, 'calls' | 'unreadTraffic'
   readonly unreadTraffic: readonly PackedUnreadTraffic[];
   /** The time of the report. All its times are on the wall clock of the links' process. */
   readonly nowMs: number;
-  /** `rows` is a Float64Array in base64. Its errors and traces are positions in `texts`. */
+  /** `rows` is a Float64Array in base64. Its errors, traces and ids are positions in `texts`. */
   readonly calls: { readonly rows: string; readonly texts: readonly string[] };
 }
 
@@ -58,6 +60,8 @@ export class CallPacker {
     rows[at + COLUMN.transaction] = call.transaction ?? ABSENT;
     rows[at + COLUMN.savepoint] = call.savepoint ?? ABSENT;
     rows[at + COLUMN.fate] = call.fate === undefined ? FATES.length : FATES.indexOf(call.fate);
+    rows[at + COLUMN.ownFate] = call.ownFate === undefined ? FATES.length : FATES.indexOf(call.ownFate);
+    rows[at + COLUMN.preparedId] = this.#addText(call.preparedId);
     rows[at + COLUMN.error] = this.#addText(call.error);
     rows[at + COLUMN.trace] = this.#addText(call.label.trace);
     return true;
@@ -107,6 +111,8 @@ export function unpackReport(packed: PackedReport, offsetMs: number): CallReport
       transaction: optional(COLUMN.transaction),
       savepoint: optional(COLUMN.savepoint),
       fate: FATES[read(COLUMN.fate)],
+      ownFate: FATES[read(COLUMN.ownFate)],
+      preparedId: text(COLUMN.preparedId),
       traceId,
       parentSpanId,
     };

@@ -3,7 +3,7 @@
 
 import { shortenStatement } from '../../../../telemetry/statement-names.ts';
 import { BATCH } from '../../call-report.ts';
-import { findBoundary } from '../../protocols/transaction.ts';
+import { isCommit } from '../../protocols/transaction.ts';
 import { type Batch, type CallLabel, createPendingCall, type PendingCall, RESOLUTION_MS } from '../../protocols/wire-protocol.ts';
 
 /** Only this many calls of a batch are compared. */
@@ -44,7 +44,7 @@ export class TurnTimes {
     let calls = 1;
     for (const { label } of listLater()) {
       // A commit is the only control statement that can take long.
-      if (label.role === 'control' && findBoundary(label) !== 'commit') continue;
+      if (label.role === 'control' && !isCommit(label)) continue;
       names.add(label.name);
       if (++calls === MAX_COMPARED) break;
     }
