@@ -35,6 +35,9 @@ export const SECRET_K6_VARIABLE = /TOKEN|PASSWORD|SECRET|KEY|HEADERS/;
 export const SECRET_OBJECT = /passw|secret|credential|token|card/i;
 /** Matches field names that hold personal, payment or session data. */
 export const PERSONAL = /user_?name|^user$|login|e_?mail|phone|card|iban|ssn|csrf|xsrf|nonce|session/i;
-/** Matches credentials inside a longer text, such as XML or GraphQL. A variable such as `$password` does not match. */
+/**
+ * Matches credentials inside a longer text, such as XML or GraphQL. A variable such as `$password` does not match. The text may be
+ * a whole upload, so no part of the pattern scans a word again from each of its characters.
+ */
 export const EMBEDDED_CREDENTIAL =
-  /(?<![$\w])\w*(passw(or)?d|secret|token|api_?key)\w*["']?\s*[:=>]\s*["']?[^$\s]|[^\s@"']+@[^\s@"']+\.[a-z]{2,}/i;
+  /(?<![$\w])(?=\w*?(?:passw(?:or)?d|secret|token|api_?key))\w+["']?\s*[:=>]\s*["']?[^$\s]|[^\s@"']@[^\s@"']+\.[a-z]{2,}/i;

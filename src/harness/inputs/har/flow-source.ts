@@ -2,10 +2,12 @@
 
 import { type FlowCode, indent } from '../openapi/flow-source.ts';
 import { quote } from '../source/scenario-source.ts';
-import type { Recording } from './recording.ts';
+import { findRecordedForms, type RecordedForm } from './recorded-forms.ts';
+import type { Recording, Visit } from './recording.ts';
 import { requestSource } from './request-source.ts';
+import { ResponseIndex } from './response-index.ts';
 import { StepNames } from './step-names.ts';
-import { Values } from './values.ts';
+import { SentValues, Values } from './values.ts';
 
 /** Range of generated pauses. Shorter gaps are the browser's own work and are dropped; longer ones are capped. */
 const SHORTEST_PAUSE_MS = 500;
@@ -69,10 +71,16 @@ export function writeRecordedFlow(
   preamble: readonly string[] = [],
 ): Pick<FlowCode, 'imports' | 'declarations' | 'workload' | 'variables'> {
   const { visits } = recording;
-  // Generate the code twice, and let the first pass only collect secrets. A value may first be sent under a harmless name, and
-  // only later be recognised as a secret.
-  const values = new Values(visits, statementsOf(recording, new Values(visits)).values.variables.keys());
-  const { statements } = statementsOf(recording, values);
+  const forms = findRecordedForms(visits);
+  // Generate the code three times. The first pass lists the values to search for in the responses. The second collects secrets,
+  // because a value may first be sent under a harmless name, and only later be recognised as a secret.
+  const sent = new SentValues(visits);
+  statementsOf(recording, forms, sent);
+  const responses = new ResponseIndex(visits, sent.all);
+  const draft = new Values(visits, responses);
+  statementsOf(recording, forms, draft);
+  const values = new Values(visits, responses, draft.variables.keys());
+  const statements = statementsOf(recording, forms, values);
   const variables = [...values.variables.values()];
   const parameters = [
     'http',
@@ -88,20 +96,19 @@ export function writeRecordedFlow(
   };
 }
 
-function statementsOf({ origin, visits }: Recording, values: Values): { readonly statements: string[]; readonly values: Values } {
+function statementsOf({ origin, visits }: Recording, forms: ReadonlyMap<Visit, RecordedForm>, values: Values): string[] {
   const names = new StepNames(visits);
   const calls = visits.map((visit) => {
-    const call = requestSource(visit, origin, values, names);
+    const call = requestSource(visit, forms.get(visit), origin, values, names);
     values.answered(visit);
     return call;
   });
-  const statements = visits.flatMap((visit, at) => {
+  return visits.flatMap((visit, at) => {
     const reply = values.replies.get(visit);
     const seconds = Math.round(Math.min(visit.idleMs, LONGEST_PAUSE_MS) / 100) / 10;
     const pause = visit.idleMs < SHORTEST_PAUSE_MS ? [] : [`await pause('${seconds}s');`, ''];
     return [...pause, `${reply === undefined ? '' : `const ${reply} = `}await ${calls[at]};`];
   });
-  return { statements, values };
 }
 
 function secretLines(variables: readonly string[]): string[] {

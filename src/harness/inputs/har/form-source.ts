@@ -1,61 +1,13 @@
-// Recognises a recorded request as a form of an earlier page, and generates the call of `submitForm` that repeats it. The call names
-// only what the user changed, so tokens and other hidden fields come from the page that each iteration gets.
+// Generates the call of `submitForm` that repeats a recorded form. The call names only what the user changed, so tokens and other
+// hidden fields come from the page that each iteration gets.
 
 import { attributeOf, type HtmlElement } from '../../workloads/clients/html/elements.ts';
-import {
-  controlType,
-  fieldNamesOf,
-  findForms,
-  type FormEntry,
-  type HtmlForm,
-  labelsOf,
-  requestOf,
-  submitButtonsOf,
-  withFormLineBreaks,
-} from '../../workloads/clients/html/forms.ts';
+import { controlType, fieldNamesOf, type FormEntry, labelsOf, withFormLineBreaks } from '../../workloads/clients/html/forms.ts';
 import { chooseButton, chooseForm, isShownAgain } from '../../workloads/clients/html/submit-form.ts';
 import { quote } from '../source/scenario-source.ts';
 import { type Field, grouped, objectOf } from '../source/literals.ts';
-import { type Entry, headerOf, type Visit } from './recording.ts';
+import { formsOf, type RecordedForm, type SentField } from './recorded-forms.ts';
 import { looksRandom, type Values } from './values.ts';
-
-export type SentField = Entry['request']['headers'][number];
-
-interface RecordedForm {
-  readonly visit: Visit;
-  readonly sent: readonly SentField[];
-  /** The earlier visit whose page has the form. */
-  readonly page: Visit;
-  readonly forms: readonly HtmlForm[];
-  readonly form: HtmlForm;
-  readonly button: HtmlElement | undefined;
-  /** The entries that the form had before the user changed it. */
-  readonly defaults: readonly FormEntry[];
-}
-
-/** Returns the form that fits the request best, on the latest page that has one. @param earlier the latest first */
-export function findRecordedForm(visit: Visit, sent: readonly SentField[], earlier: readonly Visit[]): RecordedForm | undefined {
-  const isMultipart = /multipart/i.test(headerOf(visit.request, 'content-type') || (visit.request.postData?.mimeType ?? ''));
-  const isSent = ([name, value]: FormEntry) => sent.some((field) => field.name === name && field.value === value);
-  const likeness = ({ form, defaults }: RecordedForm) =>
-    defaults.filter(isSent).length + sent.filter(({ name }) => fieldNamesOf(form).includes(name)).length;
-  for (const page of earlier) {
-    const forms = formsOf(page);
-    const candidates = forms.flatMap((form) =>
-      [...submitButtonsOf(form), undefined].flatMap((button): RecordedForm[] => {
-        const request = requestOf(form, button);
-        const name = button && attributeOf(button, 'name');
-        const isClicked = !name || sent.some((field) => field.name === name || field.name === `${name}.x`);
-        const isSameUrl = request.url?.href.replace(/#.*/s, '') === visit.url.href.replace(/#.*/s, '');
-        const fits = isClicked && isSameUrl && request.method === visit.request.method && request.isMultipart === isMultipart;
-        return fits ? [{ visit, sent, page, forms, form, button, defaults: request.entries }] : [];
-      }),
-    );
-    const [best] = candidates.filter((each) => likeness(each) > 0).toSorted((a, b) => likeness(b) - likeness(a));
-    if (best !== undefined) return best;
-  }
-  return undefined;
-}
 
 /**
  * Returns source such as `submitForm(http, loginReply, { user: 'ann' }, { ... })`.
@@ -70,9 +22,19 @@ export function submitSource(
   sourceOf: (field: SentField) => Field,
 ): string {
   const { visit, sent, page, form, defaults } = recorded;
-  const known = fieldNamesOf(form);
-  const changed = known.flatMap((name) => changeOf(name, recorded, values, sourceOf));
-  const added = sent.filter(({ name }) => !known.includes(name) && !defaults.some(([key]) => key === name));
+  const known = new Set(fieldNamesOf(form));
+  const controls = Map.groupBy(form.controls, (control) => attributeOf(control, 'name'));
+  const defaultsByName = Map.groupBy(defaults, ([name]) => name);
+  const sentByName = Map.groupBy(sent, ({ name }) => name);
+  const changed = [...known].flatMap((name) => {
+    const control = controls.get(name)?.[0] as HtmlElement;
+    return changeOf(
+      { name, control, defaults: defaultsByName.get(name) ?? [], fields: sentByName.get(name) ?? [] },
+      values,
+      sourceOf,
+    );
+  });
+  const added = sent.filter(({ name }) => !known.has(name) && !defaultsByName.has(name));
   // A redirect is no proof of success, because a refused form may lead to the same address.
   const isGone = visit.text !== '' && !isShownAgain(form, formsOf(visit));
   const options: Field[] = [
@@ -90,23 +52,24 @@ export function submitSource(
   return `submitForm(http, ${values.replyOf(page)}, ${objectOf(changed)}, ${objectOf(options)})`;
 }
 
-function formsOf({ elements, chain }: Visit): HtmlForm[] {
-  return findForms(elements, (chain.at(-1) as Entry).request.url);
+/** All that a form and its request have under one name. */
+interface NamedField {
+  readonly name: string;
+  /** The first control. */
+  readonly control: HtmlElement;
+  readonly defaults: readonly FormEntry[];
+  readonly fields: readonly SentField[];
 }
 
 /** Returns the code for one field, or nothing if the flow can leave the field as the page has it. */
 function changeOf(
-  name: string,
-  { sent, form, defaults }: RecordedForm,
+  { name, control, defaults, fields }: NamedField,
   values: Values,
   sourceOf: (field: SentField) => Field,
 ): Field[] {
-  const before = defaults
-    .filter(([key]) => key === name)
-    .map(([, value]) => (typeof value === 'string' ? withFormLineBreaks(value) : ''));
-  const fields = sent.filter((field) => field.name === name);
+  const before = defaults.map(([, value]) => (typeof value === 'string' ? withFormLineBreaks(value) : ''));
   const after = fields.map(({ value, fileName }) => fileName ?? withFormLineBreaks(value));
-  const type = controlType(form.controls.find((control) => attributeOf(control, 'name') === name) as HtmlElement);
+  const type = controlType(control);
   const [old = '', now = ''] = [before[0], after[0]];
   if (JSON.stringify(before) === JSON.stringify(after)) {
     if (type !== 'hidden' || before.length !== 1 || old === '' || !values.isSecret(name, old)) return [];

@@ -93,7 +93,7 @@ export function readRecording(content: string, file: string): Recording {
     (chain) => chain === main || isPage(chain) || headerOf((chain[0] as Entry).request, 'authorization') !== '',
   );
   const sites = new Set([...opened.map(urlOf), new URL((main.at(-1) as Entry).request.url)].map(siteOf));
-  const own = wanted.filter((chain) => sites.has(siteOf(urlOf(chain))));
+  const { own = [], other = [] } = Object.groupBy(wanted, (chain) => (sites.has(siteOf(urlOf(chain))) ? 'own' : 'other'));
   const origins = [...Map.groupBy(own, (chain) => urlOf(chain).origin)].sort(([, a], [, b]) => b.length - a.length);
   let busyUntilMs = Infinity;
   const visits = own.map((chain): Visit => {
@@ -106,7 +106,7 @@ export function readRecording(content: string, file: string): Recording {
     const elements = /html/i.test(typeOf(last.response)) || /^\s*</.test(decoded) ? parseElements(decoded) : [];
     return { url: urlOf(chain), request: first.request, chain, text: decoded, elements, idleMs };
   });
-  const otherHosts = [...new Set(wanted.filter((chain) => !own.includes(chain)).map((chain) => urlOf(chain).host))];
+  const otherHosts = [...new Set(other.map((chain) => urlOf(chain).host))];
   const redirected = own.flatMap((chain) =>
     chain
       .map(({ request }) => new URL(request.url))

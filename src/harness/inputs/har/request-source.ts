@@ -6,7 +6,8 @@ import { attempt } from '../../../runtime/attempt.ts';
 import { SECRET_OBJECT } from '../../../runtime/secret-names.ts';
 import { quote } from '../source/scenario-source.ts';
 import { expectationsOf, maskPath } from './expectations.ts';
-import { findRecordedForm, type SentField, submitSource } from './form-source.ts';
+import { submitSource } from './form-source.ts';
+import { formFieldsOf, type RecordedForm, type SentField } from './recorded-forms.ts';
 import { type Field, grouped, listOf, objectOf } from '../source/literals.ts';
 import { type Entry, headerOf, isEventStream, type Visit } from './recording.ts';
 import type { StepNames } from './step-names.ts';
@@ -20,14 +21,20 @@ const OF_BROWSER =
 
 /**
  * Returns source such as `http.post('/login', { form: { ... } })`. URLs of `origin` are written as paths.
+ * @param form the form of an earlier page that the request has submitted
  * @param names gives the request a name of its own
  */
-export function requestSource(visit: Visit, origin: string, values: Values, names: StepNames): string {
+export function requestSource(
+  visit: Visit,
+  form: RecordedForm | undefined,
+  origin: string,
+  values: Values,
+  names: StepNames,
+): string {
   const { url, request, chain } = visit;
   const last = chain.at(-1) as Entry;
   const isStream = isEventStream(last);
   const sent = formFieldsOf(request);
-  const form = sent && findRecordedForm(visit, sent, values.earlier);
   // The URL of a form comes from its page, so its parts need neither variables nor earlier responses.
   const path = form === undefined ? pathSource(url, origin, values) : { source: '', name: maskPath(url.pathname, ':id', values) };
   const operation = findOperationName(
@@ -106,16 +113,6 @@ function fieldOf(name: string, value: string, values: Values): Field {
   return [key, values.expressionOf(name, value) ?? quote(value)];
 }
 
-/** Returns the fields of a body that is a form. Undefined for other bodies. */
-function formFieldsOf(request: Entry['request']): readonly SentField[] | undefined {
-  const { text = '', params = [], mimeType = '' } = request.postData ?? {};
-  const type = headerOf(request, 'content-type') || mimeType;
-  if (text === '' && params.length === 0) return undefined;
-  if (/x-www-form-urlencoded/i.test(type))
-    return text === '' ? params : [...new URLSearchParams(text)].map(([name, value]) => ({ name, value, contentType: '' }));
-  return /multipart\/form-data/i.test(type) ? (text === '' ? params : partsOf(text)) : undefined;
-}
-
 function partSource({ name, value, fileName, contentType }: SentField, values: Values): Field {
   if (fileName === undefined) return fieldOf(name, value, values);
   // The recording lacks the file's content, and the file's name may be private, so only its extension is kept.
@@ -128,16 +125,6 @@ function bodyField(request: Entry['request'], values: Values): Field | undefined
   if (text === '') return undefined;
   const json = /^\s*[[{]/.test(text) ? attempt(() => jsonSource('', parseJsonWithBigInts(text), values)) : undefined;
   return json === undefined ? ['body', values.expressionOf('body', text) ?? quote(text)] : ['json', json];
-}
-
-function partsOf(text: string): Entry['request']['headers'] {
-  const [boundary = ''] = text.split('\r\n');
-  return text.split(boundary).flatMap((part) => {
-    const [, head = '', value = ''] = /^\r\n(.*?)\r\n\r\n(.*?)(?:\r\n)?$/s.exec(part) ?? [];
-    const [name, fileName] = [/\bname="([^"]*)"/.exec(head)?.[1], /\bfilename="([^"]*)"/.exec(head)?.[1]];
-    const contentType = /^content-type: *([^\r]*)/im.exec(head)?.[1] ?? '';
-    return name === undefined ? [] : [{ name, value, contentType, ...(fileName !== undefined && { fileName }) }];
-  });
 }
 
 /**

@@ -1,6 +1,7 @@
 // Gives each request of a recorded flow a name of its own, so that the summary has a row for each.
 
 import type { Visit } from './recording.ts';
+import { UniqueNames } from './unique-names.ts';
 import type { Values } from './values.ts';
 import { findOperation } from '../../result/routes/find-operation.ts';
 import { toFormerPath } from '../../result/routes/identify-route.ts';
@@ -15,8 +16,8 @@ interface StepName {
 
 export class StepNames {
   readonly #visitsByPath: ReadonlyMap<string, readonly Visit[]>;
-  readonly #taken = new Set<string>();
-  readonly #formerlyTaken = new Set<string>();
+  readonly #names = new UniqueNames(' #');
+  readonly #formerNames = new UniqueNames(' #');
 
   constructor(visits: readonly Visit[]) {
     this.#visitsByPath = Map.groupBy(visits, ({ url }) => url.pathname);
@@ -37,15 +38,8 @@ export class StepNames {
     const query = new URLSearchParams([...url.searchParams].filter(([key, value]) => !values.isSecret(key, value)));
     const operation = graphql ?? findOperation({ pathname: url.pathname, search: query.toString() }, request.postData?.text);
     return {
-      name: takeNumbered([request.method, path, operation ?? hints].flat().join(' '), this.#taken),
-      formerName: takeNumbered([request.method, toFormerPath(path), hints].flat().join(' '), this.#formerlyTaken),
+      name: this.#names.take([request.method, path, operation ?? hints].flat().join(' ')),
+      formerName: this.#formerNames.take([request.method, toFormerPath(path), hints].flat().join(' ')),
     };
   }
-}
-
-function takeNumbered(stem: string, taken: Set<string>): string {
-  let name = stem;
-  for (let number = 2; taken.has(name); number++) name = `${stem} #${number}`;
-  taken.add(name);
-  return name;
 }

@@ -1,39 +1,22 @@
 // Decides how the flow gets each recorded value: from an earlier response, from an environment variable if it may be a secret, or
 // as a literal.
 
-import { parseJsonWithBigInts } from '../../workloads/clients/big-json.ts';
-import { attributeOf, fieldsOf, findField, type HtmlElement } from '../../workloads/clients/html/elements.ts';
+import { attributeOf } from '../../workloads/clients/html/elements.ts';
 import { controlType } from '../../workloads/clients/html/forms.ts';
 import { attempt } from '../../../runtime/attempt.ts';
 import { EMBEDDED_CREDENTIAL, isSecretName, PERSONAL } from '../../../runtime/secret-names.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
+import { MIN_SEARCH_LENGTH, TextSearch } from '../../../runtime/text-search.ts';
 import { quote } from '../source/scenario-source.ts';
-import { type Entry, headerOf, type Visit } from './recording.ts';
+import type { Visit } from './recording.ts';
+import { DISTINCT, ID_KEY, ResponseIndex, type ResponseReading, type Sighting } from './response-index.ts';
+import { UniqueNames } from './unique-names.ts';
 
-/** Minimum length of a value to search for in responses. Shorter values would match by chance. */
-const DISTINCT = 6;
-
-interface Answered {
-  readonly visit: Visit;
-  /** Name of the visit's step. */
-  readonly name: string;
-  readonly json: unknown;
+/** How far the responses with one value have been tried, and the latest from which the flow can read it. */
+interface Search {
+  tried: number;
+  found?: { readonly visit: Visit; readonly reading: ResponseReading };
 }
-
-interface Reading {
-  /** Writes the code that reads a value from the response in the variable `reply`. That code gives undefined if there is none. */
-  read(reply: string): string;
-  /** Writes the code that decodes the value that was read. */
-  decode?(code: string): string;
-}
-
-/** The ways in which a page may write a value, each with the code that turns the written text back into the value. */
-const ENCODINGS: readonly (readonly [encode: (value: string) => string, decode: (code: string) => string])[] = [
-  [(value) => value, (code) => code],
-  [(value) => encodeURIComponent(value.toWellFormed()), (code) => `decodeURIComponent(${code})`],
-  [(value) => JSON.stringify(value).slice(1, -1), (code) => `JSON.parse(\`"\${${code}}"\`)`],
-  [(value) => JSON.stringify(value).slice(1, -1).replaceAll('/', '\\/'), (code) => `JSON.parse(\`"\${${code}}"\`)`],
-];
 
 /** Whether a text has a part that looks random: many letters and digits, mixed. */
 export function looksRandom(value: string): boolean {
@@ -52,39 +35,49 @@ export class Values {
   readonly imports = new Set<string>();
   /** Name of the step whose code is being generated, once it is known. */
   step: string | undefined;
-  readonly #answers: Answered[] = [];
-  readonly #cookies = new Map<string, string>();
+  readonly #responses: ResponseIndex;
+  /** The visits that have been answered, each with the name of its step. */
+  readonly #steps = new Map<Visit, string>();
+  /** The latest response that is HTML. */
+  #openPage: Visit | undefined;
+  readonly #searches = new Map<readonly Sighting[], Search>();
+  /** The name of the cookie with each value. */
+  readonly #cookieNames = new Map<string, string>();
+  /** The value of a cookie as it was set, by that value and by its decoded form. */
+  readonly #cookiesAsSent = new Map<string, string>();
+  readonly #variableNames = new UniqueNames('');
+  readonly #replyNames = new UniqueNames('');
   readonly #sent = new Set<string>();
   readonly #secrets: ReadonlySet<string>;
+  /** The secrets that are long enough to be recognised inside a text. */
+  readonly #longSecrets: TextSearch;
   /** Names and ids of all inputs of the type password. */
   readonly #passwordFields: ReadonlySet<string>;
   /** Segments of the first path. The user had typed nothing yet, so `/admin/` does not repeat the user name `admin`. */
   readonly #firstSegments: readonly string[];
 
   /** @param secrets secrets found in a first pass, so that they are also recognised under harmless names */
-  constructor(visits: readonly Visit[], secrets: Iterable<string> = []) {
+  constructor(visits: readonly Visit[], responses: ResponseIndex, secrets: Iterable<string> = []) {
     const inputs = visits.flatMap(({ elements }) =>
       elements.filter((each) => each.tagName === 'input' && controlType(each) === 'password'),
     );
     this.#passwordFields = new Set(inputs.flatMap((input) => ['name', 'id'].flatMap((name) => attributeOf(input, name) || [])));
+    this.#responses = responses;
     this.#secrets = new Set(secrets);
+    this.#longSecrets = new TextSearch([...this.#secrets].filter(({ length }) => length >= MIN_SEARCH_LENGTH));
     this.#firstSegments = visits[0]?.url.pathname.split('/') ?? [];
-  }
-
-  /** The visits that have been answered, the latest first. */
-  get earlier(): Visit[] {
-    return this.#answers.map(({ visit }) => visit);
   }
 
   /** Records the visit's response, so that later requests can take values from it. */
   answered(visit: Visit): void {
-    this.#answers.unshift({ visit, name: this.step ?? '', json: attempt(() => parseJsonWithBigInts(visit.text)) });
+    this.#steps.set(visit, this.step ?? '');
+    if (visit.elements.length > 0) this.#openPage = visit;
     this.step = undefined;
     for (const { response } of visit.chain) {
       const lines = response.headers.filter(({ name }) => /^set-cookie$/i.test(name)).flatMap(({ value }) => value.split('\n'));
       for (const [, name = '', value = ''] of lines.map((line) => /^([^=]+)=([^;]*)/.exec(line) ?? []))
-        this.#cookies.set(value, name);
-      for (const { name, value } of response.cookies) this.#cookies.set(value, name);
+        this.#addCookie(name, value);
+      for (const { name, value } of response.cookies) this.#addCookie(name, value);
     }
   }
 
@@ -115,7 +108,7 @@ export class Values {
           .replaceAll(/([a-z])([A-Z])/g, '$1_$2')
           .replaceAll(/[^A-Za-z\d]+/g, '_')
           .replaceAll(/^_|_$/g, '');
-    const variable = this.variables.get(value) ?? unused(`FLOW_${words.toUpperCase() || 'VALUE'}`, this.variables);
+    const variable = this.variables.get(value) ?? this.#variableNames.take(`FLOW_${words.toUpperCase() || 'VALUE'}`);
     this.variables.set(value, variable);
     return variable;
   }
@@ -132,7 +125,7 @@ export class Values {
   }
 
   #repeatsSecret(text: string): boolean {
-    return [...this.#secrets].some((secret) => (secret.length >= 4 ? text.includes(secret) : text === secret));
+    return this.#secrets.has(text) || this.#longSecrets.findIn(text).size > 0;
   }
 
   #fromAnswer(name: string, given: string | number | bigint, isSecret: boolean): string | undefined {
@@ -142,40 +135,56 @@ export class Values {
     if (cookie !== undefined) return cookie;
     const id = /id$/i.test(name) && /^[1-9]\d*$/.test(value) ? this.#fromHiddenId(name, value) : undefined;
     if (id !== undefined) return asTypeOf(given, id);
-    for (const { visit, name: source, json } of this.#answers) {
-      // The id of a newly created resource differs in every iteration, so it must be read from the response.
-      const isMade = visit.request.method !== 'GET' && /^$|^id$|_id$|Id$/.test(name);
-      if (!isDistinct && !isMade) continue;
-      const path = pathTo(json, (key, found) => String(found) === value && (isDistinct || /^id$|_id$|Id$/.test(key)));
-      const parse = /^-?\d{16,}$/.test(value) ? 'json({ bigint: true })' : 'json()';
-      const found: Reading | undefined | false =
-        path === undefined ? isDistinct && findReading(visit, value) : { read: (reply: string) => `${reply}.${parse}${path}` };
-      if (!found || this.#repeatsSecret(found.read('')) || looksRandom(found.read('').replaceAll('.', ' '))) continue;
-      if (found.read('').startsWith('htmlField')) this.imports.add('htmlField');
-      const label = name === '' || looksRandom(name) ? 'a value' : name;
-      const code = this.#required(found.read(this.replyOf(visit)), `${label} in the response of ${source}`);
-      return found.decode?.(code) ?? code;
+    // The id of a newly created resource differs in every iteration, so it must be read from the response.
+    if (!isDistinct && name !== '' && !ID_KEY.test(name)) return undefined;
+    const sightings = (isDistinct ? this.#responses.anywhere : this.#responses.asNewId).get(value);
+    const found = sightings && this.#findLatest(sightings);
+    if (found === undefined) return undefined;
+    const { visit, reading } = found;
+    if (reading.read('').startsWith('htmlField')) this.imports.add('htmlField');
+    const label = name === '' || looksRandom(name) ? 'a value' : name;
+    const code = this.#required(reading.read(this.replyOf(visit)), `${label} in the response of ${this.#steps.get(visit)}`);
+    return reading.decode?.(code) ?? code;
+  }
+
+  /** Returns the latest response so far from which the flow can read a value. No response is tried twice. */
+  #findLatest(sightings: readonly Sighting[]): Search['found'] {
+    const search = this.#searches.get(sightings) ?? { tried: 0 };
+    this.#searches.set(sightings, search);
+    const from = search.tried;
+    while ((sightings[search.tried]?.position ?? Infinity) < this.#steps.size) search.tried++;
+    for (const sighting of sightings.slice(from, search.tried).toReversed()) {
+      const reading = sighting.findReading();
+      if (reading === undefined) continue;
+      if (this.#repeatsSecret(reading.read('')) || looksRandom(reading.read('').replaceAll('.', ' '))) continue;
+      search.found = { visit: sighting.visit, reading };
+      break;
     }
-    return undefined;
+    return search.found;
   }
 
   /** Reads an id that a script has copied from a hidden input of the open page, such as the revision that is being edited. */
   #fromHiddenId(name: string, value: string): string | undefined {
-    const page = this.#answers.find(({ visit }) => visit.elements.length > 0);
-    const isHiddenId = (input: HtmlElement) => controlType(input) === 'hidden' && /id$/i.test(attributeOf(input, 'name') ?? '');
-    const field = findFieldName(page?.visit.elements.filter(isHiddenId) ?? [], value);
-    if (page === undefined || field === undefined || findField(page.visit.elements, field) !== value) return undefined;
+    const page = this.#openPage;
+    const field = page && this.#responses.hiddenIds.get(page)?.get(value);
+    if (page === undefined || field === undefined) return undefined;
     this.imports.add('htmlField');
-    return this.#required(`htmlField(${this.replyOf(page.visit)}, ${quote(field)})`, `${name} in the response of ${page.name}`);
+    const description = `${name} in the response of ${this.#steps.get(page)}`;
+    return this.#required(`htmlField(${this.replyOf(page)}, ${quote(field)})`, description);
+  }
+
+  #addCookie(name: string, sent: string): void {
+    this.#cookieNames.set(sent, name);
+    for (const value of [sent, attempt(() => decodeURIComponent(sent)) ?? sent])
+      if (!this.#cookiesAsSent.has(value)) this.#cookiesAsSent.set(value, sent);
   }
 
   #fromCookie(value: string): string | undefined {
-    for (const [sent, name] of this.#cookies) {
-      const read = () => this.#required(`http.cookies.get(${quote(name)})`, `the cookie ${name}`);
-      if (sent === value) return read();
-      if (attempt(() => decodeURIComponent(sent)) === value) return `decodeURIComponent(${read()})`;
-    }
-    return undefined;
+    const sent = this.#cookiesAsSent.get(value);
+    if (sent === undefined) return undefined;
+    const name = this.#cookieNames.get(sent) as string;
+    const code = this.#required(`http.cookies.get(${quote(name)})`, `the cookie ${name}`);
+    return sent === value ? code : `decodeURIComponent(${code})`;
   }
 
   /** Wraps code so that the flow fails if the code finds no value. */
@@ -189,74 +198,27 @@ export class Values {
       visit.url.pathname.split('/').findLast((part) => /^[a-z][a-z_-]{0,19}$/i.test(part) && !this.#repeatsSecret(part)) ??
       'first';
     const stem = word.toLowerCase().replaceAll(/[_-]+(.?)/g, (_, letter: string) => letter.toUpperCase());
-    const reply = this.replies.get(visit) ?? unused(`${stem}Reply`, this.replies);
+    const reply = this.replies.get(visit) ?? this.#replyNames.take(`${stem}Reply`);
     this.replies.set(visit, reply);
     return reply;
+  }
+}
+
+/** Stands in for `Values` to list the values that the requests send. */
+export class SentValues extends Values {
+  readonly all = new Set<string>();
+
+  constructor(visits: readonly Visit[]) {
+    super(visits, new ResponseIndex([], new Set()));
+  }
+
+  override expressionOf(_name: string, given: string | number | bigint): undefined {
+    this.all.add(String(given));
+    return undefined;
   }
 }
 
 /** Converts code that gives text into code that gives the type of `recorded`. */
 function asTypeOf(recorded: string | number | bigint, code: string): string {
   return typeof recorded === 'string' ? code : `${typeof recorded === 'number' ? 'Number' : 'BigInt'}(${code})`;
-}
-
-function unused(name: string, taken: ReadonlyMap<unknown, string>): string {
-  const names = new Set(taken.values());
-  for (let number = 1; ; number++) {
-    const numbered = number === 1 ? name : `${name}${number}`;
-    if (!names.has(numbered)) return numbered;
-  }
-}
-
-const DEEPEST = 20;
-
-/** Returns the property path of the first wanted value, such as '?.items?.[0]?.id'. */
-function pathTo(json: unknown, isWanted: (key: string, value: unknown) => boolean, depth = 0): string | undefined {
-  if (typeof json !== 'object' || json === null || depth > DEEPEST) return undefined;
-  for (const [key, value] of Object.entries(json)) {
-    const rest = typeof value !== 'object' && isWanted(key, value) ? '' : pathTo(value, isWanted, depth + 1);
-    if (rest !== undefined)
-      return `?.${Array.isArray(json) ? `[${key}]` : /^[A-Za-z_]\w*$/.test(key) ? key : `[${quote(key)}]`}${rest}`;
-  }
-  return undefined;
-}
-
-/** Finds the value in a response's final URL, headers or body. */
-function findReading({ chain, text, elements }: Visit, value: string): Reading | undefined {
-  const { request, response } = chain.at(-1) as Entry;
-  const [parameter] = (chain.length > 1 ? [...new URL(request.url).searchParams] : []).find(([, found]) => found === value) ?? [];
-  if (parameter !== undefined) return { read: (reply) => `new URL(${reply}.url).searchParams.get(${quote(parameter)})` };
-  const header = response.headers.map(({ name }) => name.toLowerCase()).find((name) => headerOf(response, name) === value);
-  if (header !== undefined) return { read: (reply) => `${reply}.headers[${quote(header)}]?.toString()` };
-  const field = findFieldName(elements, value);
-  if (field !== undefined) return { read: (reply) => `htmlField(${reply}, ${quote(field)})` };
-  for (const [encode, decode] of ENCODINGS) {
-    const pattern = patternOf(text, encode(value));
-    if (pattern !== undefined) return { read: (reply) => `${String(pattern)}.exec(${reply}.text())?.[1]`, decode };
-  }
-  return undefined;
-}
-
-function findFieldName(elements: readonly HtmlElement[], value: string): string | undefined {
-  return elements.flatMap(fieldsOf).find(([name, found]) => found === value && findField(elements, name) === value)?.[0];
-}
-
-/** Returns a regular expression that extracts the value by the surrounding text in its tag or line. */
-function patternOf(text: string, value: string): RegExp | undefined {
-  const at = text.indexOf(value);
-  const end = text[at + value.length];
-  if (at < 0 || end === undefined || /\w/.test(end)) return undefined;
-  const before =
-    /(?:\b(?:name|id)=)[^<>\n]*$|[^<\n]*$/.exec(
-      text.slice(Math.max(0, at - 60), at).replace(/^.*(?=\bname=[^<>\n]*$)/s, ''),
-    )?.[0] ?? '';
-  const after = /^.[^>\n]{0,40}/s.exec(text.slice(at + value.length, at + value.length + 41))?.[0] ?? '';
-  const escaped = (part: string) => part.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
-  // Try the value's own key first, because a longer context may hold another token, which differs in the next response.
-  const key = /["']?\b(?!value|content)[\w-]+["']?\s?[:=]\s?["']?$/.exec(before)?.[0] ?? '';
-  return [key, before]
-    .filter((preceding) => preceding !== '')
-    .flatMap((preceding) => [end, after].map((following) => `${escaped(preceding)}([^${escaped(end)}]*)${escaped(following)}`))
-    .map((source) => new RegExp(source))
-    .find((pattern) => pattern.exec(text)?.[1] === value);
 }

@@ -32,6 +32,7 @@ export function findForms(elements: readonly HtmlElement[], pageUrl: string): Ht
   const forms = new Map<HtmlElement, HtmlElement[]>(
     elements.filter(({ tagName }) => tagName === 'form').map((form) => [form, []]),
   );
+  const formsById = Map.groupBy(forms.keys(), (form) => attributeOf(form, 'id'));
   let lastForm: HtmlElement | undefined;
   for (const element of elements) {
     if (element.tagName === 'form') lastForm = element;
@@ -42,10 +43,7 @@ export function findForms(elements: readonly HtmlElement[], pageUrl: string): Ht
     const id = attributeOf(element, 'form');
     // A form that begins directly inside a table is empty in the tree, but owns the controls that follow it.
     const inTable = /^(table|tbody|tr)$/.test(lastForm?.parentNode?.nodeName ?? '') ? lastForm : undefined;
-    const owner =
-      id === undefined
-        ? (ancestors.find((each) => forms.has(each)) ?? inTable)
-        : [...forms.keys()].find((form) => attributeOf(form, 'id') === id);
+    const owner = id === undefined ? (ancestors.find((each) => forms.has(each)) ?? inTable) : formsById.get(id)?.[0];
     if (owner !== undefined) forms.get(owner)?.push(element);
   }
   return [...forms].map(([element, controls]) => ({ element, controls, pageUrl, baseUrl }));

@@ -129,7 +129,7 @@ function formsOf(page: Page): HtmlForm[] {
 /** Whether one of `later` has all the fields of `form`. */
 export function isShownAgain(form: HtmlForm, later: readonly HtmlForm[]): boolean {
   const names = fieldNamesOf(form);
-  return later.map(fieldNamesOf).some((others) => names.every((name) => others.includes(name)));
+  return later.map((each) => new Set(fieldNamesOf(each))).some((others) => names.every((name) => others.has(name)));
 }
 
 /** Returns the first form that fits the options and has the fields. @throws Error that says what the page lacks */
@@ -142,7 +142,10 @@ export function chooseForm(forms: readonly HtmlForm[], names: readonly string[],
     wanted === undefined || [at, ...['id', 'name', 'action'].map((name) => attributeOf(element, name))].includes(wanted);
   const named = forms.filter(isWanted);
   if (named.length === 0) refuse(wanted === undefined ? '' : ` '${wanted}'`);
-  const missingIn = (form: HtmlForm) => names.filter((name) => !fieldNamesOf(form).includes(name));
+  const missingIn = (form: HtmlForm) => {
+    const known = new Set(fieldNamesOf(form));
+    return names.filter((name) => !known.has(name));
+  };
   const complete = named.filter((form) => missingIn(form).length === 0);
   if (complete.length === 0) {
     const nearest = named
