@@ -5,7 +5,7 @@ import { known } from '../runtime/assert.ts';
 import { UsageError } from '../runtime/exit-code.ts';
 import { errorMessage } from '../runtime/error-message.ts';
 import { didYouMeanFlag } from '../runtime/did-you-mean.ts';
-import { readSavedText } from '../runtime/saved-text.ts';
+import { readSavedText, withLineFeeds } from '../runtime/saved-text.ts';
 
 export interface OptionSpec {
   readonly short?: string;
@@ -279,9 +279,9 @@ export function optionNames<Specs extends OptionSpecs>(options: Specs): OptionNa
   return Object.keys(options);
 }
 
-/** Reads a file that an option names. @throws UsageError */
+/** Reads a text file that an option names, with LF as its line ends. @throws UsageError */
 export function readNamedFile(path: string): Promise<string> {
-  return readSavedText(path).catch((error: Error) => {
+  return readSavedText(path).then(withLineFeeds, (error: Error) => {
     throw new UsageError(`cannot read ${path}: ${error.message}. Name a file that exists and that you may read`);
   });
 }

@@ -2,7 +2,6 @@
 
 import { stat } from 'node:fs/promises';
 import { formatBytes } from '../../runtime/numbers.ts';
-import { withLineFeeds } from '../../runtime/saved-text.ts';
 import { sum } from '../../runtime/sum.ts';
 import { rememberTokens } from '../../runtime/secrets.ts';
 import { findTokens } from '../../runtime/tokens.ts';
@@ -76,8 +75,7 @@ const ENTRY = String.raw`${BLANKS}(?:(?:export[^\S\n]+)?([\w.-]+)${BLANKS}=${BLA
  * swallow the next line, and cuts a value at an escaped quote.
  * @throws UsageError that omits the line, which may hold a secret
  */
-function parseEnvFile(saved: string, path: string): Map<string, string> {
-  const text = withLineFeeds(saved);
+function parseEnvFile(text: string, path: string): Map<string, string> {
   const [entry, variables] = [new RegExp(ENTRY, 'y'), new Map<string, string>()];
   for (let at = 0; at < text.length; at = entry.lastIndex) {
     const found = entry.exec(text);

@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../runtime/error-message.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import { readSavedText } from '../../runtime/saved-text.ts';
+import { readSavedText, withLineFeeds } from '../../runtime/saved-text.ts';
 import { UsageError } from '../../runtime/exit-code.ts';
 
 /** Returns undefined if no cookie applies to this URL. @throws UsageError */
@@ -27,7 +27,9 @@ function fileOf(path: string): Promise<string> {
 
 /** Reads Netscape's format, which `curl -c` writes: seven fields on a line, with tabs between them. */
 function cookiesIn(file: string, { hostname, pathname, protocol }: URL): string[] {
-  const lines = file.split(/\r?\n/).map((line) => line.replace(/^#HttpOnly_/, ''));
+  const lines = withLineFeeds(file)
+    .split('\n')
+    .map((line) => line.replace(/^#HttpOnly_/, ''));
   return lines.flatMap((line, at) => {
     if (line.trim() === '' || line.startsWith('#')) return [];
     const [dotted = '', withSubdomains, path = '', isSecure, expires, name, value = ''] = line.split('\t');
@@ -38,6 +40,6 @@ function cookiesIn(file: string, { hostname, pathname, protocol }: URL): string[
     const isForPath = `${pathname}/`.startsWith(path.replace(/\/?$/, '/'));
     const isSafe = isSecure !== 'TRUE' || protocol === 'https:' || ['localhost', '127.0.0.1', '[::1]'].includes(hostname);
     const isOver = Number(expires) > 0 && Number(expires) * 1_000 < systemClock.wallTime();
-    return isForHost && isForPath && isSafe && !isOver ? [`${name}=${value}`] : [];
+    return isForHost && isForPath && isSafe && !isOver ? [`${name}=${value.trimEnd()}`] : [];
   });
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { errorMessage } from '../../runtime/error-message.ts';
-import { readSavedTextSync } from '../../runtime/saved-text.ts';
+import { readSavedTextSync, withLineFeeds } from '../../runtime/saved-text.ts';
 import { ScenarioError } from '../options/options.ts';
 import type { ValidTls } from './tls-options.ts';
 
@@ -45,7 +45,7 @@ export function tlsOptionsAt(place: string, tls: ValidTls, texts: PemTexts = {})
   const read = (option: string, path: string | undefined) => {
     if (path === undefined) return {};
     try {
-      return { [option]: option === 'pfx' ? readFileSync(path) : Buffer.from(readSavedTextSync(path)) };
+      return { [option]: option === 'pfx' ? readFileSync(path) : Buffer.from(withLineFeeds(readSavedTextSync(path))) };
     } catch (error) {
       throw new ScenarioError([`${place}.${option}: ${errorMessage(error)}`], { cause: error });
     }

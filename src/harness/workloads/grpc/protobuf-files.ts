@@ -16,7 +16,7 @@ import {
 } from '@bufbuild/protobuf/wkt';
 import protobuf from 'protobufjs';
 import { existsSync } from 'node:fs';
-import { readSavedText } from '../../../runtime/saved-text.ts';
+import { readSavedText, withLineFeeds } from '../../../runtime/saved-text.ts';
 import { jsonNameOf, type Services, servicesOf } from './protobuf-schema.ts';
 
 type Definitions = ReturnType<protobuf.NamespaceBase['toJSON']>;
@@ -64,7 +64,7 @@ async function loadProto(path: string, importPaths: readonly string[]): Promise<
   const root = createRoot(path, importPaths);
   root.fetch = (wanted, done) =>
     void readSavedText(wanted).then(
-      (text) => done(null as never, text),
+      (text) => done(null as never, withLineFeeds(text)),
       (error: Error) => done(error),
     );
   await root.load(resolve(path), { keepCase: true });
