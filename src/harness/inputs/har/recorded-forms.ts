@@ -2,7 +2,6 @@
 
 import { attributeOf, type HtmlElement } from '../../workloads/clients/html/elements.ts';
 import {
-  controlType,
   fieldNamesOf,
   findForms,
   type FormEntry,

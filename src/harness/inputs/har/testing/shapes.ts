@@ -2,11 +2,13 @@
 
 import { createHash } from 'node:crypto';
 
+type Body = readonly [type: string, text: string];
+
 interface Exchange {
   /** Such as 'GET /cart'. */
   readonly line: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: readonly [type: string, text: string];
+  readonly body?: Body;
   readonly sets?: Readonly<Record<string, string>>;
   readonly answer?: string;
 }
@@ -14,8 +16,8 @@ interface Exchange {
 const times = <T>(count: number, make: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
 const token = (seed: string | number): string => createHash('md5').update(String(seed)).digest('hex');
 const word = (number: number): string => String(number).replaceAll(/\d/g, (digit) => 'bcdfghklmn'.charAt(Number(digit)));
-const json = (value: unknown): Exchange['body'] => ['application/json', JSON.stringify(value)];
-const form = (text: string): Exchange['body'] => ['application/x-www-form-urlencoded', text];
+const json = (value: unknown): Body => ['application/json', JSON.stringify(value)];
+const form = (text: string): Body => ['application/x-www-form-urlencoded', text];
 const items = (count: number, seed: number): string =>
   JSON.stringify({ items: times(count, (at) => ({ id: seed * count + at, key: token(`${seed} ${at}`), name: `Item ${at}` })) });
 const formPage = (action: string, controls: string): string => `<form method="post" action="${action}">${controls}</form>`;
