@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { listScenarios, loadScenarios } from './discover.ts';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { acceptScenario, listScenarios, loadScenarios } from './discover.ts';
 import { ScenarioError } from '../options/options.ts';
 
 let folder: string;
@@ -20,6 +20,7 @@ beforeAll(async () => {
     'steady.d.ts': 'export default 1;',
     'steady.test.ts': 'throw new Error("tests are not scenarios");',
     'notes.md': '',
+    'items.csv': 'item,weight\n,kg\nbox,1.5\n',
     'slow.ts': module('slow', -5),
     'misnamed.ts': module('other'),
     'broken.ts': 'throw new Error("cannot even start");',
@@ -61,6 +62,19 @@ describe('scenarios', () => {
   test('of the same name are refused', async () => {
     await expect(loadScenarios(['steady', join(folder, 'steady.ts')], folder)).rejects.toThrow(
       "two scenarios are called 'steady'",
+    );
+  });
+
+  test('name a row of units in their data, unless they say what it is', async () => {
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    for (const options of [{}, { unitsRow: true }, { unitsRow: false }]) {
+      const data = { item: { file: 'items.csv', ...options } };
+      const load = { executor: 'per-vu-iterations', vus: 1, iterations: 1, data, workload: { kind: 'function', run() {} } };
+      await acceptScenario({ name: 'shop', description: 'For a test.', loads: { a: load } }, 'shop', join(folder, 'shop.ts'));
+    }
+    expect(write).toHaveBeenCalledExactlyOnceWith(
+      expect.stringContaining('shop: loads.a.data.item: items.csv: line 2 looks like a row of units'),
     );
   });
 
