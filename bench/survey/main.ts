@@ -6,9 +6,9 @@ import { parseArgs } from 'node:util';
 import { copyShop, POSTGRES_CLIENT } from '../gate/copy-shop.ts';
 import { refuse, wholeNumber } from '../peers/flags.ts';
 import { isInstalled, unpackPackage } from '../peers/peers.ts';
-import { measureFiles } from './files.ts';
 import { measureOverhead } from './overhead.ts';
 import { measureProfiles } from './profiles.ts';
+import { measureSandbox } from './sandbox.ts';
 import { measureTimes, ROUTE_COUNTS } from './time.ts';
 
 const HELP = `Measures the two passes of \`windtunnel run compose.yaml\`.
@@ -18,7 +18,7 @@ Usage: npm run bench:survey -- [overhead] [time] [profiles] [files] [options]
   overhead           throughput and median, beside wrk and autocannon after a plain \`docker compose up\`; needs wrk
   time               the time and the memory of a survey with 10, 200 and 2,000 routes; needs GNU time
   profiles           the time of a survey with and without CPU profiles
-  files              the time that an overlay and a copy of 1 GB of packages add to a start with --app
+  files              the time that the sandbox adds to a start with --app and 1 GB of packages, and to an install
   (default: all, one after the other)
 
 Options:
@@ -79,7 +79,7 @@ async function measure(parts: readonly string[]): Promise<void> {
     seconds: wholeNumber('seconds', values.seconds),
     warmUpSeconds: wholeNumber('warm-up', values['warm-up']),
   };
-  if (parts.includes('files')) printTable(await measureFiles(turns.rounds));
+  if (parts.includes('files')) printTable(await measureSandbox(turns.rounds));
   const ofShop = parts.filter((part) => part !== 'files');
   if (ofShop.length === 0) return;
   using cleanup = new DisposableStack();

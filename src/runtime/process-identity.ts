@@ -88,3 +88,9 @@ export function parseStart(line: string): ProcessStart {
 export function processNamespace(): string {
   return String(attempt(() => statSync('/proc/self/ns/pid').ino) ?? '');
 }
+
+/** Returns the id that a process has in its own PID namespace. That is `pid` for a process without one, or one that is gone. */
+export function readInnerPid(pid: number): number {
+  const status = attempt(() => readFileSync(`/proc/${pid}/status`, 'latin1')) ?? '';
+  return Number(/^NSpid:.*\s(\d+)$/m.exec(status)?.[1] ?? pid);
+}

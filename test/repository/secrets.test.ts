@@ -44,9 +44,10 @@ const WRITERS: Listing = {
     cli/cluster/cluster-access gate/trees/packages/python-environment load/generators/agents/agent-server observe/stack/stack
     observe/stack/stack-files run/child-run runtime/shared-secret runtime/typescript systems/docker/links/link-program
     systems/kinds/compose/app/links-program
-    systems/kinds/compose/build-order systems/kinds/compose/project systems/network/switch-program systems/packaging/image-content`,
+    systems/kinds/compose/build-order systems/kinds/compose/project systems/network/switch-program systems/packaging/image-content
+    systems/sandbox/files/mount-layers`,
   "writes a member's own data": `faults/disks/damaged-files systems/disk/disk-program systems/disk/file-tree systems/disk/fuse-wire
-    systems/disk/unsynced-data systems/files/moved-paths systems/files/private-files`,
+    systems/disk/unsynced-data systems/sandbox/files/moved-paths`,
   'writes no text from outside': `benchmarks/micro/yardstick cli/commands/cluster cli/commands/doctor cli/gate/gate-validation
     run/stage-file
     cli/gate/instructions-validation cli/init/init-example observe/profiles/member-agents

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { known } from '../../runtime/assert.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { EXIT } from '../../runtime/exit-code.ts';
 import { Random } from '../../runtime/random.ts';
 import { sum } from '../../runtime/sum.ts';
 import { LOOKS } from '../compare/rounds/gate-rule.ts';
@@ -30,6 +31,7 @@ import { listScenarioSubjects } from './subjects/scenarios/scenario-subjects.ts'
 import type { GateContext, SubjectGroup, SubjectKind, SubjectListing } from './subjects/subject-group.ts';
 import { mayLackBase } from './trees/base-entry.ts';
 import { findCommits } from './trees/commits.ts';
+import { withCopyIfNeeded } from '../systems/sandbox/copy-needs.ts';
 import { prepareTrees, type Tree, type Trees } from './trees/trees.ts';
 import { askAbout } from '../verdict/gate-questions.ts';
 
@@ -127,7 +129,17 @@ async function prepareAndJudge(options: StartedGate, cleanup: AsyncDisposableSta
   const cores = pinnableCores();
   const lists = { acceptances, thresholds };
   const found = { trees, folder, gaps, renamings, valgrind, cores, lists, lapsed, warnings, environment };
-  return judgeTrees({ ...options, ...found, cleanup, onStep });
+  let systems: AsyncDisposableStack | undefined;
+  const judge = async (): Promise<GateOutcome> => {
+    await systems?.disposeAsync();
+    systems = cleanup.use(new AsyncDisposableStack());
+    return judgeTrees({ ...options, ...found, cleanup: systems, onStep });
+  };
+  // An application may meet the limits of an overlay only at a request.
+  return withCopyIfNeeded(judge, (outcome, wasStepRepeated) => {
+    if (options.signal.aborted || wasStepRepeated) return false;
+    return outcome.status === 'rejected' || outcome.value.gate.exit.code !== EXIT.passed;
+  });
 }
 
 /** Everything that a gate has read from the repository and from the machine. */

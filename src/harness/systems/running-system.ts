@@ -7,6 +7,7 @@ import type { SeenMember } from './members/seen-member.ts';
 import type { Part, Parts } from './parts.ts';
 import type { LinkTimes } from '../links/link-times.ts';
 import type { SystemExtent } from './outside/extent.ts';
+import type { Obstacle } from './sandbox/obstacles.ts';
 import type { TestSuite } from './suite/test-suite.ts';
 
 /** One instance of a service, as it is known before the system runs. */
@@ -110,6 +111,8 @@ export interface RunningSystem extends Parts {
   readonly awaited?: string | undefined;
   /** Present if links read the calls between the system's services. Take its last report before `stop`. */
   readonly calls?: CallSource | undefined;
+  /** What the sandbox has kept from an application on the host. With `yieldsToCopy`, its next start avoids that. */
+  readonly obstacle?: Obstacle | undefined;
   /** See `SystemFacts.hasTests`. */
   readonly tests?: TestSuite | undefined;
   /** The calls that should be read, but pass no link. */

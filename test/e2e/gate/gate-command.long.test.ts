@@ -1,13 +1,13 @@
 // `gate --command`, in repositories without a package.json.
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { makeProject, PROJECTS } from '../../../bench/foreign/projects.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import type { Gate } from '../../../src/harness/result/documents/gate.ts';
-import { isRunning, startTimeOf } from '../../../src/runtime/process-identity.ts';
+import { listProcessesWith } from '../systems/testing/marked-processes.ts';
 import { start, windtunnelIn } from '../../../src/cli/testing/windtunnel.ts';
 
 async function gateIn(cwd: string, args: readonly string[], env: Record<string, string> = {}) {
@@ -155,17 +155,14 @@ test('a command that hangs ends with the budget', async () => {
 });
 
 test.each(['SIGINT', 'SIGKILL'] as const)('%s to the gate leaves no process of the command', async (signal) => {
-  using repository = repositoryOf(FINE, 'sleep 600 & echo $! > "$PID.new"; mv "$PID.new" "$PID"; wait');
-  const file = join(repository.folder, '.git', 'pid');
-  const env = { PID: file, TMPDIR: join(repository.folder, '.git') };
+  using repository = repositoryOf(FINE, 'sleep 600 & wait');
+  const env = { TMPDIR: join(repository.folder, '.git'), STARTED_IN: repository.folder };
   const running = start(['gate', '--base', 'HEAD', '--command', 'sh run.sh'], { cwd: repository.folder, env });
-  await vi.waitUntil(() => existsSync(file), { timeout: 100_000 });
-  const pid = Number(readFileSync(file, 'utf8'));
-  const began = startTimeOf(pid) ?? 0;
-  expect(isRunning(pid, began)).toBe(true);
+  const listLeft = () => listProcessesWith(`STARTED_IN=${repository.folder}`);
+  await vi.waitUntil(() => listLeft().includes('sleep 600'), { timeout: 100_000 });
   running.child.kill(signal);
   await running.ended;
-  await vi.waitUntil(() => !isRunning(pid, began), { timeout: 60_000 });
+  await expect.poll(listLeft, { timeout: 60_000 }).toEqual([]);
 });
 
 describe.each([

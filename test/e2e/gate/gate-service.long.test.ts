@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import { GatedRepository } from '../../../src/harness/gate/testing/gated-repository.ts';
 import { gateSchema } from '../../../src/harness/result/documents/gate.ts';
-import { findMountProblem } from '../../../src/harness/systems/files/mounts.ts';
+import { findMountProblem } from '../../../src/harness/systems/sandbox/machine-support.ts';
 
 interface Shop {
   readonly items?: number;

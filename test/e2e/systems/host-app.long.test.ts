@@ -7,13 +7,13 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { start } from '../../../src/cli/testing/windtunnel.ts';
 import type { Run } from '../../../src/harness/result/schema.ts';
-import { findNamespaceProblem } from '../../../src/harness/systems/kinds/compose/app/namespace.ts';
+import { findNetworkProblem } from '../../../src/harness/systems/sandbox/machine-support.ts';
 import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
 import { listen } from '../../../src/runtime/listen.ts';
 
 const image = await baseImage();
-const skip = (image.problem ?? whyNoCompose() ?? findNamespaceProblem()) !== undefined;
+const skip = (image.problem ?? whyNoCompose() ?? findNetworkProblem()) !== undefined;
 const NIGHTLY = { skip, tags: 'nightly', timeout: 600_000 };
 
 /** The store fails until it has been migrated. */

@@ -11,7 +11,8 @@ import { breakHardLinks, copyPackages } from './copy-packages.ts';
 import { keepInstall, keptInstallPath, useKeptInstall } from './kept-installs.ts';
 import { type Manifest, manifestOf, manifestsBelow, parsed, readOptionalFile } from './manifests.ts';
 import { npmHasInstalled } from './npm-installed.ts';
-import { runInTree, TreeError } from './run-in-tree.ts';
+import { runInSandbox } from './run-in-sandbox.ts';
+import { TreeError } from './run-in-tree.ts';
 
 interface Manager {
   readonly name: string;
@@ -255,7 +256,7 @@ async function install({ name, install: args }: Manager, folder: string, install
     throw new TreeError(
       `the dependencies of a commit must be installed with ${name}, and there is no ${name} on the PATH: install it first`,
     );
-  await runInTree(name, args, { cwd: folder, signal, environment });
+  await runInSandbox('install', [name, ...args], { cwd: folder, signal, environment });
   await breakHardLinks(folder, signal);
 }
 

@@ -1,9 +1,8 @@
-// Runs the programs that prepare a tree: git, package managers, a build.
+// Runs git for a tree. The programs of the commit itself run in its sandbox.
 
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ExpectedError } from '../../../runtime/exit-code.ts';
 import { ProgramError, runProgram } from '../../../runtime/program.ts';
-import { commandInTree } from '../../../runtime/tree-path.ts';
 
 /** A commit's tree cannot be prepared. The message says what to do. */
 export class TreeError extends ExpectedError {
@@ -25,7 +24,7 @@ export interface TreeProgramOptions {
 export async function runInTree(program: string, args: readonly string[], options: TreeProgramOptions): Promise<string> {
   const { cwd, signal, environment } = options;
   try {
-    return await runProgram(commandInTree(cwd, [program, ...args]), { cwd, env: { ...process.env, ...environment }, signal });
+    return await runProgram([program, ...args], { cwd, env: { ...process.env, ...environment }, signal });
   } catch (error) {
     signal?.throwIfAborted();
     const reason = error instanceof ProgramError ? error.reason : errorMessage(error);

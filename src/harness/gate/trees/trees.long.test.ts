@@ -18,10 +18,13 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
-import { findMountProblem } from '../../systems/files/mounts.ts';
+import { runProgram } from '../../../runtime/program.ts';
+import { commandInTree } from '../../../runtime/tree-path.ts';
+import { findMountProblem } from '../../systems/sandbox/machine-support.ts';
+import { makeUserFolder } from '../../systems/sandbox/testing/user-folder.ts';
 import { keepInstall, useKeptInstall } from './kept-installs.ts';
 import { GatedRepository } from '../testing/gated-repository.ts';
-import { runInTree } from './run-in-tree.ts';
+import { runInSandbox } from './run-in-sandbox.ts';
 import { prepareTrees, type TreeOptions } from './trees.ts';
 
 let repository: GatedRepository;
@@ -156,9 +159,7 @@ test(
   async () => {
     put('data', '');
     commit();
-    const python = join(folder, 'venv');
-    mkdirSync(python);
-    writeFileSync(join(python, 'pyvenv.cfg'), '');
+    const python = makeUserFolder({ 'pyvenv.cfg': '' });
     vi.stubEnv('VIRTUAL_ENV', python);
     onTestFinished(() => void vi.unstubAllEnvs());
     const files = [
@@ -169,7 +170,9 @@ test(
     ];
     await using cleanup = new AsyncDisposableStack();
     const { head } = await prepare('HEAD', undefined, cleanup, { prepare: `basename "$PWD" | tee -a ${files.join(' ')}` });
-    expect(await runInTree('cat', files, { cwd: head.folder })).toBe('head\nhead\nbase\nhead\nhead\n');
+    const seen = 'head\nhead\nbase\nhead\nhead\n';
+    expect(await runInSandbox('build', ['cat', ...files], { cwd: head.folder })).toBe(seen);
+    expect(await runProgram(commandInTree(head.folder, ['cat', ...files]))).toBe(seen);
     expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(['', '', 'base\n', 'head\n']);
   },
 );
@@ -177,6 +180,7 @@ test(
 test('without overlays, the gate says once what stays exposed', async () => {
   commit();
   vi.stubEnv('WINDTUNNEL_MOUNTS', 'off');
+  vi.stubEnv('WINDTUNNEL_EXPOSURE_NOTED', '');
   onTestFinished(() => void vi.unstubAllEnvs());
   const notes: string[] = [];
   await using cleanup = new AsyncDisposableStack();

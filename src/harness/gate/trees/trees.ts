@@ -6,17 +6,20 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
+import type { Obstacle } from '../../systems/sandbox/obstacles.ts';
+import { TreeSandbox } from '../../systems/sandbox/tree-sandbox.ts';
 import { WITHOUT_BASE_ADVICE } from './base-entry.ts';
 import { checkOut } from './check-out.ts';
 import { findCommits } from './commits.ts';
 import { breakHardLinks } from './copy-packages.ts';
+import { coverCheckout } from './cover-checkout.ts';
 import { provideDependencies } from './dependencies.ts';
 import { listMeasuredPrograms, type Measured, measuresOnlyScenarios } from './measured-programs.ts';
 import { needsNodePackages } from './needs-packages.ts';
 import { expandCommand } from './packages/expand-command.ts';
 import { adoptPreparedPython, providePackages } from './packages/provide-packages.ts';
-import { runInTree, TreeError } from './run-in-tree.ts';
-import { adviseOnOverlays, separateTrees } from './separate-trees.ts';
+import { HinderedError, runInSandbox } from './run-in-sandbox.ts';
+import { TreeError } from './run-in-tree.ts';
 import { warnOfSharedDatabase } from './shared-database.ts';
 import { compareTrackedFiles } from './tracked-files.ts';
 
@@ -81,8 +84,9 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   process.env[GATED_CHECKOUT] = root;
   cleanup.defer(() => void delete process.env[GATED_CHECKOUT]);
   await options.beforeInstall?.(trees);
-  const exposure = await separateTrees([trees.base.folder, trees.head.folder], root, cleanup);
-  if (exposure !== undefined) options.onNote?.(exposure);
+  const openSandbox = (own: Tree, other: Tree): TreeSandbox =>
+    cleanup.use(new TreeSandbox({ ...options, checkout: root, tree: own.folder, other: other.folder }));
+  const sandboxes = { base: openSandbox(trees.base, trees.head), head: openSandbox(trees.head, trees.base) };
   const canLackBase = measuresOnlyScenarios(options);
   const isBaseExcused = canLackBase && (await options.excusesBase?.(trees)) === true;
   const { baseFailure: pythonFailure, ...isolation } = await isolate(trees, options, isBaseExcused);
@@ -90,18 +94,24 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   const installs = await needsNodePackages(options, trees);
   const installAndBuild = async (side: 'base' | 'head'): Promise<undefined> => {
     if (installs) await provideDependencies({ tree: trees[side].folder, checkout: root, project, signal, onStep });
-    if (options.prepare === undefined) return;
-    await build(options.prepare, side, trees[side], { ...options, checkout: root });
-    await breakHardLinks(trees[side].folder, signal);
-    await adoptPreparedPython(trees[side]);
+    if (options.prepare !== undefined) {
+      await build(options.prepare, side, trees[side], { ...options, checkout: root });
+      await breakHardLinks(trees[side].folder, signal);
+      await adoptPreparedPython(trees[side]);
+    }
+    await sandboxes[side].endBuild();
   };
   const excuse = (error: unknown): TreeError => {
     if (!(error instanceof TreeError) || !canLackBase) throw error;
     if (isBaseExcused) return error;
+    if (error instanceof HinderedError || error.cause instanceof HinderedError) throw error;
     throw new TreeError(`${error.message}\n${WITHOUT_BASE_ADVICE}`, { cause: error });
   };
   const baseFailure = pythonFailure ?? (await installAndBuild('base').catch(excuse));
   await installAndBuild('head');
+  // Where both builds have left the same server or temporary file, that of HEAD counts.
+  for (const sandbox of [sandboxes.head, sandboxes.base]) await sandbox.publishServers();
+  await coverCheckout([trees.head.folder, trees.base.folder], { ...options, checkout: root }, cleanup);
   return { ...trees, isolation, baseFailure };
 }
 
@@ -134,11 +144,13 @@ async function build(command: string, side: string, { project, commit }: Tree, o
   const { signal, onStep } = options;
   const where = `${side} (${commit.slice(0, 7)})`;
   onStep(`${command}, in ${where}`);
-  const [shell, flag] = process.platform === 'win32' ? ['cmd', '/c'] : ['sh', '-c'];
   const environment = environmentForTree(project, options.checkout);
-  await runInTree(shell, [flag, command], { cwd: project, signal, environment }).catch((error: unknown) => {
-    signal.throwIfAborted();
-    const { message } = error as Error;
-    throw new TreeError(`--prepare failed in ${where}: ${message}${adviseOnOverlays(project, message)}`, { cause: error });
-  });
+  // A build may go on without the server that it has tried to reach.
+  const onObstacle = ({ cause, remedy }: Obstacle): void => options.onNote?.(`--prepare in ${where} ${cause}. ${remedy}`);
+  await runInSandbox('build', ['sh', '-c', command], { cwd: project, signal, environment, onObstacle }).catch(
+    (error: unknown) => {
+      if (!(error instanceof TreeError)) throw error;
+      throw new TreeError(`--prepare failed in ${where}: ${error.message}`, { cause: error });
+    },
+  );
 }

@@ -7,6 +7,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatBytes } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
+import { readInnerPid } from '../../../runtime/process-identity.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { AttachedProfiler, ProfiledProgram } from '../../systems/members/member-profiling.ts';
 import { nameCallbacks } from './callbacks.ts';
@@ -36,7 +37,9 @@ export class MemberAgents {
   readonly #folder: string;
   readonly #clock: Clock;
   #leftOut: string | undefined;
+  /** The agents know only the ids that their processes have in a sandbox. */
   #only: readonly number[] | undefined;
+  readonly #outerPids = new Map<number, number>();
   /** The agents' variables that the member has no value for. */
   #introduced: (readonly [variable: string, value: string])[] = [];
 
@@ -76,7 +79,12 @@ export class MemberAgents {
   }
 
   /** See `MemberProfiling`. */
-  limit(pids: readonly number[]): void {
+  limit(ofMachine: readonly number[]): void {
+    const pids = ofMachine.map((pid) => {
+      const inner = readInnerPid(pid);
+      this.#outerPids.set(inner, pid);
+      return inner;
+    });
     if (pids.join() !== this.#only?.join()) this.#publish('only', pids.join(' '));
     this.#only = pids;
   }
@@ -113,7 +121,7 @@ export class MemberAgents {
             samples: nameCallbacks(withoutMiddleware(profile.samples), context.repository),
             waits: withoutMiddleware(profile.waits),
             runtime: runtime.name,
-            pid: Number.parseInt(name),
+            pid: this.#outerPids.get(Number.parseInt(name)) ?? Number.parseInt(name),
           },
         ];
       } catch (error) {

@@ -1,4 +1,5 @@
-// Repeats a survey that failed with profilers on a system without them, so that a service is not blamed for a profiler.
+// Repeats a survey that failed with profilers on a system without them, so that a service is not blamed for a profiler. A survey
+// that failed at the overlay of the project is repeated on a copy.
 
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import type { SurveyResult } from '../../result/parts/survey.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { toErrorCode } from '../../result/survey-failures.ts';
 import { LaunchError } from '../../systems/running-system.ts';
+import type { Obstacle } from '../../systems/sandbox/obstacles.ts';
 import { blameForDeaths, judgeSurveyPass } from '../pass-failures.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
 import { hasProfilers, type StartedSystem } from '../started-system.ts';
@@ -28,6 +30,7 @@ interface Attempt<Outcome> {
   readonly outcome: PromiseSettledResult<Outcome>;
   readonly deaths: readonly Death[];
   readonly hadProfilers: boolean;
+  readonly obstacle: Obstacle | undefined;
 }
 
 /** Lists the failures that cause a retry. Equal failures of two attempts have equal texts. */
@@ -72,12 +75,17 @@ export async function surveyWithRetry<Outcome extends Surveyed>(
   const first = await attempt(guard, options, survey);
   const causes = listRetryCauses(first);
   if (causes.length === 0 || signal.aborted) return unwrap(first);
-  const isRepeated = first.hadProfilers && !lacksOnlyRoutes(first);
+  const folder = join(options.folder, name);
+  if (first.obstacle?.yieldsToCopy === true) {
+    guard.deaths.splice(guard.deaths.length - first.deaths.length);
+    await discardFolder(folder);
+    return surveyWithRetry(name, { ...options, startedSystem: undefined }, survey);
+  }
+  const isRepeated = first.hadProfilers && first.obstacle === undefined && !lacksOnlyRoutes(first);
   noteMistake(first, isRepeated, options);
   if (!isRepeated) return unwrap(first);
 
   const [cause] = causes;
-  const folder = join(options.folder, name);
   const firstFolder = `${folder}.with-profilers`;
   onNote(`${cause}, so the survey is repeated without profilers`);
   await rename(folder, firstFolder);
@@ -116,7 +124,7 @@ async function attempt<Outcome>(
   const deaths = findDeaths(started?.system.events ?? []);
   guard.deaths.push(...deaths);
   guard.throwIfHidden();
-  return { outcome, deaths, hadProfilers: hasProfilers(started) };
+  return { outcome, deaths, hadProfilers: hasProfilers(started), obstacle: started?.system.obstacle };
 }
 
 /** An error, such as that of `setup`, may only be the consequence of a death, so it names the deaths too. */

@@ -15,6 +15,7 @@ import type { RunCalls } from '../observers/links/run-calls.ts';
 import { type RunScenarioOptions, withRouteTable } from '../run-options.ts';
 import { startSystem } from '../steps/launch.ts';
 import { factsOf } from '../../systems/registry.ts';
+import { withCopyIfNeeded } from '../../systems/sandbox/copy-needs.ts';
 
 export interface PlayedSuite extends SurveyedSuite {
   readonly problems: readonly SuiteProblem[];
@@ -25,11 +26,24 @@ export interface PlayedSuite extends SurveyedSuite {
   readonly durationMs: number;
 }
 
-/** @throws ExpectedError if the system does not start, or the tests cannot be watched */
-export async function playSuite(
-  scenario: ValidScenario,
-  given: RunScenarioOptions & Pick<SuiteSurveyOptions, 'replacedFiles' | 'maxWaitMs'>,
-): Promise<PlayedSuite> {
+type PlayOptions = RunScenarioOptions & Pick<SuiteSurveyOptions, 'replacedFiles' | 'maxWaitMs'>;
+
+/**
+ * Tests that fail at something that an overlay cannot do run once more, on a copy of the project.
+ * @throws ExpectedError if the system does not start, or the tests cannot be watched
+ */
+export function playSuite(scenario: ValidScenario, options: PlayOptions): Promise<PlayedSuite> {
+  return withCopyIfNeeded(
+    () => playOnce(scenario, options),
+    (outcome) => {
+      if (outcome.status === 'rejected' || options.signal.aborted) return false;
+      const { problems, deaths, end } = outcome.value;
+      return end.obstacle?.yieldsToCopy === true && problems.length + deaths.length > 0;
+    },
+  );
+}
+
+async function playOnce(scenario: ValidScenario, given: PlayOptions): Promise<PlayedSuite> {
   const options = withRouteTable(scenario, given);
   const { clock, onStep } = options;
   rememberScenarioSecrets(scenario);

@@ -17,7 +17,8 @@ export interface DecidingSuite extends PlayedSuite {
 /** Resolves with the first run, unless only the second passes. Rejects like `playSuite`. */
 export async function playWithRetry(scenario: ValidScenario, options: RunScenarioOptions): Promise<DecidingSuite> {
   const first = { ...(await playSuite(scenario, { ...options, isSurveyed: true })), folder: scenario.name };
-  const hasFailed = first.problems.some(({ kind }) => kind === 'failed') && !first.end.hasAskedForDocker;
+  const isExplained = first.end.hasAskedForDocker || first.end.obstacle !== undefined;
+  const hasFailed = first.problems.some(({ kind }) => kind === 'failed') && !isExplained;
   if (!hasFailed || first.profiled.length === 0 || options.signal.aborted) return first;
   options.onNote?.('the tests have failed with profilers in the servers, so they run again without them');
   const folder = join(RETRY_FOLDER, scenario.name);

@@ -76,6 +76,7 @@ function adviseOnFailure({ problems, end, profiled }: PlayedSuite, options: RunS
   if (options.signal.aborted || end.hasAskedForDocker || !problems.some(({ kind }) => kind === 'failed')) return [];
   const differences = [
     ...(end.isPrivate ? ['they reach no server outside the run'] : []),
+    'they run in a sandbox, whose private files --app-files copy or shared changes',
     'their requests wait for each other, which fewer workers avoid',
     ...(areProfilesOff(options) || profiled.length > 0 ? [] : ['servers have profilers, unless you set WINDTUNNEL_PROFILES=off']),
   ];

@@ -35,7 +35,7 @@ export function listSuiteProblems(surveyed: SurveyedSuite): SuiteProblem[] {
   return gaps.length === 0 && surveyed.reading.single.length === 0 ? [describeSilence(surveyed)] : gaps;
 }
 
-function describeFailure({ failure, silentMs, hasAskedForDocker }: SuiteEnd): SuiteProblem | undefined {
+function describeFailure({ failure, silentMs, hasAskedForDocker, obstacle }: SuiteEnd): SuiteProblem | undefined {
   if (silentMs !== undefined)
     return {
       kind: 'hung',
@@ -43,6 +43,12 @@ function describeFailure({ failure, silentMs, hasAskedForDocker }: SuiteEnd): Su
       remedy: 'If it watches files or serves a report, set CI=true. If it needs more time, raise --tests-timeout.',
     };
   if (failure === undefined) return undefined;
+  if (!hasAskedForDocker && obstacle !== undefined)
+    return {
+      kind: 'failed',
+      reason: `the test command ended with ${failure}, and a program ${obstacle.cause}`,
+      remedy: `${obstacle.remedy}.`,
+    };
   if (!hasAskedForDocker) return { kind: 'failed', reason: `the test command ended with ${failure}` };
   return {
     kind: 'failed',

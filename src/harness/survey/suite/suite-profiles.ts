@@ -47,7 +47,8 @@ export class SuiteProfiles {
       const recordings = (await this.#profiler?.stop(this.#signal)) ?? [];
       this.#recordings.push(...recordings);
       for (const { service, processes } of recordings) if (processes.length > 0) this.services.add(service);
-      for (const note of describeMissing(recordings)) this.notes.add(note);
+      // An interruption stops the servers before they can write their profiles.
+      if (!this.#signal.aborted) for (const note of describeMissing(recordings)) this.notes.add(note);
     }));
   }
 

@@ -7,7 +7,7 @@ import type { Clock } from '../../../runtime/clock.ts';
 import { windtunnelProgram } from '../../../runtime/package-files.ts';
 import { describeEnd, type Program, type ProgramEnd, startProgram } from '../../../runtime/program.ts';
 import { LaunchError } from '../running-system.ts';
-import { type Family, killFamily, stopFamily } from './process-family.ts';
+import { childrenOf, type Family, killFamily, signal as sendSignal, stopFamily } from './process-family.ts';
 import { isStopped, type PausedProcess, pauseProcess } from './process-pause.ts';
 import type { UsageStream } from './seen-member.ts';
 
@@ -51,6 +51,10 @@ export interface ChildCommand {
    * child. Default: signals reach only the child.
    */
   readonly mark?: string | undefined;
+  /** With `mark`, the descendants that outlive the child. 'daemons' are those that have left its process group. Default: none. */
+  readonly survivors?: 'all' | 'daemons' | undefined;
+  /** Whether the child is a shell that only waits for the real program, which must get the signals to stop. */
+  readonly isWrapped?: boolean;
 }
 
 export class ChildHandle implements ProcessHandle {
@@ -59,11 +63,14 @@ export class ChildHandle implements ProcessHandle {
   readonly #stop: Program['stop'];
   readonly #clock: Clock;
   readonly #mark: string | undefined;
+  readonly #isWrapped: boolean;
   #isGone = false;
   #isStopping = false;
 
   /** If the process cannot be started, `ended` resolves at once. */
-  constructor({ program, args, environment = process.env, folder, user, mark }: ChildCommand, clock: Clock) {
+  constructor(command: ChildCommand, clock: Clock) {
+    const { program, args, environment = process.env, folder, user, mark, survivors, isWrapped = false } = command;
+    this.#isWrapped = isWrapped;
     this.#clock = clock;
     this.#mark = mark;
     const { child, ended, stop } = startProgram([program, ...args], {
@@ -79,7 +86,8 @@ export class ChildHandle implements ProcessHandle {
     this.#stop = stop;
     // Descendants must not outlive the child. Surviving descendants would also keep the child's stdout and stderr open.
     child.once('exit', () => {
-      if (mark !== undefined && !this.#isStopping) killFamily({ root: child.pid, mark });
+      if (mark === undefined || this.#isStopping || survivors === 'all') return;
+      killFamily({ root: child.pid, mark: survivors === 'daemons' ? undefined : mark });
     });
     this.ended = ended.finally(() => {
       this.#isGone = true;
@@ -109,8 +117,11 @@ export class ChildHandle implements ProcessHandle {
   }
 
   kill(signal: StopSignal | 'SIGKILL'): void {
-    if (signal === 'SIGKILL' && this.#mark !== undefined && this.pid !== undefined) killFamily(this.#family(this.pid));
-    else this.#child.kill(signal);
+    const { pid } = this;
+    if (signal === 'SIGKILL' && this.#mark !== undefined && pid !== undefined) return killFamily(this.#family(pid));
+    const [wrapped] = this.#isWrapped && pid !== undefined ? childrenOf(pid) : [];
+    if (wrapped === undefined) this.#child.kill(signal);
+    else sendSignal(wrapped, signal);
   }
 
   /**

@@ -4,7 +4,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { attempt } from '../../../runtime/attempt.ts';
-import { realPath } from '../../../runtime/real-path.ts';
 import { findProgram, widened } from '../members/find-program.ts';
 import type { SystemUser } from '../members/system-user.ts';
 
@@ -60,13 +59,6 @@ export function inNamespaces(needs: readonly Need[], args: readonly string[]): [
 export function unshareMounts(): [string, ...string[]] {
   // The user stays the same, because programs such as PostgreSQL refuse to run as root.
   return [tool('unshare'), ...(isRoot() ? [] : ['--user', '--map-current-user', '--keep-caps']), '--mount'];
-}
-
-/** Returns the arguments that start a program in a folder of the mount namespace of `pid`. @param more options of `nsenter` */
-export function enterMounts(pid: number, folder: string, more: readonly string[] = []): string[] {
-  const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
-  // nsenter opens the folder before it enters, so the plain path, or an absolute link in it, would lead to the original.
-  return [tool('nsenter'), `--target=${pid}`, ...user, '--mount', ...more, `--wd=/proc/${pid}/root${realPath(folder)}`, '--'];
 }
 
 /** Whether the run uses paths in /dev/shm. A new /dev/shm would then hide the user's files, or lose the results. */

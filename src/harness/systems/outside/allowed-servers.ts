@@ -13,7 +13,7 @@ export const ALLOW_OUTSIDE = 'WINDTUNNEL_ALLOW_OUTSIDE';
 export interface AllowedServer {
   readonly host?: string;
   readonly port?: number;
-  /** The path of a Unix socket. */
+  /** The path of a Unix socket, or of a file or folder whose writes last. */
   readonly path?: string;
 }
 
@@ -48,7 +48,7 @@ function parseServer(entry: string): AllowedServer {
   const isBadHost = host !== undefined && /^[\d.]+$|:/.test(host) && isIP(host) === 0;
   if (parts === undefined || isBadHost || (port !== undefined && (port < 1 || port > 65_535)))
     throw new UsageError(
-      `--allow-outside and ${ALLOW_OUTSIDE} take HOST, HOST:PORT, '*:PORT', the absolute path of a Unix socket, or 'all', not '${shownUrl(entry)}'`,
+      `--allow-outside and ${ALLOW_OUTSIDE} take HOST, HOST:PORT, '*:PORT', the absolute path of a Unix socket or folder, or 'all', not '${shownUrl(entry)}'`,
     );
   return { ...(host !== undefined && { host }), ...(port !== undefined && { port }) };
 }

@@ -3,14 +3,16 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { discardFolder } from '../../../runtime/clean-up.ts';
-import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
 
 const MESSAGE = 'Windtunnel gives the tests no access to Docker, because it starts the compose file itself';
 
-/** Resolves with the variables that lead Docker's and Podman's clients to the stand-in. */
-export async function refuseEngine(onRequest: () => void, cleanup: AsyncDisposableStack): Promise<NodeJS.ProcessEnv> {
-  const path = join(cleanup.adopt(makeTemporaryFolder('engine'), discardFolder), 's');
+/** Resolves with the variables that lead Docker's and Podman's clients to the stand-in. @param folder gets its socket */
+export async function refuseEngine(
+  folder: string,
+  onRequest: () => void,
+  cleanup: AsyncDisposableStack,
+): Promise<NodeJS.ProcessEnv> {
+  const path = join(folder, 's');
   const server = createServer((_, response) => {
     onRequest();
     response

@@ -1,6 +1,7 @@
 // The part of a running system that runs the project's own tests against it.
 
 import type { SuiteTraffic } from '../../links/suite/suite-traffic.ts';
+import type { Obstacle } from '../sandbox/obstacles.ts';
 
 export interface SuiteOrder {
   readonly traffic: SuiteTraffic;
@@ -27,6 +28,8 @@ export interface SuiteEnd {
   readonly lastLines: readonly string[];
   readonly missed: readonly MissedTraffic[];
   readonly hasAskedForDocker: boolean;
+  /** See `RunningSystem`. */
+  readonly obstacle?: Obstacle | undefined;
   readonly isPrivate: boolean;
   /** The statements of processes that serve no requests. */
   readonly otherStatements: number;

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { Project } from '../../../benchmarks/micro/testing/project.ts';
+import { TreeSandbox } from '../../../systems/sandbox/tree-sandbox.ts';
 import { runCommand } from './run-command.ts';
 
 const TESTDATA = resolve(import.meta.dirname, '../../../benchmarks/formats/testdata');
@@ -9,6 +10,7 @@ const TESTDATA = resolve(import.meta.dirname, '../../../benchmarks/formats/testd
 test('a benchmark that JMH left out of its result after a failure fails the command', async () => {
   using project = new Project();
   const { folder } = project;
+  await using _sandbox = new TreeSandbox({ folder, tree: folder, checkout: folder, clock: systemClock });
   const run = (printed: string) =>
     runCommand(`cat '${TESTDATA}/${printed}'; cp '${TESTDATA}/jmh.json' {output}`, {
       tree: { folder, project: folder },

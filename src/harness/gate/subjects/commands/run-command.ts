@@ -3,12 +3,12 @@
 import { realpathSync } from 'node:fs';
 import { mkdtemp, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { attempt } from '../../../../runtime/attempt.ts';
+import { known } from '../../../../runtime/assert.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
-import { describeEnd, startProgram } from '../../../../runtime/program.ts';
+import { describeEnd } from '../../../../runtime/program.ts';
 import { readSavedText } from '../../../../runtime/saved-text.ts';
-import { commandInTree, environmentForTree } from '../../../../runtime/tree-path.ts';
+import { environmentForTree } from '../../../../runtime/tree-path.ts';
 import { discardFolder } from '../../../../runtime/clean-up.ts';
 import {
   type Figures,
@@ -19,18 +19,14 @@ import {
 } from '../../../benchmarks/formats/figures.ts';
 import { ResultError } from '../../../result/storage/error.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
+import { explainObstacles } from '../../../systems/sandbox/obstacles.ts';
+import { findTreeSandbox } from '../../../systems/sandbox/tree-sandbox.ts';
 import type { Tree } from '../../trees/trees.ts';
 
 /** Placeholder for the file that a command writes its figures to. */
 const OUTPUT = '{output}';
 const OUTPUT_TAIL_LENGTH = 2_000;
 const NOT_FOUND = 127;
-
-/**
- * Shell script that runs "$1" and watches the pipe on descriptor 3. When the gate exits for any reason, the pipe closes and the
- * watcher kills the process group.
- */
-const WATCHED = '{ read -r _ <&3; kill -KILL 0; } >/dev/null 2>&1 & exec sh -c "$1" 3<&-';
 
 export interface CommandOptions {
   readonly tree: Pick<Tree, 'folder' | 'project'>;
@@ -102,42 +98,38 @@ async function written(path: string): Promise<string> {
 /** Runs a shell command and resolves with its standard output. Kills its whole process group at the end. */
 async function execute(line: string, env: NodeJS.ProcessEnv, { tree, limitMs, clock, signal }: CommandOptions): Promise<string> {
   signal.throwIfAborted();
-  const program = startProgram(commandInTree(tree.project, ['sh', '-c', WATCHED, 'sh', line]), {
-    cwd: tree.project,
-    env,
-    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
-    detached: true,
+  const sandbox = known(findTreeSandbox(tree.folder), 'each tree has a sandbox');
+  const { handle, obstacles } = await sandbox.start('benchmark', ['sh', '-c', line], {
+    folder: tree.project,
+    environment: env,
+    signal,
   });
-  const { child } = program;
   const chunks: Buffer[] = [];
   let bytes = 0;
+  let stderr = Buffer.alloc(0);
   let problem: string | undefined;
-  const kill = () => void attempt(() => child.pid !== undefined && process.kill(-child.pid, 'SIGKILL'));
-  const stop = (why: string) => {
+  const stop = (why: string): void => {
+    if (problem === undefined) handle.kill('SIGKILL');
     problem ??= why;
-    kill();
-    // Close the pipes, because a process that left the process group survives the kill and may keep them open.
-    for (const stream of child.stdio) stream?.destroy();
   };
-  child.stdout?.on('data', (chunk: Buffer) => {
+  handle.stdout.on('data', (chunk: Buffer) => {
     bytes += chunk.length;
     if (bytes > MAX_OUTPUT_BYTES) stop(`printed more than ${MAX_OUTPUT_BYTES / 2 ** 20} MiB`);
     else chunks.push(chunk);
   });
-  child.once('exit', kill);
-  const onAbort = () => stop('was interrupted');
-  signal.addEventListener('abort', onAbort, { once: true });
+  handle.stderr.on('data', (chunk: Buffer) => (stderr = Buffer.concat([stderr, chunk]).subarray(-OUTPUT_TAIL_LENGTH)));
   const cancel = clock.schedule(limitMs, () => stop(`did not end within ${formatDuration(limitMs)}, which --budget sets`));
-  const end = await program.ended;
+  const end = await handle.ended.finally(cancel);
   if (end.startError !== undefined) problem ??= `could not be started (${end.startError.message})`;
-  cancel();
-  signal.removeEventListener('abort', onAbort);
   signal.throwIfAborted();
   const printed = Buffer.concat(chunks).toString();
   if (problem === undefined && end.code === 0) return printed;
-  const outputTail = `${printed.slice(-OUTPUT_TAIL_LENGTH).trim()}\n${program.stderrTail()}`.trim().slice(-OUTPUT_TAIL_LENGTH);
+  const outputTail = `${printed.slice(-OUTPUT_TAIL_LENGTH).trim()}\n${stderr.toString().trim()}`
+    .trim()
+    .slice(-OUTPUT_TAIL_LENGTH);
   const advice =
     end.code === NOT_FOUND ? ' (it runs in a fresh checkout, without ignored files: use the PATH, or --prepare)' : '';
   const how = problem ?? `ended with ${describeEnd(end)}${advice}`;
-  throw new ExperimentError(`the command ${how}${outputTail && `: ${outputTail}`}`);
+  const explanation = explainObstacles('The command', await obstacles);
+  throw new ExperimentError(`the command ${how}${outputTail && `: ${outputTail}`}${explanation && `\n${explanation}`}`);
 }

@@ -9,6 +9,7 @@ import { pythonFolder } from '../../../../runtime/tree-path.ts';
 import type { Gate } from '../../../result/documents/gate.ts';
 import { readOptionalFile } from '../manifests.ts';
 import type { MeasuredPrograms } from '../measured-programs.ts';
+import { HinderedError } from '../run-in-sandbox.ts';
 import { TreeError } from '../run-in-tree.ts';
 import type { TrackedFiles } from '../tracked-files.ts';
 import { planManifests } from './changed-manifests.ts';
@@ -53,7 +54,8 @@ export async function providePackages(options: PackageOptions): Promise<PackageR
       if (!(error instanceof TreeError)) throw error;
       const { cause, message } = error;
       const output = cause instanceof ProgramError ? `${cause.stdout}\n${cause.stderr}`.trim() : '';
-      problems[side] = `the install for ${side.toUpperCase()} failed: ${summariseInstallerError(output || message)}`;
+      const hint = error instanceof HinderedError ? `. ${error.explanation.replaceAll('\n', ' ').slice(0, -1)}` : '';
+      problems[side] = `the install for ${side.toUpperCase()} failed: ${summariseInstallerError(output || message)}${hint}`;
       return new Map<string, string>();
     });
   };

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
 import { environmentForTree, findSitePackages, pythonFolder } from '../../../../runtime/tree-path.ts';
 import { findProgram } from '../../../systems/members/find-program.ts';
-import { runInTree, TreeError } from '../run-in-tree.ts';
+import { runInSandbox } from '../run-in-sandbox.ts';
+import { TreeError } from '../run-in-tree.ts';
 import { readStart } from './expand-command.ts';
 import { normaliseName } from './python-manifests.ts';
 
@@ -91,12 +92,12 @@ export class PythonEnvironment {
       // Poetry ignores VIRTUAL_ENV while conda's base environment is active.
       CONDA_DEFAULT_ENV: undefined,
     };
-    return runInTree(program, args, { cwd, signal: this.#signal, environment });
+    return runInSandbox('install', [program, ...args], { cwd, tree: this.#tree, signal: this.#signal, environment });
   }
 
   /** Runs in the user's folder, where pyenv and similar tools choose the version. */
   #askActive(...args: string[]): Promise<string> {
-    return runInTree(this.#active, args, { cwd: process.cwd(), signal: this.#signal });
+    return runInSandbox('install', [this.#active, ...args], { cwd: process.cwd(), tree: this.#tree, signal: this.#signal });
   }
 }
 

@@ -10,7 +10,7 @@ import { definition } from '../../services/options.ts';
 import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
 import { noteExposure } from './app/exposure.ts';
 import { WHY_NO_QUERIES } from './app/missing-servers.ts';
-import { hasPrivateNetwork } from './app/namespace.ts';
+import { hasPrivateNetwork } from './app/app-seal.ts';
 import { MissingError } from './compose-program.ts';
 import type { LaunchedCompose } from './launched-compose.ts';
 import type { ComposeModel } from './model.ts';

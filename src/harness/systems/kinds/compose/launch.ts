@@ -21,11 +21,10 @@ import { INTERRUPTED_LAUNCH, launchOnFreePorts, startedOrStopped } from '../../m
 import { isPortTaken, LaunchError } from '../../running-system.ts';
 import { definition } from '../../services/options.ts';
 import { GUESSED_FRONT } from '../../system-kind.ts';
-import { AppFiles, ExposedWriteError, withCopyIfNeeded } from './app/app-files.ts';
-import { checkAppSeal } from './app/app-seal.ts';
+import { AppSandbox, ExposedWriteError, launchOnCopyIfNeeded } from './app/app-sandbox.ts';
+import { checkAppSeal, hasPrivateNetwork } from './app/app-seal.ts';
 import { noteExposure } from './app/exposure.ts';
-import { hasPrivateNetwork } from './app/namespace.ts';
-import { APP, findMainCommand } from './app/options.ts';
+import { APP } from './app/options.ts';
 import { planApp } from './app/plan.ts';
 import { arrange } from './arrangement.ts';
 import { buildOrder } from './build-order.ts';
@@ -98,7 +97,7 @@ export async function launchComposeFile(options: ComposeFileOptions): Promise<La
     launchOnFreePorts(most + ofApp + 2 * moved.size, random, async (ports) => {
       const common = { ...options, onNote, engine, name, random, outline, network, sealPlan, whyNoLinks, haveLinksFailed };
       const usable = ports.filter((port) => !moved.has(port));
-      const attempt = await withCopyIfNeeded(system.app && findMainCommand(system.app), () =>
+      const attempt = await launchOnCopyIfNeeded(() =>
         launchOn([...usable], { ...common, movesPorts, read: structuredClone(read) }),
       );
       launched = attempt;
@@ -170,7 +169,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
   const images = new BuiltImages(project, shared !== undefined);
   const guard = new Guard();
   const created: Created[] = [];
-  let appFiles: AppFiles | undefined;
+  let appSandbox: AppSandbox | undefined;
   const standIns = createCleanup();
   let linkImage: Promise<unknown> = Promise.resolve();
   let removal: Promise<void> | undefined;
@@ -178,7 +177,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
     for (const { container } of created) container.leave();
     return (removal ??= linkImage
       .then(() => removeMadeFor(engine, name, copies))
-      .then(() => appFiles?.[Symbol.asyncDispose]())
+      .then(() => appSandbox?.[Symbol.asyncDispose]())
       .then(() => images.remove())
       .then(() => standIns.disposeAsync())
       .then(() => guard.close()));
@@ -231,7 +230,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         },
         receiver: attempt.tracing?.receiver,
       });
-    appFiles = app && (await AppFiles.open(app, attempt));
+    appSandbox = app && (await AppSandbox.open(app, attempt));
     if (attempt.outsideGuard !== undefined) await blockMountedSockets(model, attempt.outsideGuard, standIns);
     const seal = new Seal(attempt.sealPlan, engine, name, clock);
     await seal.apply(model, outline, [...(linkNetworks?.keys() ?? [])], observed?.targets);
@@ -246,7 +245,7 @@ async function launchOn(freePorts: number[], attempt: Attempt): Promise<Launched
         project,
         front,
         app,
-        appFiles,
+        appSandbox,
         remove,
         observed,
         linkNetworks,

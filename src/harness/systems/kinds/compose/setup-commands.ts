@@ -17,6 +17,9 @@ export interface CommandEnd {
   readonly output: string;
 }
 
+/** A 'seed' command adds data to a running system. */
+export type CommandKind = 'setup' | 'seed';
+
 /** The member in which a service's commands run. */
 export interface SetupMember {
   /** Whether the member accepts connections, but does not count as ready. */
@@ -26,7 +29,7 @@ export interface SetupMember {
    * @param signal stops the command and all its processes
    * @throws LaunchError if the member does not run
    */
-  execute(args: readonly string[], signal: AbortSignal): Promise<CommandEnd>;
+  execute(args: readonly string[], signal: AbortSignal, kind: CommandKind): Promise<CommandEnd>;
 }
 
 export interface SetupSurroundings {
@@ -86,8 +89,9 @@ export async function runSetupCommands(commands: readonly SetupCommand[], surrou
 export async function runCommand(
   { service, command }: SetupCommand,
   { memberOf, clock, signal }: Pick<SetupSurroundings, 'memberOf' | 'clock' | 'signal'>,
-  noun = 'the set-up command',
+  kind: CommandKind = 'setup',
 ): Promise<void> {
+  const noun = kind === 'setup' ? 'the set-up command' : 'the command';
   const subject = hideSecrets(`${noun} '${command}' in ${service}`);
   // Plain words run without a shell, which some images lack.
   const isPlain = /^[\w./-]+( [\w./:=@,+-]+)*$/.test(command) && !/^(\.|source|exec|exit|cd) /.test(command);
@@ -104,7 +108,7 @@ export async function runCommand(
     ),
   );
   const { exitCode, output } = await member
-    .execute(isPlain ? command.split(' ') : ['sh', '-c', command], stopping)
+    .execute(isPlain ? command.split(' ') : ['sh', '-c', command], stopping, kind)
     .finally(cancel);
   // A command that is stopped may well exit with 0.
   stopping.throwIfAborted();

@@ -3,18 +3,18 @@
 import type { LinkNetwork } from '../../docker/links/link-container.ts';
 import type { LocalSystemOptions } from '../../members/launched-system.ts';
 import type { LaunchContext, PacketFaults } from '../../system-kind.ts';
-import type { AppFiles } from './app/app-files.ts';
+import type { AppSandbox } from './app/app-sandbox.ts';
 import type { AppPlan } from './app/plan.ts';
 import type { ObservedServices } from './observed-services.ts';
 import type { SetupCommand } from './options.ts';
 import type { ComposeProject } from './project.ts';
 
 export interface ComposeSystemOptions
-  extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling' | 'outsideGuard'> {
+  extends Omit<LocalSystemOptions, 'links'>, Pick<LaunchContext, 'tracing' | 'profiling' | 'outsideGuard' | 'signal'> {
   /** Present if an application runs on this machine. */
   readonly app?: AppPlan | undefined;
   /** Present with `app`. */
-  readonly appFiles?: AppFiles | undefined;
+  readonly appSandbox?: AppSandbox | undefined;
   /** A name that no other launch has. The Compose project has it too. */
   readonly name: string;
   /** Undefined without a compose file. */

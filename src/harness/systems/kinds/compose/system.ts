@@ -11,6 +11,7 @@ import { mergeReports } from '../../../links/recorder/tap/call-source.ts';
 import { tracingEnvironment } from '../../members/tracing-environment.ts';
 import type { DisconnectControl } from '../../parts.ts';
 import { memberAt } from '../../running-system.ts';
+import type { Obstacle } from '../../sandbox/obstacles.ts';
 import type { Member } from '../../services/options.ts';
 import { MAIN_PORT, ServiceSystem } from '../../services/service-system.ts';
 import { AppMember, markCommands } from './app/app-member.ts';
@@ -106,6 +107,10 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     return this.#appNetwork?.listener?.port;
   }
 
+  get obstacle(): Obstacle | undefined {
+    return this.#options.appSandbox?.obstacle;
+  }
+
   override get extent(): SystemExtent {
     const { name: owner, project, app, relays = [] } = this.#options;
     const members = new Map([...[...this.#containers].map(([member, name]) => [name, member] as const), ...relays]);
@@ -124,9 +129,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
 
   /** Resolves when all members are ready, and all jobs and set-up commands have succeeded. @throws LaunchError */
   override async start(): Promise<void> {
-    const { app, appFiles: files, setup = [] } = this.#options;
+    const { app, appSandbox, setup = [] } = this.#options;
+    const sandbox = appSandbox?.sandbox;
     this.#appNetwork =
-      app && files && new AppNetwork({ ...this.#options, plan: app, files, observation: this.observation, report: this.report });
+      app &&
+      sandbox &&
+      new AppNetwork({ ...this.#options, plan: app, sandbox, observation: this.observation, report: this.report });
     await (this.#networkStart = this.#startSwitch().then(() => this.#startLinks()));
     this.#stopping.signal.throwIfAborted();
     const started = Promise.all([this.#up(), super.start(), ...this.#jobs.map((job) => job.start())]);
@@ -153,9 +161,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   override async stop(): Promise<void> {
     this.#stopping.abort(new Error('the start was cancelled, because the system is being stopped'));
     this.#options.project?.cancel();
-    // Set-up commands and interrupted jobs get their grace period while their servers still run.
-    const jobs = this.#options.signal?.aborted === true ? this.#jobs : [];
-    await Promise.allSettled([this.#settingUp, ...jobs.map((job) => job.stop())]);
+    // Set-up commands, and after an interruption the jobs and the application, get their grace period while their servers still run.
+    const isInterrupted = this.#options.signal?.aborted === true;
+    const jobs = isInterrupted ? this.#jobs : [];
+    const app = this.servers.get(APP);
+    const appEnd = isInterrupted && app instanceof AppMember ? app.interrupt() : undefined;
+    await Promise.allSettled([this.#settingUp, appEnd, ...jobs.map((job) => job.stop())]);
     await this.#endOutsideNotes?.then((end) => end()).catch(() => {});
     await this.#options.outsideGuard?.release();
     await this.closeClients();
@@ -222,7 +233,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
       service: definition,
       plan,
       network: known(this.#appNetwork, 'the network starts first'),
-      files: known(this.#options.appFiles, 'an application has files'),
+      appSandbox: known(this.#options.appSandbox, 'an application has a sandbox'),
       mark: `${name}/${APP}`,
       guard: this.guard,
       environment: tracing === undefined ? {} : tracingEnvironment(APP, tracing.receiver),
@@ -261,13 +272,13 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const { AppTests } = await import('./app/app-tests.ts');
     this.#stopping.signal.throwIfAborted();
     const network = known(this.#appNetwork, 'the network starts first');
-    const files = known(this.#options.appFiles, 'an application has files');
+    const appSandbox = known(this.#options.appSandbox, 'an application has a sandbox');
     this.tests = new AppTests({
       plan,
       tests: plan.tests,
       member,
       network,
-      files,
+      appSandbox,
       profiling: this.#options.profiling,
       clock: this.clock,
     });
@@ -326,7 +337,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
   readonly runCommand = (command: SetupCommand, interruption: AbortSignal): Promise<void> => {
     const member = this.#created.find(({ outline }) => outline.name === command.service)?.name ?? command.service;
     const signal = AbortSignal.any([interruption, this.#stopping.signal]);
-    return runCommand(command, { memberOf: () => this.servers.get(member), clock: this.clock, signal }, 'the command');
+    return runCommand(command, { memberOf: () => this.servers.get(member), clock: this.clock, signal }, 'seed');
   };
 
   async #startLinks(): Promise<void> {

@@ -1,24 +1,23 @@
 // The member of a compose project that is a process on this machine.
 
-import { onAbort } from '../../../../../runtime/abort.ts';
 import { poll } from '../../../../../runtime/wait.ts';
 import { environmentForTree, GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
 import { FIRST_EPHEMERAL_PORT } from '../../../docker/links/listeners.ts';
 import type { Guard } from '../../../members/guard.ts';
-import { spawnGuarded } from '../../../members/guarded-program.ts';
 import type { MemberProfiling } from '../../../members/member-profiling.ts';
 import { LastLines, readLines } from '../../../members/output-lines.ts';
-import { MARK } from '../../../members/process-family.ts';
 import type { ChildHandle, ProcessEnd, ProcessHandle } from '../../../members/process-handle.ts';
 import { inheritedEnvironment } from '../../../members/tracing-environment.ts';
 import { type Happening, LaunchError } from '../../../running-system.ts';
+import { explainObstacles } from '../../../sandbox/obstacles.ts';
+import type { ProgramKind } from '../../../sandbox/policy.ts';
 import type { CheckedPort } from '../../../services/accept-queue.ts';
 import type { CommonDefinition, Member } from '../../../services/options.ts';
 import { ServiceMember, type ServiceMemberOptions } from '../../../services/service-member.ts';
 import { isSidePort, mainFirst } from '../ports.ts';
-import type { CommandEnd, SetupMember } from '../setup-commands.ts';
-import type { AppFiles, ExposedWriteError } from './app-files.ts';
+import type { CommandEnd, CommandKind, SetupMember } from '../setup-commands.ts';
 import type { AppNetwork } from './app-network.ts';
+import type { AppSandbox, ExposedWriteError } from './app-sandbox.ts';
 import { PORT_OPTION, refuseContainerCallers, SHARED_NETWORK } from './app-seal.ts';
 import { adviseOnMissingServer, findFailedConnection } from './missing-servers.ts';
 import { APP } from './options.ts';
@@ -27,7 +26,7 @@ import type { AppPlan } from './plan.ts';
 export interface AppMemberOptions extends ServiceMemberOptions<Member, CommonDefinition> {
   readonly plan: AppPlan;
   readonly network: AppNetwork;
-  readonly files: AppFiles;
+  readonly appSandbox: AppSandbox;
   /** Value of `MARK`, which no other run has. */
   readonly mark: string;
   readonly guard: Guard;
@@ -65,6 +64,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   /** The application's other ports, while it does not listen on the wanted one. */
   #otherPorts: readonly number[] | undefined;
   #hasNotedMissingServer = false;
+  #hasNotedObstacle = false;
 
   constructor(options: AppMemberOptions) {
     super(options);
@@ -76,11 +76,8 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     return Promise.resolve(false);
   }
 
-  async execute(args: readonly string[], signal: AbortSignal): Promise<CommandEnd> {
-    // When a program exits, all processes with its mark are killed, and the application may be running.
-    const handle = (this.#setup = await this.#run(args, markCommands(this.#options.mark)));
-    if (signal.aborted) void handle.stop();
-    void handle.ended.then(onAbort(signal, () => void handle.stop()));
+  async execute(args: readonly string[], signal: AbortSignal, kind: CommandKind): Promise<CommandEnd> {
+    const handle = (this.#setup = await this.#run(kind, args, signal));
     const tail = new LastLines();
     const keep = (line: string): void => {
       tail.add(line);
@@ -88,13 +85,12 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
     };
     const [{ code }] = await Promise.all([handle.ended, readLines(handle.stdout, keep), readLines(handle.stderr, keep)]);
     this.refuseExposedWrite();
-    return { exitCode: code ?? 1, output: `${tail.text}\n${this.#adviseOnNetwork(tail.text).trim()}` };
+    return { exitCode: code ?? 1, output: `${tail.text}\n${this.#advise(tail.text).trim()}` };
   }
 
   /** Starts a test command, whose servers get this member's profilers. An undefined variable is removed. */
-  async startTests(command: string, variables: NodeJS.ProcessEnv): Promise<ChildHandle> {
-    const { mark, profiling } = this.#options;
-    this.#tests = await this.#run(['/bin/sh', '-c', command], markCommands(mark), profiling, variables);
+  async startTests(command: string, variables: NodeJS.ProcessEnv, signal: AbortSignal): Promise<ChildHandle> {
+    this.#tests = await this.#run('tests', ['/bin/sh', '-c', command], signal, variables);
     return this.#tests;
   }
 
@@ -103,13 +99,14 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected override log(line: string): void {
-    this.#options.files.hear(line);
+    this.#options.appSandbox.sandbox.hear(line);
     super.log(line);
   }
 
   /** An application that connects only for a request, or that keeps retrying, has no failed start to explain. */
   protected override hear(line: string): void {
     super.hear(line);
+    this.#noteObstacle();
     const { plan, onLastingNote } = this.#options;
     if (!plan.isAlone || this.#hasNotedMissingServer) return;
     const failure = findFailedConnection(line);
@@ -121,6 +118,12 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   protected override emit(what: Happening, wallMs?: number): void {
     const how = this.#exposedWrite?.message;
     super.emit(what.type === 'exited' && how !== undefined ? { ...what, how, isOurs: true } : what, wallMs);
+  }
+
+  /** Stops all programs of the application, as `ChildHandle.stop` does. */
+  async interrupt(): Promise<void> {
+    this.expectEnd();
+    await Promise.all([...this.#running].map((handle) => handle.stop()));
   }
 
   override kill(): Promise<string> {
@@ -140,10 +143,10 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected spawn(): Promise<ProcessHandle> {
-    const { plan, mark, profiling } = this.#options;
+    const { plan } = this.#options;
     // A shell would not pass the stop signal on, so a single command replaces it.
     const isSingle = !/[;&|()\n]|^\s*(exec|exit|\.) /.test(plan.command);
-    return this.#run(['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command], mark, profiling);
+    return this.#run('application', ['/bin/sh', '-c', isSingle ? `exec env ${plan.command}` : plan.command]);
   }
 
   protected override async serves(signal: AbortSignal): Promise<void> {
@@ -172,10 +175,20 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   protected advice(outputTail: string, end: ProcessEnd | undefined): string {
-    return end?.code === 0 ? ' Its command must start a server, and stay in the foreground.' : this.#adviseOnNetwork(outputTail);
+    return end?.code === 0 ? ' Its command must start a server, and stay in the foreground.' : this.#advise(outputTail);
   }
 
-  #adviseOnNetwork(output: string): string {
+  #noteObstacle(): void {
+    const { appSandbox, onLastingNote } = this.#options;
+    const obstacle = this.#hasNotedObstacle ? undefined : appSandbox.obstacle;
+    if (obstacle === undefined || obstacle.yieldsToCopy === true) return;
+    this.#hasNotedObstacle = true;
+    onLastingNote(`${APP} ${obstacle.cause}. ${obstacle.remedy}`);
+  }
+
+  #advise(output: string): string {
+    const { obstacle } = this.#options.appSandbox;
+    if (obstacle !== undefined) return ` ${explainObstacles('The program', [obstacle])}`;
     const { isAlone, isPrivate } = this.#options.plan;
     if (isAlone) return findFailedConnection(output) === undefined ? '' : ` ${adviseOnMissingServer(isPrivate)}.`;
     if (!isPrivate || !NETWORK_ERROR.test(output)) return '';
@@ -211,7 +224,7 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
 
   /** Kills the application and its commands at the first sign of a write to the user's files. */
   #stopAtExposedWrite(): void {
-    this.#exposedWrite ??= this.#options.files.findExposedWrite([...this.#running].flatMap(({ family }) => family ?? []));
+    this.#exposedWrite ??= this.#options.appSandbox.findExposedWrite([...this.#running].flatMap(({ family }) => family ?? []));
     if (this.#exposedWrite !== undefined) for (const handle of this.#running) handle.kill('SIGKILL');
   }
 
@@ -238,32 +251,34 @@ export class AppMember extends ServiceMember<Member, CommonDefinition> implement
   }
 
   async #run(
+    kind: ProgramKind,
     args: readonly string[],
-    mark: string,
-    profiling?: MemberProfiling,
+    signal?: AbortSignal,
     variables: NodeJS.ProcessEnv = {},
   ): Promise<ChildHandle> {
-    const { plan, network, files, guard } = this.#options;
+    const { plan, appSandbox, guard, mark } = this.#options;
+    const profiling = kind === 'application' || kind === 'tests' ? this.#options.profiling : undefined;
     const checkout = process.env[GATED_CHECKOUT];
-    const environment: NodeJS.ProcessEnv = {
-      ...inheritedEnvironment(process.env, this.#options.environment),
-      ...environmentForTree(plan.folder, checkout, plan.folder),
-      ...(plan.outline.ports[0] !== undefined && { PORT: String(plan.outline.ports[0]) }),
-      ...files.variables,
-      ...this.variables(),
-      ...variables,
-      [MARK]: mark,
-    };
-    for (const [name, value] of Object.entries(environment)) environment[name] = value && files.rewrite(value);
-    Object.assign(environment, profiling?.attach(this.id, { variables: environment }).variables);
     // With an absolute path into the user's checkout, both sides of a gate would run the same code.
     const own = this.noted(args).map((arg) =>
       arg.replaceAll(/(?<=^|[\s=])\/[^\s'";&|)]+|(?<=['"])\/[^'"]+/g, (path) => pathForTree(plan.folder, checkout, path) ?? path),
     );
     this.log(`$ ${own.join(' ')}`);
-    const folder = files.rewrite(plan.folder);
-    const command = [...network.enter(folder), ...own.map((arg) => files.rewrite(arg))];
-    const handle = await spawnGuarded(command, { environment, folder, mark }, guard, this.clock);
+    const handle = await appSandbox.sandbox.start(kind, own, {
+      folder: plan.folder,
+      environment: {
+        ...inheritedEnvironment(process.env, this.#options.environment),
+        ...environmentForTree(plan.folder, checkout, plan.folder),
+        ...(plan.outline.ports[0] !== undefined && { PORT: String(plan.outline.ports[0]) }),
+        ...this.variables(),
+        ...variables,
+      },
+      extend: (environment) => profiling?.attach(this.id, { variables: environment }).variables,
+      // When a program exits, all processes with its mark are killed, and the application may be running.
+      mark: kind === 'application' ? mark : markCommands(mark),
+      guard,
+      signal,
+    });
     this.#watchWrites(handle);
     return handle;
   }

@@ -14,19 +14,17 @@ import type { ObservationPlan } from '../../../../links/recorder/tap/call-observ
 import { RemoteLinks } from '../../../../links/remote-links.ts';
 import { CLIENT, type Direction } from '../../../../links/rule.ts';
 import { LINKS_LISTEN } from '../../../members/launched-system.ts';
-import { childrenOf } from '../../../members/process-family.ts';
-import { enterMounts } from '../../../namespaces/namespaces.ts';
 import { LaunchError, type SystemEvent } from '../../../running-system.ts';
+import type { Holder } from '../../../sandbox/holder.ts';
+import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import type { CheckedPort } from '../../../services/accept-queue.ts';
 import { type End, ipSockets } from '../../../sockets/socket-tables.ts';
-import type { AppFiles } from './app-files.ts';
 import { APP } from './options.ts';
 import type { AppPlan } from './plan.ts';
-import { NetworkAdmin } from './network-admin.ts';
 
 export interface AppNetworkOptions {
   readonly plan: AppPlan;
-  readonly files: AppFiles;
+  readonly sandbox: Sandbox;
   readonly seed?: number | undefined;
   readonly callReading?: CallReading | undefined;
   readonly observation: ObservationPlan | undefined;
@@ -40,27 +38,24 @@ export class AppNetwork {
   /** The address at which the application listens in its network, once that is known. */
   listener: End | undefined;
   /** Present in a private network. */
-  readonly admin: NetworkAdmin | undefined;
+  readonly holder: Holder | undefined;
   readonly #options: AppNetworkOptions;
   readonly #program: Program;
   readonly #outbound: RemoteLinks;
   readonly #inbound: RemoteLinks;
-  /** The process that holds the private network. */
-  #holder: number | undefined;
   #isOpen = false;
 
   constructor(options: AppNetworkOptions) {
-    const { plan, files, seed = 0, clock, report } = options;
+    const { plan, sandbox, seed = 0, clock, report } = options;
     this.#options = options;
     const program = sourcePath('harness/systems/kinds/compose/app/links-program.ts');
-    // The private network's namespaces inherit the mounts of the files.
-    const enter = plan.isPrivate ? files.enter(plan.folder) : [];
-    this.#program = startProgram([...enter, process.execPath, program, plan.isPrivate ? 'outer' : 'shared', String(seed)], {
-      stdio: ['pipe', 'pipe', 'pipe', ...(plan.isPrivate ? (['pipe', 'pipe'] as const) : [])],
+    this.holder = plan.isPrivate ? known(sandbox.holder, 'a private network has namespaces') : undefined;
+    const args = [plan.isPrivate ? 'outer' : 'shared', String(seed), ...(this.holder?.enterNetwork() ?? [])];
+    this.#program = startProgram([process.execPath, program, ...args], {
+      stdio: ['pipe', 'pipe', 'pipe', ...(plan.isPrivate ? (['pipe'] as const) : [])],
       detached: true,
     });
-    const [input, output, , inner, admin] = this.#program.child.stdio as unknown as [Duplex, Duplex, Duplex, Duplex?, Duplex?];
-    this.admin = admin && new NetworkAdmin(admin, admin);
+    const [input, output, , inner] = this.#program.child.stdio as unknown as [Duplex, Duplex, Duplex, Duplex?];
     this.#outbound = new RemoteLinks(output, input);
     this.#inbound = inner === undefined ? this.#outbound : new RemoteLinks(inner, inner);
     if (!plan.isPrivate) this.listener = { host: '127.0.0.1', port: plan.entrance };
@@ -86,9 +81,8 @@ export class AppNetwork {
   async open(): Promise<void> {
     const { plan, callReading, observation, clock } = this.#options;
     try {
-      // The inner process responds only when its namespaces are complete.
+      // The inner process responds only when it has entered the network.
       await this.#inbound.counters();
-      if (plan.isPrivate) this.#holder = known(childrenOf(this.#program.child.pid ?? -1)[0], 'the inner process runs');
       if (callReading !== undefined) for (const carrier of this.carriers) await carrier.readCalls(callReading);
       this.observed = observation && (await this.#outbound.observeCalls(observation, clock));
       // With tests, their proxy has these ports, because it must know the process of each connection.
@@ -108,16 +102,9 @@ export class AppNetwork {
     }
   }
 
-  /** Returns the arguments to put before a program of the application. */
-  enter(folder: string): string[] {
-    const { plan, files } = this.#options;
-    if (!plan.isPrivate) return files.enter(folder);
-    return enterMounts(known(this.#holder, 'the network is open'), folder, ['--net', '--ipc']);
-  }
-
   /** Returns the addresses at which the application listens in its private network. */
   async readListeners(): Promise<End[]> {
-    const read = (table: string): Promise<string> => readFile(`/proc/${this.#holder}/net/${table}`, 'utf8').catch(() => '');
+    const read = (table: string): Promise<string> => readFile(`/proc/${this.holder?.pid}/net/${table}`, 'utf8').catch(() => '');
     const sockets = (await Promise.all(['tcp', 'tcp6'].map(read))).flatMap((table) => ipSockets(table, 'TCP', () => true));
     return sockets
       .filter(({ local, remote }) => remote === undefined && !this.#options.plan.routes.some(({ port }) => port === local.port))
@@ -130,7 +117,7 @@ export class AppNetwork {
   async locateListener(): Promise<CheckedPort | undefined> {
     // On a busy machine, the entrance may not have forwarded the connection of the port check yet. A round trip gives it a turn.
     await this.#inbound.counters();
-    return this.listener && { port: this.listener.port, procFolder: `/proc/${this.#holder ?? 'self'}` };
+    return this.listener && { port: this.listener.port, procFolder: `/proc/${this.holder?.pid ?? 'self'}` };
   }
 
   /** Leads the plan's entrance to the application in its private network. No fault acts on those connections. */

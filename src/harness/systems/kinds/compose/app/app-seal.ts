@@ -7,6 +7,7 @@ import { listen } from '../../../../../runtime/listen.ts';
 import { ENGINE_HOST_NAME } from '../../../../../runtime/this-machine.ts';
 import { NAMESPACES } from '../../../namespaces/mechanisms.ts';
 import { LaunchError } from '../../../running-system.ts';
+import { findNetworkProblem } from '../../../sandbox/machine-support.ts';
 import { listServerSockets } from '../../../sockets/server-sockets.ts';
 import type { ComposeModel } from '../model.ts';
 import type { ValidComposeFile } from '../options.ts';
@@ -14,8 +15,7 @@ import { createHostTest, findMentions } from '../seal/host-uses.ts';
 import type { Neighbour } from '../seal/neighbours.ts';
 import { isSamePort, listProjectPorts } from '../seal/port-plan.ts';
 import type { ProjectSettings } from '../seal/settings.ts';
-import { findNamespaceProblem, hasPrivateNetwork } from './namespace.ts';
-import { APP } from './options.ts';
+import { APP, type ValidHostApp } from './options.ts';
 import { hasOnlyDependencies } from '../only-dependencies.ts';
 import { outlineOf } from '../outline.ts';
 
@@ -23,6 +23,10 @@ export const SHARED_NETWORK = "--app-network shared (in a scenario, network: 'sh
 export const CONNECT_TESTS =
   'The tests must start no server, and must take the address of the application from the variable BASE_URL';
 export const PORT_OPTION = `--port (in a scenario, { ${APP}: { port } })`;
+
+export function hasPrivateNetwork({ network }: ValidHostApp): boolean {
+  return network === undefined ? findNetworkProblem() === undefined : network === 'private';
+}
 
 /** Call this before anything starts. @throws LaunchError */
 export async function checkAppSeal(
@@ -40,7 +44,7 @@ export async function checkAppSeal(
     throw new LaunchError(
       `${APP}: there is no folder ${resolve(folder, app.cwd)} to start in (cwd). Create the folder, or correct \`cwd\``,
     );
-  const problem = app.network === 'shared' ? undefined : findNamespaceProblem();
+  const problem = app.network === 'shared' ? undefined : findNetworkProblem();
   if (app.network === 'private' && problem !== undefined)
     throw new LaunchError(`${APP} cannot have a private network: ${problem}. Remedy: ${NAMESPACES.remedy}`);
   if (hasPrivateNetwork(app)) return;

@@ -7,6 +7,7 @@ import { plural } from '../../../../../runtime/numbers.ts';
 import { describeEnd } from '../../../../../runtime/program.ts';
 import { isWithin, realPath } from '../../../../../runtime/real-path.ts';
 import { hideSecrets } from '../../../../../runtime/secrets.ts';
+import { quoteShellWord } from '../../../../../runtime/shell-word.ts';
 import type { CallSource } from '../../../../links/call-report.ts';
 import { LogFile } from '../../../members/log-file.ts';
 import type { MemberProfiling } from '../../../members/member-profiling.ts';
@@ -21,9 +22,9 @@ import { keepReports, replaceFiles } from '../../../suite/suite-files.ts';
 import type { SuiteNetwork } from '../../../suite/suite-network.ts';
 import { SuiteProxy } from '../../../suite/suite-proxy.ts';
 import { SUITE_FILES, SUITE_LOG, type SuiteEnd, type SuiteOrder, type TestSuite } from '../../../suite/test-suite.ts';
-import type { AppFiles } from './app-files.ts';
 import type { AppMember } from './app-member.ts';
 import type { AppNetwork } from './app-network.ts';
+import type { AppSandbox } from './app-sandbox.ts';
 import type { AppPlan, AppRoute, TestsPlan } from './plan.ts';
 import { SuiteTail } from '../../../suite/suite-tail.ts';
 
@@ -33,7 +34,7 @@ export interface AppTestsOptions {
   readonly member: AppMember;
   /** Must be open, and leave the published ports to this class. */
   readonly network: AppNetwork;
-  readonly files: AppFiles;
+  readonly appSandbox: AppSandbox;
   readonly profiling: MemberProfiling | undefined;
   readonly clock: Clock;
 }
@@ -56,9 +57,13 @@ export class AppTests implements TestSuite, AsyncDisposable {
     this.#options = options;
     this.#proxy = new SuiteProxy(member.id, clock);
     const common = { application: member.id, proxy: this.#proxy, clock };
-    const { admin } = network;
-    this.#network = admin
-      ? new PrivateSuiteNetwork({ ...common, enter: network.enter('/'), configure: (args) => admin.run(args) })
+    const { holder } = network;
+    this.#network = holder
+      ? new PrivateSuiteNetwork({
+          ...common,
+          enter: holder.enterNetwork(),
+          configure: (args) => holder.run(args.map(quoteShellWord).join(' ')),
+        })
       : new SharedSuiteNetwork({ ...common, findFamily: (of) => (of === 'tests' ? this.#command : member)?.family });
   }
 
@@ -76,12 +81,12 @@ export class AppTests implements TestSuite, AsyncDisposable {
   }
 
   async run(order: SuiteOrder): Promise<SuiteEnd> {
-    const { plan, tests, member, network, files, clock } = this.#options;
+    const { plan, tests, member, network, appSandbox, clock } = this.#options;
     await using cleanup = createCleanup();
-    const root = files.reach(plan.root);
+    const root = appSandbox.sandbox.reach(plan.root);
     if (order.replacedFiles !== undefined) replaceFiles(root, order.replacedFiles, cleanup);
     let hasAskedForDocker = false;
-    const engine = await refuseEngine(() => (hasAskedForDocker = true), cleanup);
+    const engine = await refuseEngine(appSandbox.runFolder, () => (hasAskedForDocker = true), cleanup);
     if (member.family?.root !== undefined) this.#proxy.roles.addStarted(member.family.root);
     const stopped = cleanup.adopt(new AbortController(), (each) => each.abort());
     const watched = await this.#network.watch(member.isRunning ? network.listener?.port : undefined, stopped.signal);
@@ -99,6 +104,7 @@ export class AppTests implements TestSuite, AsyncDisposable {
     return {
       ...end,
       hasAskedForDocker,
+      obstacle: appSandbox.obstacle,
       isPrivate: plan.isPrivate,
       missed: [...missed].map(([port, cause]) => ({ port, cause })),
       // The last statements are counted when the caller takes its last report.
@@ -183,24 +189,24 @@ export class AppTests implements TestSuite, AsyncDisposable {
     variables: NodeJS.ProcessEnv,
     { folder, signal }: SuiteOrder,
   ): Promise<Pick<SuiteEnd, 'failure' | 'silentMs' | 'lastLines'>> {
-    const { member, tests, files, clock } = this.#options;
+    const { member, tests, appSandbox, clock } = this.#options;
     await using cleanup = createCleanup();
     const log = cleanup.adopt(new LogFile(join(folder, SUITE_LOG)), (each) => each.close());
     const tail = new SuiteTail();
     const keep = (line: string): void => {
       this.#activeMs = clock.now();
-      files.hear(line);
+      appSandbox.sandbox.hear(line);
       tail.add(line);
       log.write(hideSecrets(line));
     };
-    const command = await member.startTests(tests.command, variables);
+    const command = await member.startTests(tests.command, variables, signal);
     this.#command = command;
     this.#activeMs = clock.now();
     let silentMs: number | undefined;
     cleanup.defer(
       every(clock, POLL_MS / 4, () => {
         if (clock.now() - this.#activeMs > tests.timeoutMs) silentMs = tests.timeoutMs;
-        if (silentMs !== undefined || signal.aborted) command.kill('SIGKILL');
+        if (silentMs !== undefined) void command.stop();
       }),
     );
     const [end] = await Promise.all([command.ended, readLines(command.stdout, keep), readLines(command.stderr, keep)]);

@@ -9,7 +9,7 @@ import { addApp, type ComposeFileOptions, type LaunchedCompose } from '../launch
 import { printNoteOnce } from '../../../../../runtime/printed-notes.ts';
 import { withApp } from '../outline.ts';
 import { ComposeSystem } from '../system.ts';
-import { AppFiles, ExposedWriteError, withCopyIfNeeded } from './app-files.ts';
+import { AppSandbox, ExposedWriteError, launchOnCopyIfNeeded } from './app-sandbox.ts';
 import { checkAppSeal } from './app-seal.ts';
 import { noteExposure } from './exposure.ts';
 import { WHY_NO_QUERIES } from './missing-servers.ts';
@@ -27,7 +27,7 @@ export async function launchAppAlone(options: ComposeFileOptions): Promise<Launc
   const random = new Random(freshSeed());
   const running = await launchOnFreePorts(1, random, (ports) => {
     const plan = planApp(app, [...ports], { folder, outline, receiver: tracing?.receiver });
-    return withCopyIfNeeded(plan.command, () => startApp(plan, { ...options, onNote, random }));
+    return launchOnCopyIfNeeded(() => startApp(plan, { ...options, onNote, random }));
   });
   if (app.tests === undefined) running.notes.push(`no queries were counted, because ${WHY_NO_QUERIES}`);
   return addApp({ running, outline: [], front: APP, movedPorts: {} }, outline[0]);
@@ -40,7 +40,7 @@ interface StartOptions extends ComposeFileOptions {
 
 async function startApp(app: AppPlan, options: StartOptions): Promise<ComposeSystem> {
   const { system, signal, outsideGuard } = options;
-  const appFiles = await AppFiles.open(app, options);
+  const appSandbox = await AppSandbox.open(app, options);
   let removal: Promise<void> | undefined;
   const running = new ComposeSystem(
     {
@@ -49,12 +49,12 @@ async function startApp(app: AppPlan, options: StartOptions): Promise<ComposeSys
       project: undefined,
       front: APP,
       app,
-      appFiles,
+      appSandbox,
       setup: system.setup,
       packetFaults: undefined,
       linkNetworks: chooseNetwork('links', options) === 'links' ? new Map() : undefined,
       isEngineWatched: false,
-      remove: () => (removal ??= appFiles[Symbol.asyncDispose]()),
+      remove: () => (removal ??= appSandbox[Symbol.asyncDispose]()),
     },
     [],
   );

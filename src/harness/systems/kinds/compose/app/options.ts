@@ -20,7 +20,7 @@ export interface HostApp {
    */
   readonly network?: 'private' | 'shared';
   /**
-   * 'overlay' and 'copy': the application and its commands work on an overlay or a copy of the project, which the run discards.
+   * 'overlay' and 'copy': the application and its commands work on an overlay or a copy of the project, and the run discards their writes.
    * 'shared': they change your own files. Default: 'overlay' where that is possible, and otherwise 'copy'.
    */
   readonly files?: 'overlay' | 'copy' | 'shared';

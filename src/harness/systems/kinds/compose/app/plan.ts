@@ -5,13 +5,13 @@ import { known } from '../../../../../runtime/assert.ts';
 import { realPath } from '../../../../../runtime/real-path.ts';
 import { GATED_CHECKOUT, pathForTree } from '../../../../../runtime/tree-path.ts';
 import type { EnginePlace } from '../../../docker/engine-place.ts';
-import { findProjectRoot } from '../../../files/project-folders.ts';
 import { LaunchError } from '../../../running-system.ts';
+import { findProjectRoot } from '../../../sandbox/files/project-folders.ts';
 import type { ComposeModel } from '../model.ts';
 import { longRunning, type ServiceOutline } from '../outline.ts';
 import { publish } from '../publishing.ts';
 import type { SealPlan } from '../seal/plan.ts';
-import { hasPrivateNetwork } from './namespace.ts';
+import { hasPrivateNetwork } from './app-seal.ts';
 import { APP, findMainCommand, type ValidHostApp } from './options.ts';
 
 /** An address that the application connects to, and the host:port of the member behind it. */
@@ -43,6 +43,8 @@ export interface AppPlan {
   readonly files: ValidHostApp['files'];
   readonly outline: ServiceOutline;
   readonly isPrivate: boolean;
+  /** Whether the user has chosen this machine's network. */
+  readonly sharesNetwork: boolean;
   /** Whether the system has no compose file. */
   readonly isAlone: boolean;
   /** The port of this machine's loopback at which the harness reaches the application. */
@@ -99,6 +101,7 @@ export function planApp(app: ValidHostApp, freePorts: number[], around: AppSurro
     files: app.files,
     outline,
     isPrivate,
+    sharesNetwork: app.network === 'shared',
     isAlone: containers === undefined,
     entrance: known(isPrivate || app.command === undefined ? freePorts.pop() : outline.ports[0], 'the application has a port'),
     routes: [...routes.values()],

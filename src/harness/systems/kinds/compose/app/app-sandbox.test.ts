@@ -3,24 +3,31 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock as clock } from '../../../../../runtime/clock.ts';
-import { findMountProblem } from '../../../files/mounts.ts';
-import { makeUserFolder } from '../../../files/testing/user-folder.ts';
 import { LaunchError } from '../../../running-system.ts';
-import { AppFiles, withCopyIfNeeded } from './app-files.ts';
+import { findMountProblem } from '../../../sandbox/machine-support.ts';
+import { makeUserFolder } from '../../../sandbox/testing/user-folder.ts';
+import { AppSandbox, launchOnCopyIfNeeded } from './app-sandbox.ts';
 import { noteExposure } from './exposure.ts';
 import type { HostApp } from './options.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-function makeApp(mounts = 'off') {
+function makeApp(mounts = 'off', noted = 'files processes') {
   const top = makeUserFolder({ 'shop-cache/main.js': '', 'tmp/other': '' });
   for (const [name, value] of Object.entries({ WINDTUNNEL_MOUNTS: mounts, TMPDIR: join(top, 'tmp'), PATH: '/usr/bin:/bin' }))
     vi.stubEnv(name, value);
+  vi.stubEnv('WINDTUNNEL_EXPOSURE_NOTED', noted);
   const root = join(top, 'shop-cache');
   const notes: string[] = [];
   const steps: string[] = [];
   const context = { clock, onNote: (note: string) => notes.push(note), onStep: (step: string) => steps.push(step) };
-  return { top, root, notes, steps, open: (files?: HostApp['files']) => AppFiles.open({ root, files, command: root }, context) };
+  return {
+    top,
+    root,
+    notes,
+    steps,
+    open: (files?: HostApp['files']) => AppSandbox.open({ root, files, command: root, sharesNetwork: true }, context),
+  };
 }
 
 function execute(path: string, statement: string): void {
@@ -33,7 +40,7 @@ test("a change of the user's database refuses this launch and later ones, unless
   const path = join(root, 'notes');
   execute(path, 'create table one (id)');
   await using files = await open();
-  execute(files.rewrite(path), 'create table two (id)');
+  execute(files.sandbox.rewrite(path), 'create table two (id)');
   expect(files.findExposedWrite([])).toBeUndefined();
   execute(path, 'create table two (id)');
   expect(files.findExposedWrite([])?.message).toContain(path);
@@ -69,10 +76,10 @@ test.skipIf(process.platform !== 'linux').for([
 
 test('a start that fails with EXDEV is tried once more, on a copy', { skip: findMountProblem() !== undefined }, async () => {
   const { root, open, steps } = makeApp('');
-  const launching = withCopyIfNeeded(root, async () => {
+  const launching = launchOnCopyIfNeeded(async () => {
     await using files = await open();
     steps.push('start');
-    files.hear("Error: EXDEV: cross-device link not permitted, rename 'dist'");
+    files.sandbox.hear("Error: EXDEV: cross-device link not permitted, rename 'dist'");
     throw new LaunchError('app ended');
   });
   await expect(launching).rejects.toThrow('app ended');
@@ -80,7 +87,7 @@ test('a start that fails with EXDEV is tried once more, on a copy', { skip: find
 });
 
 test('without mounts, an overlay is refused, and what stays exposed is said once', async () => {
-  const { open, notes } = makeApp();
+  const { open, notes } = makeApp('off', '');
   await expect(open('overlay')).rejects.toThrow('Use --app-files copy');
   for (const files of ['shared', undefined, 'copy'] as const)
     noteExposure({ command: 'npm start', cwd: '.', network: 'shared', files }, (note) => notes.push(note));

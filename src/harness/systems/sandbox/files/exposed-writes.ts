@@ -1,14 +1,14 @@
-// Notices writes to those files of the user that `PrivateFiles` cannot cover.
+// Notices writes to those files of the user that a sandbox cannot cover on this machine.
 
 import { closeSync, fstatSync, lstatSync, openSync, readdirSync, readSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { attempt } from '../../../runtime/attempt.ts';
-import { isWithin, realPath } from '../../../runtime/real-path.ts';
-import { type Family, membersOfFamily } from '../members/process-family.ts';
-import { listWritableFiles } from '../sockets/outside-use.ts';
+import { attempt } from '../../../../runtime/attempt.ts';
+import { isWithin, realPath } from '../../../../runtime/real-path.ts';
+import { type Family, membersOfFamily } from '../../members/process-family.ts';
+import { listWritableFiles } from '../../sockets/outside-use.ts';
+import type { ProjectFiles } from '../project-files.ts';
 import { PACKAGE_FOLDER } from './moved-paths.ts';
-import type { PrivateFiles } from './private-files.ts';
 import { NOT_COPIED } from './project-copy.ts';
 import { listSharedPaths } from './project-folders.ts';
 
@@ -26,10 +26,13 @@ export class ExposedWrites {
   readonly #databases: readonly string[];
 
   /** Call this before the programs start. */
-  constructor({ kind, folders, rewrite }: PrivateFiles) {
+  constructor({ folders, moved }: ProjectFiles) {
     this.#covered = [...folders, realPath(tmpdir())];
-    this.#exposed = kind === 'moved copy' ? folders : [];
-    this.#shared = listSharedPaths(this.#exposed, this.#exposed.map(rewrite));
+    this.#exposed = moved === undefined ? [] : folders;
+    this.#shared = listSharedPaths(
+      this.#exposed,
+      this.#exposed.map((folder) => moved?.rewrite(folder) ?? folder),
+    );
     this.#versions = new Map(this.#listFiles().map((path) => [path, readVersion(path)]));
     this.#databases = [...this.#versions.keys()].filter(isDatabase);
   }

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runProgram } from '../../../runtime/program.ts';
 import { isRoot } from '../namespaces/namespaces.ts';
-import { findMountProblem } from './mounts.ts';
-import { MovedPaths } from './moved-paths.ts';
-import { findProjectRoot } from './project-folders.ts';
+import { MovedPaths } from './files/moved-paths.ts';
+import { findProjectRoot } from './files/project-folders.ts';
+import { findMountProblem } from './machine-support.ts';
 import { makeUserFolder } from './testing/user-folder.ts';
 
 const NAME = 'my shop,a:b';
@@ -31,6 +31,9 @@ test.for(MACHINES.flatMap((machine) => ['tmp', `${NAME}/tmp`].map((temporary) =>
       [`${NAME}/node_modules/client/index.js`]: '',
       [`${NAME}/.git/objects/one`]: ' git',
       'uploads/old': '',
+      'pictures/old': '',
+      [`${NAME}/public/index.html`]: '',
+      settings: 'mine',
       library: ' library',
       'venv/pyvenv.cfg': '',
       'venv/lib/site-packages/shop.pth': `{top}/${NAME}`,
@@ -39,9 +42,12 @@ test.for(MACHINES.flatMap((machine) => ['tmp', `${NAME}/tmp`].map((temporary) =>
     mkdirSync(join(top, temporary));
     symlinkSync(join(cwd, 'data'), join(cwd, 'link'));
     symlinkSync('../uploads', join(cwd, 'uploads'));
+    symlinkSync('../../pictures', join(cwd, 'public/pictures'));
+    symlinkSync(join(top, 'settings'), join(cwd, 'public/settings'));
     const script = `. ./.env
       for file in data link "$DATA" '${cwd}/data' "$(cat ${top}/venv/lib/site-packages/shop.pth)/data"; do printf + >> "$file"; done
-      rm -r uploads/old node_modules/client ${top}/venv/pyvenv.cfg
+      printf + >> public/settings
+      rm -r uploads/old public/pictures/old node_modules/client ${top}/venv/pyvenv.cfg
       touch "$TMPDIR/upload"; ln "$TMPDIR/upload" new; rm "$TMPDIR/upload"
       mkdir -p locked/inner; chmod 500 locked
       cat data ../library .git/objects/one`;
@@ -51,6 +57,7 @@ test.for(MACHINES.flatMap((machine) => ['tmp', `${NAME}/tmp`].map((temporary) =>
     const program = [process.execPath, join(import.meta.dirname, 'testing/launch-twice.ts'), script, means];
     expect(await runProgram([...before, ...program], { cwd, env })).toBe(`${kind}: mine+++++ library git\n`.repeat(2));
     expect(readFileSync(join(cwd, 'data'), 'utf8')).toBe('mine');
+    expect(readFileSync(join(top, 'settings'), 'utf8')).toBe('mine');
     expect(await list()).toBe(listed);
   },
 );

@@ -3,18 +3,18 @@
 import { accessSync, constants, lstatSync, mkdirSync, readdirSync, type Stats, symlinkSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
-import { attempt } from '../../../runtime/attempt.ts';
-import type { Clock } from '../../../runtime/clock.ts';
-import { copyFolder } from '../../../runtime/copy-folder.ts';
-import { formatBytes, plural } from '../../../runtime/numbers.ts';
-import { isWithin, realPath } from '../../../runtime/real-path.ts';
-import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
-import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
+import { attempt } from '../../../../runtime/attempt.ts';
+import type { Clock } from '../../../../runtime/clock.ts';
+import { copyFolder, copyWithTimes } from '../../../../runtime/copy-folder.ts';
+import { formatBytes, plural } from '../../../../runtime/numbers.ts';
+import { isWithin, realPath } from '../../../../runtime/real-path.ts';
+import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
+import { yieldToEventLoop } from '../../../../runtime/yield-to-event-loop.ts';
 import { MovedPaths } from './moved-paths.ts';
 import { makeScratchFolder, removeScratchFolder } from './scratch-folder.ts';
 
 export interface ProjectCopyOptions {
-  /** Real paths. */
+  /** Real paths. Without mounts, some may be files. */
   readonly folders: readonly string[];
   /** Paths below them that are not copied. */
   readonly shared: readonly string[];
@@ -35,7 +35,8 @@ const unused = new Map<string, ProjectCopy>();
 /** Disposing hands the copy to the next launch. */
 export class ProjectCopy implements Disposable {
   /** The copy of a path is at this prefix, followed by the whole path. */
-  readonly prefix: string = makeScratchFolder(makeTemporaryFolder('files', chooseParent()));
+  readonly prefix: string;
+  readonly #scratch = makeScratchFolder(makeTemporaryFolder('files', chooseParent()));
   /** Undefined for a mounted copy. */
   readonly moved: MovedPaths | undefined;
   readonly #key: string;
@@ -44,6 +45,9 @@ export class ProjectCopy implements Disposable {
 
   private constructor(key: string, { folders, isMounted }: ProjectCopyOptions) {
     this.#key = key;
+    // A mounted prefix becomes the root of a sandbox, which everybody may enter.
+    this.prefix = isMounted ? join(this.#scratch, 'root') : this.#scratch;
+    mkdirSync(this.prefix, { recursive: true });
     this.moved = isMounted ? undefined : new MovedPaths(folders, this.prefix);
   }
 
@@ -58,13 +62,13 @@ export class ProjectCopy implements Disposable {
       if (!options.isMounted) copy.#linkSurroundings(options);
       return copy;
     } catch (error) {
-      removeScratchFolder(copy.prefix);
+      removeScratchFolder(copy.#scratch);
       throw error;
     }
   }
 
   [Symbol.dispose](): void {
-    if (unused.has(this.#key)) removeScratchFolder(this.prefix);
+    if (unused.has(this.#key)) removeScratchFolder(this.#scratch);
     else unused.set(this.#key, this);
   }
 
@@ -99,7 +103,7 @@ export class ProjectCopy implements Disposable {
       shownMs = clock.now();
       onStep?.(`copying the project: ${plural(this.#versions.size, 'file')}, ${formatBytes(bytes)}`);
     };
-    const leftOut = new Set([...shared, this.prefix]);
+    const leftOut = new Set([...shared, this.#scratch]);
     // The application could not read an unreadable file either, such as the data folder of a database's container.
     const skips = (source: string): boolean =>
       this.#versions.has(source) || leftOut.has(source) || NOT_COPIED.test(source) || !mayAccess(source, constants.R_OK);
@@ -108,7 +112,14 @@ export class ProjectCopy implements Disposable {
         ? this.prefix + realPath(target)
         : target;
     onStep?.('copying the project');
-    for (const folder of folders) await copyFolder(folder, this.prefix + folder, { skips, relink, onFile, signal });
+    for (const path of folders) {
+      const stats = lstatSync(path);
+      if (stats.isDirectory()) await copyFolder(path, this.prefix + path, { skips, relink, onFile, signal });
+      if (stats.isDirectory() || skips(path)) continue;
+      mkdirSync(this.prefix + dirname(path), { recursive: true });
+      copyWithTimes(path, this.prefix + path, stats);
+      onFile(path, this.prefix + path, stats);
+    }
   }
 
   /** Lets relative paths that leave the project, such as that of a library beside it, lead where they did. */

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, rmSync, type Stats, utimesSync, writeFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { realPath } from '../../../runtime/real-path.ts';
+import { realPath } from '../../../../runtime/real-path.ts';
 
 const MAX_TEXT_BYTES = 256 * 1_024;
 /** Folders with too many files to read. */

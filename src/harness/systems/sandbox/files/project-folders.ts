@@ -1,13 +1,14 @@
 // Finds the folders of the user that a program on this machine must not change, and the paths in them that it must share.
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { attempt } from '../../../runtime/attempt.ts';
-import { isWithin, realPath } from '../../../runtime/real-path.ts';
-import { findRepositoryRoot } from '../../../runtime/tree-path.ts';
-import { findProgram } from '../members/find-program.ts';
-import { listServerSockets } from '../sockets/server-sockets.ts';
+import { attempt } from '../../../../runtime/attempt.ts';
+import { isWithin, realPath } from '../../../../runtime/real-path.ts';
+import { findRepositoryRoot } from '../../../../runtime/tree-path.ts';
+import { findProgram } from '../../members/find-program.ts';
+import { listServerSockets } from '../../sockets/server-sockets.ts';
+import { PACKAGE_FOLDER } from './moved-paths.ts';
 
 /**
  * Returns the real path of the project that has `folder`: its git checkout, or else the outermost of `candidates` around it.
@@ -24,15 +25,30 @@ function isGeneral(folder: string): boolean {
   return isWithin(folder, realPath(homedir())) || folder === realPath(tmpdir());
 }
 
-/** Returns the user's own folders to which links at the top of a project lead, such as a shared node_modules or uploads. */
-export function listLinkedFolders(root: string): string[] {
-  const links = readdirSync(root, { withFileTypes: true }).filter((entry) => entry.isSymbolicLink());
-  return links
-    .map(({ name }) => realPath(join(root, name)))
-    .filter((path) => {
-      const stats = attempt(() => statSync(path));
-      return stats?.isDirectory() === true && stats.uid === process.getuid?.() && !isGeneral(path) && !isWithin(path, root);
-    });
+/**
+ * Returns the user's own folders and files outside a project to which its links lead, such as a shared node_modules or uploads.
+ * @param maxDepth 0 looks only at the project's top folder
+ */
+export function listLinkedPaths(root: string, maxDepth: number = Infinity): string[] {
+  return [...new Set(listLinks(root, maxDepth).map(realPath))].filter((path) => {
+    const stats = attempt(() => statSync(path));
+    if (stats === undefined || stats.uid !== process.getuid?.()) return false;
+    if (isGeneral(path) || isWithin(path, root) || isWithin(root, path)) return false;
+    // A program finds its libraries by its real path, so it would not run as a copy.
+    return stats.isDirectory() || (stats.isFile() && (stats.mode & constants.S_IXUSR) === 0);
+  });
+}
+
+/** Leaves out the links in folders of packages, which lead to stores and interpreters. */
+function listLinks(folder: string, maxDepth: number): string[] {
+  const links: string[] = [];
+  for (const entry of attempt(() => readdirSync(folder, { withFileTypes: true })) ?? []) {
+    const path = join(folder, entry.name);
+    if (entry.isSymbolicLink()) links.push(path);
+    if (!entry.isDirectory() || maxDepth === 0 || PACKAGE_FOLDER.test(`/${entry.name}`) || isVirtualEnvironment(path)) continue;
+    links.push(...listLinks(path, maxDepth - 1));
+  }
+  return links;
 }
 
 /** Returns the real paths of the active environments of venv and conda. */

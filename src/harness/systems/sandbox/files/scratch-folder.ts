@@ -1,10 +1,10 @@
 // A temporary folder for files that a user's program writes.
 
 import { rmSync } from 'node:fs';
-import { attempt } from '../../../runtime/attempt.ts';
-import { discardFolderSync } from '../../../runtime/clean-up.ts';
-import { runProgramSync } from '../../../runtime/program.ts';
-import { makeTemporaryFolder } from '../../../runtime/temporary-folder.ts';
+import { attempt } from '../../../../runtime/attempt.ts';
+import { discardFolderSync } from '../../../../runtime/clean-up.ts';
+import { runProgramSync } from '../../../../runtime/program.ts';
+import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 
 const remaining = new Set<string>();
 

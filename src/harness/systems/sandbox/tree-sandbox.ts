@@ -1,0 +1,102 @@
+// The sandbox of one commit of a gate. Its install, its build and its benchmark commands share it, so each finds what the one before
+// has left outside the commit's folder.
+
+import { existsSync, mkdirSync } from 'node:fs';
+import { errorMessage } from '../../../runtime/error-message.ts';
+import { ConfigurationError } from '../../../runtime/exit-code.ts';
+import { isWithin, realPath } from '../../../runtime/real-path.ts';
+import { pythonFolder } from '../../../runtime/tree-path.ts';
+import { Guard } from '../members/guard.ts';
+import { readLines } from '../members/output-lines.ts';
+import type { ChildHandle } from '../members/process-handle.ts';
+import { allowsAll, readAllowedServers } from '../outside/allowed-servers.ts';
+import type { FileChange } from './files/file-view.ts';
+import { HolderError } from './holder.ts';
+import { noteGaps, predictGaps, type SandboxChoices } from './machine-support.ts';
+import type { Obstacle } from './obstacles.ts';
+import { type ProgramKind, TREE_POLICY } from './policy.ts';
+import { type ProgramOptions, Sandbox, type SandboxOptions } from './sandbox.ts';
+
+export interface TreeSandboxOptions extends Pick<SandboxOptions, 'clock' | 'signal' | 'onNote'> {
+  /** The gate's temporary folder, whose writes last. All paths are real ones. */
+  readonly folder: string;
+  readonly tree: string;
+  /** The folder of the other commit, which the programs cannot change. */
+  readonly other?: string | undefined;
+  readonly checkout: string;
+}
+
+export interface TreeProgram {
+  readonly handle: ChildHandle;
+  /** Resolves after the program's end, with what the sandbox has kept from it. */
+  readonly obstacles: Promise<readonly Obstacle[]>;
+}
+
+const byTree = new Map<string, TreeSandbox>();
+
+/** Returns undefined outside a gate. @param folder any folder of a tree */
+export function findTreeSandbox(folder: string): TreeSandbox | undefined {
+  return [...byTree].find(([tree]) => isWithin(tree, folder))?.[1];
+}
+
+/** The namespaces are made for the first program, because many gates start none. */
+export class TreeSandbox implements AsyncDisposable {
+  /** The private writes of the install and the build. Empty until `endBuild`. */
+  builtChanges: readonly FileChange[] = [];
+  readonly #options: TreeSandboxOptions;
+  readonly #choices: SandboxChoices;
+  readonly #cleanup = new AsyncDisposableStack();
+  #opening: Promise<{ readonly sandbox: Sandbox; readonly guard: Guard }> | undefined;
+
+  /** Says what this machine cannot enforce. @throws UsageError */
+  constructor(options: TreeSandboxOptions) {
+    this.#options = options;
+    this.#choices = { policy: TREE_POLICY, sharesNetwork: allowsAll(readAllowedServers()) };
+    noteGaps(predictGaps(this.#choices), options.onNote);
+    byTree.set(options.tree, this);
+  }
+
+  /** Only one program runs at a time. @throws ConfigurationError, or the signal's reason */
+  async start(kind: ProgramKind, args: readonly string[], options: Omit<ProgramOptions, 'guard'>): Promise<TreeProgram> {
+    const { sandbox, guard } = await (this.#opening ??= this.#open());
+    sandbox.obstacles.clear();
+    const handle = await sandbox.start(kind, args, { ...options, guard });
+    const heard = [handle.stdout, handle.stderr].map((stream) => readLines(stream, (line) => sandbox.hear(line)));
+    return { handle, obstacles: Promise.all([handle.ended, ...heard]).then(() => [...sandbox.obstacles.values()]) };
+  }
+
+  /** Hands the new entries of caches to the other commit, and keeps the other private writes for this commit's services. */
+  async endBuild(): Promise<void> {
+    const view = (await this.#opening)?.sandbox.files.view;
+    view?.saveCaches();
+    this.builtChanges = view?.listChanges() ?? [];
+  }
+
+  /** See `Gateway.publishServers`. */
+  async publishServers(): Promise<void> {
+    await (await this.#opening)?.sandbox.publishServers();
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    byTree.delete(this.#options.tree);
+    await this.#opening?.catch(() => {});
+    await this.#cleanup.disposeAsync();
+  }
+
+  async #open(): Promise<{ sandbox: Sandbox; guard: Guard }> {
+    const { folder, tree, other, checkout, clock, signal, onNote } = this.#options;
+    // A build renames files from its temporary folder into the tree, so both must be on one mount.
+    const temporary = `${tree}-tmp`;
+    mkdirSync(temporary, { recursive: true });
+    const covered = other === undefined ? [] : [other, realPath(pythonFolder(other))].filter((path) => existsSync(path));
+    const folders = { project: [], kept: [folder], covered, temporary, settings: [tree, checkout] };
+    try {
+      const sandbox = this.#cleanup.use(await Sandbox.open({ ...this.#choices, ...folders, clock, signal, onNote }));
+      return { sandbox, guard: this.#cleanup.adopt(new Guard(), (each) => each.close()) };
+    } catch (error) {
+      if (!(error instanceof HolderError)) throw error;
+      const message = `the programs of a commit can get no sandbox: ${errorMessage(error)}. To run them without one, use ${TREE_POLICY.wayOut}`;
+      throw new ConfigurationError(message, { cause: error });
+    }
+  }
+}
