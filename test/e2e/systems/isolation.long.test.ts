@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { whyNoCompose } from '../../../src/harness/systems/kinds/compose/testing/versions.ts';
 import { baseImage } from '../../../src/harness/systems/testing/base-image.ts';
-import { type Account, ITERATIONS, makeWritingProject, type ProjectOptions } from './testing/writing-project.ts';
+import type { Account } from './testing/accounts.ts';
+import { ITERATIONS, makeWritingProject, type ProjectOptions } from './testing/writing-project.ts';
 
 const image = await baseImage();
 const skip = (image.problem ?? whyNoCompose()) !== undefined || process.getuid?.() !== 0;

@@ -3,21 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import {
-  chmodSync,
-  cpSync,
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { homedir, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { start } from '../../../../src/cli/testing/windtunnel.ts';
@@ -26,8 +14,7 @@ import { freePorts } from '../../../../src/harness/systems/members/free-ports.ts
 import { systemClock } from '../../../../src/runtime/clock.ts';
 import { listen } from '../../../../src/runtime/listen.ts';
 import { freshSeed, Random } from '../../../../src/runtime/random.ts';
-
-export type Account = 'root' | 'an ordinary user' | 'a user without namespaces';
+import { type Account, prepareUser } from './accounts.ts';
 
 export interface ProjectOptions {
   readonly image: string;
@@ -40,9 +27,6 @@ export interface ProjectOptions {
 }
 
 export const ITERATIONS = 3;
-const NOBODY = 65_534;
-/** The limit belongs to the new user namespace, so the machine keeps its own. */
-const DENY = `echo 1 > /proc/sys/user/max_user_namespaces && exec unshare -U --map-user=${NOBODY} --map-group=${NOBODY} "$@"`;
 
 export async function makeWritingProject(options: ProjectOptions) {
   const { image, runsIn, account = 'root', hasSocket = false } = options;
@@ -144,29 +128,6 @@ function makeMock() {
   });
   onTestFinished(() => server.close().closeAllConnections());
   return { server, counts };
-}
-
-/** Gives `nobody` the project, Node, Compose and the group of the engine's socket. */
-function prepareUser(top: string, account: Account) {
-  const node = join(top, 'bin/node');
-  cpSync(process.execPath, node);
-  for (const plugin of globSync(join(process.env['DOCKER_CONFIG'] ?? join(homedir(), '.docker'), 'cli-plugins/docker-compose')))
-    cpSync(realpathSync(plugin), join(top, '.docker/cli-plugins/docker-compose'));
-  mkdirSync(join(top, 'tmp'));
-  execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, top]);
-  const { gid } = statSync(process.env['DOCKER_HOST']?.replace('unix://', '') ?? '/var/run/docker.sock');
-  const user = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, `--groups=${gid}`];
-  return {
-    node,
-    before: account === 'an ordinary user' ? user : [...user, 'unshare', '-Ur', 'sh', '-c', DENY, 'sh'],
-    env: {
-      HOME: top,
-      TMPDIR: join(top, 'tmp'),
-      NODE_COMPILE_CACHE: join(top, 'cache'),
-      DOCKER_CONFIG: join(top, '.docker'),
-      PATH: `${dirname(node)}:/usr/local/bin:/usr/bin:/bin`,
-    },
-  };
 }
 
 /** Returns the hash of each file, also of those in .git, but not of the results. */
