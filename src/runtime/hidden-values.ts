@@ -17,6 +17,8 @@ const HARMLESS_HEADER =
   /^(accept(-.+)?|content-(type|encoding|language)|cache-control|connection|host|origin|pragma|range|te|user-agent)$/i;
 /** Matches parameter names whose value may be shown if it consists of short words, as in `sort=name`. */
 const HARMLESS_NAME = /^(sort|order|sort_?by|order_?by|format|fields|include|lang|locale|type|status|version)$/i;
+/** Matches the parameters with which a database's URL names a Unix socket. Errors and advice must be able to show its path. */
+const SOCKET_NAME = /^(host|(unix_?)?socket(_?path)?)$/i;
 const HARMLESS_VALUE = /^(true|false|null|-?\d{0,5}(\.\d{1,6})?)$/i;
 /** Matches example passwords. They protect nothing, and hiding them would garble logs and messages. */
 const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|postgres|redis|root|secret|test|token|user)$/i;
@@ -46,6 +48,7 @@ function hide(name: string, value: string, onSecret: OnSecret): string {
 }
 
 function shown(name: string, value: string, onSecret: OnSecret): string {
+  if (SOCKET_NAME.test(name) && value.startsWith('/')) return value;
   const isHarmless = HARMLESS_VALUE.test(value) || (HARMLESS_NAME.test(name) && /^[a-z,_ +-]{1,40}$/i.test(value));
   return isHarmless && !isSecretName(name) ? value : hide(name, value, onSecret);
 }

@@ -89,7 +89,8 @@ test('tests that fail at a hidden socket get the flag that opens it, and the pro
   const path = join(top, 'store.sock');
   const store = createServer((socket) => socket.end()).listen(path);
   onTestFinished(() => void store.close());
-  const hidden = await run(['run', '--tests', 'node suite.cjs']);
+  const env = { DATABASE_URL: `postgres:///shop?host=${top}` };
+  const hidden = await run(['run', '--tests', 'node suite.cjs'], { env });
   expect(hidden.code, hidden.output).toBe(99);
   expect(hidden.output).toContain(`add --allow-outside ${path}`);
   expect(hidden.output).not.toContain('profilers');

@@ -27,14 +27,14 @@ export async function coverCheckout(
   cleanup: AsyncDisposableStack,
 ): Promise<void> {
   if (findMountProblem() !== undefined) return;
-  const owned = [checkout, ...listLinkedPaths(checkout).filter(isFolder), ...listPythonEnvironments()];
+  const ofUser = [checkout, ...listLinkedPaths(checkout).filter(isFolder), ...listPythonEnvironments()];
   try {
     for (const tree of trees) {
+      const owned = [...ofUser, ...trees.filter((other) => other !== tree)];
       const { lent = [], inherited = [] } = Object.groupBy(findTreeSandbox(tree)?.builtChanges ?? [], ({ path }) =>
         isWithin(realPath(tmpdir()), path) && !owned.some((folder) => isWithin(folder, path)) ? 'lent' : 'inherited',
       );
-      const others = trees.filter((other) => other !== tree);
-      const covered = dropCovered([...owned, ...others, ...inherited.map(({ path }) => dirname(path))]);
+      const covered = dropCovered([...owned, ...inherited.map(({ path }) => dirname(path))]);
       const folders = { covered, kept: listSharedPaths(covered), project: [checkout] };
       const view = cleanup.use(
         await FileView.open({ ...folders, hidesSockets: false, skipsSync: true, namespaces: [], clock, signal }),

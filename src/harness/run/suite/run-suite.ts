@@ -75,8 +75,8 @@ function adviseOnOverlap({ rushed, totals }: PlayedSuite): string[] {
 function adviseOnFailure({ problems, end, profiled }: PlayedSuite, options: RunScenarioOptions): string[] {
   if (options.signal.aborted || end.hasAskedForDocker || !problems.some(({ kind }) => kind === 'failed')) return [];
   const differences = [
-    ...(end.isPrivate ? ['they reach no server outside the run'] : []),
-    'they run in a sandbox, whose private files --app-files copy or shared changes',
+    ...(end.isPrivate ? ['they reach no server outside the run, so a compose file must start each one that they need'] : []),
+    'their writes are private, unless you use --app-files shared',
     'their requests wait for each other, which fewer workers avoid',
     ...(areProfilesOff(options) || profiled.length > 0 ? [] : ['servers have profilers, unless you set WINDTUNNEL_PROFILES=off']),
   ];

@@ -31,10 +31,13 @@ export interface ObstacleContext {
 export function findObstacle(line: string, { policy, isUserNamespace, hidesSocket }: ObstacleContext): Obstacle | undefined {
   const socket = findSockets(line).find(hidesSocket);
   if (socket !== undefined) return describeBlocked(socket);
-  const remedy = `To run it without the sandbox, use ${policy.wayOut}`;
   const [overlayError] = OVERLAY_ERROR.exec(line) ?? [];
   if (overlayError !== undefined)
-    return { cause: `reports '${overlayError}', which the mounts of the sandbox can cause`, remedy, yieldsToCopy: true };
+    return {
+      cause: `reports '${overlayError}', which the mounts of the sandbox can cause`,
+      remedy: `To let it work on your own files, use ${policy.sharedFiles}`,
+      yieldsToCopy: true,
+    };
   const [readOnlyError] = READ_ONLY_ERROR.exec(line) ?? [];
   if (readOnlyError !== undefined)
     return {
@@ -42,7 +45,10 @@ export function findObstacle(line: string, { policy, isUserNamespace, hidesSocke
       remedy: 'To let it change a file or folder of yours, give that path to --allow-outside',
     };
   if (isUserNamespace && USER_ERROR.test(line))
-    return { cause: 'needs the rights or the files of another user, and the sandbox has only your own', remedy };
+    return {
+      cause: 'needs the rights or the files of another user, and the sandbox has only your own',
+      remedy: `To run it without the sandbox, use ${policy.wayOut}`,
+    };
   return undefined;
 }
 

@@ -8,6 +8,8 @@ export interface Policy {
   readonly socketVariables: readonly string[];
   /** Whether fsync does nothing for private writes. That spares a sync of the whole disk at the end, but would flatter a database. */
   readonly skipsSync: boolean;
+  /** The setting with which the programs work on the user's own files. */
+  readonly sharedFiles: string;
   /** The setting with which the programs run without a sandbox. */
   readonly wayOut: string;
 }
@@ -16,7 +18,8 @@ export const APP_POLICY: Policy = {
   network: 'run',
   socketVariables: [],
   skipsSync: false,
-  wayOut: '--app-files shared --app-network shared',
+  sharedFiles: '--app-files shared',
+  wayOut: '--app-files shared --app-network shared, with --app and --port',
 };
 
 /** The programs of a gate's commit write mostly to its own folder, which is not private. Git asks the SSH agent for dependencies. */
@@ -24,6 +27,7 @@ export const TREE_POLICY: Policy = {
   network: 'internet',
   socketVariables: ['SSH_AUTH_SOCK'],
   skipsSync: true,
+  sharedFiles: 'WINDTUNNEL_MOUNTS=off',
   wayOut: 'WINDTUNNEL_MOUNTS=off',
 };
 

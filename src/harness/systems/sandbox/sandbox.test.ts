@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock as clock } from '../../../runtime/clock.ts';
@@ -36,6 +36,18 @@ test('a program gets its variables, its stop signal and its own way to end', { s
   const handle = await start(['sh', '-c', 'trap "exit 3" TERM; echo ready; sleep 600 & wait']);
   handle.stdout.once('data', () => handle.kill('SIGTERM'));
   expect((await handle.ended).code).toBe(3);
+});
+
+test('a value of --allow-outside that opens no folder is named', async () => {
+  const top = makeUserFolder({});
+  vi.stubEnv('WINDTUNNEL_ALLOW_OUTSIDE', `${top},${top}/exports,src,db.example.com`);
+  const notes: string[] = [];
+  const choices = { policy: APP_POLICY, files: 'shared', sharesNetwork: true } as const;
+  await using _sandbox = await Sandbox.open({ ...choices, project: [top], kept: [], clock, onNote: (note) => notes.push(note) });
+  expect(notes).toEqual([
+    expect.stringContaining(`${top}/exports, which does not exist`),
+    expect.stringContaining(resolve('src')),
+  ]);
 });
 
 test('a cache gains the new entries of a program, and loses none', { skip }, async () => {

@@ -2,9 +2,12 @@
 // builds and benchmark commands of a gate. The programs of one sandbox share its files, its network and its processes.
 
 import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { onAbort } from '../../../runtime/abort.ts';
 import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import { printNoteOnce } from '../../../runtime/printed-notes.ts';
 import { isWithin, realPath } from '../../../runtime/real-path.ts';
 import type { Guard } from '../members/guard.ts';
 import { spawnGuarded } from '../members/guarded-program.ts';
@@ -94,6 +97,7 @@ export class Sandbox implements AsyncDisposable {
     await using cleanup = new AsyncDisposableStack();
     const hasNetwork = !sharesNetwork && networkGap === undefined;
     const kept = listKept(options);
+    noteMissingPaths(options);
     const files = await openProjectFiles(
       {
         ...options,
@@ -206,6 +210,15 @@ function listKept({ policy, kept, project, sharesNetwork }: SandboxOptions): str
   const named = [...readAllowedServers().map(({ path }) => path), ...policy.socketVariables.map((name) => process.env[name])];
   const paths = named.flatMap((path) => (path?.startsWith('/') === true ? realPath(path) : []));
   return [...kept, ...paths, ...(sharesNetwork && process.platform === 'linux' ? listNearSockets(project) : [])];
+}
+
+function noteMissingPaths({ onNote = printNoteOnce }: SandboxOptions): void {
+  for (const { host, port, path } of readAllowedServers()) {
+    if (path !== undefined && !existsSync(path))
+      onNote(`--allow-outside names ${path}, which does not exist, so the sandbox does not open it. Create it before the run`);
+    if (host !== undefined && port === undefined && existsSync(host))
+      onNote(`--allow-outside takes '${host}' as the name of a host. For that file or folder, give ${resolve(host)}`);
+  }
 }
 
 function describeRefusal(what: string): (error: unknown) => string {

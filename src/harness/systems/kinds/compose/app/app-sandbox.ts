@@ -1,11 +1,12 @@
 // The sandbox of an application on the host during one launch. Its set-up commands and its tests run there too.
 
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { known } from '../../../../../runtime/assert.ts';
 import { errorMessage } from '../../../../../runtime/error-message.ts';
 import { ConfigurationError, UsageError } from '../../../../../runtime/exit-code.ts';
 import { realPath } from '../../../../../runtime/real-path.ts';
-import { makeTemporaryFolder } from '../../../../../runtime/temporary-folder.ts';
 import { GATED_CHECKOUT, pythonFolder } from '../../../../../runtime/tree-path.ts';
 import type { Family } from '../../../members/process-family.ts';
 import { LaunchError } from '../../../running-system.ts';
@@ -25,7 +26,7 @@ export const SHARED_FILES = "--app-files shared (in a scenario, files: 'shared' 
 
 const MAX_NAMED_FILES = 3;
 
-type SandboxPlan = Pick<AppPlan, 'root' | 'files' | 'command' | 'sharesNetwork'>;
+type SandboxPlan = Pick<AppPlan, 'root' | 'files' | 'command' | 'sharesNetwork' | 'tests'>;
 type Context = Pick<LaunchContext, 'clock' | 'signal' | 'onStep' | 'onNote' | 'profiling'>;
 
 /** The application has reached a file of the user. This is no LaunchError, after which a run may try another start. */
@@ -41,16 +42,16 @@ export function launchOnCopyIfNeeded<T>(launch: () => Promise<T>): Promise<T> {
 
 export class AppSandbox implements AsyncDisposable {
   readonly sandbox: Sandbox;
-  /** An empty folder whose Unix sockets the programs can reach. */
-  readonly runFolder: string;
+  /** With tests, an empty folder whose Unix sockets they can reach. */
+  readonly socketFolder: string | undefined;
   readonly #plan: SandboxPlan;
   readonly #onNote: Context['onNote'];
   /** Undefined if every write is private, or if the user lets all writes last. */
   readonly #writes: ExposedWrites | undefined;
 
-  private constructor(plan: SandboxPlan, { onNote }: Context, sandbox: Sandbox, runFolder: string) {
+  private constructor(plan: SandboxPlan, { onNote }: Context, sandbox: Sandbox, socketFolder: string | undefined) {
     this.sandbox = sandbox;
-    this.runFolder = runFolder;
+    this.socketFolder = socketFolder;
     this.#plan = plan;
     this.#onNote = onNote;
     this.#writes = sandbox.files.gap === undefined ? undefined : new ExposedWrites(sandbox.files);
@@ -72,14 +73,15 @@ export class AppSandbox implements AsyncDisposable {
       );
     const checkout = process.env[GATED_CHECKOUT];
     const project = [root, ...(checkout === undefined ? [] : [pythonFolder(root), checkout])].filter(existsSync).map(realPath);
-    const runFolder = makeScratchFolder(makeTemporaryFolder('app'));
-    const kept = [runFolder, ...(context.profiling === undefined ? [] : [context.profiling.folder])];
+    // A socket's path is limited to about 100 bytes, which `makeTemporaryFolder` may exceed.
+    const socketFolder = plan.tests && makeScratchFolder(realPath(mkdtempSync(join(tmpdir(), 'wt-tests-'))));
+    const kept = [socketFolder, context.profiling?.folder].filter((folder) => folder !== undefined);
     try {
       const inherited = findTreeSandbox(root)?.builtChanges;
       const sandbox = await Sandbox.open({ ...context, policy: APP_POLICY, files, sharesNetwork, project, kept, inherited });
-      return new AppSandbox(plan, context, sandbox, runFolder);
+      return new AppSandbox(plan, context, sandbox, socketFolder);
     } catch (error) {
-      removeScratchFolder(runFolder);
+      if (socketFolder !== undefined) removeScratchFolder(socketFolder);
       context.signal?.throwIfAborted();
       throw error instanceof UsageError ? error : explainFailure(error, root, files);
     }
@@ -115,7 +117,7 @@ export class AppSandbox implements AsyncDisposable {
     // A write since the last poll must refuse the next launch too.
     this.findExposedWrite([]);
     await this.sandbox[Symbol.asyncDispose]();
-    removeScratchFolder(this.runFolder);
+    if (this.socketFolder !== undefined) removeScratchFolder(this.socketFolder);
   }
 
   #isAvoidedByCopy({ yieldsToCopy }: Obstacle): boolean {

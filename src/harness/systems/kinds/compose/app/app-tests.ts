@@ -1,6 +1,7 @@
 // Runs a project's own tests in the network and on the files of the application on the host.
 
 import { dirname, join, relative } from 'node:path';
+import { known } from '../../../../../runtime/assert.ts';
 import { createCleanup } from '../../../../../runtime/clean-up.ts';
 import { type Clock, every } from '../../../../../runtime/clock.ts';
 import { plural } from '../../../../../runtime/numbers.ts';
@@ -86,7 +87,11 @@ export class AppTests implements TestSuite, AsyncDisposable {
     const root = appSandbox.sandbox.reach(plan.root);
     if (order.replacedFiles !== undefined) replaceFiles(root, order.replacedFiles, cleanup);
     let hasAskedForDocker = false;
-    const engine = await refuseEngine(appSandbox.runFolder, () => (hasAskedForDocker = true), cleanup);
+    const engine = await refuseEngine(
+      known(appSandbox.socketFolder, 'the plan has tests'),
+      () => (hasAskedForDocker = true),
+      cleanup,
+    );
     if (member.family?.root !== undefined) this.#proxy.roles.addStarted(member.family.root);
     const stopped = cleanup.adopt(new AbortController(), (each) => each.abort());
     const watched = await this.#network.watch(member.isRunning ? network.listener?.port : undefined, stopped.signal);
