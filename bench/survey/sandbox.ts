@@ -21,6 +21,10 @@ interface Variant {
   readonly timesMs: number[];
 }
 
+/** A service with Express, PostgreSQL's driver and tracing, until it listens. */
+const SERVICE = `new (require('@opentelemetry/sdk-node').NodeSDK)({ spanProcessors: [], metricReaders: [], logRecordProcessors: [] }).start();
+  require('pg');
+  require('express')().listen(0, '127.0.0.1', () => process.exit());`;
 const INSTALL = ['npm', 'ci', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'];
 const PACKAGES = 2_000;
 const FILES_OF_PACKAGE = 25;
@@ -35,34 +39,32 @@ function writeProject(root: string): void {
   }
 }
 
-/** Resolves with the time until a program has loaded one file of each package. With 'shared', it gets no namespace at all. */
-async function timeStart(root: string, files: HostApp['files'], guard: Guard): Promise<number> {
+/** Resolves with the time until a script has ended. With 'shared', it gets no namespace at all. */
+async function timeStart(script: string, root: string, files: HostApp['files'], guard: Guard): Promise<number> {
   await runProgram(['sync']);
   const startMs = clock.now();
-  await using app = await AppSandbox.open({ root, files, command: START, sharesNetwork: files === 'shared' }, { clock });
+  await using app = await AppSandbox.open({ root, files, command: script, sharesNetwork: files === 'shared' }, { clock });
   const options = { folder: root, environment: process.env, guard };
-  const handle = await app.sandbox.start('application', [process.execPath, '-e', START], options);
-  assert((await handle.ended).code === 0, 'the program has loaded its packages');
+  const handle = await app.sandbox.start('application', [process.execPath, '-e', script], options);
+  assert((await handle.ended).code === 0, 'the script has succeeded');
   return clock.now() - startMs;
 }
 
 /** Each round leaves a copy in the temporary folder until the process exits. */
-async function measureStarts(folder: string, rounds: number): Promise<Variant[]> {
-  await using cleanup = new AsyncDisposableStack();
-  const guard = cleanup.adopt(new Guard(), (each) => each.close());
+async function measureStarts(folder: string, rounds: number, guard: Guard): Promise<Variant[]> {
   const createVariant = (name: string, files: HostApp['files']) => ({ name, files, timesMs: [] as number[] });
   const variants = [
-    createVariant('start without a sandbox', 'shared'),
-    createVariant('start in the sandbox', 'overlay'),
-    createVariant('first start with `--app-files copy`', 'copy'),
-    createVariant('later start with `--app-files copy`', 'copy'),
+    createVariant('2,000 empty packages, without a sandbox', 'shared'),
+    createVariant('2,000 empty packages, in the sandbox', 'overlay'),
+    createVariant('the same with `--app-files copy`, first start', 'copy'),
+    createVariant('the same with `--app-files copy`, later start', 'copy'),
   ];
   writeProject(join(folder, '0'));
   for (let round = 1; round <= rounds; round++) {
     // Under a new name, the project has no copy yet.
     const root = join(folder, String(round));
     renameSync(join(folder, String(round - 1)), root);
-    for (const { files, timesMs } of variants) timesMs.push(await timeStart(root, files, guard));
+    for (const { files, timesMs } of variants) timesMs.push(await timeStart(START, root, files, guard));
   }
   return variants;
 }
@@ -81,14 +83,14 @@ async function timeInstall(folder: string, isSandboxed: boolean): Promise<number
   return clock.now() - startMs;
 }
 
-async function measureInstalls(folder: string, rounds: number): Promise<Variant[]> {
-  const plain: Variant = { name: 'install without a sandbox', timesMs: [] };
-  const sandboxed: Variant = { name: 'install in the sandbox', timesMs: [] };
-  // This fills npm's cache.
-  await timeInstall(folder, false);
+/** The two variants take turns to go first. An unmeasured round fills the caches. */
+async function measurePair(work: string, rounds: number, time: (isSandboxed: boolean) => Promise<number>): Promise<Variant[]> {
+  const plain: Variant = { name: `${work}, without a sandbox`, timesMs: [] };
+  const sandboxed: Variant = { name: `${work}, in the sandbox`, timesMs: [] };
+  await time(false);
   for (let round = 0; round < rounds; round++)
     for (const variant of round % 2 === 0 ? [plain, sandboxed] : [sandboxed, plain])
-      variant.timesMs.push(await timeInstall(folder, variant === sandboxed));
+      variant.timesMs.push(await time(variant === sandboxed));
   return [plain, sandboxed];
 }
 
@@ -98,9 +100,16 @@ function formatRows(variants: readonly Variant[]): string[][] {
 }
 
 export async function measureSandbox(rounds: number): Promise<string[][]> {
-  using cleanup = new DisposableStack();
+  await using cleanup = new AsyncDisposableStack();
   const folder = cleanup.adopt(makeTemporaryFolder('bench'), (path) => rmSync(path, { recursive: true }));
-  const starts = await measureStarts(folder, rounds);
-  const installs = await measureInstalls(folder, rounds);
-  return [['work', 'median', 'ratio'], ...formatRows(starts), ...formatRows(installs)];
+  const guard = cleanup.adopt(new Guard(), (each) => each.close());
+  const examples = join(PACKAGE_ROOT, 'examples');
+  const groups = [
+    await measurePair('start of a service', rounds, (isSandboxed) =>
+      timeStart(SERVICE, examples, isSandboxed ? 'overlay' : 'shared', guard),
+    ),
+    await measurePair('install', rounds, (isSandboxed) => timeInstall(folder, isSandboxed)),
+    await measureStarts(folder, rounds, guard),
+  ];
+  return [['work', 'median', 'ratio'], ...groups.flatMap(formatRows)];
 }

@@ -88,6 +88,7 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
     cleanup.use(new TreeSandbox({ ...options, checkout: root, tree: own.folder, other: other.folder }));
   const sandboxes = { base: openSandbox(trees.base, trees.head), head: openSandbox(trees.head, trees.base) };
   const canLackBase = measuresOnlyScenarios(options);
+  if (!canLackBase || listMeasuredPrograms(options, trees).some(({ runsIn }) => runsIn === 'host')) sandboxes.head.noteGaps();
   const isBaseExcused = canLackBase && (await options.excusesBase?.(trees)) === true;
   const { baseFailure: pythonFailure, ...isolation } = await isolate(trees, options, isBaseExcused);
   if (commits.warning !== undefined) isolation.warnings = [commits.warning, ...(isolation.warnings ?? [])];

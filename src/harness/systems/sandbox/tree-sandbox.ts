@@ -48,12 +48,16 @@ export class TreeSandbox implements AsyncDisposable {
   readonly #cleanup = new AsyncDisposableStack();
   #opening: Promise<{ readonly sandbox: Sandbox; readonly guard: Guard }> | undefined;
 
-  /** Says what this machine cannot enforce. @throws UsageError */
+  /** @throws UsageError */
   constructor(options: TreeSandboxOptions) {
     this.#options = options;
     this.#choices = { policy: TREE_POLICY, sharesNetwork: allowsAll(readAllowedServers()) };
-    noteGaps(predictGaps(this.#choices), options.onNote);
     byTree.set(options.tree, this);
+  }
+
+  /** Says now what this machine cannot enforce. Otherwise the start of the first program does. */
+  noteGaps(): void {
+    noteGaps(predictGaps(this.#choices), this.#options.onNote);
   }
 
   /** Only one program runs at a time. @throws ConfigurationError, or the signal's reason */
