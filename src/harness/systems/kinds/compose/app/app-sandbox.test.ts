@@ -75,7 +75,7 @@ test.skipIf(process.platform !== 'linux').for([
 });
 
 test('a start that fails with EXDEV is tried once more, on a copy', { skip: findMountProblem() !== undefined }, async () => {
-  const { root, open, steps } = makeApp('');
+  const { open, steps } = makeApp('');
   const launching = launchOnCopyIfNeeded(async () => {
     await using files = await open();
     steps.push('start');
