@@ -111,7 +111,7 @@ export interface RunningSystem extends Parts {
   readonly awaited?: string | undefined;
   /** Present if links read the calls between the system's services. Take its last report before `stop`. */
   readonly calls?: CallSource | undefined;
-  /** What the sandbox has kept from an application on the host. With `yieldsToCopy`, its next start avoids that. */
+  /** An obstacle that an application on the host has met in its sandbox. With `yieldsToCopy`, the next start avoids it. */
   readonly obstacle?: Obstacle | undefined;
   /** See `SystemFacts.hasTests`. */
   readonly tests?: TestSuite | undefined;

@@ -1,4 +1,4 @@
-// What passes by hand passes in the sandbox. If the sandbox is in a program's way, the message says so, and names the way out.
+// A healthy project passes in the sandbox. If the sandbox is in a program's way, the message says so, and names the way out.
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

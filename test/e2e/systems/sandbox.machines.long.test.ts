@@ -110,7 +110,7 @@ async function makeUser(account: Account, row: ProgramRow, { onTestFinished }: T
     'allowed port': await servePort('allowed port'),
     'allowed socket': await servePath('allowed socket', join(top, 'run/allowed.sock')),
   };
-  // Its socket has a relative name in another network, so no list of this machine has it.
+  // This server's socket has a relative name in another network, so no list of this machine has it.
   const source = `process.umask(0); net.createServer((socket) => socket.end('hello')).listen('container.sock', console.log)`;
   const asOwner = account === 'root' ? [] : ['setpriv', `--reuid=${NOBODY}`];
   const node = join(top, 'bin/node');

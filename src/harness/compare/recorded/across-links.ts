@@ -1,4 +1,4 @@
-// What can be compared if only one of two runs went through links, and how to record one of them in the other's way. Links add
+// Decides what can be compared if only one of two runs went through links, and how to record one in the other's way. Links add
 // time to each call, and take CPU time from the system. They do not change its timers, its responses or the rate of its load.
 
 import { z } from 'zod';

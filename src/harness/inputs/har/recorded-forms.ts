@@ -137,7 +137,8 @@ function partsOf(text: string): Entry['request']['headers'] {
   const [boundary = ''] = text.split('\r\n');
   return text.split(boundary).flatMap((part) => {
     const [, head = '', value = ''] = /^\r\n(.*?)\r\n\r\n(.*?)(?:\r\n)?$/s.exec(part) ?? [];
-    const [name, fileName] = [/\bname="([^"]*)"/.exec(head)?.[1], /\bfilename="([^"]*)"/.exec(head)?.[1]];
+    const name = /\bname="([^"]*)"/.exec(head)?.[1];
+    const fileName = /\bfilename="([^"]*)"/.exec(head)?.[1];
     const contentType = /^content-type: *([^\r]*)/im.exec(head)?.[1] ?? '';
     return name === undefined ? [] : [{ name, value, contentType, ...(fileName !== undefined && { fileName }) }];
   });

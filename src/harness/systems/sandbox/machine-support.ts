@@ -7,10 +7,10 @@ import type { Policy } from './policy.ts';
 /** The reason for each part that is not enforced. */
 export type SandboxGaps = Readonly<Partial<Record<keyof typeof EXPOSED, string | undefined>>>;
 
-/** What the user has chosen to share. */
+/** The parts of a sandbox that the user has chosen to share. */
 export interface SandboxChoices {
   readonly policy: Policy;
-  /** What the programs get of the project. 'shared' lets all their writes last. Default: an overlay where that works. */
+  /** The programs' version of the project. 'shared' lets all their writes last. Default: an overlay where that works. */
   readonly files?: 'overlay' | 'copy' | 'shared' | undefined;
   /** Whether the programs use this machine's network and Unix sockets. */
   readonly sharesNetwork: boolean;

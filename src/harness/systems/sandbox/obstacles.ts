@@ -5,7 +5,7 @@ import { attempt } from '../../../runtime/attempt.ts';
 import type { Policy } from './policy.ts';
 
 export interface Obstacle {
-  /** What the program has met, as a clause that can follow its name. */
+  /** A clause that describes the obstacle, and can follow the program's name. */
   readonly cause: string;
   /** A sentence without a full stop. */
   readonly remedy: string;

@@ -72,7 +72,7 @@ exit $code`;
 /** Disposing discards all private writes, and kills the processes that are left. */
 export class Sandbox implements AsyncDisposable {
   readonly files: ProjectFiles;
-  /** What the sandbox has been seen to keep from its programs, by its cause. */
+  /** The obstacles that the programs have met so far, by their causes. */
   readonly obstacles = new Map<string, Obstacle>();
   onObstacle: ((obstacle: Obstacle) => void) | undefined;
   readonly #options: SandboxOptions;
