@@ -79,6 +79,9 @@ require('node:http').createServer(async (request, response) => {
   systemClock.schedule(30, () => response.setHeader('set-cookie', 'sid=' + session).writeHead(400).end(got + ' ' + session));
 }).listen(process.env.PORT, '127.0.0.1');`;
 
+/** The start of each secret in the shop's run. A looser pattern would sometimes match the base64 of a histogram. */
+const SHOP_SECRET = /ZQ(toke|cook| wor|body).{0,9}/g;
+
 test.each(['threads', ...nightly('an agent')])('values of data files, tokens and cookies are hidden, with %s', async (where) => {
   writeFileSync(join(folder.path, 'shop.cjs'), SHOP);
   const rows = Array.from({ length: 30_000 }, (_, at) => `u${at}@shop.example,ZQ word/${at}!\n`);
@@ -110,7 +113,7 @@ test.each(['threads', ...nightly('an agent')])('values of data files, tokens and
 
   const texts = textsOf(['results/**', 'requests.csv'], running);
   expect(
-    Object.entries(texts).flatMap(([name, text]) => text.match(/ZQ[a-z ]{4}.{0,9}/g)?.map((leak) => `${leak} in ${name}`) ?? []),
+    Object.entries(texts).flatMap(([name, text]) => text.match(SHOP_SECRET)?.map((leak) => `${leak} in ${name}`) ?? []),
   ).toEqual([]);
   for (const name of ['run.json', 'report.html', 'api.log'])
     expect(texts[name], name).toMatch(/began \*\*\* for u\d+@shop\.example \*\*\* \*\*\* \*\*\* after/);
