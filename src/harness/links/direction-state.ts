@@ -4,7 +4,7 @@ import type { Random } from '../../runtime/random.ts';
 import type { CallHooks } from './faults/statement-interceptor.ts';
 import { combineRules, type CounterName, type DeadConnectionCounters, type Direction, type LinkRule } from './rule.ts';
 
-export type MutableCounters = Record<CounterName, number>;
+export type MutableCounters = Record<CounterName | 'chunksIn', number>;
 export type MutableDeadCounters = Record<keyof DeadConnectionCounters, number>;
 
 export interface RuleFollower {
@@ -182,6 +182,7 @@ export class DirectionState {
 export function newCounters(): MutableCounters {
   return {
     bytesIn: 0,
+    chunksIn: 0,
     bytesForwarded: 0,
     bytesHeld: 0,
     bytesDiscarded: 0,

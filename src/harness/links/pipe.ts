@@ -75,6 +75,7 @@ export class Pipe implements RuleFollower {
 
   push(bytes: Uint8Array): void {
     this.#counters.bytesIn += bytes.length;
+    this.#counters.chunksIn++;
     if (this.#destroyed) {
       this.#counters.bytesDiscarded += bytes.length;
     } else if (this.#direction.idle && this.#sinkReady && this.#queue.length === 0) {

@@ -61,6 +61,8 @@ export interface DirectionCounters extends Direction {
   readonly atMs: number;
   /** Bytes read from the sender. */
   readonly bytesIn: number;
+  /** Pieces in which those bytes were read. A message that is sent alone is one piece. Present only on links. */
+  readonly chunksIn?: number;
   /** Bytes written to the receiver's socket. */
   readonly bytesForwarded: number;
   /** Bytes that are queued at this moment. */
@@ -127,7 +129,7 @@ export interface PacketCounters {
 /** Names of the counters that every network has. */
 export type CounterName = Exclude<
   keyof DirectionCounters,
-  keyof Direction | 'atMs' | 'isDialler' | 'resetsOfMachine' | 'calls' | 'dead' | 'packets'
+  keyof Direction | 'atMs' | 'chunksIn' | 'isDialler' | 'resetsOfMachine' | 'calls' | 'dead' | 'packets'
 >;
 
 export function directionKey({ from, to }: Direction): string {

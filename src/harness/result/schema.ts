@@ -8,6 +8,7 @@ import { dataGrowth } from './parts/data-growth.ts';
 import { diagnosis } from './parts/findings.ts';
 import { instrument } from './parts/instrument.ts';
 import { checkResult, checkedOperations, thresholdResult } from './parts/judgements.ts';
+import { costs } from './parts/costs.ts';
 import { nodeFigures } from './parts/node-figures.ts';
 import { machineFit, saturation, steadiness, warmUp } from './parts/load-course.ts';
 import { environment, yardstick } from './parts/machine.ts';
@@ -97,6 +98,7 @@ const scenarioResult = z.strictObject({
     .describe('Steadiness of each load that was meant to be constant, where the baseline was long enough to tell'),
   machineFit: machineFit.optional().describe('The size of the load that `bench` chose. Absent for other commands'),
   nodeFigures: nodeFigures.optional(),
+  costs: costs.optional(),
   warmUp: warmUp.optional().describe('Absent without a warm-up, and where its length was fixed'),
   totals: z.strictObject({
     scheduled: count,

@@ -59,7 +59,25 @@ export interface VirtualMachine {
   readonly startCpuMeter: (system: StartedSystem['system']) => () => ReadonlyMap<string, number>;
 }
 
+/** The effort for the single operations of a cluster. A round has an idle period, and a batch of each kind of operation. */
+export interface SingleOperationPlan {
+  readonly rounds: number;
+  readonly idleMs: number;
+  /** The time of all batches of a round together. */
+  readonly batchesMs: number;
+  /** An operation that takes longer is cut off. */
+  readonly timeoutMs: number;
+  /** No batch begins after this time. */
+  readonly limitMs: number;
+  /** Whether nobody reads what `teardown` asserts. Default false. */
+  readonly mayPrecedeTeardown?: boolean;
+}
+
 export interface RunScenarioOptions {
+  /** Whether each fault waits until the system has recovered from the one before. Default: faults keep their times. */
+  readonly faultsInTurn?: boolean | undefined;
+  /** Default: a cluster gets no single operations after its load. */
+  readonly singleOperations?: SingleOperationPlan | undefined;
   /** Runs that share a table give their routes the same names. Default: a new one. */
   readonly routeTable?: RouteTable | undefined;
   readonly virtualMachine?: VirtualMachine | undefined;
@@ -89,11 +107,11 @@ export interface RunScenarioOptions {
   /** Tracing options. Default: nothing is traced. */
   readonly traces?: TraceOptions | undefined;
   /** Marks the system's processes. Systems that run at the same time need different ones. Default: scenario and seed. */
-  readonly systemId?: string;
+  readonly systemId?: string | undefined;
   /** Where the members send their spans if the run itself traces nothing. Default: nowhere. */
   readonly memberTracing?: LaunchContext['tracing'];
   /** Whether the caller reads the links' counters, so that `readCalls: false` must not remove them. Default false. */
-  readonly keepsLinks?: boolean;
+  readonly keepsLinks?: boolean | undefined;
   /** Whether a threshold that held stands although a generator was late. Only for upper limits on response times. */
   readonly keepsHeldThresholds?: boolean;
   /** If given, the routes are surveyed before the load, and this function gets the record as soon as it is known. */
@@ -123,7 +141,7 @@ export interface RunScenarioOptions {
   /** Prints the output of a k6 script's `handleSummary`. Without it, that function is not called, and --out writes nothing. */
   readonly print?: (text: string, stream: 'stdout' | 'stderr') => void;
   /** Limit for checking one history, milliseconds. Default 60,000. */
-  readonly checkTimeLimitMs?: number;
+  readonly checkTimeLimitMs?: number | undefined;
 }
 
 /** The result and the calls of a survey that had a system of its own. */

@@ -59,7 +59,6 @@ import { findSpoiled, judgeGenerators, judgeGeneratorsOfScript, type LatenessInp
 import { asRequests } from '../load/statistics/figures/flow-figures.ts';
 import { observeDrainTime } from '../observe/ledger/ledger-findings.ts';
 import type { ThresholdExpression } from '../options/threshold-expression.ts';
-import { computeNodeFigures } from '../observe/metrics/node-figures.ts';
 import { listFixedRoutes } from '../result/routes/identify-route.ts';
 import { routeKey } from '../observe/calls/call.ts';
 
@@ -130,7 +129,6 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
   const phases = tracker.windows(durationMs);
   const lost = operationsLost(checks);
   const metrics = memberMetrics(parts.memberSeries ?? [], scenario.thresholds);
-  const nodeFigures = computeNodeFigures(parts.memberSeries ?? [], Math.min(...parts.faults.map(({ startMs }) => startMs)));
   const counted = countedOf(scenario, parts, phases);
   const loads = (counted.loads ?? []).map((load) => withEnding(load, parts.loadSummaries));
   const { own, thresholds } = judgeThresholds(scenario, parts, phases, loads);
@@ -175,7 +173,6 @@ export function resultOf(scenario: ValidScenario, parts: ResultParts): ScenarioR
     ...(parts.casualties.length > 0 && { casualties: [...parts.casualties] }),
     ...(saturation && { saturation }),
     ...(metrics.length > 0 && { memberMetrics: metrics }),
-    ...(nodeFigures.length > 0 && { nodeFigures }),
     roles: parts.watch.roles(parts.startedWallMs),
     errors,
     errorsByPhase: recorder.errorsByPhase(),

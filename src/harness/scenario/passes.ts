@@ -64,7 +64,7 @@ function isOnCalls({ selector }: ValidScenario['thresholds'][number]): boolean {
 }
 
 /** A load that began after the end of another still does, because it may need that load's data. */
-function shortenLoads(loads: readonly (readonly [string, ValidLoad])[]): Record<string, ValidLoad> {
+export function shortenLoads(loads: readonly (readonly [string, ValidLoad])[]): Record<string, ValidLoad> {
   const short = new Map<ValidLoad, ValidLoad>();
   for (const [name, load] of loads.toSorted(([, a], [, b]) => a.startTimeMs - b.startTimeMs)) {
     const earlier = [...short].filter(([whole]) => endMsOf(whole) <= load.startTimeMs);

@@ -5,6 +5,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { TraceDestination } from '../../telemetry/trace-destination.ts';
 import type { Descriptor } from '../options/options.ts';
 import type { CallReading } from '../links/recorder/records.ts';
+import type { NodeFigure } from '../result/parts/node-figures.ts';
 import type { Part } from './parts.ts';
 import type { Member, RunningSystem } from './running-system.ts';
 import type { TraceReceiverAddresses } from './members/tracing-environment.ts';
@@ -44,6 +45,18 @@ export interface Store {
   readonly warmUp?: boolean;
 }
 
+/** Selects series of the members' own metrics. */
+export interface CounterSelector {
+  readonly name: string;
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+/** A figure from two of the members' own counters. `total` is in seconds if the unit is 'ms'. */
+export interface CounterRatio extends Omit<NodeFigure, 'value'> {
+  readonly total: CounterSelector;
+  readonly per: CounterSelector;
+}
+
 /** The facts about a system that are known before it runs. */
 export interface SystemFacts {
   /** Name in results and messages. */
@@ -68,6 +81,8 @@ export interface SystemFacts {
   /** The kind of network between the members, for systems that have a choice. */
   readonly network?: 'links' | 'private' | undefined;
   readonly store?: Store | undefined;
+  /** The figures that the members' own counters yield, for a kind that knows its members' metrics. */
+  readonly counterRatios?: readonly CounterRatio[] | undefined;
   /**
    * Where the system's programs come from, if they can differ between two commits: the scenario's folder, or the checkout of
    * Windtunnel.

@@ -4,6 +4,7 @@ import { EXIT } from '../../runtime/exit-code.ts';
 import { formatCount, formatShare } from '../../runtime/numbers.ts';
 import { perOperation } from '../result/documents/comparison.ts';
 import { type Gate, type GateSubject, shownValues } from '../result/documents/gate.ts';
+import { formatCost } from '../result/parts/costs.ts';
 import { nameQuestion, type PlannedQuestion, type Question } from '../result/parts/questions.ts';
 import { type CommandVerdict, completeAnswers, judgeQuestions } from './questions.ts';
 
@@ -81,7 +82,8 @@ export function worseText(subject: GateSubject): string {
   const { id, measure, base = 0, head = 0, counted } = subject;
   if (counted !== undefined)
     return `${id}: ${formatCount(base)} became ${formatCount(head)}, and the limit is ${formatCount(counted.limit)}`;
-  if (subject.withData !== undefined) return `${id}: ${subject.reason}`;
+  if (subject.cost !== undefined) return `${id}: ${formatCost(base, subject.unit)} became ${formatCost(head, subject.unit)}`;
+  if (subject.withData !== undefined || subject.brokenLimit !== undefined) return `${id}: ${subject.reason}`;
   if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
   const { ratio = NaN } = shownValues(subject);
   if (measure === 'instructions') return `${id} takes more instructions: x${ratio.toFixed(3)}`;

@@ -2,6 +2,7 @@
 
 import { medianOf } from '../../../runtime/median.ts';
 import type { Trend, Trends } from '../../result/documents/trends.ts';
+import { judgeRecordedCost } from '../figures/cost-rule.ts';
 import { compareRecorded, type RecordedChange } from '../figures/request-counts.ts';
 
 /** Smaller steps of measured values do not count, because among many series some always show one by chance. */
@@ -23,6 +24,7 @@ export function findRegressions(
 /** @param change an index into the changes of the series */
 export function judgeStep(trend: Trend, change: number): 'worse' | 'better' | 'small' {
   const { better, unit, tolerance = 0 } = trend;
+  if (trend.cost !== undefined) return judgeRecordedCost(trend.cost, ...levelsAround(trend, change));
   const counted = compareStep(trend, change);
   if (counted?.verdict === 'more') return 'worse';
   if (counted !== undefined) return counted.verdict === 'fewer' ? 'better' : 'small';

@@ -48,7 +48,9 @@ export function judgeRange(trends: Trends, range: RangeEvidence): { since: Trend
     if (commits.size === 0) return leaveOut(name, `there is no commit since ${ref}`);
     if (recent.length === 0 && trend.changes !== undefined)
       return leaveOpen(name, `no result was recorded for a commit between ${ref} and HEAD`);
-    const gap = findGap(trend, measured, isRecent) ?? findUnplacedChange(trend, hashes, isRecent);
+    // A cost is absent by chance if another member led. A run that failed leaves a gap in the times too.
+    const missing = trend.cost === undefined ? findGap(trend, measured, isRecent) : undefined;
+    const gap = missing ?? findUnplacedChange(trend, hashes, isRecent);
     if (gap !== undefined) return leaveOpen(name, `${name} ${gap}`);
     if (!trend.points.some(({ commit }) => isRecent(commit)))
       return leaveOut(name, 'it is no longer measured, or was measured on another branch');

@@ -19,6 +19,7 @@ import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
 import { type CommitGraph, NO_COMMITS } from './commit-graph.ts';
+import { listRecordedCosts } from './cost-series.ts';
 import { describeLinkChanges, isLinked, type PlacedScenario } from './link-changes.ts';
 import { describeMachineChanges, type MachineFacts, MachineList } from './machines.ts';
 import { FALSE_RATE, MIN_POINTS } from '../statistics/change-points.ts';
@@ -34,7 +35,7 @@ import { findLevels, type GrowingTrend } from './trend-levels.ts';
 import { askWithoutRange, type CommitRange, judgeRange } from './trend-questions.ts';
 import { listFixedRoutes } from '../../result/routes/identify-route.ts';
 
-interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance'>, Pick<TrendPoint, 'samples'> {
+interface TrendReading extends Pick<Trend, 'label' | 'quantity' | 'tolerance' | 'cost'>, Pick<TrendPoint, 'samples'> {
   readonly metric: string;
   /** The labels without the request's path, and with the path alone, by which --metric also finds the series. */
   readonly formerLabels?: readonly string[];
@@ -144,7 +145,7 @@ function collectSeries(runs: readonly Recorded[], options: TrendOptions): { tren
     leastPoints: MIN_POINTS,
     // Most requests never fail, and many make no calls.
     series: [...series.values()]
-      .filter(({ quantity, points }) => quantity === undefined || points.flatMap(listValues).some(Boolean))
+      .filter(({ quantity, cost, points }) => (quantity ?? cost) === undefined || points.flatMap(listValues).some(Boolean))
       .map(findLevels),
   };
   return { trends, measured };
@@ -200,9 +201,9 @@ function readingsOf(run: Recorded, usual: Speed | undefined): TrendReading[] {
  */
 function ofGate({ subjects, injected }: Gate): TrendReading[] {
   if (injected !== undefined) return [];
-  return subjects.flatMap(({ id, unit, better, head, counted }): TrendReading[] => {
+  return subjects.flatMap(({ id, unit, better, head, counted, measure }): TrendReading[] => {
     // A gate lists failures and counts only if they changed, which makes no series.
-    if (head === undefined || unit === 'percent' || counted !== undefined) return [];
+    if (head === undefined || unit === 'percent' || counted !== undefined || measure === 'cost' || measure === 'limit') return [];
     return unit === 'instructions'
       ? [{ metric: `${id} instructions in gates`, unit: 'per operation', better, value: head }]
       : [{ metric: `${id} in gates`, ...(showId(id) !== id && { label: `${showId(id)} in gates` }), unit, better, value: head }];
@@ -286,11 +287,14 @@ function ofScenario(scenario: ScenarioResult): TrendReading[] {
       ),
     ];
   });
-  if (!isTimed) return ofRows;
+  const ofCosts = listRecordedCosts(scenario, isTimed).flatMap(({ metric, unit, value, cost }) =>
+    read(metric, unit, value, { ...acrossLinks, cost }),
+  );
+  if (!isTimed) return [...ofCosts, ...ofRows];
   // The iterations of a script succeed, and come round sooner, if its requests fail quickly.
   const isRateInflated = isFailing && scenario.flows !== undefined;
   const ofSingles = [...listFaultTimes(scenario), ...listRates(scenario)]
     .filter(({ metric }) => metric !== SUCCESSES || !isRateInflated)
     .flatMap(({ metric, unit, value, dependsOnLinks }) => read(metric, unit, value, dependsOnLinks ? {} : acrossLinks));
-  return [...ofRows, ...ofSingles];
+  return [...ofCosts, ...ofRows, ...ofSingles];
 }

@@ -9,6 +9,7 @@ import { readChecked } from '../../result/storage/checked-json.ts';
 import { ResultError } from '../../result/storage/error.ts';
 import { type Acceptance, acceptanceSchema, type GateSubject, findRatioToAccept } from '../../result/documents/gate.ts';
 import { findRouteFigure, isNamedBy } from '../../result/routes/gate-names.ts';
+import { parsePattern } from './list-pattern.ts';
 
 const gapSchema = z.strictObject({
   benchmark: z.string().min(1).describe('The name of a route, a link, a benchmark or one figure, or a glob'),
@@ -48,12 +49,18 @@ export async function readReviewed<T>(path: string, schema: z.ZodType<T>): Promi
 export function accept(subject: GateSubject, acceptances: readonly Acceptance[]): GateSubject {
   const { verdict, better } = subject;
   const measured = findRatioToAccept(subject);
-  const hasRisen = verdict === 'slower' || (verdict === 'undecided' && subject.counted !== undefined);
+  const hasRisen =
+    verdict === 'slower' ||
+    (verdict === 'undecided' && (subject.counted !== undefined || subject.cost !== undefined) && subject.notRequired !== true);
   if (!hasRisen || measured === undefined) return subject;
   const slowdown = slowdownOf(measured, better);
   const margin = subject.measure === 'instructions' ? MIN_COUNTED_CHANGE : MIN_CHANGE;
+  // One change often raises a cost in every account, so an entry for costs may have wildcards.
+  const isNamed = (entry: string): boolean =>
+    isNamedBy(entry, subject) ||
+    (subject.cost !== undefined && entry.includes(': ') && parsePattern(entry).mayExcuse(subject.id));
   const acceptance =
-    acceptances.find(({ benchmark, ratio }) => isNamedBy(benchmark, subject) && slowdown <= slowdownOf(ratio, better) + margin) ??
+    acceptances.find(({ benchmark, ratio }) => isNamed(benchmark) && slowdown <= slowdownOf(ratio, better) + margin) ??
     acceptances.find((entry) => slowdown <= allowedByScenario(entry, subject) + margin);
   return acceptance === undefined ? subject : { ...subject, verdict: 'accepted', acceptance };
 }

@@ -41,7 +41,8 @@ import { fileLimitProblems, fitToFileLimit } from './file-limit.ts';
 import { followMovedPorts } from './moved-ports.ts';
 import { setPretenuring } from './pretenuring.ts';
 import type { FromGenerator, GeneratorData, DriversModule, ToGenerator } from './protocol.ts';
-import { SingleRounds } from './single-rounds.ts';
+import { SingleOperations } from './single-operations.ts';
+import { type RoundPlayers, SingleRounds } from './single-rounds.ts';
 import { repeatWrites } from './repeat-writes.ts';
 
 /**
@@ -59,6 +60,7 @@ interface Links {
   readonly writer: EventBatchWriter;
   readonly setup: SetupResult;
   readonly single: SingleRounds | undefined;
+  readonly operations: SingleOperations;
 }
 
 class GeneratorHost {
@@ -75,6 +77,7 @@ class GeneratorHost {
   readonly #writer: EventBatchWriter;
   readonly #setup: SetupResult;
   readonly #single: SingleRounds | undefined;
+  readonly #operations: SingleOperations;
   readonly #stop = new AbortController();
   /** Replaced after each abort, so that `teardown` still runs. */
   #givingUp = new AbortController();
@@ -100,11 +103,12 @@ class GeneratorHost {
     metrics: DistributedMetrics,
     tracing: Tracing | undefined,
     alarms: Alarms | undefined,
-    { writer, setup, single }: Links,
+    { writer, setup, single, operations }: Links,
   ) {
     this.#writer = writer;
     this.#setup = setup;
     this.#single = single;
+    this.#operations = operations;
     this.#data = data;
     this.#post = post;
     this.#random = random;
@@ -147,7 +151,9 @@ class GeneratorHost {
       await (await import('../../../telemetry/user-sdk.ts')).takeUserSpans(tracer);
     const metrics = generatorMetrics(tracing);
     const single = scenario.countCalls === true ? new SingleRounds(systemClock) : undefined;
-    const links = { single, writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
+    const operations = new SingleOperations(systemClock);
+    const links = { single, operations, writer: new EventBatchWriter(new TagFilters(scenario)), setup: { value: undefined } };
+    const intercepted = single?.intercept(links.writer);
     const connected = await connect({
       ...addresses,
       scenario,
@@ -158,7 +164,8 @@ class GeneratorHost {
       tracer,
       metrics,
       measures: links.writer,
-      ...single?.intercept(links.writer),
+      ...intercepted,
+      limitThinkTime: (ms) => operations.limitThinkTime(intercepted?.limitThinkTime?.(ms) ?? ms),
       setup: links.setup,
     });
     const history = await HistorySink.open(folder, scenario, seed, systemClock, historyPart);
@@ -214,12 +221,19 @@ class GeneratorHost {
       case 'repeat-writes':
       case 'send-single': {
         const single = known(this.#single, 'the scenario counts calls');
-        const players = { drivers: this.#drivers, started: this.#started, generators: this.#data.share.of, random: this.#random };
+        const players = this.#players;
         if (message.type === 'repeat-writes')
           return this.#post({ type: 'repeated-writes', writes: await repeatWrites(single, message.order, players, systemClock) });
         const order = { ...message, originMs: message.sharedOriginMs - sharedTimeOffsetMs() };
         return this.#post({ type: 'sent-single', step: await single.step(order, players) });
       }
+      case 'list-kinds':
+        return this.#post({ type: 'kinds', kinds: this.#operations.listKinds(this.#players) });
+      case 'play-batch':
+        return this.#post({
+          type: 'played-batch',
+          batch: await this.#operations.play(message.order, this.#players, this.#givingUp.signal),
+        });
       case 'cancel-single':
         return this.#single?.cancel();
       case 'was-blocked':
@@ -242,6 +256,10 @@ class GeneratorHost {
       case 'close':
         return this.#close();
     }
+  }
+
+  get #players(): RoundPlayers {
+    return { drivers: this.#drivers, started: this.#started, generators: this.#data.share.of, random: this.#random };
   }
 
   async #warmUp(): Promise<WarmUp> {

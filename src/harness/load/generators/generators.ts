@@ -41,6 +41,7 @@ import type { FromGenerator, GeneratorBatch, GeneratorTracing, DriversModule } f
 import { RunHooks } from './run-hooks.ts';
 import type { SingleStep, StepOrder } from './single-rounds.ts';
 import { joinWarmUps } from './warm-up.ts';
+import type { BatchOrder, OperationKind, PlayedBatch } from './single-operations.ts';
 import type { RepeatedWrites, WriteOrder } from './repeat-writes.ts';
 
 export interface GeneratorsOptions {
@@ -272,6 +273,16 @@ export class Generators {
   async repeatWrites(order: WriteOrder): Promise<RepeatedWrites> {
     return (await known(this.#threads[0], 'there is a generator').ask({ type: 'repeat-writes', order }, 'repeated-writes'))
       .writes;
+  }
+
+  /** Returns the kinds of operation that `playBatch` can send. @throws GeneratorError */
+  async listOperationKinds(): Promise<readonly OperationKind[]> {
+    return (await known(this.#threads[0], 'there is a generator').ask({ type: 'list-kinds' }, 'kinds')).kinds;
+  }
+
+  /** Lets the first generator send operations in turn, while no load runs. @throws GeneratorError */
+  async playBatch(order: BatchOrder): Promise<PlayedBatch> {
+    return (await known(this.#threads[0], 'there is a generator').ask({ type: 'play-batch', order }, 'played-batch')).batch;
   }
 
   /** Tells the sender of single requests that a connection to this server outside the run has just been blocked. */

@@ -19,6 +19,7 @@ import type { LoadSummary } from '../users/running-load.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunAddresses } from './connect.ts';
 import type { ActiveUsers } from '../statistics/timelines/user-counts.ts';
+import type { BatchOrder, OperationKind, PlayedBatch } from './single-operations.ts';
 import type { SingleStep, StepOrder } from './single-rounds.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { LoadEvidence } from '../../scenario/verify.ts';
@@ -84,6 +85,9 @@ export type ToGenerator =
   /** Carries out one step of `SingleRounds`. It needs the scenario's `countCalls`, and goes to the first generator. */
   | ({ readonly type: 'send-single'; readonly sharedOriginMs: number } & Omit<StepOrder, 'originMs'>)
   | { readonly type: 'repeat-writes'; readonly order: WriteOrder }
+  /** These two serve `SingleOperations`, after the final reads. They go to the first generator. */
+  | { readonly type: 'list-kinds' }
+  | { readonly type: 'play-batch'; readonly order: BatchOrder }
   | { readonly type: 'cancel-single' }
   | { readonly type: 'was-blocked'; readonly address: string }
   /** Starts no new operations. Operations in flight get their graceful stop. */
@@ -130,6 +134,8 @@ export type FromGenerator =
   | { readonly type: 'refused-outside'; readonly address: string }
   | { readonly type: 'was-reset' }
   | { readonly type: 'repeated-writes'; readonly writes: RepeatedWrites }
+  | { readonly type: 'kinds'; readonly kinds: readonly OperationKind[] }
+  | { readonly type: 'played-batch'; readonly batch: PlayedBatch }
   | { readonly type: 'sent-single'; readonly step: SingleStep }
   | { readonly type: 'was-read-back'; readonly problem: string | undefined }
   /** The histories are on disk, the spans are sent, and the connections are closed. */

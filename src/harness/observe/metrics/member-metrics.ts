@@ -10,7 +10,7 @@ import { type MemberSeries, readSeries, type Series } from './member-series.ts';
 import { type MetricsEndpoint, NODE_JOB } from './run-metrics.ts';
 import { RUNTIME_SERIES } from './runtime-figures.ts';
 import { parseLabels } from './sample-line.ts';
-import { NODE_FIGURE_SERIES } from './node-figures.ts';
+import type { CounterRatio } from '../../systems/system-kind.ts';
 
 export type { MemberSeries };
 
@@ -31,7 +31,7 @@ const NUMERIC_LABELS: ReadonlySet<string> = new Set(['le', 'quantile']);
 const OPTIONAL_LABELS: ReadonlySet<string> = new Set(['error_type', 'error.type']);
 
 /**
- * Reads series from the metrics record: those that thresholds refer to, and those of runtimes and of the user's services. Never
+ * Reads series from the metrics record: those that thresholds and `ratios` refer to, all counters, and those of runtimes and of the user's services. Never
  * rejects.
  */
 export async function readMemberSeries(
@@ -39,15 +39,15 @@ export async function readMemberSeries(
   endpoints: readonly Pick<MetricsEndpoint, 'job' | 'instance'>[],
   thresholds: readonly Threshold[],
   startedWallMs: number,
+  ratios: readonly CounterRatio[] = [],
 ): Promise<MemberSeries[]> {
-  const named = namesIn(thresholds);
+  const named = new Set([...namesIn(thresholds), ...ratios.flatMap(({ total, per }) => [total.name, per.name])]);
   if (endpoints.length === 0) return [];
   const targets = endpoints.map(({ job = NODE_JOB, instance }) => ({ job, instance }));
   const candidates = new Map<string, number>();
   return readSeries(path, targets, startedWallMs, ({ job, member }, name) => {
     if (named.has(name) || RUNTIME_SERIES.has(name)) return true;
-    if (job === NODE_JOB) return NODE_FIGURE_SERIES.has(name);
-    if (NOT_FIGURES.test(name)) return false;
+    if (NOT_FIGURES.test(name) || (job === NODE_JOB && !/_(total|count)$/.test(name))) return false;
     const kind = `${job} ${member} ${name.endsWith('_bucket')}`;
     candidates.set(kind, (candidates.get(kind) ?? 0) + 1);
     return (candidates.get(kind) ?? 0) <= MAX_CANDIDATES;
@@ -98,7 +98,7 @@ function mayHave(members: readonly MemberSeries[], name: string): readonly Membe
   return jobs.size === 0 ? members : members.filter(({ job, names }) => jobs.has(job) || names.size === 0);
 }
 
-function hasLabels(series: Series, { labels: wanted = {} }: ThresholdTags): boolean {
+export function hasLabels(series: Pick<Series, 'labels'>, { labels: wanted = {} }: Pick<ThresholdTags, 'labels'>): boolean {
   const own = new Map(parseLabels(series.labels));
   return Object.entries(wanted).every(
     ([label, value]) =>

@@ -29,12 +29,15 @@ export interface MetricsEndpoint {
 
 /** Scrapes the endpoints before the load, so that the effects of its first requests are counted. */
 export async function withFirstScrapes(endpoints: readonly MetricsEndpoint[], clock: Clock): Promise<MetricsEndpoint[]> {
-  const scraped = await Promise.all(
-    endpoints.map(async (each) => ({ ...each, first: await scrapePatiently(targetOf(each).read, clock) })),
-  );
+  const scraped = await Promise.all(endpoints.map(async (each) => ({ ...each, first: await scrapeEndpoint(each, clock) })));
   // Wait, so that these scrapes get an earlier timestamp than the start of the load. The record stores whole milliseconds.
   await sleep(clock, 2);
   return scraped;
+}
+
+/** Scrapes outside the record. Never rejects. */
+export function scrapeEndpoint(endpoint: MetricsEndpoint, clock: Clock): Promise<Scrape> {
+  return scrapePatiently(targetOf(endpoint).read, clock);
 }
 
 function targetOf({ job = NODE_JOB, instance, endpoint, path, get, first }: MetricsEndpoint): ScrapeTarget {

@@ -56,21 +56,24 @@ export class CpuMeter {
     this.#owners = new ProcessOwners();
   }
 
-  #read(): Map<string, FamilySeconds> {
+  /** Returns the processes of each member that runs on this machine. */
+  findProcesses(): Map<string, readonly number[]> {
     const families = this.#members.flatMap(({ id, family }): [string, Family][] => {
       const root = this.#containers.get(id)?.pid;
       return root === undefined ? (family === undefined ? [] : [[id, family]]) : [[id, { root }]];
     });
     const listed = this.#members.flatMap(({ id, pids }) => (pids === undefined ? [] : [[id, pids] as const]));
     if (families.length + listed.length === 0 || process.platform !== 'linux') return new Map();
+    const found = families.length === 0 ? [] : this.#owners.find(new Map(families));
+    return new Map<string, readonly number[]>([...found, ...listed]);
+  }
+
+  #read(): Map<string, FamilySeconds> {
     const endedBefore = this.#endedSeconds;
     this.#endedSeconds = new Map();
     const readFamily = (pids: readonly number[]): FamilySeconds =>
       new Map(pids.flatMap((pid) => this.#readProcess(pid, endedBefore.get(pid))));
-    const found = families.length === 0 ? [] : this.#owners.find(new Map(families));
-    const all = [...new Map<string, readonly number[]>([...found, ...listed])].map(
-      ([member, pids]) => [member, readFamily(pids)] as const,
-    );
+    const all = [...this.findProcesses()].map(([member, pids]) => [member, readFamily(pids)] as const);
     return new Map(all.filter(([, { size }]) => size > 0));
   }
 

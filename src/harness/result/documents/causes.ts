@@ -26,12 +26,18 @@ const issuingLine = z.strictObject({
 export type IssuingLine = z.infer<typeof issuingLine>;
 
 export const cause = z.strictObject({
-  kind: z.enum(['statement', 'call', 'function']),
-  name: z.string().describe('The statement or route without its values, or the function with its file'),
-  service: z.string().describe('The service that gets the statement or call, or that runs the function'),
+  kind: z.enum(['statement', 'call', 'function', 'counter']),
+  name: z.string().describe('The statement or route without its values, the function with its file, or the counter or cost'),
+  service: z
+    .string()
+    .describe(
+      'The service that gets the statement or call, that runs the function, or that has the cost. Empty for a counter of all members',
+    ),
   unit: z
-    .enum(['calls', 'rows', 'ms'])
-    .describe('`calls` and `rows` are for one request. `ms` is the time of all such calls, or in the function, for one request'),
+    .enum(['calls', 'rows', 'ms', 'count'])
+    .describe(
+      '`calls` and `rows` are for one request. `ms` is the time of all such calls, or in the function, for one request. `count` has the unit of its counter or cost',
+    ),
   base: z.number().min(0),
   head: z.number().min(0),
   code: codePlace.optional().describe('The place of a function in HEAD'),

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { questions } from '../parts/questions.ts';
 import { cause, COUNTED_QUANTITIES } from './causes.ts';
 import { growth } from './growth.ts';
+import { COST_UNITS } from '../parts/costs.ts';
 import { nodeFigure } from '../parts/node-figures.ts';
 
 /** Raise this version when a reader of the old format would misread the new one. */
@@ -104,6 +105,9 @@ export type SurveyComparison = z.infer<typeof surveyComparison>;
 
 const clusterComparison = nodeFigure.omit({ value: true }).extend({
   scenario: z.string(),
+  unit: z.enum(COST_UNITS),
+  account: z.string().optional().describe("Present for a figure of `costs` in run.json, such as 'each write'"),
+  isOwnCounter: z.literal(true).optional().describe('The figure is a counter of the members, of which more need not be worse'),
   base: z.number().min(0),
   head: z.number().min(0),
   verdict: z.enum(['worse', 'better', 'no clear change']),

@@ -21,7 +21,17 @@ export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed'
 export const SERVICE_MEASURES = ['tail', 'failures', 'cpu', 'resident', 'leak', 'calls', 'traffic'] as const;
 
 /** The quantities that the gate measures for a benchmark. Time is always shown, and the others only if they changed. */
-const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions', ...SERVICE_MEASURES] as const;
+const MEASURES = [
+  'time',
+  'mean',
+  'allocated',
+  'prepared',
+  'retained',
+  'instructions',
+  ...SERVICE_MEASURES,
+  'cost',
+  'limit',
+] as const;
 
 const tree = z.strictObject({
   ref: z.string().optional().describe('The git ref as the user gave it. Absent: the working tree'),
@@ -99,7 +109,7 @@ const subject = z.strictObject({
   measure: z
     .enum(MEASURES)
     .describe(
-      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. instructions: counted for an operation, instead of all these. For a scenario, tail: the p95 of a request; failures: the share that failed; cpu, calls and traffic: CPU time, statements or calls, and bytes to a dependency for a request; resident: memory in use; leak: its growth for a request. Others than time and instructions are listed when they changed',
+      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. instructions: counted for an operation, instead of all these. For a scenario, tail: the p95 of a request; failures: the share that failed; cpu, calls and traffic: CPU time, statements or calls, and bytes to a dependency for a request; resident: memory in use; leak: its growth for a request; cost: a figure of the costs of a cluster; limit: a threshold that only HEAD breaks. Others than time, instructions and cost are listed when they changed',
     ),
   unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation', 'instructions', 'percent']),
   better: z.enum(['lower', 'higher']),
@@ -142,6 +152,20 @@ const subject = z.strictObject({
     .describe(
       'Present for a count of single requests, which has no rounds and is listed only if it changed. A change within its limit has the verdict `same`',
     ),
+  cost: z
+    .strictObject({
+      account: z.string().describe("Such as 'each write', as in `costs` of run.json"),
+      figure: z.string().describe("Such as 'bytes to disk', or the name of a counter"),
+      through: z.string().optional().describe('The role of the member that got the requests of these samples'),
+      limit: z.number().min(0).optional().describe('The highest value of HEAD that passes. Absent if any does'),
+      samples: z.strictObject({ base: z.array(z.number()), head: z.array(z.number()) }),
+    })
+    .optional()
+    .describe('Present for a cost of a cluster, which has no rounds'),
+  brokenLimit: z
+    .strictObject({ metric: z.string(), threshold: z.string(), base: z.string(), head: z.string() })
+    .optional()
+    .describe('Present for a threshold that BASE kept and HEAD broke in every round, with the values as `run` prints them'),
   withData: z
     .strictObject({ size: z.int().min(0), place: hottestFunction.optional() })
     .optional()
@@ -199,6 +223,7 @@ const gatedScenario = z.strictObject({
     .optional()
     .describe("Present if the traffic was the project's own tests: their runs on both commits together"),
   countedRoutes: z.int().min(0).optional().describe('Number of routes whose single requests were compared'),
+  countedCosts: z.int().min(1).optional().describe("Number of a cluster's costs that were compared"),
   dataGrowth: z.strictObject({ base: dataGrowth.optional(), head: dataGrowth }).optional().describe('Only with --grow'),
   routeCpu: z.array(routeCpu).optional().describe('The CPU time of each route in each service, the largest gain first'),
   countsOnly: z

@@ -1,6 +1,7 @@
 // Schema of the JSON of `windtunnel history`, from which text and page are made.
 
 import { z } from 'zod';
+import { ACCOUNT_KINDS, COST_FIGURES } from '../parts/costs.ts';
 import { storedSamples } from '../parts/samples.ts';
 import { questions } from '../parts/questions.ts';
 import { type RequestQuantity, requestQuantity } from './comparison.ts';
@@ -38,6 +39,10 @@ const series = z.strictObject({
   metric: z.string().describe('Such as actor/ask median, or steady registers read baseline p99'),
   label: z.string().optional().describe('The name that reports show, such as shop GET /orders p50. Absent: the metric'),
   quantity: requestQuantity.optional().describe('Present for the failures and counts of a request'),
+  cost: z
+    .strictObject({ kind: z.enum(ACCOUNT_KINDS), figure: z.enum(COST_FIGURES), operations: z.int().min(0).optional() })
+    .optional()
+    .describe('Present for a cost of a cluster, as in `costs` of the first result'),
   unit: z.enum(TREND_UNITS),
   better: z.enum(['lower', 'higher']),
   machine: z.int().min(0).describe('Index into machines'),

@@ -3,6 +3,7 @@
 import { Random } from '../../../runtime/random.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { RunScenarioOptions } from '../run-options.ts';
+import { RunCosts } from './costs/run-costs.ts';
 import { RunLedger } from './links/run-ledger.ts';
 import { RunLinks } from './links/run-links.ts';
 import type { Observer } from './observer.ts';
@@ -32,6 +33,7 @@ export async function startObservers(
     new RunLedger(links),
     scenario.recordDetails === true ? observeDetails(links) : undefined,
     observeDisks(),
+    new RunCosts(scenario),
     // The kept traces include the calls that the links have read.
     traces && cleanup.use(await RunTraces.start({ ...traces, clock, random, scenario, onSignal })),
   ].filter((observer) => observer !== undefined);

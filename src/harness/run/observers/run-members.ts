@@ -130,7 +130,8 @@ export class RunMembers implements Observer {
   async finish(run: MeasuredRun): Promise<Required<Observation>> {
     const { metricsPath, startedWallMs } = run.measured;
     const targets = [...run.metrics, ...[...this.#pushed.keys()].map((member) => this.#targetOf(member))];
-    const memberSeries = await readMemberSeries(metricsPath, targets, this.#scenario.thresholds, startedWallMs);
+    const { thresholds, system } = this.#scenario;
+    const memberSeries = await readMemberSeries(metricsPath, targets, thresholds, startedWallMs, factsOf(system).counterRatios);
     const resources = this.#resourcesOf(memberSeries, run.measured);
     return {
       evidence: { memberSeries, resources },

@@ -17,10 +17,14 @@ import { openStageFile } from '../stage-file.ts';
 import type { ProgressDisplay, RunDisplay } from '../display/display.ts';
 import type { OutsideTools } from './outside-tools.ts';
 import type { Plan } from './plan.ts';
+import type { SingleOperationPlan } from '../run-options.ts';
 import type { RunRecord } from './run-record.ts';
 
 /** Delay of a scenario's first save. There is nothing to save until its first second has ended. */
 const FIRST_SAVE_MS = 1_200;
+
+/** One round adds little more than a second to a run. The gate, which decides, takes more. */
+const SINGLE_OPERATIONS: SingleOperationPlan = { rounds: 1, idleMs: 500, batchesMs: 450, timeoutMs: 2_000, limitMs: 3_000 };
 
 export interface Surroundings {
   readonly progress: ProgressDisplay;
@@ -43,6 +47,7 @@ export async function measureScenario(
   let loading = false;
   using compiler = new CompilerPause();
   using stages = openStageFile(record.folder);
+  const hasAllPasses = scenario.passes !== 'timed' && scenario.passes !== 'survey';
   const title = titleScenario(scenario, plan.scenarios);
   try {
     return await runPasses(scenario, {
@@ -59,6 +64,8 @@ export async function measureScenario(
       fit: plan.fit,
       keepsHeldThresholds: plan.loadSize !== undefined,
       growth: plan.growth,
+      // A hunt and a matrix read no costs, and start many runs.
+      singleOperations: stages === undefined && hasAllPasses ? SINGLE_OPERATIONS : undefined,
       onResize: (fitted, note) => {
         shown = fitted;
         if (note !== undefined) progress.note(note);

@@ -6,7 +6,14 @@ import { Random } from '../../../runtime/random.ts';
 import { wallOffsetMs } from '../../../runtime/wall-offset.ts';
 import { findMemberFailures } from '../../faults/members/member-failures.ts';
 import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
-import { type FaultsOutcome, type PlannedFault, runFaults, type ScheduledFault } from '../../faults/scheduling/schedule.ts';
+import { runFaultsInTurn } from '../../faults/scheduling/in-turn.ts';
+import {
+  type FaultScheduleOptions,
+  type FaultsOutcome,
+  type PlannedFault,
+  runFaults,
+  type ScheduledFault,
+} from '../../faults/scheduling/schedule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../../load/generators/generator-verdict.ts';
 import type { GenerateReport } from '../../load/generators/generators.ts';
 import { saturationOf } from '../../load/generators/saturation.ts';
@@ -275,7 +282,8 @@ class Measurement {
     const { system: running, watch } = this.#parts;
     const { clock } = this.#options;
     const { faults } = this.#recorder;
-    return runFaults({
+    const { totalDurationMs, recoveryMs } = this.#scenario;
+    const schedule: FaultScheduleOptions = {
       faults: this.#planned,
       impossible: ({ kind }) => impossibleOn(system, kind),
       fallen: () => watch.fallen,
@@ -296,7 +304,10 @@ class Measurement {
       onStart: (atMs, fault) => this.#beginFault(atMs, fault),
       onCarriedOut: (atMs, fault, threat) => faults.carriedOut(fault, atMs, threat),
       onEnd: (atMs, fault) => this.#endFault(atMs, fault),
-    });
+    };
+    return this.#options.faultsInTurn === true
+      ? runFaultsInTurn(schedule, totalDurationMs - recoveryMs / 2)
+      : runFaults(schedule);
   }
 
   #beginFault(atMs: number, fault: ScheduledFault): void {

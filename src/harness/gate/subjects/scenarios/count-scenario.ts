@@ -20,7 +20,7 @@ import { runsSameSystem } from './same-system.ts';
 import { sidesOf } from './scenario-sides.ts';
 import { checkHeadAlone, type UncomparedScenario } from './without-base.ts';
 
-const NOT_COUNTABLE = 'checked workloads, private networks and the reference cluster are not counted: remove --counts-only';
+const NOT_COUNTABLE = 'a single service under a checked workload, or on a private network, is not counted: remove --counts-only';
 const NONE_SUCCEEDED = 'no request succeeded three times on both sides: try the load with `run --once`';
 
 export interface CountedScenario {
@@ -28,6 +28,8 @@ export interface CountedScenario {
   readonly changes?: readonly GateSubject[];
   /** The rounds find these failures themselves, so the subjects are needed only without them. */
   readonly losses: readonly GateSubject[];
+  /** Whether the scenario has no request that can be counted by itself. `losses` then say so. */
+  readonly isUncountable?: boolean;
   readonly routes?: Pick<GatedScenario, 'addedRoutes' | 'removedRoutes'>;
 }
 
@@ -71,7 +73,11 @@ function listSubjects(
   const { id } = experiment;
   if (failure !== undefined) return { experiment, losses: [withoutCounts(id, 'failed', failure)] };
   if (merged === undefined)
-    return { experiment, losses: countsOnly === true ? [withoutCounts(id, 'undecided', NOT_COUNTABLE)] : [] };
+    return {
+      experiment,
+      isUncountable: true,
+      losses: countsOnly === true ? [withoutCounts(id, 'undecided', NOT_COUNTABLE)] : [],
+    };
   const { changes, losses, questions, added, removed } = merged;
   const { whyNoQueries } = factsOf(system);
   const unseen = whyNoQueries !== undefined && countsOnly === true ? [answerUnseenQueries(id, whyNoQueries)] : [];

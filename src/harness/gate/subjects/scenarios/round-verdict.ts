@@ -17,6 +17,9 @@ import type { Side } from '../benchmarks/paired-round.ts';
 import type { SideRound } from './figures/figure.ts';
 import { failureShares } from './figures/request-figures.ts';
 
+/** A round says nothing about times, because a side has missed a threshold that is on something else. */
+export class MissedThresholdError extends DisturbedError {}
+
 type RouteId = Pick<SentRequest, 'load' | 'operation'>;
 
 /**
@@ -44,8 +47,9 @@ export function checkSide(side: Side, result: ScenarioResult, accepted: readonly
   const disturbance = result.invalid[0] ?? result.lateness?.[0];
   if (disturbance !== undefined) throw new DisturbedError(`${name}: ${disturbance}`);
   const failed = reasonsFor(result).find((reason) => spoilsRound(reason, result) && !(isExcused && blamesSystem(reason)));
-  if (failed !== undefined) throw new DisturbedError(`${name}: ${describeReason(failed, result) ?? failed.kind}`);
-  return undefined;
+  if (failed === undefined) return undefined;
+  const message = `${name}: ${describeReason(failed, result) ?? failed.kind}`;
+  throw 'threshold' in failed ? new MissedThresholdError(message) : new DisturbedError(message);
 }
 
 /** The failures that would keep each side from being timed with a load. */

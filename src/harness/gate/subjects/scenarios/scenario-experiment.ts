@@ -4,6 +4,7 @@
 // All rounds on the same systems share the luck of their processes, such as what the JIT compiler did. So the rounds that confirm
 // a slowdown get new systems, unless luck cannot explain it.
 
+import { known } from '../../../../runtime/assert.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { growthOf } from '../../../compare/figures/grown-parts.ts';
 import { routeKey } from '../../../observe/calls/call.ts';
@@ -25,6 +26,10 @@ import {
   type Surroundings,
 } from '../../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../benchmarks/paired-round.ts';
+import { listReplicas } from '../../../observe/costs/cluster.ts';
+import { BrokenLimits } from './broken-limits.ts';
+import type { ComparedCosts } from './costs/cost-answers.ts';
+import { gateCosts } from './costs/gate-costs.ts';
 import { startGrowingSides } from './joint-growth.ts';
 import { costFigures, describeCallCounters } from './figures/cost-figures.ts';
 import { alwaysFails, type CountedRoute, isMuchSlower, pairRoutes, type PassReadings } from './counts/counted-routes.ts';
@@ -37,7 +42,7 @@ import { FULL_PASS, playProfiledPass, withProgress } from './counts/play-pass.ts
 import type { Figure, SideRound } from './figures/figure.ts';
 import { failureShares, inTurns, overallFigures, requestTimes } from './figures/request-figures.ts';
 import { allowDuration, allowDurationOverall } from './figures/min-duration.ts';
-import { checkSide, judgeTrial, type LoadTrial } from './round-verdict.ts';
+import { checkSide, judgeTrial, type LoadTrial, MissedThresholdError } from './round-verdict.ts';
 import { compareRouteCpu, type ProfiledRoute, recordRouteCpu } from './route-cpu.ts';
 import type { RunningSide } from './running-side.ts';
 import { ScenarioMetrics } from './scenario-metrics.ts';
@@ -101,6 +106,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   #comparesCpu: boolean;
   #metrics: ScenarioMetrics;
   #counts: JudgedCounts | undefined;
+  #costs: ComparedCosts | undefined;
+  readonly #limits: BrokenLimits;
   #dataGrowth: JudgedGrowth | undefined;
   /** The single requests of a later pass than the counts. */
   #latestRoutes: readonly ProfiledRoute[] | undefined;
@@ -119,6 +126,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.#comparesCpu = this.hasRounds;
     this.#scenario = scenario;
     this.#options = options;
+    this.#limits = new BrokenLimits(this.id);
     this.#launcher = new SideLauncher(this.id, options);
     const entries = [options.thresholds, options.acceptances, options.gaps].flatMap((list = []) =>
       list.map(({ benchmark }) => benchmark),
@@ -150,13 +158,16 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   get answers(): Question[] {
     const answers = [
       ...(this.#counts?.questions ?? []),
+      ...(this.#costs?.answers ?? []),
       ...this.deaths,
       ...(this.#dataGrowth ? [this.#dataGrowth.question] : []),
     ];
     if (this.#options.countsOnly === true)
       return [...answers, ...listUnreached(this.#scenario, [...answers, ...(this.#counts?.losses ?? []).map(askAbout)])];
     if (!this.hasRounds) return answers;
-    return [...answers, ...answerOmitted(this.id, this.#metrics.omitted), ...listUncompared(this.#scenario, this.#hasTurns)];
+    const broken = new Set(this.#limits.subjects.map(({ id }) => id));
+    const uncompared = listUncompared(this.#scenario, this.#hasTurns).filter(({ name }) => !broken.has(name));
+    return [...answers, ...answerOmitted(this.id, this.#metrics.omitted), ...uncompared];
   }
 
   get deaths(): Question[] {
@@ -165,9 +176,8 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
 
   get isClearlyWorse(): boolean {
     const { acceptances = [], minChange = 0 } = this.#options;
-    const counts = [this.#counts, this.#dataGrowth]
-      .flatMap((judged) => judged?.changes ?? [])
-      .map((each) => accept(each, acceptances));
+    const changes = [this.#counts?.changes, this.#dataGrowth?.changes, this.#costs?.subjects, this.#limits.subjects];
+    const counts = changes.flatMap((each = []) => each).map((each) => accept(each, acceptances));
     if (counts.some(({ verdict, first: { ratio = 1 } }) => verdict === 'slower' && ratio >= 1 + minChange)) return true;
     // If the slowdown may be accepted, the other figures decide the gate.
     return acceptances.length === 0 && this.#metrics.hasClearSlowdown(Math.log1p(minChange));
@@ -180,10 +190,12 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     const routes = this.#counts?.questions.filter(({ topic, answer }) => topic === 'route' && answer === 'held');
     const hasTurns = restartedBecause === undefined && this.hasRounds;
     const notes = [...(hasTurns ? withConstantLoads(this.#scenario).notes : []), ...(this.#counts?.notes ?? []), ...this.notes];
+    const countedCosts = this.#costs?.subjects.filter(({ cost }) => cost !== undefined).length ?? 0;
     const counted = {
       name: this.id,
       ...(this.#dataGrowth && { dataGrowth: this.#dataGrowth.measured }),
       ...(routes && { countedRoutes: routes.length }),
+      ...(countedCosts > 0 && { countedCosts }),
       ...(notes.length > 0 && { notes }),
     };
     if (!this.hasRounds) return { ...counted, countsOnly: true, measures };
@@ -220,6 +232,22 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
       if (error instanceof ExperimentError) this.#failure = error;
       throw error;
     }
+  }
+
+  /** Counts a cluster's costs on fresh systems. Undefined for another system, and if the sides do not run the same load. */
+  async compareCosts(surroundings: Surroundings): Promise<ComparedCosts | undefined> {
+    const { sides, thresholds = [], minChangeMs, onStep, baseScenario } = this.#options;
+    if (listReplicas(this.#scenario).length === 0 || this.#failure !== undefined || baseScenario !== undefined) return undefined;
+    if (!this.hasRounds) await this.#sessions.stop();
+    const options = { launcher: this.#launcher, sides, thresholds, minChangeMs, onStep, isLastWord: !this.hasRounds };
+    this.#costs = await gateCosts(this.#scenario, options, surroundings);
+    for (const note of this.#costs.notes) this.notes.add(note);
+    return this.#costs;
+  }
+
+  /** Returns the thresholds that BASE has kept and HEAD has broken in every round. */
+  judgeLimits(): GateSubject[] {
+    return this.#limits.subjects;
   }
 
   /** Measures both sides with more data, if that was asked for. Each gets a fresh system. Resolves with the figures that changed. */
@@ -361,13 +389,23 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     this.#latestKind = which;
     const rounds = new Map<Side, SideRound>();
     const doubts: string[] = [];
+    let missed: MissedThresholdError | undefined;
     for await (const [side, round] of this.#sessions.playRound(surroundings)) {
       surroundings.signal.throwIfAborted();
       if (rounds.size === 0) this.#slicedRounds += Number(this.#sessions.isSliced);
-      const doubt = checkSide(side, round.result, this.#acceptedFailures);
-      if (doubt !== undefined) doubts.push(doubt);
       rounds.set(side, round);
+      try {
+        const doubt = checkSide(side, round.result, this.#acceptedFailures);
+        if (doubt !== undefined) doubts.push(doubt);
+      } catch (error) {
+        // The other side must still run, to show whether it keeps the threshold.
+        if (!(error instanceof MissedThresholdError)) throw error;
+        missed ??= error;
+      }
     }
+    if (!this.#hasTurns && doubts.length === 0)
+      this.#limits.add(known(rounds.get('base'), 'BASE has run').result, known(rounds.get('head'), 'HEAD has run').result);
+    if (missed !== undefined) throw missed;
     const [base = [], head = []] = SIDES.map((side) => this.#figuresOf(side, rounds.get(side) as SideRound, doubts.length === 0));
     if (doubts.length === 0) for (const [side, { routes }] of rounds) this.#spans.add(side, routes);
     const pairs = this.#metrics.pair(base, head, doubts.at(-1));

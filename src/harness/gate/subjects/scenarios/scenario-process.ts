@@ -24,14 +24,38 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   const needs = namespaceNeeds(scenario);
   if (needs.every(isInside)) return runScenario(scenario, options);
   const { folder, seed, signal, systemFolder, systemFile, traces, profiles, program } = options;
-  const { loads, warmupMs, totalDurationMs, generators } = scenario;
+  const { singleOperations, faultsInTurn, keepsLinks, systemId, checkTimeLimitMs } = options;
+  const { loads, warmupMs, totalDurationMs, generators, faults, nemesis, recoveryMs, thresholds, readCalls, hooks } = scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
   const source = sourcePath('harness/gate/subjects/scenarios/scenario-program.ts');
   const order: SideOrder = {
-    changed: { loads, warmupMs, totalDurationMs, generators },
+    changed: {
+      loads,
+      warmupMs,
+      totalDurationMs,
+      generators,
+      faults,
+      nemesis,
+      recoveryMs,
+      thresholds,
+      readCalls,
+      ...(hooks && { hooks }),
+    },
     learned: options.routeTable?.learned,
     systemFile: systemFile ?? module,
-    options: { folder, seed, systemFolder, traces, profiles, program },
+    options: {
+      folder,
+      seed,
+      systemFolder,
+      traces,
+      profiles,
+      program,
+      singleOperations,
+      faultsInTurn,
+      keepsLinks,
+      systemId,
+      checkTimeLimitMs,
+    },
   };
   // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.
   const command = inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]);

@@ -13,11 +13,36 @@ import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import { type LearnedRoutes, RouteTable } from '../../../result/routes/route-table.ts';
 
 export interface SideOrder {
-  /** The options that the gate's flags may have changed. The rest is loaded again, because functions cannot be sent. */
-  readonly changed: Pick<ValidScenario, 'loads' | 'warmupMs' | 'totalDurationMs' | 'generators'>;
+  /** The options that the gate may have changed. The rest is loaded again, because functions cannot be sent. */
+  readonly changed: Pick<
+    ValidScenario,
+    | 'loads'
+    | 'warmupMs'
+    | 'totalDurationMs'
+    | 'generators'
+    | 'faults'
+    | 'nemesis'
+    | 'recoveryMs'
+    | 'thresholds'
+    | 'readCalls'
+    | 'hooks'
+  >;
   readonly learned: LearnedRoutes | undefined;
   readonly systemFile: string;
-  readonly options: Pick<RunScenarioOptions, 'folder' | 'seed' | 'systemFolder' | 'traces' | 'profiles' | 'program'>;
+  readonly options: Pick<
+    RunScenarioOptions,
+    | 'folder'
+    | 'seed'
+    | 'systemFolder'
+    | 'traces'
+    | 'profiles'
+    | 'program'
+    | 'singleOperations'
+    | 'faultsInTurn'
+    | 'keepsLinks'
+    | 'systemId'
+    | 'checkTimeLimitMs'
+  >;
 }
 
 await serveOrder(async ({ changed, learned, systemFile, options }: SideOrder, signal): Promise<ScenarioResult> => {

@@ -7,8 +7,10 @@ import type { GateLists } from '../../lists/listed-ids.ts';
 import { isInShard } from '../../shard.ts';
 import type { GateContext, SubjectGroup, SubjectListing } from '../subject-group.ts';
 import { type CountedScenario, countScenario } from './count-scenario.ts';
+import type { ComparedCosts } from './costs/cost-answers.ts';
 import { describeFailedCounts } from './counts/failure-notes.ts';
 import { explainSlower } from './explain-slower.ts';
+import { withTrafficOfServices } from './former-traffic-ids.ts';
 import { addLines, toLineSource } from './lines/add-lines.ts';
 import { makeSurroundings } from './loads/count-load.ts';
 import type { UncomparedScenario } from './without-base.ts';
@@ -18,13 +20,21 @@ import { type GatedSuite, gateSuite } from './suite/gate-suite.ts';
 /** Time that one run of a scenario takes besides its load: start, warm-up, stop and checks. */
 const AROUND_WINDOW_MS = 16_000;
 
-export function listScenarioSubjects(context: GateContext, lists: GateLists): SubjectListing {
+export function listScenarioSubjects(context: GateContext, given: GateLists): SubjectListing {
+  const lists = withTrafficOfServices(given, context.scenarios, context.onNote);
   return { isEmpty: context.scenarios.length === 0, lists, prepare: () => prepareScenarios(context, lists) };
 }
 
 /** Returns the time of one round, for the default budget. */
 export function assumedRoundMs({ totalDurationMs }: ValidScenario): number {
   return 2 * (totalDurationMs + AROUND_WINDOW_MS);
+}
+
+/** The costs of a cluster take the place of single requests that cannot be counted. */
+function listLosses({ losses, isUncountable }: CountedScenario, costs: ComparedCosts | undefined): readonly GateSubject[] {
+  if (costs === undefined || isUncountable !== true) return losses;
+  const { failure } = costs;
+  return failure === undefined ? [] : losses.map((each) => ({ ...each, reason: `no cost could be counted: ${failure}` }));
 }
 
 /** Builds, starts and counts both sides of each scenario. */
@@ -53,11 +63,13 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       uncompared.push(outcome);
       continue;
     }
-    const { experiment, changes = [], losses } = outcome;
+    const { experiment, changes = [] } = outcome;
+    const costs = await experiment.compareCosts(makeSurroundings(context, `costs ${scenario.name}`));
     const subjects = [
       ...changes,
+      ...(costs?.subjects ?? []),
       ...(await experiment.compareDataGrowth(makeSurroundings(context, 'data'))),
-      ...(experiment.hasRounds ? [] : losses),
+      ...(experiment.hasRounds ? [] : listLosses(outcome, costs)),
     ];
     compared.push(outcome);
     counted.push(...subjects);
@@ -76,7 +88,7 @@ async function prepareScenarios(context: GateContext, lists: GateLists): Promise
       return subjects;
     },
     async confirm(judged) {
-      const confirmed = experiments.flatMap((each) => each.judgeSpans());
+      const confirmed = experiments.flatMap((each) => [...each.judgeSpans(), ...each.judgeLimits()]);
       const surroundings = makeSurroundings(context, 'cpu');
       for (const each of experiments) confirmed.push(...(await each.judgeRouteCpu(judged, surroundings)));
       return confirmed;

@@ -44,14 +44,21 @@ export function findRestartReason(scenario: ValidScenario, sides: readonly Scena
   if (hooks?.teardown === true && scenario.script === undefined) return 'it has a teardown';
   if (hooks?.verify === true) return 'it verifies business rules';
   if (Object.keys(checks).length > 0 || loads.some(([, { workload }]) => isChecked(workload))) return 'it checks correctness';
-  const uneven = loads.find(([, load]) => !isConstant(levelled(load, scenario)) || load.startTimeMs > 0);
-  if (uneven !== undefined) return `${theLoad(uneven[0], scenario)} is not constant from start to end`;
-  const withRows = loads.find(([, { inputs }]) => usesUpRows(inputs));
-  if (withRows !== undefined) return `${theLoad(withRows[0], scenario)} uses up its rows of data`;
+  const uneven = findUnevenLoad(scenario);
+  if (uneven !== undefined) return uneven;
   const whole = thresholds.find((threshold) => !isLeftToComparison(threshold) && !holdsInEveryTurn(threshold));
   const ofScript = scenario.script?.thresholds.find((threshold) => scopeInScript(threshold) === 'run');
   const text = whole ? `${whole.metric} ${whole.threshold}` : ofScript && `${ofScript.metric} ${ofScript.threshold}`;
   return text && `the threshold ${text} is about a whole run`;
+}
+
+/** Returns why a load cannot be held at one level for any length of time. Undefined if all loads can. */
+export function findUnevenLoad(scenario: ValidScenario): string | undefined {
+  const loads = Object.entries(scenario.loads);
+  const uneven = loads.find(([, load]) => !isConstant(levelled(load, scenario)) || load.startTimeMs > 0);
+  if (uneven !== undefined) return `${theLoad(uneven[0], scenario)} is not constant from start to end`;
+  const withRows = loads.find(([, { inputs }]) => usesUpRows(inputs));
+  return withRows && `${theLoad(withRows[0], scenario)} uses up its rows of data`;
 }
 
 /** Returns the part of a scenario whose single requests can be counted, if there is one. Checked loads need a whole history. */

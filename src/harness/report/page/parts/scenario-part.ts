@@ -38,6 +38,7 @@ import { growthPart } from '../calls/growth-part.ts';
 import { blockParts, sectionPart } from '../html/page-renderer.ts';
 import { checkSection } from '../../text/sections/checks.ts';
 import { describeSetting, totalSection } from '../../text/sections/totals.ts';
+import { costSection } from '../../text/sections/costs.ts';
 import { diskSection } from '../../text/sections/disks.ts';
 import { errorSection } from '../../text/sections/errors.ts';
 import { faultSection } from '../../text/sections/faults.ts';
@@ -76,6 +77,7 @@ function sectionsOf(scenario: ScenarioResult, context: ScenarioContext, traces: 
     ['paths', 'Where the time went', pathPart(scenario)],
     ['errors', 'Errors', [failedRequestPart(scenario), sectionPart(errorSection(scenario))]],
     ['faults', 'Faults', !isUnderWay && sectionPart(faultSection(scenario))],
+    ['costs', 'Costs', sectionPart(costSection(scenario))],
     ['logs', 'Logs', sectionPart(logSection(scenario), { link })],
     ['resources', 'Resources', resourcePart(scenario, context)],
     ['profile', 'Profiles', profilePart(scenario, link, context.number)],

@@ -53,7 +53,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
   const beyond = comparison.counts.some(({ tolerance }) => tolerance) ? ' beyond their tolerance' : '';
   const largest = findLeadingChange(listFailures(comparison.questions).length > 0 ? [] : changes, counts);
   const ofRequests = changes.filter(({ quantity, isFolded }) => quantity !== undefined && (all || !isFolded));
-  const ofCluster = changes.filter(({ clusterUnit, isFolded }) => clusterUnit !== undefined && (all || !isFolded));
+  const ofCluster = changes.filter(({ isCost, isFolded }) => isCost === true && (all || !isFolded));
   const ofSurvey = changes.filter(({ isOfSurvey, isFolded }) => isOfSurvey === true && (all || !isFolded));
   const foldedUnder = plural(changes.filter(({ isFolded }) => isFolded).length, 'other figure');
   return [
@@ -62,7 +62,7 @@ export function comparisonBlocks(original: Comparison, { all }: { readonly all: 
     GAP,
     ...summary(comparison, largest, ofRequests),
     { ...changesTable('compare', changes, foldedUnder, largest), only: 'markdown' },
-    { ...changesTable("the cluster's own figures", ofCluster, ''), only: 'terminal' },
+    { ...changesTable("the cluster's costs", ofCluster, ''), only: 'terminal' },
     { ...changesTable('failures and counts of requests', ofRequests, ''), only: 'terminal' },
     { ...changesTable('survey: one request alone', ofSurvey, ''), only: 'terminal' },
     ...times(listed.measurements, all).map((block) => ({ ...block, only: 'terminal' as const })),

@@ -43,6 +43,7 @@ import { countInstances } from '../causes/member-format.ts';
 import { describeOutsideServers } from '../causes/outside-servers.ts';
 import { describeSlowRoutes } from '../causes/slow-routes.ts';
 import { describeConditions, describeCrowding } from '../figures/run-conditions.ts';
+import { describeFaultCosts, describeOperationCosts } from '../sections/costs.ts';
 import { briefThresholds } from '../sections/thresholds.ts';
 import { saturationSection } from '../sections/saturation.ts';
 
@@ -86,6 +87,8 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },
     failures(scenario),
     sentences('·', briefReasonsOf(scenario), { rank: RANK.figure, keep: 1 }),
+    sentences('·', describeFaultCosts(scenario), { rank: RANK.detail, keep: 1 }),
+    sentences('·', describeOperationCosts(scenario), { rank: RANK.detail }),
     sentences('·', [...warnOfEmptyLists(scenario), ...otherNamesHint(scenario), ...repeatedRequests(scenario)], {
       rank: RANK.cause,
       keep: 1,

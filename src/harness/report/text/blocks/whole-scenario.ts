@@ -19,6 +19,7 @@ import { fixedLines } from '../layout/fit-screen.ts';
 import { quote } from '../layout/phrase.ts';
 import { memberAlarms, scenarioAlarms } from '../sections/alarms.ts';
 import { checkSection } from '../sections/checks.ts';
+import { costSection } from '../sections/costs.ts';
 import { diskSection } from '../sections/disks.ts';
 import { errorSection } from '../sections/errors.ts';
 import { faultSection } from '../sections/faults.ts';
@@ -67,6 +68,7 @@ export function wholeScenario(scenario: ScenarioResult, folder: string, width: n
     latencySection(latencies, width, figures !== undefined && hasMark(figures.table, FEW_MARK)),
     otherNamesHint(scenario).map(toParagraph),
     networkSection(scenario),
+    costSection(scenario),
     diskSection(scenario),
     resourceTable(scenario),
     hottestSection(scenario),

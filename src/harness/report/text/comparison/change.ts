@@ -9,6 +9,7 @@ import { placeOf } from '../../../result/code-places.ts';
 import type { GateCause } from '../../../result/documents/causes.ts';
 import type { RequestQuantity } from '../../../result/documents/comparison.ts';
 import type { RouteCount } from '../../../result/documents/gate.ts';
+import { formatCost } from '../../../result/parts/costs.ts';
 import { showFigure } from '../../../result/shown-names.ts';
 import { asMarkedCell, type MarkedCell, numberColumn, type Row, type Table, unnamedColumn } from '../layout/block.ts';
 import { type Phrase, phrase, plainText, quote, quoteName } from '../layout/phrase.ts';
@@ -24,8 +25,10 @@ export interface Change {
   /** The figure, such as 'p50' or 'queries'. Empty for the time of a benchmark. */
   readonly figure: string;
   readonly quantity?: ShownQuantity | undefined;
-  /** Present for a figure that a cluster reports about itself. It explains the response times, so it comes before them. */
-  readonly clusterUnit?: 'count' | 'ms';
+  /** Whether the figure is a cost of a cluster. A cost explains the response times, so it comes before them. */
+  readonly isCost?: boolean;
+  /** Whether the machine or the load may have caused the change. Such a row comes after the others. */
+  readonly isDoubtful?: boolean;
   readonly isOfSurvey?: boolean;
   /** Whether the row sums up other rows, which say more exactly what changed. */
   readonly isTotal?: boolean;
@@ -92,9 +95,12 @@ function sizeText({ quantity, base, ratio }: Change): string {
 
 /** Sorts the worst first. Rows without a change keep their order. */
 export function byImportance<Each extends Change>(changes: readonly Each[]): Each[] {
-  const order = [...Object.keys(QUANTITY_WORDS), 'count', 'ms', undefined];
-  const rankOf = ({ quantity, clusterUnit, isTotal }: Change): number =>
-    2 * order.indexOf(quantity ?? clusterUnit) + Number(isTotal === true);
+  const order = [...Object.keys(QUANTITY_WORDS), 'cost', 'other', 'doubtful'];
+  const classify = ({ quantity, isCost, isDoubtful }: Change): string => {
+    if (isDoubtful === true) return 'doubtful';
+    return quantity ?? (isCost === true ? 'cost' : 'other');
+  };
+  const rankOf = (each: Change): number => 2 * order.indexOf(classify(each)) + Number(each.isTotal === true);
   const sizeOf = ({ quantity, base, head, direction, ratio = head.value || 1 }: Change): number =>
     direction === 'open' ? ratio : Math.abs(quantity === 'failures' ? (head.value ?? 0) - (base.value ?? 0) : Math.log(ratio));
   // A route that computes also slows down the routes that wait behind it, at times by a larger factor.
@@ -131,6 +137,7 @@ export function causePhrase(cause: GateCause): Phrase {
   const { kind, unit, base, head } = cause;
   if (unit === 'ms' && base === 0 && (kind === 'statement' || kind === 'call'))
     return phrase`${nameCause(cause)} is a new ${kind === 'statement' ? 'query' : 'call'}, and takes ${formatNanoseconds(head * 1e6)}`;
+  if (unit === 'count') return phrase`${nameCause(cause)} ${formatCost(base, unit)} → ${formatCost(head, unit)}`;
   const values = [base, head]
     .map((value) => (unit === 'ms' && value > 0 ? formatNanoseconds(value * 1e6) : formatValue(value)))
     .join(' → ');

@@ -10,6 +10,7 @@ import {
   type RequestComparison,
   type SurveyComparison,
 } from '../../../result/documents/comparison.ts';
+import { formatCost } from '../../../result/parts/costs.ts';
 import { unitOfQuantity } from '../../../result/documents/trends.ts';
 import { byImportance, type Change, findLargest, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
 import {
@@ -59,7 +60,7 @@ export function comparisonChanges(comparison: Comparison, among: readonly Compar
   return [
     ...requests.map((each) => describeRequestCount(each, nameRow(each.scenario, each.label ?? each.row))),
     ...survey.map((each) => describeSurveyFigure(each, nameRow(each.scenario, each.row))),
-    ...cluster.map(describeClusterFigure),
+    ...cluster.map((each) => describeClusterFigure(each, nameRow(each.scenario, each.account))),
     ...times.map((each, at) => ({ ...each, isFolded: each.isFolded || isRepeated(each, at) })),
   ];
 }
@@ -89,17 +90,22 @@ export function findLeadingChange<Each extends Change>(changes: readonly Each[],
   );
 }
 
-function describeClusterFigure({ scenario, name, unit, base, head, verdict, doubt }: ClusterComparison): Change {
-  const show = (value: number) => ({ value, text: unit === 'ms' ? formatDuration(value) : value.toFixed(2) });
+function describeClusterFigure(figure: ClusterComparison, name: string): Change {
+  const { account, unit, base, head, verdict, doubt, isOwnCounter } = figure;
+  const formatRatio = (value: number): string => (unit === 'ms' ? formatDuration(value) : value.toFixed(2));
+  const show = (value: number) => ({ value, text: account === undefined ? formatRatio(value) : formatCost(value, unit) });
+  // More of a member's own counter, such as hits of a cache, need not be worse.
+  const moved = isOwnCounter === true ? ({ direction: 'small', word: head > base ? 'rose' : 'fell' } as const) : undefined;
   return {
-    name: scenario,
-    figure: name,
-    clusterUnit: unit,
+    name,
+    figure: figure.name,
+    isCost: true,
+    isDoubtful: doubt !== undefined,
     base: show(base),
     head: show(head),
     ratio: base === 0 ? undefined : head / base,
-    direction: verdict === 'no clear change' ? 'none' : verdict,
-    word: verdict,
+    direction: verdict === 'no clear change' ? 'none' : (moved?.direction ?? verdict),
+    word: moved?.word ?? verdict,
     note: doubt,
     isFolded: verdict === 'no clear change',
   };

@@ -92,7 +92,9 @@ function describePass(comparisons: readonly Comparison[]): Omit<Opening, 'exitCo
     return { symbol: '!', mood: 'bad', words: `many more requests fail; ${and}` };
   }
   const risen = new Set(requests.flatMap(({ verdict, quantity }) => (verdict === 'more' ? QUANTITY_WORDS[quantity].worse : [])));
-  const moved = comparisons.flatMap(({ cluster = [] }) => cluster).filter(({ verdict }) => verdict === 'worse');
+  const moved = comparisons
+    .flatMap(({ cluster = [] }) => cluster)
+    .filter(({ verdict, isOwnCounter }) => verdict === 'worse' && isOwnCounter !== true);
   const perhaps = moved.every(({ doubt }) => doubt !== undefined) ? ', perhaps because of the machine' : '';
   if (moved.length > 0) risen.add(`${plural(moved.length, 'figure')} of the cluster got worse${perhaps}`);
   if (risen.size > 0)

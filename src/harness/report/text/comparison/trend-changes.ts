@@ -1,9 +1,12 @@
 // Describes the changes of level in a history, and sums them up.
 
+import { medianOf } from '../../../../runtime/median.ts';
 import { plural } from '../../../../runtime/numbers.ts';
 import { compareStep, judgeStep, levelsAround } from '../../../compare/trends/regressions.ts';
+import { judgeRecordedCost } from '../../../compare/figures/cost-rule.ts';
 import { compareRecorded } from '../../../compare/figures/request-counts.ts';
 import { type Trend, trendName, type Trends } from '../../../result/documents/trends.ts';
+import { formatCost } from '../../../result/parts/costs.ts';
 import { type Opening, openWithVerdict } from './answers.ts';
 import { type Change, QUANTITY_WORDS, SMALL_CHANGE } from './change.ts';
 import { trendValueText } from './trend-format.ts';
@@ -28,7 +31,8 @@ export function trendChanges({ series, since }: Trends): Change[] {
 
 /** A test needs three results after a change, but many failures or queries should show at once. */
 export function findLatestJump(trend: Trend): Change[] {
-  const { quantity, points } = trend;
+  const { quantity, points, cost } = trend;
+  if (cost !== undefined) return findCostJump(trend, cost);
   if (quantity === undefined || points.length < 2) return [];
   const { base, head, verdict, reason } = compareRecorded(quantity, points.slice(-2, -1), points.slice(-1));
   if (verdict !== 'more') return [];
@@ -37,14 +41,25 @@ export function findLatestJump(trend: Trend): Change[] {
   return [{ ...step, direction: 'worse', word: QUANTITY_WORDS[quantity].worse, note, isFolded: false }];
 }
 
+/** The cost is held against the highest of its earlier results, because the next result may differ as much as they did. */
+function findCostJump(trend: Trend, cost: NonNullable<Trend['cost']>): Change[] {
+  const earlier = trend.points.slice(trend.changes?.at(-1)?.at ?? 0).map(({ value }) => value);
+  const latest = earlier.pop();
+  if (latest === undefined || earlier.length === 0 || judgeRecordedCost(cost, Math.max(...earlier), latest) !== 'worse')
+    return [];
+  const step = describeStep(trend, trend.points.length - 1, [medianOf(earlier), latest]);
+  return [{ ...step, direction: 'worse', word: 'higher cost', note: 'only the latest result shows it', isFolded: false }];
+}
+
 function describeStep(trend: Trend, at: number, [before, after]: readonly [number, number]) {
-  const { unit, metric, quantity, points } = trend;
-  const show = (value: number) => ({ value, text: trendValueText(unit, value, metric) });
+  const { unit, metric, quantity, points, cost } = trend;
+  const show = (value: number) => ({ value, text: cost ? formatCost(value, unit) : trendValueText(unit, value, metric) });
   const figure = quantity === undefined ? '' : QUANTITY_WORDS[quantity].figure;
   return {
     name: trendName({ ...trend, label: trend.label?.replace(new RegExp(` ${figure}$`), '') }),
     figure,
     quantity,
+    isCost: cost !== undefined,
     base: show(before),
     head: show(after),
     ratio: before === 0 ? undefined : after / before,

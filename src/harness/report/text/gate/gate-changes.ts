@@ -3,6 +3,7 @@
 import { formatCount, formatShare } from '../../../../runtime/numbers.ts';
 import { type Acceptance, type Gate, type GateSubject, shownValues } from '../../../result/documents/gate.ts';
 import { showFigure, showUrlNumber } from '../../../result/shown-names.ts';
+import { formatCost } from '../../../result/parts/costs.ts';
 import { questionKey } from '../../../result/parts/questions.ts';
 import { type BlockingQuestion, describeAnswer, isBlocking } from '../../../verdict/questions.ts';
 import { type Change, changeText } from '../comparison/change.ts';
@@ -43,6 +44,8 @@ export function gateChanges(gate: Gate): GateChange[] {
   );
   return subjects.map((subject): GateChange => {
     const { verdict, counted, measure, first, rerun, acceptance, causes, overtaken, notRequired } = subject;
+    const { cost, brokenLimit } = subject;
+    const limit = counted ? Math.floor(counted.limit) : cost?.limit;
     const { base, head, ratio } = shownValues(subject);
     const rounds = `${first.rounds.length}${rerun === undefined ? '' : `+${rerun.rounds.length}`}`;
     const blocking = objections.get(questionKey(askAbout(subject)));
@@ -52,20 +55,22 @@ export function gateChanges(gate: Gate): GateChange[] {
       blocking,
       ...nameSubject(subject),
       quantity: measure === 'failures' ? measure : counted?.quantity,
-      base: { value: base, text: valueText(subject, base) },
-      head: { value: head, text: valueText(subject, head) },
+      isCost: cost !== undefined,
+      base: { value: base, text: brokenLimit?.base ?? valueText(subject, base) },
+      head: { value: head, text: brokenLimit?.head ?? valueText(subject, head) },
       ratio,
       direction: counted !== undefined && verdict === 'same' ? 'small' : DIRECTIONS[verdict],
       word: wordText(subject),
       isTotal:
         subject.kind === 'scenario' &&
         !/: (?!iteration |step ).+ (p\d+|failures)$/s.test(subject.id) &&
-        (counted ?? subject.withData ?? subject.singleRequests) === undefined,
-      statistics: counted
-        ? { limit: valueText(subject, Math.floor(counted.limit)) }
-        : (subject.withData ?? subject.singleRequests) !== undefined
-          ? {}
-          : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
+        (counted ?? cost ?? brokenLimit ?? subject.withData ?? subject.singleRequests) === undefined,
+      statistics:
+        (counted ?? cost)
+          ? { limit: valueText(subject, limit) }
+          : (brokenLimit ?? subject.withData ?? subject.singleRequests) !== undefined
+            ? {}
+            : { interval: measure === 'failures' || notRequired === true ? '–' : intervalText(shownRounds(subject)), rounds },
       causes,
       note: [acceptance && acceptanceText(acceptance), remarkText(subject)].filter(Boolean).join('; ') || undefined,
       isFolded: (isQuiet(subject) && blocking === undefined) || overtaken === true || isBesideThePoint,
@@ -91,7 +96,7 @@ export function reasonsBeyondRows(gate: Gate): string[] {
 /** The name of the rows that sum up the only scenario, whose own name would look like that of a service. */
 export const WHOLE_LOAD = 'whole load';
 
-type NamedSubject = Pick<GateSubject, 'id' | 'kind' | 'measure' | 'question' | 'counted' | 'withData'>;
+type NamedSubject = Pick<GateSubject, 'id' | 'kind' | 'measure' | 'question' | 'counted' | 'withData' | 'cost' | 'brokenLimit'>;
 
 /** Names figures for a sentence as the table does, such as 'GET /orders queries'. */
 export function makeLabeller(subjects: readonly NamedSubject[], scenarios?: readonly { readonly name: string }[]) {
@@ -116,6 +121,9 @@ function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { read
   return (subject: NamedSubject): Pick<Change, 'name' | 'figure'> => {
     const experiment = experimentOf(subject);
     const prefix = isAlone ? '' : `${experiment} `;
+    if (subject.cost !== undefined) return { name: prefix + subject.cost.account, figure: subject.cost.figure };
+    if (subject.brokenLimit !== undefined)
+      return { name: prefix + subject.brokenLimit.metric, figure: subject.brokenLimit.threshold };
     if (subject.question?.topic === 'threshold') {
       const [, metric, figure = ''] = /^(.+) (\S+)$/s.exec(metricOf(subject)) ?? [];
       return { name: prefix + metric, figure };
@@ -136,6 +144,7 @@ function makeNamer(subjects: readonly NamedSubject[], scenarios: readonly { read
 }
 
 function valueText({ unit, id, measure }: GateSubject, value: number | undefined): string {
+  if (measure === 'cost' && value !== undefined) return formatCost(value, unit);
   if (unit === 'percent') return value === undefined ? '–' : formatShare(value / 100);
   return quantityText({ unit, id }, value !== undefined && measure === 'calls' ? Number(value.toFixed(1)) : value);
 }

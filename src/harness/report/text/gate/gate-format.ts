@@ -1,6 +1,8 @@
 // Formats the numbers and sentences of a gate.
 
 import { formatDuration } from '../../../../runtime/duration.ts';
+import { quantileOf } from '../../../../runtime/intervals.ts';
+import { medianOf } from '../../../../runtime/median.ts';
 import { formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import {
@@ -69,6 +71,8 @@ const CHANGE_WORDS: Partial<Record<GateSubject['measure'], readonly [worse: stri
   cpu: ['more CPU time', 'less CPU time'],
   calls: ['more calls', 'fewer calls'],
   traffic: ['more traffic', 'less traffic'],
+  cost: ['higher cost', 'lower cost'],
+  limit: ['broken threshold', 'kept threshold'],
 };
 
 /** Returns the verdict, worded for its measure, such as 'more memory' or 'fewer calls'. */
@@ -140,10 +144,15 @@ export function passedText(gate: Omit<Gate, 'exit'>): string {
   const except = hasAccepted ? ', except for accepted changes' : '';
   if (
     gate.scenarios?.some(({ countsOnly }) => countsOnly) === true &&
-    gate.subjects.every(({ counted, withData }) => counted ?? withData)
+    gate.subjects.every(({ counted, withData, cost }) => counted ?? withData ?? cost)
   ) {
     const routes = sum(gate.scenarios, ({ countedRoutes = 0 }) => countedRoutes);
-    return `the counts of ${plural(routes, 'route')} are within their limits${except}; times were not compared`;
+    const costs = sum(gate.scenarios, ({ countedCosts = 0 }) => countedCosts);
+    const things = [
+      ...(routes > 0 || costs === 0 ? [`the counts of ${plural(routes, 'route')}`] : []),
+      ...(costs > 0 ? ['the costs'] : []),
+    ];
+    return `${things.join(' and ')} are within their limits${except}; times were not compared`;
   }
   const uncompared = new Set(gate.scenarios?.flatMap(({ notCompared }) => (notCompared ? NOT_COMPARED[notCompared] : [])));
   if (gate.subjects.length === 0 && uncompared.size > 0) return `nothing to compare: ${[...uncompared].join('; ')}`;
@@ -168,12 +177,13 @@ export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   const worse = subjects.filter(({ verdict }) => verdict === 'slower');
   if (worse.length === 0) return 'a count rose';
   const words = [...new Set(worse.map(wordText))];
-  const ofCounts = new Set(worse.filter(({ counted }) => counted).map(wordText));
+  const ofCounts = new Set(worse.filter(({ counted, cost }) => counted ?? cost).map(wordText));
   return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
 }
 
 function isTimed({ measure, unaffected, counted, withData, singleRequests }: GateSubject): boolean {
-  return measure !== 'instructions' && unaffected !== true && (counted ?? withData ?? singleRequests) === undefined;
+  const hasRounds = measure !== 'instructions' && measure !== 'cost' && measure !== 'limit';
+  return hasRounds && unaffected !== true && (counted ?? withData ?? singleRequests) === undefined;
 }
 
 const MINUTE_SECONDS = 60;
@@ -288,6 +298,7 @@ function scenarioText(
     measures,
     omitted,
     countedRoutes = 0,
+    countedCosts,
     countsOnly,
     notCompared,
     testRuns,
@@ -300,7 +311,11 @@ function scenarioText(
   const counted = `single requests to ${plural(countedRoutes, 'route')} were counted`;
   if (testRuns !== undefined)
     return `${introduce(`${plural(countedRoutes, 'route')} compared in ${plural(testRuns, 'run')} of the tests`)}. Response times and single jobs are not judged.`;
-  if (countsOnly === true) return `${introduce(counted)}. A route that none of them reached is not judged.`;
+  const ofCosts =
+    countedCosts === undefined ? undefined : `${plural(countedCosts, 'cost')} were counted in short runs on fresh systems`;
+  if (countsOnly === true && countedRoutes === 0 && ofCosts !== undefined) return `${introduce(ofCosts)}.`;
+  const counts = [...(countedRoutes > 0 || countsOnly === true ? [counted] : []), ...(ofCosts === undefined ? [] : [ofCosts])];
+  if (countsOnly === true) return `${introduce(counts.join('; '))}. A route that none of them reached is not judged.`;
   const how =
     turnMs === undefined
       ? `fresh systems of either side in every round, because ${restartedBecause}`
@@ -311,7 +326,7 @@ function scenarioText(
       ? ''
       : ` Not judged: ${plural(omitted, 'further figure')}; give one name to requests that differ only in a value.`;
   const untimed = measures.join() === 'failures' ? ' Times and costs are not compared while so many requests fail.' : '';
-  return `${introduce(countedRoutes > 0 ? `${counted}; ${how}` : how)}. Compared: ${compared}.${untimed}${rest}`;
+  return `${introduce([...counts, how].join('; '))}. Compared: ${compared}.${untimed}${rest}`;
 }
 
 function shardText({ index, of }: NonNullable<Gate['shard']>): string {
@@ -330,9 +345,20 @@ export function suggestRatio(subject: GateSubject): number | undefined {
   const { first, rerun, better } = subject;
   const judged = findRatioToAccept(subject);
   if (judged === undefined) return undefined;
+  if (subject.cost !== undefined) return roundRatio(judged * findSpread(subject.cost.samples), 'up');
   const ratios = [judged, ...(first.interval ?? []), rerun?.ratio ?? judged, shownValues(subject).ratio || judged];
   return better === 'lower' ? roundRatio(Math.max(...ratios), 'up') : roundRatio(Math.min(...ratios), 'down');
 }
+
+/** Returns the factor by which the ratio of the next gate may exceed this one, from how far the samples lie from their medians. */
+function findSpread({ base, head }: NonNullable<GateSubject['cost']>['samples']): number {
+  const above = quantileOf(head, 0.9) / medianOf(head);
+  const below = medianOf(base) / quantileOf(base, 0.1);
+  return Math.min(MAX_SPREAD, Math.max(MIN_SPREAD, (above || 1) * (below || 1)));
+}
+
+const MIN_SPREAD = 1.1;
+const MAX_SPREAD = 2;
 
 /** Rounds to three significant digits. */
 export function roundRatio(ratio: number, direction: 'up' | 'down'): number {

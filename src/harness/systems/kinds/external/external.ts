@@ -1,3 +1,4 @@
+import { NODE_RATIOS } from '../../members/node-ratios.ts';
 import { metricsAt } from '../../found/metrics-paths.ts';
 import { PARTS } from '../../parts.ts';
 import type { KeptSpans } from '../../running-system.ts';
@@ -43,6 +44,7 @@ export const externalKind = (
         ...(controlled.some(({ control }) => control?.kind === 'process') && offersOfLocalProcesses()),
       },
       store: storeOf(system),
+      counterRatios: storeOf(system)?.protocol === 'sql' ? NODE_RATIOS : undefined,
       needs: ['a running system'],
       endpoints,
       httpEndpoints,

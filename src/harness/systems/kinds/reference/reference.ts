@@ -12,6 +12,7 @@ import {
 } from '../../system-kind.ts';
 import { nodeEnvironment } from '../../members/tracing-environment.ts';
 import { alikeMembers, launchedAlike, launchedWithLinks, offersOfAlike, LINKED } from '../../members/alike-members.ts';
+import { NODE_RATIOS } from '../../members/node-ratios.ts';
 import { findClientModules } from './client-modules.ts';
 
 export interface ReferenceOptions {
@@ -150,6 +151,7 @@ export const referenceKind: SystemKind<ValidReference> = {
       isLaunched: place !== 'compose',
       offers: offersOf(system, place),
       store: { protocol: 'sql', warmUp: place !== 'compose' },
+      counterRatios: NODE_RATIOS,
       comesFrom: place === 'process' ? 'windtunnel' : undefined,
       needs: NEEDS[place],
     };

@@ -51,15 +51,22 @@ export function costFigures(round: SideRound, counted: readonly CountedRoute[] =
   const calls = counted.flatMap(({ head }) => head.requests.slice(0, 1)).flatMap((request) => request.calls);
   const isRead = (from: string, to: string): boolean =>
     calls.some((call) => [call.from, call.to].toSorted().join() === [serviceOf(from), serviceOf(to)].toSorted().join());
+  // The traffic within a service depends on which member leads, so the costs of a cluster compare it, like with like.
+  const betweenServices = traffic.filter(({ from, to }) => serviceOf(from) !== serviceOf(to));
   return [
     ...[...services].flatMap(([service, members]) => resourceFigures(service, members, round, total.perSecond)),
     ...counterFigures(result, total.perSecond),
-    ...traffic.map(({ from, to, bytes }) => ({
-      name: `${from}: bytes to ${to} per request`,
-      rule: isRead(from, to) ? READ_TRAFFIC : TRAFFIC,
-      value: bytes / total.count,
+    ...[...Map.groupBy(betweenServices, ({ from, to }) => nameTraffic(serviceOf(from), serviceOf(to)))].map(([name, links]) => ({
+      name,
+      rule: links.some(({ from, to }) => isRead(from, to)) ? READ_TRAFFIC : TRAFFIC,
+      value: sum(links, ({ bytes }) => bytes) / total.count,
     })),
   ];
+}
+
+/** Members of one service are interchangeable, so their traffic is added up. */
+export function nameTraffic(from: string, to: string): string {
+  return `${from}: bytes to ${to} per request`;
 }
 
 function resourceFigures(service: string, members: readonly MemberResources[], round: SideRound, perSecond: number): Figure[] {

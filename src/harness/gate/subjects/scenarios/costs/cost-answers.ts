@@ -1,0 +1,141 @@
+// Says what the runs of both commits have shown about a cluster's costs, and what they could not show.
+
+import type { PairedCosts } from '../../../../compare/figures/cost-rows.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { nameOfCheck, unexcusedMemberFailures } from '../../../../result/evidence.ts';
+import type { CostAccount } from '../../../../result/parts/costs.ts';
+import type { Question } from '../../../../result/parts/questions.ts';
+import type { FaultWindow, ScenarioResult } from '../../../../result/schema.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
+import type { Side } from '../../benchmarks/paired-round.ts';
+import { withoutCounts } from '../counts/judge-counts.ts';
+import { type JudgedCost, toCostSubjects } from './judge-costs.ts';
+
+export interface SideRun {
+  readonly side: Side;
+  readonly result?: ScenarioResult;
+  /** Why there is no result. */
+  readonly problem?: string;
+}
+
+export interface CostEvidence {
+  readonly runs: readonly SideRun[];
+  readonly paired: PairedCosts;
+  readonly judged: readonly JudgedCost[];
+}
+
+type Aimed = Pick<FaultWindow, 'kind' | 'target'>;
+
+export interface AskedCosts {
+  readonly scenario: string;
+  /** Whether no timed rounds follow. */
+  readonly isLastWord: boolean;
+  readonly played: readonly Aimed[];
+  readonly skipped: readonly Aimed[];
+  readonly whySkipped: string;
+}
+
+export interface ComparedCosts {
+  readonly subjects: readonly GateSubject[];
+  readonly answers: readonly Question[];
+  readonly notes: readonly string[];
+  /** Why no cost could be compared. Undefined if some were. */
+  readonly failure: string | undefined;
+}
+
+interface Gap {
+  readonly what: string;
+  readonly reason: string;
+  /** Whether only HEAD lacks the evidence, so that the change may be the cause. */
+  readonly isOfHead?: boolean;
+}
+
+const UNLIKE_REASON =
+  "the requests went to the leader in one commit, and to a follower in the other. Let the load's client send them to every member, or to the leader";
+
+export function answerCosts(evidence: CostEvidence, asked: AskedCosts): ComparedCosts {
+  const { scenario, isLastWord } = asked;
+  const gaps = [...new Map(listGaps(evidence, asked).map((gap) => [gap.what, gap])).values()];
+  const answers = gaps.map(({ what, reason, isOfHead }): Question => {
+    const question = { topic: 'cost', name: makeId(scenario, what) };
+    if (isOfHead !== true) return { ...question, answer: 'outside the scope', reason };
+    const remedy = 'Try the scenario on HEAD with `run`.';
+    return { ...question, answer: 'not answered', reason: `${what} was counted only in BASE: ${reason}`, remedy };
+  });
+  const byReason = Map.groupBy(
+    gaps.filter(({ isOfHead }) => isOfHead !== true),
+    ({ reason }) => reason,
+  );
+  const subjects = [...findViolation(evidence.runs, scenario), ...toCostSubjects(evidence.judged, scenario, isLastWord)];
+  return {
+    subjects,
+    answers,
+    notes: [...byReason].map(([reason, all]) => `Not counted: ${all.map(({ what }) => what).join(', ')}, because ${reason}.`),
+    failure: subjects.length > 0 ? undefined : (findProblem(evidence.runs) ?? gaps[0]?.reason ?? 'no operation succeeded'),
+  };
+}
+
+function listGaps({ runs, paired }: CostEvidence, { played, skipped, whySkipped }: AskedCosts): Gap[] {
+  const ofSide = (side: Side): SideRun[] => runs.filter((run) => run.side === side);
+  const accounts = runs.flatMap(({ result }) => result?.costs?.accounts ?? []);
+  const compared = new Set(paired.rows.map(({ account }) => account));
+  const unseen = runs.flatMap(({ result }) => result?.costs?.notSeen ?? []).filter(({ what }) => !compared.has(what));
+  const unproven = played.filter((aim) => !accounts.some(({ fault }) => fault?.kind === aim.kind));
+  const inHead = ofSide('head').flatMap(({ result }) => result?.costs?.accounts ?? []);
+  // A fault on a named member hits the leader in one commit and a follower in the other, as the election has it.
+  const isByChance = ({ fault }: CostAccount): boolean =>
+    fault !== undefined && inHead.some((each) => isSameAim(each.fault, fault));
+  return [
+    ...unseen,
+    ...skipped.map((aim) => ({ what: nameAim(aim), reason: whySkipped })),
+    ...unproven.map((aim) => ({ what: nameAim(aim), reason: explainFault(aim, runs) })),
+    ...paired.unlike.map(({ name }) => ({ what: name, reason: UNLIKE_REASON })),
+    ...paired.onlyInHead.map(({ name }) => ({ what: name, reason: 'only HEAD had samples of it' })),
+    ...paired.onlyInBase.map((account) =>
+      isByChance(account)
+        ? { what: account.name, reason: 'that member had another role in HEAD. Aim the fault at a role' }
+        : { what: account.name, reason: explainAccount(account, ofSide('head')), isOfHead: true },
+    ),
+  ];
+}
+
+function isSameAim(one: Aimed | undefined, other: Aimed): boolean {
+  return one?.kind === other.kind && one.target === other.target;
+}
+
+function nameAim({ kind, target }: Aimed): string {
+  return `${kind} of ${target}`;
+}
+
+function explainAccount({ name, fault }: CostAccount, runs: readonly SideRun[]): string {
+  if (fault !== undefined) return explainFault(fault, runs);
+  const unseen = runs.flatMap(({ result }) => result?.costs?.notSeen ?? []).find(({ what }) => what === name);
+  return findProblem(runs) ?? unseen?.reason ?? 'no operation succeeded';
+}
+
+function explainFault(aim: Aimed, runs: readonly SideRun[]): string {
+  const results = runs.flatMap(({ result }) => result ?? []);
+  const unproven = results.flatMap(({ faults }) => faults).find((each) => isSameAim(each, aim) && !each.proof.proven);
+  if (unproven !== undefined) return `its effect was not observed (${unproven.proof.observations.join('; ')})`;
+  const skipped = results.flatMap(({ skippedFaults = [] }) => skippedFaults).find((each) => isSameAim(each, aim));
+  return skipped?.reason ?? findProblem(runs) ?? 'it was not carried out';
+}
+
+function findProblem(runs: readonly SideRun[]): string | undefined {
+  for (const { side, result, problem } of runs) {
+    if (result === undefined) return problem;
+    const failure = unexcusedMemberFailures(result)[0]?.reason ?? (result.failedTeardown ? undefined : result.statusReason);
+    if (failure !== undefined) return `${side.toUpperCase()}: ${failure}`;
+  }
+  return undefined;
+}
+
+function findViolation(runs: readonly SideRun[], scenario: string): GateSubject[] {
+  for (const { side, result } of runs) {
+    const wrong = result?.checks.find(({ verdict }) => verdict === 'violated');
+    if (wrong === undefined) continue;
+    const reason = `${side.toUpperCase()} gave wrong responses: ${nameOfCheck(wrong)} is violated`;
+    return [{ ...withoutCounts(scenario, 'failed', reason), violated: true }];
+  }
+  return [];
+}

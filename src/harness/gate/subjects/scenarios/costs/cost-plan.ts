@@ -1,0 +1,145 @@
+// Derives the two short scenarios with which the gate counts a cluster's costs. One has the load without faults, and then single
+// operations. The other repeats the faults in one running system, which is far cheaper than a new system for each.
+
+import { sum } from '../../../../../runtime/sum.ts';
+import type { ValidFault } from '../../../../faults/fault-kind.ts';
+import { faultKind } from '../../../../faults/kinds/registry.ts';
+import { harmsSyncedData } from '../../../../faults/kinds/together.ts';
+import { endOf, groupOverlapping } from '../../../../faults/scheduling/in-turn.ts';
+import { aimOf, classifyFault, describeOptions } from '../../../../observe/costs/fault-names.ts';
+import { listLimitedCounters } from '../../../../observe/costs/own-counters.ts';
+import { faultsOf } from '../../../../scenario/nemesis.ts';
+import { shortenLoads } from '../../../../scenario/passes.ts';
+import { lasting, type ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import { findUnevenLoad, withConstantLoads } from '../turn-plan.ts';
+
+const WARM_UP_MS = 1_000;
+/** The load before the first fault shows which member gets the requests. */
+const LEAD_MS = 1_000;
+/** A fault gets shorter until it fits so many times. With a second system, that gives the rank test its six samples. */
+const WANTED_REPEATS = 3;
+const MAX_REPEATS = 4;
+/** A fault must outlast an election timeout. Those of usual Raft libraries end within 2 s. */
+const MIN_FAULT_MS = 3_000;
+const MIN_RECOVERY_MS = 2_500;
+/** The load lasts this much longer for each restart. Slower restarts leave time for fewer faults. */
+const RESTART_MS = 500;
+
+/** Faults that overlap, with times from the start of the first. */
+export interface FaultGroup {
+  readonly faults: readonly ValidFault[];
+  readonly lengthMs: number;
+  readonly isRepeatable: boolean;
+}
+
+export interface FaultPlan {
+  readonly groups: readonly FaultGroup[];
+  readonly recoveryMs: number;
+  /** The time that the groups may take together. */
+  readonly limitMs: number;
+  /** The faults that did not fit. */
+  readonly leftOut: readonly ValidFault[];
+}
+
+/** Returns the scenario with `loadMs` of load after a warm-up, and without faults. Uneven loads are only shortened. */
+export function planCalmRun(scenario: ValidScenario, loadMs: number): ValidScenario {
+  const plain = withoutJudgement(scenario);
+  if (findUnevenLoad(scenario) === undefined) return lasting(plain, WARM_UP_MS + loadMs);
+  const loads = shortenLoads(Object.entries(plain.loads));
+  const totalDurationMs = Math.max(...Object.values(loads).map((load) => load.startTimeMs + load.durationMs));
+  return { ...plain, loads, totalDurationMs, warmupMs: 0 };
+}
+
+/** @param limitMs the time for all repetitions */
+export function planFaults(scenario: ValidScenario, seed: number, limitMs: number): FaultPlan {
+  const planned = faultsOf(scenario, seed);
+  const { scenario: named = [], nemesis: drawn = [] } = Object.groupBy(planned, ({ by }) => by);
+  const oneOfEach = new Map(drawn.toReversed().map(({ fault }) => [classifyFault(aimOf(fault), []), fault]));
+  const all = distinct([
+    ...groupFaults(named.map(({ fault }) => fault)),
+    ...[...oneOfEach.values()].flatMap((each) => groupFaults([each])),
+  ]);
+  const share = Math.min(1, limitMs / (WANTED_REPEATS * cycleMs(all, scenario.recoveryMs)));
+  const recoveryMs = shorten(scenario.recoveryMs, share, MIN_RECOVERY_MS);
+  const short = all.map((group) => shortenGroup(group, share));
+  // Each fault should be seen once, even if that takes longer than the repetitions of a single one.
+  const groups = short.filter((_, at) => at === 0 || cycleMs(short.slice(0, at + 1), recoveryMs) <= 2 * limitMs);
+  return { groups, recoveryMs, limitMs, leftOut: short.slice(groups.length).flatMap(({ faults }) => faults) };
+}
+
+/** Returns the scenario that repeats the plan's faults. Those that cannot be repeated come last. */
+export function planFaultRun(scenario: ValidScenario, { groups, recoveryMs, limitMs }: FaultPlan): ValidScenario {
+  const { repeated = [], single = [] } = Object.groupBy(groups, ({ isRepeatable }) => (isRepeatable ? 'repeated' : 'single'));
+  const fitting = Math.floor((limitMs - cycleMs(single, recoveryMs)) / cycleMs(repeated, recoveryMs));
+  const repeats = repeated.length === 0 ? 0 : Math.min(MAX_REPEATS, Math.max(1, fitting));
+  const faults: ValidFault[] = [];
+  let atMs = WARM_UP_MS + LEAD_MS;
+  for (const group of [...Array.from({ length: repeats }, () => repeated).flat(), ...single]) {
+    // A fault is skipped if a member has not come back from the one before.
+    for (const fault of group.faults) faults.push({ ...fault, atMs: atMs + fault.atMs, optional: true });
+    atMs += group.lengthMs + recoveryMs;
+  }
+  const restarts = faults.filter(({ kind }) => faultKind(kind).needs.includes('processes')).length;
+  return { ...lasting(withoutJudgement(scenario), atMs + restarts * RESTART_MS), faults, recoveryMs };
+}
+
+/** The checkers stay. Of the thresholds, only those on counters stay, because they select the counters. */
+function withoutJudgement(given: ValidScenario): ValidScenario {
+  const { scenario } = withConstantLoads(given);
+  const { hooks, script } = scenario;
+  const thresholds = scenario.thresholds.filter((each) => listLimitedCounters({ thresholds: [each] }).length > 0);
+  return {
+    ...scenario,
+    warmupMs: WARM_UP_MS,
+    warmupLimitMs: 0,
+    faults: [],
+    nemesis: undefined,
+    readCalls: false,
+    countCalls: undefined,
+    recordDetails: undefined,
+    thresholds: thresholds.map((each) => ({ ...each, abortOnFail: false })),
+    ...(hooks && { hooks: { setup: hooks.setup, teardown: hooks.teardown, timeoutMs: hooks.timeoutMs } }),
+    ...(script && { script: { ...script, thresholds: [], outputs: [] } }),
+  };
+}
+
+function groupFaults(faults: readonly ValidFault[]): FaultGroup[] {
+  return groupOverlapping(faults).map((all) => {
+    const startMs = Math.min(...all.map(({ atMs }) => atMs));
+    return {
+      faults: all.map((fault) => ({ ...fault, atMs: fault.atMs - startMs })),
+      lengthMs: Math.max(...all.map(endOf)) - startMs,
+      isRepeatable: all.every(isRepeatable),
+    };
+  });
+}
+
+function isRepeatable(fault: ValidFault): boolean {
+  const { needs, excuses } = faultKind(fault.kind);
+  const mayEndMember = (excuses?.(fault) ?? []).length > 0;
+  return !harmsSyncedData(fault) && !needs.includes('membership') && !mayEndMember;
+}
+
+function distinct(groups: readonly FaultGroup[]): FaultGroup[] {
+  const describe = ({ faults }: FaultGroup): string =>
+    JSON.stringify(faults.map((each) => [each.atMs, each.target, describeOptions(each)]));
+  return groups.filter(
+    (group, at) => !group.isRepeatable || groups.findIndex((each) => describe(each) === describe(group)) === at,
+  );
+}
+
+function cycleMs(groups: readonly FaultGroup[], recoveryMs: number): number {
+  return sum(groups, ({ lengthMs }) => lengthMs + recoveryMs);
+}
+
+function shorten(ms: number, share: number, minMs: number): number {
+  return Math.round(Math.max(ms * share, Math.min(ms, minMs)));
+}
+
+function shortenGroup(group: FaultGroup, share: number): FaultGroup {
+  const shortestMs = Math.min(...group.faults.map(({ durationMs }) => durationMs));
+  const scale = shortestMs === 0 ? 1 : shorten(shortestMs, share, MIN_FAULT_MS) / shortestMs;
+  const scaled = (ms: number): number => Math.round(ms * scale);
+  const faults = group.faults.map((fault) => ({ ...fault, atMs: scaled(fault.atMs), durationMs: scaled(fault.durationMs) }));
+  return { ...group, faults, lengthMs: scaled(group.lengthMs) };
+}

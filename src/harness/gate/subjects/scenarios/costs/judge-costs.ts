@@ -1,0 +1,140 @@
+// Turns the paired costs of two commits into subjects of the gate.
+
+import type { CostRow } from '../../../../compare/figures/cost-rows.ts';
+import { costLimit, findAllowance, findCertainty, findFactor } from '../../../../compare/figures/cost-rule.ts';
+import type { GateCause } from '../../../../result/documents/causes.ts';
+import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { makeId } from '../../../lists/listed-ids.ts';
+import { parsePattern } from '../../../lists/list-pattern.ts';
+import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
+import { COUNT } from '../counts/judge-route.ts';
+
+export interface CostRules {
+  readonly scenario: string;
+  readonly thresholds: readonly Threshold[];
+  /** The members' own counters that the scenario or its kind of system names. */
+  readonly namedCounters: ReadonlySet<string>;
+  /** The duration of --min-change. */
+  readonly minChangeMs?: number | undefined;
+}
+
+/** `possible`: beyond the limit, but the samples do not show that. Further ones may. */
+export type CostTrend = 'certain' | 'likely' | 'possible' | 'fell' | 'same';
+
+export interface JudgedCost {
+  readonly row: CostRow;
+  readonly id: string;
+  readonly trend: CostTrend;
+  readonly limit: number;
+  readonly p: number;
+  /** False for a member's own counter that nobody has named. */
+  readonly decides: boolean;
+}
+
+const BY_SERIOUSNESS: readonly CostTrend[] = ['certain', 'likely', 'possible', 'fell', 'same'];
+const MAX_CAUSES = 3;
+const UNITS = { count: 'per operation', bytes: 'bytes', ms: 'ms' } as const;
+
+/** Returns one judgement for each figure. If requests went to members of several roles, the worst of those counts. */
+export function judgeCosts(rows: readonly CostRow[], rules: CostRules): JudgedCost[] {
+  const byId = Map.groupBy(
+    rows.map((row) => judgeCost(row, rules)),
+    ({ id }) => id,
+  );
+  const rank = ({ trend }: JudgedCost): number => BY_SERIOUSNESS.indexOf(trend);
+  return [...byId.values()].flatMap((all) => all.toSorted((a, b) => rank(a) - rank(b)).slice(0, 1));
+}
+
+function judgeCost(row: CostRow, { scenario, thresholds, namedCounters, minChangeMs = 0 }: CostRules): JudgedCost {
+  const { base, head, figure, name, unit } = row;
+  const id = makeId(scenario, `${row.account}:`, name);
+  const forFigures = thresholds.filter(({ benchmark }) => parsePattern(benchmark).isForFigures);
+  // An entry that ends with the figure replaces its factor. A wider entry may be meant for times, so it only loosens the rule.
+  const own = leastChangeFor(
+    id,
+    forFigures.filter(({ benchmark }) => benchmark.endsWith(name)),
+  );
+  const wider = leastChangeFor(id, forFigures) ?? leastChangeFor(scenario, thresholds) ?? 0;
+  const factor = own === undefined ? Math.max(findFactor(row), Math.exp(wider)) : Math.exp(own);
+  const limitOf = (value: number): number => Math.max(costLimit(row, value, factor), value + (unit === 'ms' ? minChangeMs : 0));
+  const decides = figure !== 'counter' || own !== undefined || (row.kind !== 'fault' && namedCounters.has(name));
+  const judged = { row, id, limit: limitOf(base.value), decides };
+  if (head.value > limitOf(base.value)) {
+    const { certainty, p } = findCertainty(figure, base.samples, head.samples, limitOf);
+    return { ...judged, trend: certainty, p };
+  }
+  const hasFallen =
+    base.value > limitOf(head.value) && findCertainty(figure, head.samples, base.samples, limitOf).certainty !== 'possible';
+  return { ...judged, trend: hasFallen ? 'fell' : 'same', p: 1 };
+}
+
+export function hasRisen({ trend }: JudgedCost): boolean {
+  return trend !== 'same' && trend !== 'fell';
+}
+
+/**
+ * Lists the figures that decide, unless they are 0 in both commits. The counters that rose explain the figures of their account.
+ * @param isLastWord whether no timed rounds follow, so that a likely rise must not pass
+ */
+export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, isLastWord: boolean): GateSubject[] {
+  const shown = judged.filter(({ decides, row }) => decides && row.base.value + row.head.value > 0);
+  return shown.map((each): GateSubject => {
+    const { row, id, trend, limit, p } = each;
+    const { base, head } = row;
+    const causes = trend === 'certain' || trend === 'likely' ? findCauses(each, judged) : [];
+    // A rise from nothing has no ratio, but accepted.json needs one.
+    const floor = Math.min(findAllowance(row), Math.max(base.value, head.value));
+    const ratio =
+      base.value >= floor && head.value > 0 ? head.value / base.value : Math.max(floor, head.value) / Math.max(floor, base.value);
+    return {
+      ...COUNT,
+      id,
+      question: { topic: 'cost', name: makeId(scenario, `${row.account}:`, row.name) },
+      measure: 'cost',
+      unit: UNITS[row.unit],
+      ...describeTrend(trend, isLastWord),
+      base: base.value,
+      head: head.value,
+      first: { ...COUNT.first, ratio, pSlower: p },
+      cost: {
+        account: row.account,
+        figure: row.name,
+        ...(row.through && { through: row.through }),
+        ...(Number.isFinite(limit) && { limit }),
+        samples: { base: base.samples, head: head.samples },
+      },
+      ...(causes.length > 0 && { causes }),
+    };
+  });
+}
+
+function describeTrend(trend: CostTrend, isLastWord: boolean): Pick<GateSubject, 'verdict'> & Partial<GateSubject> {
+  if (trend === 'certain') return { verdict: 'slower' };
+  if (trend === 'fell') return { verdict: 'faster' };
+  if (trend === 'same') return { verdict: 'same' };
+  if (trend === 'likely' && isLastWord)
+    return {
+      verdict: 'undecided',
+      suspected: true,
+      reason: 'too few samples could confirm it',
+      remedy: 'Run the gate again, or let it go on to the times.',
+    };
+  return { verdict: 'undecided', notRequired: true, reason: 'its samples differ too much among themselves to show a change' };
+}
+
+function findCauses({ row }: JudgedCost, all: readonly JudgedCost[]): GateCause[] {
+  const ofAccount = all.filter((each) => each.row.account === row.account && each.row.figure === 'counter' && each.row !== row);
+  // The counter whose factor is nearest to that of the figure probably counts the same thing.
+  const factorOf = (each: CostRow): number =>
+    Math.log((each.head.value + findAllowance(each)) / (each.base.value + findAllowance(each)));
+  const distance = (each: JudgedCost): number => Math.abs(factorOf(each.row) - factorOf(row));
+  const counters = ofAccount
+    .filter(({ trend }) => trend === 'certain' || trend === 'likely')
+    .toSorted((a, b) => distance(a) - distance(b))
+    .map(({ row: { name, base, head } }): GateCause => ({ ...OF_COUNTER, name, base: base.value, head: head.value }));
+  const { service } = row;
+  const ofService = service && { ...OF_COUNTER, name: row.name, service: service.name, base: service.base, head: service.head };
+  return [...counters.slice(0, MAX_CAUSES), ...(ofService ? [ofService] : [])];
+}
+
+const OF_COUNTER = { kind: 'counter', service: '', unit: 'count' } as const;

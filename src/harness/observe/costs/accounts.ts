@@ -1,0 +1,106 @@
+// Turns periods of work into accounts. Each period is one sample.
+
+import { medianOf } from '../../../runtime/median.ts';
+import { type CostAccount, type CostValue, FAULT_FIGURES, type FaultFigure, WORK_FIGURES } from '../../result/parts/costs.ts';
+import { isShownCounter } from './own-counters.ts';
+import { addWork, type MemberWork, type Work } from './work.ts';
+
+/** An account keeps the counters that grew most. */
+export const MAX_COUNTERS = 100;
+
+const DIGITS = 4;
+
+export interface CostSample extends Pick<CostAccount, 'kind' | 'name' | 'through' | 'fault' | 'missedOperations'> {
+  readonly work: Work;
+  /** The successful operations of the period. Undefined for an idle period, whose figures are for one second. */
+  readonly operations: number | undefined;
+  readonly totals?: Partial<Record<FaultFigure, number>>;
+}
+
+export interface AccountOptions {
+  readonly serviceOf: (member: string) => string;
+  /** The figures that read 0 on this machine or in this system, whatever the members do. */
+  readonly blindTo: readonly (keyof MemberWork)[];
+}
+
+export function makeAccounts(samples: readonly CostSample[], options: AccountOptions): CostAccount[] {
+  const alike = Map.groupBy(samples, ({ kind, name, through }) => JSON.stringify([kind, name, through]));
+  return [...alike.values()].flatMap(([first, ...others]) => (first ? makeAccount(first, [first, ...others], options) : []));
+}
+
+function makeAccount({ kind, name, through, fault }: CostSample, samples: readonly CostSample[], options: AccountOptions) {
+  const divisible = samples.filter(({ operations }) => operations !== 0);
+  const readWork = (isMeant: (member: string) => boolean): CostAccount['figures'] => {
+    const rows = divisible.map((sample) => divide(sumMembers(sample.work, isMeant), unitsOf(sample)));
+    return summarise(
+      WORK_FIGURES.filter((each) => !options.blindTo.includes(each)),
+      rows,
+    );
+  };
+  const totals = samples.map((sample) => sample.totals ?? {});
+  const services = [...new Set(samples.flatMap(({ work }) => [...work.members.keys()].map(options.serviceOf)))];
+  const byService = services.map((service) => [service, readWork((member) => options.serviceOf(member) === service)] as const);
+  const operations = samples.flatMap((sample) => sample.operations ?? []);
+  const missed = samples.flatMap((sample) => sample.missedOperations ?? []);
+  const counters = summariseCounters(divisible);
+  return {
+    kind,
+    name,
+    ...(through && { through }),
+    ...(fault && { fault }),
+    ...(operations.length > 0 && { operations: Math.round(medianOf(operations)) }),
+    ...(missed.length > 0 && { missedOperations: Math.round(medianOf(missed)) }),
+    figures: { ...summarise(FAULT_FIGURES, totals), ...readWork(() => true) },
+    ...(services.length > 1 && { services: Object.fromEntries(byService) }),
+    ...(counters && { counters }),
+  } satisfies CostAccount;
+}
+
+function unitsOf({ operations, work }: CostSample): number {
+  return operations ?? work.durationMs / 1_000;
+}
+
+function sumMembers({ members }: Work, isMeant: (member: string) => boolean): MemberWork {
+  return addWork([...members].flatMap(([member, work]) => (isMeant(member) ? work : [])));
+}
+
+function divide(work: MemberWork, units: number): MemberWork {
+  return Object.fromEntries(Object.entries(work).map(([figure, total]) => [figure, total / units]));
+}
+
+function summarise<Name extends string>(
+  names: readonly Name[],
+  rows: readonly Partial<Record<Name, number>>[],
+): Partial<Record<Name, CostValue>> {
+  const values: Partial<Record<Name, CostValue>> = {};
+  for (const name of names) {
+    const samples = rows.flatMap((row): number[] => {
+      const sample = row[name];
+      return sample !== undefined && Number.isFinite(sample) ? [sample] : [];
+    });
+    if (samples.length > 0) values[name] = toCostValue(samples);
+  }
+  return values;
+}
+
+function summariseCounters(samples: readonly CostSample[]): CostAccount['counters'] {
+  const read = samples.flatMap((sample) => (sample.work.counters ? { grown: sample.work.counters, units: unitsOf(sample) } : []));
+  if (read.length === 0) return undefined;
+  const names = new Set(read.flatMap(({ grown }) => [...grown.keys()]).filter(isShownCounter));
+  const all = [...names].flatMap((name) => {
+    const values = read.map(({ grown, units }) => (grown.get(name) ?? 0) / units).filter(Number.isFinite);
+    return values.some((value) => value > 0) ? [[name, toCostValue(values)] as const] : [];
+  });
+  const kept = all.toSorted(([, a], [, b]) => b.value - a.value).slice(0, MAX_COUNTERS);
+  return Object.fromEntries(kept.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** A sample can be below 0 after the idle cost is subtracted, or if memory was freed. */
+function toCostValue(given: readonly number[]): CostValue {
+  const samples = given.map((each) => round(Math.max(0, each)));
+  return { value: round(medianOf(samples)), samples };
+}
+
+function round(value: number): number {
+  return Number(value.toPrecision(DIGITS));
+}

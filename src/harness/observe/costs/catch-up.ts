@@ -1,0 +1,78 @@
+// Measures how members catch up after a fault. The load goes on meanwhile, so their traffic is compared with that of a follower
+// that the fault has not hit.
+
+import { sum } from '../../../runtime/sum.ts';
+import { trafficBetween, type TrafficReading } from './traffic.ts';
+
+export interface Outage {
+  readonly targets: readonly string[];
+  readonly startMs: number;
+  readonly endMs: number;
+  /** The end of the recovery. */
+  readonly windowEndMs: number;
+}
+
+export interface CatchUp {
+  readonly catchUpBytes: number;
+  readonly catchUpMs: number;
+}
+
+/** Two followers differ by up to a factor of 2 if only one passes requests on, and gets the responses. */
+const ALIKE_FACTOR = 3;
+/** Traffic is compared over this time, which has several heartbeats of usual clusters. */
+const WINDOW_MS = 500;
+const STEP_MS = 50;
+/** A smaller surplus may be a handshake, or a heartbeat that fell into another window. */
+const MIN_BURST_BYTES = 4_096;
+
+/** Returns undefined if the targets missed nothing, or if no follower was left to compare them with. */
+export function measureCatchUp(
+  readings: readonly TrafficReading[],
+  { targets, startMs, endMs, windowEndMs }: Outage,
+  replicas: readonly string[],
+): CatchUp | undefined {
+  const returning = targets.filter((each) => replicas.includes(each));
+  const follower = findFollower(readings, replicas, returning, endMs, windowEndMs);
+  if (returning.length === 0 || follower === undefined || windowEndMs - endMs < WINDOW_MS) return undefined;
+  const receivedBy = (members: readonly string[], fromMs: number, toMs: number): number => {
+    const traffic = trafficBetween(readings, fromMs, toMs);
+    return sum(members.flatMap((each) => traffic.get(each)?.receivedBytes ?? []));
+  };
+  const usual = (fromMs: number, toMs: number): number => returning.length * receivedBy([follower], fromMs, toMs);
+
+  // A fault needs a moment to begin, and a restarted member catches up before it counts as ready.
+  const quarterMs = (endMs - startMs) / 4;
+  const middleMs = startMs + 2 * quarterMs;
+  if (receivedBy(returning, middleMs - quarterMs, middleMs) * ALIKE_FACTOR > usual(middleMs - quarterMs, middleMs))
+    return undefined;
+
+  let caughtUpMs: number | undefined;
+  for (let atMs = endMs; atMs + WINDOW_MS <= windowEndMs; atMs += STEP_MS) {
+    const own = receivedBy(returning, atMs, atMs + WINDOW_MS);
+    const expected = usual(atMs, atMs + WINDOW_MS);
+    const isBurst = own > ALIKE_FACTOR * expected + MIN_BURST_BYTES;
+    if (isBurst) caughtUpMs = undefined;
+    else if (own * ALIKE_FACTOR >= expected) caughtUpMs ??= atMs;
+  }
+  const untilMs = caughtUpMs === undefined ? windowEndMs : caughtUpMs + WINDOW_MS;
+  return {
+    catchUpBytes: receivedBy(returning, middleMs, untilMs) - usual(endMs, untilMs),
+    catchUpMs: (caughtUpMs ?? windowEndMs) - endMs,
+  };
+}
+
+/** A leader sends the most, so the undisturbed member that sends the least is a follower. */
+function findFollower(
+  readings: readonly TrafficReading[],
+  replicas: readonly string[],
+  targets: readonly string[],
+  fromMs: number,
+  toMs: number,
+): string | undefined {
+  const traffic = [...trafficBetween(readings, fromMs, toMs)];
+  const others = traffic.filter(
+    ([member, { receivedBytes }]) => replicas.includes(member) && !targets.includes(member) && receivedBytes > 0,
+  );
+  if (others.length < 2) return undefined;
+  return others.toSorted(([, a], [, b]) => a.sentBytes - b.sentBytes)[0]?.[0];
+}

@@ -1,0 +1,104 @@
+// Takes the samples of the load and of each fault from the records of a run.
+
+import { type Interval, lengthOf, overlapMs } from '../../../runtime/intervals.ts';
+import { sum } from '../../../runtime/sum.ts';
+import type { PlannedFault } from '../../faults/scheduling/schedule.ts';
+import { UNAVAILABLE_GAP_MS } from '../../load/statistics/faults/availability.ts';
+import type { FigureSource } from '../../load/statistics/faults/fault-figures.ts';
+import type { FaultWindow, ScenarioResult } from '../../result/schema.ts';
+import type { Member } from '../../systems/running-system.ts';
+import type { CostSample } from './accounts.ts';
+import { measureCatchUp } from './catch-up.ts';
+import { findEntry } from './cluster.ts';
+import { findLeaderAt, nameFault } from './fault-names.ts';
+import type { RecordedWork } from './recorded-work.ts';
+import type { TrafficReading } from './traffic.ts';
+import { subtractIdle, type Work } from './work.ts';
+
+export interface LoadRecords {
+  readonly result: Pick<ScenarioResult, 'timeline' | 'phases' | 'faults' | 'roles' | 'durationMs'>;
+  readonly recorded: RecordedWork;
+  readonly recorder: Pick<FigureSource, 'availability' | 'writes' | 'hasWrites'>;
+  readonly traffic: readonly TrafficReading[];
+  readonly replicas: readonly Member[];
+  readonly planned: readonly PlannedFault[];
+  readonly idle: Work | undefined;
+}
+
+export const UNDER_LOAD = 'under load';
+
+const SECOND_MS = 1_000;
+const MAX_LOAD_SAMPLES = 10;
+
+/** Returns the time from the end of the warm-up to the first fault. */
+export function findCalmPeriod({ phases, faults, durationMs }: LoadRecords['result']): Interval {
+  const fromMs = phases.find(({ phase }) => phase === 'warmup')?.endMs ?? 0;
+  return { fromMs, toMs: Math.min(durationMs, ...faults.map(({ startMs }) => startMs)) };
+}
+
+/** Cuts the calm period into whole seconds of the timeline. A period without a whole second is one sample. */
+export function sampleLoad(records: LoadRecords): CostSample[] {
+  const { result, recorded, idle } = records;
+  const calm = findCalmPeriod(result);
+  const first = Math.ceil(calm.fromMs / SECOND_MS);
+  const seconds = Math.floor(calm.toMs / SECOND_MS) - first;
+  const each = Math.ceil(seconds / MAX_LOAD_SAMPLES);
+  const periods = Array.from({ length: seconds > 0 ? Math.floor(seconds / each) : 0 }, (_, at) => ({
+    fromMs: SECOND_MS * (first + at * each),
+    toMs: SECOND_MS * (first + (at + 1) * each),
+  }));
+  if (periods.length === 0 && lengthOf(calm) > 0) periods.push(calm);
+  const through = findEntryDuring(calm, records);
+  return periods.flatMap((period): CostSample[] => {
+    const operations = countSuccesses(result, period);
+    const work = subtractIdle(recorded.during(period), idle);
+    return operations === 0 ? [] : [{ kind: 'load', name: UNDER_LOAD, through, work, operations }];
+  });
+}
+
+/** A fault without an observed effect, or one that the end of the run has cut short, gives no sample. */
+export function sampleFaults(records: LoadRecords): CostSample[] {
+  const usable = records.result.faults.filter(({ proof }) => proof.proven && proof.cutShort !== true);
+  return usable.map((fault) => sampleFault(fault, records));
+}
+
+function sampleFault(fault: FaultWindow, records: LoadRecords): CostSample {
+  const { result, recorded, recorder, traffic, replicas, planned, idle } = records;
+  const { kind, target, nodes, startMs, endMs } = fault;
+  const ids = replicas.map(({ id }) => id);
+  const withRoles = replicas.filter(({ hasRoles }) => hasRoles).map(({ id }) => id);
+  // The next fault ends the recovery, so that its effects do not count twice.
+  const laterStarts = result.faults.map((each) => each.startMs).filter((ms) => ms >= endMs && ms > startMs);
+  const windowEndMs = Math.min(fault.windowEndMs ?? endMs, ...laterStarts);
+  const window = { fromMs: startMs, toMs: windowEndMs };
+  const longestOutageMs = recorder.availability.longestOutage(startMs, windowEndMs, UNAVAILABLE_GAP_MS);
+  const elected = result.roles.filter(({ role, atMs }) => role === 'leader' && atMs >= startMs && atMs <= windowEndMs);
+  return {
+    kind: 'fault',
+    name: nameFault(fault, planned, withRoles, findLeaderAt(result.roles, ids, startMs)),
+    fault: { kind, target },
+    through: findEntryDuring({ fromMs: Math.max(0, startMs - SECOND_MS), toMs: startMs }, records, nodes),
+    work: subtractIdle(recorded.during(window), idle),
+    operations: countSuccesses(result, window),
+    missedOperations: countSuccesses(result, { fromMs: startMs, toMs: endMs }),
+    totals: {
+      unavailableMs: recorder.availability.unavailable(startMs, windowEndMs, UNAVAILABLE_GAP_MS),
+      longestGapMs: Math.max(longestOutageMs, recorder.hasWrites ? recorder.writes.longestGap(startMs, windowEndMs) : 0),
+      ...(result.roles.some(({ role }) => role === 'leader') && { elections: elected.length }),
+      ...measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs }, ids),
+    },
+  };
+}
+
+function findEntryDuring(period: Interval, { result, recorded, replicas }: LoadRecords, targets?: readonly string[]) {
+  const ids = replicas.map(({ id }) => id);
+  return findEntry(recorded.during(period), ids, findLeaderAt(result.roles, ids, period.toMs), targets);
+}
+
+function countSuccesses({ timeline, durationMs }: LoadRecords['result'], period: Interval): number {
+  const shareOf = (fromMs: number): number => {
+    const second = { fromMs, toMs: Math.min(durationMs, fromMs + SECOND_MS) };
+    return lengthOf(second) > 0 ? Math.max(0, overlapMs(second, period)) / lengthOf(second) : 0;
+  };
+  return Math.round(sum(timeline, ({ atMs, ok }) => ok * shareOf(atMs)));
+}

@@ -1,0 +1,86 @@
+// Reads the members' work in a period of the load from what the run has recorded anyway, so that the load is not disturbed.
+
+import { type Interval, lengthOf, overlapMs } from '../../../runtime/intervals.ts';
+import type { MemberResources } from '../../result/parts/members.ts';
+import { growthOf, stepsOf } from '../metrics/counter-growth.ts';
+import type { MemberSeries } from '../metrics/member-series.ts';
+import type { CounterNamer } from './own-counters.ts';
+import { toWork, trafficBetween, type TrafficReading } from './traffic.ts';
+import { addTo, joinMembers, type MemberWork, type Work } from './work.ts';
+
+export interface WorkRecords {
+  readonly traffic: readonly TrafficReading[];
+  readonly resources: readonly MemberResources[];
+  readonly memberSeries: readonly MemberSeries[];
+  readonly nameCounters: CounterNamer;
+}
+
+/** The interval between two successful scrapes of a member. */
+interface CounterStep extends Interval {
+  readonly grown: Map<string, number>;
+}
+
+/** Times count from the start of the scenario. A record's interval that reaches beyond a period counts in proportion. */
+export class RecordedWork {
+  readonly #records: WorkRecords;
+  readonly #steps: readonly (readonly CounterStep[])[];
+
+  constructor(records: WorkRecords) {
+    this.#records = records;
+    this.#steps = records.memberSeries.map((member) => listSteps(member, records.nameCounters));
+  }
+
+  during(period: Interval): Work {
+    const { traffic, resources } = this.#records;
+    const sent = toWork(traffic.length < 2 ? new Map() : trafficBetween(traffic, period.fromMs, period.toMs));
+    const used = new Map(resources.map((each) => [each.member, readResources(each, period)]));
+    return {
+      durationMs: lengthOf(period),
+      members: joinMembers(sent.members, used),
+      counters: this.#readCounters(period),
+      requestBytes: sent.requestBytes,
+    };
+  }
+
+  #readCounters(period: Interval): Work['counters'] {
+    const totals = new Map<string, number>();
+    for (const steps of this.#steps) {
+      const within = steps.filter((step) => overlapMs(step, period) > 0);
+      if (within.length === 0) return undefined;
+      for (const step of within)
+        for (const [name, grown] of step.grown) addTo(totals, name, (grown * overlapMs(step, period)) / lengthOf(step));
+    }
+    return this.#steps.length === 0 ? undefined : totals;
+  }
+}
+
+function listSteps(member: MemberSeries, nameCounters: CounterNamer): CounterStep[] {
+  const steps = stepsOf(member);
+  const all = steps.map(({ fromMs, toMs }) => ({ fromMs: Math.max(0, fromMs), toMs, grown: new Map<string, number>() }));
+  for (const series of member.series) {
+    const names = nameCounters(series);
+    if (names.length === 0) continue;
+    const growths = growthOf(series, member, steps);
+    for (const [at, { grown }] of all.entries()) for (const name of names) addTo(grown, name, growths[at]?.least ?? NaN);
+  }
+  return all.filter((step) => lengthOf(step) > 0);
+}
+
+function readResources({ at, figures }: MemberResources, period: Interval): MemberWork {
+  const work: MemberWork = {};
+  const add = (figure: keyof MemberWork, value: number): void => void (work[figure] = (work[figure] ?? 0) + value);
+  for (const [place, toMs] of at.entries()) {
+    const interval = { fromMs: at[place - 1] ?? 0, toMs };
+    const withinMs = overlapMs(interval, period);
+    if (withinMs <= 0) continue;
+    const cores = figures.cpu?.[place];
+    if (typeof cores === 'number') add('cpuMs', cores * withinMs);
+    const bytesPerSecond = figures.diskWrittenBytes?.[place];
+    if (typeof bytesPerSecond === 'number') add('diskBytes', (bytesPerSecond * withinMs) / 1_000);
+    const before = figures.memoryBytes?.[place - 1];
+    const after = figures.memoryBytes?.[place];
+    if (typeof before === 'number' && typeof after === 'number')
+      add('memoryBytes', ((after - before) * withinMs) / lengthOf(interval));
+  }
+  return work;
+}

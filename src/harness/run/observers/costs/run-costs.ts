@@ -1,0 +1,161 @@
+// Keeps the account of costs. During the load it only reads the network's counters. A cluster gets single operations afterwards.
+
+import { type Cancel, every } from '../../../../runtime/clock.ts';
+import { errorMessage } from '../../../../runtime/error-message.ts';
+import type { PlannedFault } from '../../../faults/scheduling/schedule.ts';
+import { makeAccounts } from '../../../observe/costs/accounts.ts';
+import { findDiskObstacle, listFailedScrapes, listMissingFigures } from '../../../observe/costs/blind-spots.ts';
+import { hasCheckedLoad, listReplicas } from '../../../observe/costs/cluster.ts';
+import { computeRatios } from '../../../observe/costs/counter-ratios.ts';
+import { findCalmPeriod, sampleFaults, sampleLoad } from '../../../observe/costs/load-samples.ts';
+import { makeCounterNamer } from '../../../observe/costs/own-counters.ts';
+import { RecordedWork } from '../../../observe/costs/recorded-work.ts';
+import { addUpTraffic, type TrafficReading } from '../../../observe/costs/traffic.ts';
+import { WorkMeter } from '../../../observe/costs/work-meter.ts';
+import type { ScenarioResult } from '../../../result/schema.ts';
+import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
+import { factsOf } from '../../../systems/registry.ts';
+import type { Member } from '../../../systems/running-system.ts';
+import { isWhole, type LaunchedRun, type MeasuredRun } from '../../run-state.ts';
+import type { LoadWatch, Observation, ObservedEvidence, Observer } from '../observer.ts';
+import { sampleSingleOperations, type SingleSamples } from './single-samples.ts';
+
+/** Links are read this often during a fault and its recovery, to time a catch-up. */
+const FAULT_INTERVAL_MS = 100;
+/** The interval at other times, and for the kernel's counters of packets, whose reading starts a program. */
+const INTERVAL_MS = 1_000;
+
+export class RunCosts implements Observer {
+  readonly #scenario: ValidScenario;
+  readonly #replicas: readonly Member[];
+  readonly #traffic: TrafficReading[] = [];
+  readonly #failedScrapes = new Map<string, string>();
+  #planned: readonly PlannedFault[] = [];
+  #single: SingleSamples = { samples: [], idle: undefined, notSeen: [] };
+  #diskObstacle: string | undefined;
+
+  constructor(scenario: ValidScenario) {
+    this.#scenario = scenario;
+    this.#replicas = listReplicas(scenario);
+  }
+
+  watch({ system, options: { clock } }: LaunchedRun, elapsedMs: () => number): LoadWatch {
+    this.#diskObstacle = findDiskObstacle(system);
+    const network = system.members.length > 1 ? system.network : undefined;
+    const replicas = this.#replicas.map(({ id }) => id);
+    let reading: Promise<void> | undefined;
+    let hasPackets = false;
+    let cancel: Cancel | undefined;
+    const read = async (): Promise<void> => {
+      // A network that has failed makes the run invalid elsewhere.
+      const counters = await network?.counters().catch(() => undefined);
+      if (counters !== undefined) this.#traffic.push({ atMs: elapsedMs(), traffic: addUpTraffic(counters, replicas) });
+      hasPackets = counters?.some(({ packets }) => packets !== undefined) === true;
+      reading = undefined;
+    };
+    return {
+      begin: ({ plannedFaults, phase }) => {
+        this.#planned = plannedFaults;
+        if (network === undefined) return;
+        const isDisturbed = (): boolean => phase() === 'fault' || phase() === 'recovery';
+        const isDue = (): boolean => elapsedMs() - (this.#traffic.at(-1)?.atMs ?? 0) >= INTERVAL_MS - FAULT_INTERVAL_MS / 2;
+        reading = read();
+        cancel = every(clock, plannedFaults.length > 0 ? FAULT_INTERVAL_MS : INTERVAL_MS, () => {
+          if (isDue() || (isDisturbed() && !hasPackets && replicas.length > 0)) reading ??= read();
+        });
+      },
+      end: async () => {
+        cancel?.();
+        await reading;
+        await read();
+      },
+    };
+  }
+
+  async probe(run: MeasuredRun): Promise<void> {
+    const { singleOperations: plan, clock, signal, onStep } = run.options;
+    if (plan === undefined || !this.#isCluster || !isWhole(run)) return;
+    const obstacle = findObstacle(run, plan.mayPrecedeTeardown);
+    const giveUp = (reason: string): SingleSamples => ({ ...this.#single, notSeen: [{ what: 'single operations', reason }] });
+    if (obstacle !== undefined) {
+      this.#single = giveUp(obstacle);
+      return;
+    }
+    onStep('counting single operations', 'verifying');
+    const ended = new AbortController();
+    const absent = new Set(run.system.membership?.absent().map(({ id }) => id));
+    const meter = new WorkMeter({
+      system: run.system,
+      replicas: this.#replicas.map(({ id }) => id),
+      endpoints: run.metrics.filter(({ instance }) => !absent.has(instance)),
+      nameCounters: makeCounterNamer(this.#scenario),
+      clock,
+      signal: AbortSignal.any([signal, ended.signal]),
+      onFailedScrape: (member, problem) => this.#failedScrapes.set(member, problem),
+    });
+    this.#single = await sampleSingleOperations(run, plan, meter, this.#replicas).catch((error: unknown) =>
+      giveUp(errorMessage(error)),
+    );
+    ended.abort();
+  }
+
+  finish(run: MeasuredRun, earlier: ObservedEvidence): Observation {
+    return { describe: (result) => this.#describe(result, run, earlier) };
+  }
+
+  /** Replicas of a stateless service have no roles, and do not talk to each other. */
+  get #isCluster(): boolean {
+    if (this.#replicas.length === 0) return false;
+    if (this.#replicas.some(({ hasRoles }) => hasRoles) || hasCheckedLoad(this.#scenario)) return true;
+    const traffic = this.#traffic.at(-1)?.traffic;
+    return this.#replicas.some(({ id }) => Boolean(traffic?.get(id)?.receivedBytes));
+  }
+
+  #describe(
+    result: ScenarioResult,
+    { measured: { recorder } }: MeasuredRun,
+    { resources = [], memberSeries = [] }: ObservedEvidence,
+  ): Partial<ScenarioResult> {
+    const { isLaunched, members, counterRatios = [] } = factsOf(this.#scenario.system);
+    const nameCounters = makeCounterNamer(this.#scenario);
+    const recorded = new RecordedWork({ traffic: this.#traffic, resources, memberSeries, nameCounters });
+    // A member that catches up has far larger batches, so the ratios end at the first fault.
+    const calmUntilMs = findCalmPeriod(result).toMs;
+    const nodeFigures = computeRatios(counterRatios, recorded.during({ fromMs: 0, toMs: calmUntilMs }));
+    const ofNodes = nodeFigures.length > 0 ? { nodeFigures } : {};
+    if (!isLaunched) return ofNodes;
+
+    const { samples, idle, notSeen } = this.#single;
+    const records = {
+      result,
+      recorded,
+      recorder,
+      traffic: this.#traffic,
+      replicas: this.#replicas,
+      planned: this.#planned,
+      idle,
+    };
+    const accounts = makeAccounts([...samples, ...sampleLoad(records), ...sampleFaults(records)], {
+      serviceOf: (member) => members.find(({ id }) => id === member)?.service || member,
+      blindTo: this.#diskObstacle === undefined ? [] : ['diskBytes'],
+    });
+    const failedScrapes = new Map([...listFailedScrapes(memberSeries, calmUntilMs), ...this.#failedScrapes]);
+    const unseen = [
+      ...notSeen,
+      ...listMissingFigures(accounts, { hasOthers: members.length > 1, diskObstacle: this.#diskObstacle }),
+      ...[...failedScrapes].map(([member, problem]) => ({
+        what: `some of the counters of ${member}`,
+        reason: `a scrape failed: ${problem}`,
+      })),
+    ];
+    return { ...ofNodes, costs: { isCluster: this.#isCluster, accounts, notSeen: unseen } };
+  }
+}
+
+/** Returns why the system must not get operations beyond its load. */
+function findObstacle({ scenario, watch }: MeasuredRun, mayPrecedeTeardown = false): string | undefined {
+  if (scenario.script !== undefined) return "a k6 script's outputs would count them";
+  if (scenario.hooks?.teardown === true && !mayPrecedeTeardown) return "the scenario's teardown may count the operations";
+  if (watch.fallen.length > 0) return `${watch.fallen.join(', ')} did not run any more`;
+  return undefined;
+}
