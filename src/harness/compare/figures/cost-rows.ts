@@ -49,7 +49,7 @@ export function listCosts(account: CostAccount): ShownCost[] {
   const counted = Object.entries(counters).map(([name, cost]): ShownCost => ({
     ...common,
     figure: 'counter',
-    name: perOperation(name),
+    name,
     unit: unitOfCounter(name),
     cost,
   }));

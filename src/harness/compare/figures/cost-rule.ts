@@ -50,6 +50,7 @@ export interface CostScale {
 /** Returns the smallest difference that is no error of the measurement. */
 export function findAllowance({ kind, figure, operations = 1 }: CostScale): number {
   const { allowance, idleAllowance = allowance, error = 0 } = LIMITS[figure];
+  if (kind === 'fault' && figure === 'counter') return LIMITS.elections.allowance;
   return kind === 'idle' ? idleAllowance : Math.max(allowance, error / Math.max(1, operations));
 }
 

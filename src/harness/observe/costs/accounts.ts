@@ -42,7 +42,7 @@ function makeAccount({ kind, name, through, fault }: CostSample, samples: readon
   const byService = services.map((service) => [service, readWork((member) => options.serviceOf(member) === service)] as const);
   const operations = samples.flatMap((sample) => sample.operations ?? []);
   const missed = samples.flatMap((sample) => sample.missedOperations ?? []);
-  const counters = summariseCounters(divisible);
+  const counters = summariseCounters(kind === 'fault' ? samples : divisible);
   return {
     kind,
     name,
@@ -83,8 +83,11 @@ function summarise<Name extends string>(
   return values;
 }
 
+/** The counters of a fault are totals, because a new term or a snapshot belongs to no operation. */
 function summariseCounters(samples: readonly CostSample[]): CostAccount['counters'] {
-  const read = samples.flatMap((sample) => (sample.work.counters ? { grown: sample.work.counters, units: unitsOf(sample) } : []));
+  const read = samples.flatMap((sample) =>
+    sample.work.counters ? { grown: sample.work.counters, units: sample.kind === 'fault' ? 1 : unitsOf(sample) } : [],
+  );
   if (read.length === 0) return undefined;
   const names = new Set(read.flatMap(({ grown }) => [...grown.keys()]).filter(isShownCounter));
   const all = [...names].flatMap((name) => {

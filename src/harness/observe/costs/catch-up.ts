@@ -40,14 +40,17 @@ export function measureCatchUp(
   };
   const usual = (fromMs: number, toMs: number): number => returning.length * receivedBy([follower], fromMs, toMs);
 
-  // A fault needs a moment to begin, and a restarted member catches up before it counts as ready.
-  const quarterMs = (endMs - startMs) / 4;
-  const middleMs = startMs + 2 * quarterMs;
-  if (receivedBy(returning, middleMs - quarterMs, middleMs) * ALIKE_FACTOR > usual(middleMs - quarterMs, middleMs))
-    return undefined;
+  // A fault needs a moment to begin, and a restarted member catches up before it counts as ready. So the traffic tells when the
+  // targets were away.
+  const awayMs = Math.min(WINDOW_MS, (endMs - startMs) / 2);
+  const wasAwayUntil = (atMs: number): boolean =>
+    receivedBy(returning, atMs - awayMs, atMs) * ALIKE_FACTOR < usual(atMs - awayMs, atMs);
+  let returnMs = endMs;
+  while (returnMs - awayMs >= startMs && !wasAwayUntil(returnMs)) returnMs -= STEP_MS;
+  if (returnMs - awayMs < startMs) return undefined;
 
   let caughtUpMs: number | undefined;
-  for (let atMs = endMs; atMs + WINDOW_MS <= windowEndMs; atMs += STEP_MS) {
+  for (let atMs = returnMs; atMs + WINDOW_MS <= windowEndMs; atMs += STEP_MS) {
     const own = receivedBy(returning, atMs, atMs + WINDOW_MS);
     const expected = usual(atMs, atMs + WINDOW_MS);
     const isBurst = own > ALIKE_FACTOR * expected + MIN_BURST_BYTES;
@@ -56,8 +59,8 @@ export function measureCatchUp(
   }
   const untilMs = caughtUpMs === undefined ? windowEndMs : caughtUpMs + WINDOW_MS;
   return {
-    catchUpBytes: receivedBy(returning, middleMs, untilMs) - usual(endMs, untilMs),
-    catchUpMs: (caughtUpMs ?? windowEndMs) - endMs,
+    catchUpBytes: receivedBy(returning, returnMs - awayMs, untilMs) - usual(returnMs, untilMs),
+    catchUpMs: (caughtUpMs ?? windowEndMs) - returnMs,
   };
 }
 

@@ -71,7 +71,7 @@ const costAccount = z.strictObject({
       longestGapMs: costValue.optional().describe('The longest time without a successful write, or without any success'),
       elections: costValue.optional().describe('Times that a member became the leader'),
       catchUpBytes: costValue.optional().describe('Bytes that the returning members got beyond those of an undisturbed follower'),
-      catchUpMs: costValue.optional().describe('Time from the end of the fault until they got as much as that follower again'),
+      catchUpMs: costValue.optional().describe('Time from their return until they got as much as that follower again'),
       ...work,
     })
     .describe('Sums over all members. The last six are for one operation, or for the idle second. An absent figure was not seen'),
@@ -82,7 +82,7 @@ const costAccount = z.strictObject({
   counters: z
     .record(z.string(), costValue)
     .optional()
-    .describe("The growth of the members' own counters, for one operation or second. Absent if they were not read"),
+    .describe("The growth of the members' own counters, for one operation, second or whole fault. Absent if they were not read"),
 });
 export type CostAccount = z.infer<typeof costAccount>;
 

@@ -64,6 +64,7 @@ export class RunCosts implements Observer {
           if (isDue() || (isDisturbed() && !hasPackets && replicas.length > 0)) reading ??= read();
         });
       },
+      faultBegan: () => void (reading ??= read()),
       end: async () => {
         cancel?.();
         await reading;

@@ -9,7 +9,7 @@ import type { FaultWindow, ScenarioResult } from '../../../../result/schema.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { withoutCounts } from '../counts/judge-counts.ts';
-import { type JudgedCost, toCostSubjects } from './judge-costs.ts';
+import { describeRisenCounters, type JudgedCost, toCostSubjects } from './judge-costs.ts';
 
 export interface SideRun {
   readonly side: Side;
@@ -70,7 +70,10 @@ export function answerCosts(evidence: CostEvidence, asked: AskedCosts): Compared
   return {
     subjects,
     answers,
-    notes: [...byReason].map(([reason, all]) => `Not counted: ${all.map(({ what }) => what).join(', ')}, because ${reason}.`),
+    notes: [
+      ...describeRisenCounters(evidence.judged),
+      ...[...byReason].map(([reason, all]) => `Not counted: ${all.map(({ what }) => what).join(', ')}, because ${reason}.`),
+    ],
     failure: subjects.length > 0 ? undefined : (findProblem(evidence.runs) ?? gaps[0]?.reason ?? 'no operation succeeded'),
   };
 }

@@ -59,8 +59,9 @@ export function planFaults(scenario: ValidScenario, seed: number, limitMs: numbe
     ...groupFaults(named.map(({ fault }) => fault)),
     ...[...oneOfEach.values()].flatMap((each) => groupFaults([each])),
   ]);
-  const share = Math.min(1, limitMs / (WANTED_REPEATS * cycleMs(all, scenario.recoveryMs)));
-  const recoveryMs = shorten(scenario.recoveryMs, share, MIN_RECOVERY_MS);
+  const wantedMs = limitMs / WANTED_REPEATS;
+  const recoveryMs = shorten(scenario.recoveryMs, wantedMs / cycleMs(all, scenario.recoveryMs), MIN_RECOVERY_MS);
+  const share = (wantedMs - all.length * recoveryMs) / cycleMs(all, 0);
   const short = all.map((group) => shortenGroup(group, share));
   // Each fault should be seen once, even if that takes longer than the repetitions of a single one.
   const groups = short.filter((_, at) => at === 0 || cycleMs(short.slice(0, at + 1), recoveryMs) <= 2 * limitMs);
@@ -133,7 +134,7 @@ function cycleMs(groups: readonly FaultGroup[], recoveryMs: number): number {
 }
 
 function shorten(ms: number, share: number, minMs: number): number {
-  return Math.round(Math.max(ms * share, Math.min(ms, minMs)));
+  return Math.floor(Math.min(ms, Math.max(ms * share, minMs)));
 }
 
 function shortenGroup(group: FaultGroup, share: number): FaultGroup {

@@ -19,7 +19,7 @@ import { answerCosts, type ComparedCosts, type CostEvidence, type SideRun } from
 import { planCalmRun, planFaultRun, planFaults } from './cost-plan.ts';
 import { type CostRules, hasRisen, judgeCosts, type JudgedCost } from './judge-costs.ts';
 
-/** No look begins that would end later, unless it is the first to confirm a likely rise. */
+/** No look begins that would end later, unless it may confirm a likely rise. */
 const TIME_LIMIT_MS = 85_000;
 const MAX_LOOKS = 4;
 /** The times of one look, if the sides run at once. Two such looks fit into the limit, with the starts of three processes. */
@@ -152,7 +152,7 @@ class CostGate {
       const isLikely = doubts.some(({ trend }) => trend !== 'possible');
       // Once the gate has failed, a look is worth its time only if it may add a likely cause.
       const isWanted = hasFailed ? isLikely && part.looks === 1 : doubts.length + unpaired.length > 0;
-      const mayRunOver = isLikely && part.looks === 1 && !hasFailed;
+      const mayRunOver = isLikely && !hasFailed;
       if (isWanted && (part.lastMs <= leftMs || mayRunOver))
         return { part, open: [...doubts.map(({ row }) => row.fault), ...unpaired.map(({ fault }) => fault)] };
     }

@@ -1,9 +1,11 @@
 // Turns the paired costs of two commits into subjects of the gate.
 
+import { namesInShort } from '../../../../../runtime/numbers.ts';
 import type { CostRow } from '../../../../compare/figures/cost-rows.ts';
 import { costLimit, findAllowance, findCertainty, findFactor } from '../../../../compare/figures/cost-rule.ts';
 import type { GateCause } from '../../../../result/documents/causes.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
+import { formatCost } from '../../../../result/parts/costs.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import { parsePattern } from '../../../lists/list-pattern.ts';
 import { leastChangeFor, type Threshold } from '../../../lists/thresholds.ts';
@@ -106,6 +108,23 @@ export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, 
       ...(causes.length > 0 && { causes }),
     };
   });
+}
+
+/** Names the members' own counters that rose in an account whose figures did not. */
+export function describeRisenCounters(judged: readonly JudgedCost[]): string[] {
+  const risen = judged.filter(({ trend }) => trend === 'certain' || trend === 'likely');
+  const explained = new Set(risen.filter(({ decides }) => decides).map(({ row }) => row.account));
+  const others = risen.filter(({ row }) => !explained.has(row.account));
+  const [first] = others;
+  if (first === undefined) return [];
+  const changes = others.map(
+    ({ row: { account, name, unit, base, head } }) =>
+      `${account}: ${name} ${formatCost(base.value, unit)} → ${formatCost(head.value, unit)}`,
+  );
+  const entry = `{ "benchmark": ${JSON.stringify(first.id)}, "change": "25%" }`;
+  return [
+    `Counters of the members rose (${namesInShort(changes)}). One fails the gate only if results/thresholds.json names it, as in ${entry}.`,
+  ];
 }
 
 function describeTrend(trend: CostTrend, isLastWord: boolean): Pick<GateSubject, 'verdict'> & Partial<GateSubject> {

@@ -1,0 +1,236 @@
+import { describe, expect, test } from 'vitest';
+import { Random } from '../../../../../runtime/random.ts';
+import { VirtualClock } from '../../../../../runtime/virtual-clock.ts';
+import { ExperimentError } from '../../../../compare/rounds/experiment.ts';
+import { suggestRatio } from '../../../../report/text/gate/gate-format.ts';
+import { validateScenario } from '../../../../scenario/validate.ts';
+import { accept } from '../../../lists/accepted.ts';
+import { withTrafficOfServices } from '../former-traffic-ids.ts';
+import { planFaultRun, planFaults } from './cost-plan.ts';
+import { gateCosts } from './gate-costs.ts';
+
+const CRASH = { kind: 'crash', target: 'leader', at: '6s', duration: '3s' };
+
+function makeStore(more = {}) {
+  const db = { command: ['db'], count: 3, metrics: '/metrics', role: () => 'leader' };
+  const loads = { clients: { executor: 'constant-vus', vus: 2, duration: '5m', workload: { kind: 'http', url: '/' } } };
+  return validateScenario(
+    { name: 'store', description: 'A store.', system: { kind: 'processes', services: { db } }, loads, ...more },
+    'test',
+  );
+}
+
+const sampled = (values) =>
+  Object.fromEntries(Object.entries(values).map(([name, samples]) => [name, { value: samples[0], samples }]));
+const around = (value) => [1, 1.01, 0.99, 1.02].map((factor) => value * factor);
+
+function writes({ diskBytes = 12_288, bytes = 500, syncs = 3, through = 'leader' } = {}) {
+  const figures = sampled({ diskBytes: around(diskBytes), bytes: around(bytes) });
+  return {
+    kind: 'operation',
+    name: 'each write',
+    through,
+    operations: 100,
+    figures,
+    counters: sampled({ syncs_total: around(syncs) }),
+  };
+}
+
+const crashes = (figures) => ({
+  kind: 'fault',
+  name: 'crash of leader',
+  fault: { kind: 'crash', target: 'leader' },
+  figures: sampled(figures),
+});
+
+/** `play` gets the side, the scenario of the look and the side's number of such looks, and returns its accounts or its result. */
+async function gate(play, { scenario = makeStore(), seed = 1, ...options } = {}) {
+  const clock = new VirtualClock();
+  const runs = [];
+  async function runWhole(side, played) {
+    const hasFaults = played.faults.length > 0;
+    const earlier = runs.filter((each) => each.side === side && each.hasFaults === hasFaults).length;
+    runs.push({ side, hasFaults, played });
+    if (side === 'head') clock.advance(hasFaults ? played.totalDurationMs + 2_000 : 16_000);
+    const given = play(side, played, earlier);
+    const own = Array.isArray(given) ? { costs: { accounts: given, notSeen: [] } } : given;
+    return { result: { checks: [], faults: [], ...own } };
+  }
+  const sides = { base: { system: scenario.system }, head: { system: scenario.system } };
+  const surroundings = { clock, random: new Random(seed), signal: new AbortController().signal };
+  const startMs = clock.now();
+  const compared = await gateCosts(
+    scenario,
+    { launcher: { runWhole }, sides, thresholds: [], isLastWord: true, ...options },
+    surroundings,
+  );
+  const blocking = compared.subjects.filter(
+    ({ verdict, notRequired }) => verdict !== 'same' && verdict !== 'faster' && !notRequired,
+  );
+  return { ...compared, runs, tookMs: clock.now() - startMs, verdicts: blocking.map(({ id, verdict }) => `${id} ${verdict}`) };
+}
+
+const changing = (change) => (side) => [writes(side === 'head' ? change : {})];
+
+test('equal costs need one look', async () => {
+  const { verdicts, runs, subjects } = await gate(changing({ bytes: 600 }));
+  expect([verdicts, runs.length, subjects.length]).toEqual([[], 2, 2]);
+});
+
+test('one more sync on the leader fails on fresh systems too, and the counter explains it', async () => {
+  const { verdicts, runs, subjects } = await gate(changing({ diskBytes: 16_384, syncs: 4 }));
+  expect([verdicts, runs.length]).toEqual([['store each write: bytes to disk slower'], 4]);
+  expect(subjects.find(({ verdict }) => verdict === 'slower').causes).toMatchObject([{ kind: 'counter', name: 'syncs_total' }]);
+});
+
+test('a system with bad luck does not fail the gate', async () => {
+  const { verdicts } = await gate((side, _, earlier) => [writes({ bytes: side === 'head' && earlier === 0 ? 50_000 : 500 })]);
+  expect(verdicts).toEqual([]);
+});
+
+describe("a member's own counter", () => {
+  const play = changing({ syncs: 6 });
+
+  test('only explains', async () => {
+    const { verdicts, notes } = await gate(play);
+    expect([verdicts, notes]).toEqual([[], [expect.stringContaining('each write: syncs_total 3 → 6')]]);
+  });
+
+  test.each([
+    ['a threshold', { scenario: makeStore({ thresholds: { 'metric{name:syncs_total}': ['count<100'] } }) }],
+    ['thresholds.json', { thresholds: [{ benchmark: 'store *: syncs_total', change: '25%' }] }],
+  ])('decides if %s names it', async (_, options) => {
+    expect((await gate(play, options)).verdicts).toEqual(['store each write: syncs_total slower']);
+  });
+
+  test('does not decide under a lower limit, or under an entry for the whole scenario', async () => {
+    const scenario = makeStore({ thresholds: { 'metric{name:syncs_total}': ['count>1'] } });
+    expect((await gate(play, { scenario, thresholds: [{ benchmark: 'store *', change: '5%' }] })).verdicts).toEqual([]);
+  });
+});
+
+test.each([
+  [1_200, 'each write: bytes between members', '200%', 0],
+  [1_200, 'store', '200%', 0],
+  [650, 'each write: bytes between members', '10%', 1],
+  [650, 'store', '10%', 0],
+])(
+  '500 bytes became %d under an entry of thresholds.json for %s with %s: %d rows fail',
+  async (bytes, benchmark, change, failing) => {
+    expect((await gate(changing({ bytes }), { thresholds: [{ benchmark, change }] })).verdicts).toHaveLength(failing);
+  },
+);
+
+test('accepted.json accepts a cost by its id, by a wildcard, and by the former id of a pair of members', async () => {
+  const [row] = (await gate(changing({ bytes: 1_500 }))).subjects.filter(({ verdict }) => verdict === 'slower');
+  const verdictWith = (benchmark, ratio) => {
+    const lists = withTrafficOfServices({ acceptances: [{ benchmark, ratio, reason: 'wanted' }], thresholds: [] }, [makeStore()]);
+    return accept(row, lists.acceptances).verdict;
+  };
+  for (const id of [
+    'each write: bytes between members',
+    'store *: bytes between members',
+    'store db-1: bytes to db-2 per request',
+  ])
+    expect([verdictWith(id, suggestRatio(row)), verdictWith(id, 2)]).toEqual(['accepted', 'slower']);
+  expect(verdictWith('store *: bytes to disk', 9)).toBe('slower');
+});
+
+describe('with another leader', () => {
+  const through = (role) => [writes({ through: role, bytes: role === 'leader' ? 500 : 900 })];
+
+  test('further systems are started until requests take the same way in both commits', async () => {
+    const { verdicts, runs, subjects } = await gate((side, _, earlier) =>
+      through(side === 'base' || earlier > 1 ? 'leader' : 'follower'),
+    );
+    expect([verdicts, runs.length, subjects.length]).toEqual([[], 6, 2]);
+  });
+
+  test('a way that never matches is named, and is no regression', async () => {
+    const { verdicts, answers, failure } = await gate((side) => through(side === 'base' ? 'leader' : 'follower'));
+    expect([verdicts, answers]).toMatchObject([[], [{ name: 'store each write', answer: 'outside the scope' }]]);
+    expect(failure).toContain('to a follower in the other');
+  });
+});
+
+test('a cost that only BASE has is not answered', async () => {
+  const notSeen = [{ what: 'each write', reason: 'single operations failed after the load, with HTTP_500' }];
+  const { answers } = await gate((side) => (side === 'base' ? [writes()] : { costs: { accounts: [], notSeen } }));
+  expect(answers).toMatchObject([{ answer: 'not answered', reason: expect.stringContaining('HTTP_500') }]);
+});
+
+test('a side that does not start is named', async () => {
+  const { failure } = await gate((side) => {
+    if (side === 'head') throw new ExperimentError('HEAD: db-1 ended');
+    return [writes()];
+  });
+  expect(failure).toBe('HEAD: db-1 ended');
+});
+
+test('a violation fails the gate at once', async () => {
+  const checks = [{ verdict: 'violated', checker: 'linearizability' }];
+  const { subjects, runs } = await gate((side) => (side === 'base' ? [writes()] : { checks }));
+  expect([subjects, runs.length]).toMatchObject([[{ verdict: 'failed', violated: true }], 2]);
+});
+
+describe('elections that take one to two timeouts', () => {
+  const scenario = makeStore({ faults: [CRASH] });
+
+  async function gateTimeouts(seed, headMs) {
+    const random = new Random(seed);
+    const elect = (timeoutMs) => {
+      const wait = timeoutMs * (1 + Math.min(random.float(), random.float()));
+      return random.chance(0.1) ? wait + elect(timeoutMs) : wait;
+    };
+    const play = (side, { faults }) =>
+      faults.length === 0 ? [writes()] : [crashes({ unavailableMs: faults.map(() => elect(side === 'head' ? headMs : 1_000)) })];
+    return gate(play, { scenario, seed });
+  }
+  const tally = (headMs) => Promise.all(Array.from({ length: 300 }, (_, seed) => gateTimeouts(seed, headMs)));
+
+  test('do not fail on chance, within 90 s', async () => {
+    const gates = await tally(1_000);
+    expect(gates.filter(({ verdicts }) => verdicts.length > 0)).toEqual([]);
+    expect(Math.max(...gates.map(({ tookMs }) => tookMs))).toBeLessThanOrEqual(90_000);
+  });
+
+  test('fail in nine gates of ten with three times the timeout', async () => {
+    const failed = (await tally(3_000)).filter(
+      ({ verdicts }) => verdicts[0] === 'store crash of leader: time without service slower',
+    );
+    expect(failed.length).toBeGreaterThan(270);
+  });
+});
+
+test('only the fault that is in doubt is repeated', async () => {
+  const scenario = makeStore({ faults: [CRASH, { kind: 'pause', target: 'follower', at: '20s', duration: '3s' }] });
+  const play = (side, { faults }) => {
+    const elections = faults.filter(({ kind }) => kind === 'crash').map(() => (side === 'head' ? 4 : 1));
+    return elections.length === 0 ? [writes()] : [crashes({ elections })];
+  };
+  const { verdicts, runs } = await gate(play, { scenario });
+  expect(verdicts).toEqual(['store crash of leader: elections slower']);
+  expect(new Set(runs.at(-1).played.faults.map(({ kind }) => kind))).toEqual(new Set(['crash']));
+});
+
+describe('the plan of faults', () => {
+  const planOf = (faults) => {
+    const scenario = makeStore({ faults });
+    return planFaultRun(scenario, planFaults(scenario, 1, 18_000)).faults.map(
+      ({ kind, atMs, durationMs }) => `${kind} ${atMs}+${durationMs}`,
+    );
+  };
+
+  test('shortens a long fault until it fits three times', () => {
+    expect(planOf([{ ...CRASH, duration: '1m' }])).toEqual(['crash 2000+3500', 'crash 8000+3500', 'crash 14000+3500']);
+  });
+
+  test('keeps overlapping faults together, and deletes data only once, at the end', () => {
+    const wipe = { kind: 'wipe', target: 'follower', at: '5s', duration: '1s' };
+    const slow = { kind: 'latency', target: 'all', delay: '5ms', at: '20s', duration: '2s' };
+    expect(planOf([wipe, slow, { ...CRASH, at: '21s', duration: '1s' }])).toEqual([
+      ...[2_000, 6_500, 11_000].flatMap((atMs) => [`latency ${atMs}+2000`, `crash ${atMs + 1_000}+1000`]),
+      'wipe 15500+1000',
+    ]);
+  });
+});

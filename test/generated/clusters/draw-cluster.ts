@@ -1,0 +1,74 @@
+// Draws a cluster and a change of it from a seed, and says what its operations cost by construction.
+
+import { Random } from '../../../src/runtime/random.ts';
+
+const PAGE_BYTES = 4_096;
+
+export const USUAL = {
+  members: 3,
+  leader: 0,
+  /** The members that get requests: the leader, each in turn, or the first whatever its role. */
+  entry: 'leader',
+  messageBytes: 100,
+  entryBytes: 4_000,
+  leaderSyncs: 1,
+  readRounds: 1,
+  heartbeatMs: 100,
+  leakBytes: 0,
+  /** A fault that hits a follower. */
+  fault: undefined,
+  awayMs: 600,
+  catchUpBytes: 20_000,
+  stallMs: 0,
+};
+
+/** Each harmful change, with the account and the figure that must fail the gate. */
+const HARMFUL = [
+  { change: ({ entryBytes }) => ({ entryBytes: 3 * entryBytes }), id: 'each write: bytes between members' },
+  { change: ({ leaderSyncs, members }) => ({ leaderSyncs: 2 * leaderSyncs + members }), id: 'each write: bytes to disk' },
+  { change: ({ readRounds }) => ({ readRounds: 2 * readRounds + 1 }), id: 'each read: messages between members' },
+  { change: ({ heartbeatMs }) => ({ heartbeatMs: heartbeatMs / 5 }), id: 'idle second: messages between members' },
+  { change: () => ({ leakBytes: 500_000 }), id: 'each read: memory that stays' },
+  { change: () => ({ catchUpBytes: 2_000_000 }), id: 'of follower: bytes to catch up', needsFault: true },
+  { change: () => ({ stallMs: 1_500 }), id: 'of follower: longest gap', needsFault: true },
+];
+
+const HARMLESS = [
+  () => ({}),
+  ({ leader, members }) => ({ leader: (leader + 1) % members }),
+  ({ entryBytes }) => ({ entryBytes: Math.round(1.1 * entryBytes) }),
+  ({ heartbeatMs }) => ({ heartbeatMs: 1.5 * heartbeatMs }),
+];
+
+/** Returns the settings of both commits, and the id of the figure that rose, if one did. */
+export function drawCluster(seed: number) {
+  const random = new Random(seed).fork('cluster');
+  const members = random.pick([3, 3, 5]);
+  const harmful = random.chance(0.6) ? random.pick(HARMFUL) : undefined;
+  const base = {
+    ...USUAL,
+    members,
+    leader: random.pick([0, 1, 2]),
+    entry: random.pick(harmful ? ['leader', 'any'] : ['leader', 'any', 'first']),
+    entryBytes: random.pick([2_000, 4_000, 16_000]),
+    leaderSyncs: random.pick([1, 2]),
+    readRounds: random.pick([0, 1, 2]),
+    heartbeatMs: random.pick([50, 100, 150]),
+    fault: harmful?.needsFault || random.chance(0.4) ? random.pick(['hold', 'crash']) : undefined,
+  };
+  return { base, head: { ...base, ...(harmful?.change ?? random.pick(HARMLESS))(base) }, risen: harmful?.id };
+}
+
+export function knownCosts(settings: typeof USUAL) {
+  const { members, leader, entry, messageBytes, entryBytes, leaderSyncs, readRounds, heartbeatMs } = settings;
+  const followers = members - 1;
+  const passedOn = { leader: 0, any: followers / members, first: Number(leader !== 0) }[entry];
+  const forwardBytes = 2 * messageBytes * passedOn;
+  return {
+    writeBytes: followers * (entryBytes + messageBytes) + forwardBytes,
+    writeSyncs: leaderSyncs + followers,
+    writeDiskBytes: PAGE_BYTES * (leaderSyncs + followers),
+    readBytes: 2 * followers * readRounds * messageBytes + forwardBytes,
+    idleBytes: (2 * followers * messageBytes * 1_000) / heartbeatMs,
+  };
+}
