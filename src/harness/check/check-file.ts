@@ -22,6 +22,7 @@ import { InitialState } from './initial-state.ts';
 import type { LinearizabilityProgress, LinearizabilityResult } from './linearizability/linearizability.ts';
 import { describeValue } from './models/model.ts';
 import type { Evidence } from './operation.ts';
+import { NO_MEMBERS } from './missing-writes.ts';
 import { OperationList, Pairing } from './operation.ts';
 import { explain, explainAcknowledgedWrites, explainVerdict } from './output/render.ts';
 import type { Share } from './linearizability/operation-store.ts';
@@ -245,8 +246,11 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
       `the operations of process ${describeValue(named)} were left out, because only processes with a numeric id count as clients. If it is a client, give it a number`,
   ];
   const operations = examination.sink instanceof OperationList ? examination.sink.operations : [];
-  const atTheEnd = () => [appends?.verdict(), replicas?.verdict(operations)].filter((verdict) => verdict !== undefined);
-  return { examination, notes: notes.filter((note) => note !== undefined), help, atTheEnd };
+  const memberValues = replicas?.valuesOf ?? NO_MEMBERS;
+  const check: Examination['check'] = (limits) => examination.check({ ...limits, memberValues });
+  const atTheEnd = () =>
+    [appends?.verdict(memberValues), replicas?.verdict(operations)].filter((verdict) => verdict !== undefined);
+  return { examination: { ...examination, check }, notes: notes.filter((note) => note !== undefined), help, atTheEnd };
 }
 
 type Batches = OpenedHistory['batches'];
@@ -278,5 +282,5 @@ export function summaryOf(result: CheckerResult, mostShown?: number): string {
 
 export function countsOf(result: CheckerResult): Record<string, number> {
   if (!('steps' in result)) return { ...result.counts };
-  return { keys: result.partitions, ...(result.lost !== undefined && { lost: result.lost }) };
+  return { keys: result.partitions, ...result.missing };
 }

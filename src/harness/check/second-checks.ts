@@ -8,6 +8,7 @@ import { readHistory } from '../history/reader.ts';
 import { AcknowledgedAppends } from './invariants/acknowledged-appends.ts';
 import { type CheckedFile, checkFile, countsOf } from './check-file.ts';
 import type { CheckerResult } from './checkers/checker.ts';
+import { hasMissingWrites } from './missing-writes.ts';
 import { keyOf } from './models/model.ts';
 import type { Limits } from './own-checks.ts';
 import { SECOND_LOOK_MS } from './strongest.ts';
@@ -24,12 +25,12 @@ const isViolated = ({ verdict }: CheckerResult): boolean => verdict === 'violate
  */
 export async function withoutEchoesOfLosses(checked: CheckedFile, limits: Limits): Promise<readonly CheckerResult[]> {
   const { path, model, results } = checked;
-  const loss = results.find((result) => isViolated(result) && (countsOf(result)['lost'] ?? 0) > 0);
+  const loss = results.find((result) => isViolated(result) && hasMissingWrites(countsOf(result)));
   const others = results.filter((result) => result !== loss && isViolated(result) && result.checker !== 'replicas');
   if (loss === undefined || others.length === 0 || !['set', 'append', 'list-append'].includes(model)) return results;
   const appends = new AcknowledgedAppends();
   for await (const batch of (await openHistory(path)).batches) for (const event of batch) appends.add(event);
-  const byKey = Map.groupBy(appends.lost, ({ key }) => key);
+  const byKey = Map.groupBy(appends.missing, ({ key }) => key);
   const lost = new Map([...byKey].map(([key, own]) => [key, new Set(own.map(({ element }) => keyOf(element)))]));
   const again = await checkAgain(path, limits, (event) => {
     const isLost = event.type === 'ok' && lost.get(event.key ?? '')?.has(keyOf(event.value)) === true;

@@ -4,6 +4,7 @@ import { type Consistency, SESSION_GUARANTEES } from '../history/promises.ts';
 import type { CheckResult } from '../result/schema.ts';
 import { type CheckedFile, checkFile, countsOf } from './check-file.ts';
 import type { CheckerResult } from './checkers/checker.ts';
+import { hasMissingWrites } from './missing-writes.ts';
 import type { Limits } from './own-checks.ts';
 
 const STRICT = 'strict-serializable';
@@ -38,8 +39,8 @@ export async function promiseOf(checked: CheckedFile, limits: Limits): Promise<P
 
 function satisfiesIn(results: readonly CheckerResult[]): readonly string[] | undefined {
   const [first, ...others] = results;
-  // No model allows a loss, even if the first checker finds the operations that remain in a valid order.
-  if (others.some((result) => result.verdict === 'violated' && (countsOf(result)['lost'] ?? 0) > 0)) return [];
+  // No model allows the final read to lack a write, even if the first checker finds the operations that remain in a valid order.
+  if (others.some((result) => result.verdict === 'violated' && hasMissingWrites(countsOf(result)))) return [];
   return first !== undefined && 'satisfies' in first ? first.satisfies : undefined;
 }
 

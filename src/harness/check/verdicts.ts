@@ -1,7 +1,7 @@
 // Combines the results of checks. Every run needs this, so it imports no checker.
 
 import { sum } from '../../runtime/sum.ts';
-import { isAboutNodes } from '../result/evidence.ts';
+import { isAboutNodes, LOST_OR_STALE } from '../result/evidence.ts';
 import type { CheckedOperations, CheckResult, ScenarioResult } from '../result/schema.ts';
 
 /**
@@ -14,10 +14,16 @@ export function worstOf(results: readonly Pick<CheckResult, 'verdict'>[]): Check
   return (['violated', 'unknown', 'valid'] as const).find((verdict) => results.some((result) => result.verdict === verdict));
 }
 
-/** Returns how many acknowledged operations are missing. Undefined if no check could find out. */
+/**
+ * Returns how many acknowledged operations are proven to be lost. Undefined if no check could find out, or if none is proven and
+ * some may be lost: a count of 0 would pass a threshold.
+ */
 export function operationsLost(checks: readonly CheckResult[]): number | undefined {
   const told = checks.flatMap(({ verdict, counts }) => (verdict === 'unknown' ? [] : (counts['lost'] ?? [])));
-  return told.length === 0 ? undefined : sum(told);
+  const lost = sum(told);
+  if (lost > 0) return lost;
+  const mayHaveLost = checks.some(({ verdict, counts }) => verdict === 'violated' && (counts[LOST_OR_STALE] ?? 0) > 0);
+  return told.length === 0 || mayHaveLost ? undefined : 0;
 }
 
 /** Returns the verdict on the results that clients got. It is `unknown` if too few operations succeeded. */

@@ -35,11 +35,16 @@ export function nameOfChecks(checks: readonly Pick<CheckResult, 'checker' | 'wor
   return names.join(', ');
 }
 
+/** Name of the count of missing writes for which the history cannot tell a loss from a stale read. */
+export const LOST_OR_STALE = 'lost or stale';
+
 /**
- * Returns 'at least ' if more values are missing than are counted as `lost`. Dequeues with an unknown outcome may have taken the
- * other missing values, so those are not certainly lost.
+ * Returns 'at least ' if more values may be lost than are counted as `lost`. Dequeues with an unknown outcome may have taken the
+ * other missing values, or a stale read may have missed them, so those are not certainly lost.
  */
 export function boundOfLosses(checks: readonly Pick<CheckResult, 'counts'>[]): string {
+  const has = (name: string): boolean => checks.some(({ counts }) => (counts[name] ?? 0) > 0);
+  if (has('lost') && has(LOST_OR_STALE)) return 'at least ';
   return checks.some(({ counts: { lost = Infinity, missing = 0 } }) => missing > lost) ? 'at least ' : '';
 }
 

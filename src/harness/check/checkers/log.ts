@@ -13,5 +13,5 @@ export const log: Checker<Delivery> = {
 
 function examine(promise: Delivery, [initial]: readonly unknown[]): Examination {
   const sink = new LogSink();
-  return { sink, check: async () => [checkLog(sink, promise, initial === UNKNOWN_RECORDS)] };
+  return { sink, check: async ({ memberValues }) => [checkLog(sink, promise, initial === UNKNOWN_RECORDS, memberValues)] };
 }

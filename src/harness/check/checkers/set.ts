@@ -10,7 +10,7 @@ export const set: Checker = {
   examine: ({ nilReadIsUnknown }) =>
     listed(
       async (operations, limits) => [
-        ...(operations.some(({ key }) => key !== undefined) ? [] : [checkAcknowledgedWrites(operations)]),
+        ...(operations.some(({ key }) => key !== undefined) ? [] : [checkAcknowledgedWrites(operations, limits.memberValues)]),
         await checkTransactions(operations, new SetTransactions(), limits),
       ],
       nilReadIsUnknown ? isAnswered : undefined,

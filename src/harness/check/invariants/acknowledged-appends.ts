@@ -3,14 +3,17 @@
 
 import type { HistoryEvent } from '../../history/event.ts';
 import { elementsOf, nameOf } from '../../history/value.ts';
-import { describeValue } from '../models/model.ts';
+import { countFates, createFinalJudge, FATES, type MemberValues, MISSING_WORDS } from '../missing-writes.ts';
+import { describeValue, keyOf } from '../models/model.ts';
 import { type CheckerVerdict, sampleOf } from '../verdict.ts';
 
 /** Checks the events of the history models `append`, `list-append` and `set` for lost appends. */
 export class AcknowledgedAppends {
   /** For each list, the acknowledged elements that no final read has shown yet. */
   readonly #awaited = new Map<string, unknown[]>();
-  readonly #lost: { readonly key: string; readonly element: unknown }[] = [];
+  readonly #missing: { readonly key: string; readonly element: unknown }[] = [];
+  /** For each list, the key of its final read. In a transaction, that key is spelled differently from the key of the step. */
+  readonly #readKeys = new Map<string, string | undefined>();
   readonly #counts = { committed: 0, aborted: 0, acknowledged: 0 };
   #hasFinalReads = false;
 
@@ -35,31 +38,42 @@ export class AcknowledgedAppends {
       this.#counts.acknowledged++;
     } else if (event.final === true) {
       this.#hasFinalReads = true;
+      this.#readKeys.set(key, event.key);
       const present = new Set(elementsOf(value));
-      for (const element of awaited) if (!present.has(element)) this.#lost.push({ key, element });
+      for (const element of awaited) if (!present.has(element)) this.#missing.push({ key, element });
       this.#awaited.delete(key);
     }
   }
 
   /** The acknowledged elements that a final read lacks. The key of the only set is ''. */
-  get lost(): readonly { readonly key: string; readonly element: unknown }[] {
-    return this.#lost;
+  get missing(): readonly { readonly key: string; readonly element: unknown }[] {
+    return this.#missing;
   }
 
   /** Returns the verdict on the events so far. Undefined if the history marks no read as final. */
-  verdict(): CheckerVerdict | undefined {
+  verdict(memberValues: MemberValues): CheckerVerdict | undefined {
     if (!this.#hasFinalReads) return undefined;
-    const lost = this.#lost;
-    const examined = { checker: 'acknowledged-writes', counts: { ...this.#counts, lost: lost.length } };
-    if (lost.length > 0) {
-      const explanation = lost
-        .slice(0, 10)
+    const missing = [...Map.groupBy(this.#missing, ({ key }) => key)].flatMap(([key, own]) => {
+      const judge = createFinalJudge(memberValues(this.#readKeys.get(key)));
+      return own.map(({ element }) => ({ key, element, fate: judge(keyOf(element)) }));
+    });
+    const examined = {
+      checker: 'acknowledged-writes',
+      counts: { ...this.#counts, ...countFates(missing.map(({ fate }) => fate)) },
+    };
+    if (missing.length > 0) {
+      const groups = FATES.map((fate) => ({ fate, own: missing.filter((each) => each.fate === fate) })).filter(
+        ({ own }) => own.length > 0,
+      );
+      const explanation = groups
+        .flatMap(({ own }) => own.slice(0, 10))
         .map(
-          ({ key, element }) =>
-            `${describeValue(element)}${key === '' ? '' : ` of key ${key}`}, acknowledged, but not in the final read`,
+          ({ key, element, fate }) => `${describeValue(element)}${key === '' ? '' : ` of key ${key}`}, ${MISSING_WORDS[fate]}`,
         );
-      const reason = `${lost.length} lost ${sampleOf(lost.map(({ element }) => element))}`;
-      return { ...examined, verdict: 'violated', reason, symptoms: ['lost'], explanation };
+      const reason = groups
+        .map(({ fate, own }) => `${own.length} ${fate} ${sampleOf(own.map(({ element }) => element))}`)
+        .join('; ');
+      return { ...examined, verdict: 'violated', reason, symptoms: groups.map(({ fate }) => fate), explanation };
     }
     if (this.#counts.acknowledged === 0) return { ...examined, verdict: 'unknown', reason: 'no write was acknowledged' };
     if (this.#awaited.size === 0) return { ...examined, verdict: 'valid' };

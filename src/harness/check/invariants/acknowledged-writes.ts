@@ -1,17 +1,28 @@
 // Checks that acknowledged writes survive, like Jepsen's `set` checker: clients add unique
 // elements, and one read after all faults shows what is in the set.
 
-import { Interner, describeValue } from '../models/model.ts';
+import { elementsOf } from '../../history/value.ts';
+import { LOST_OR_STALE } from '../../result/evidence.ts';
+import {
+  countFates,
+  createFinalJudge,
+  type Fate,
+  type FateCounts,
+  FATES,
+  type MemberValues,
+  MISSING_WORDS,
+  NO_MEMBERS,
+} from '../missing-writes.ts';
+import { Interner, describeValue, keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { lineOf } from '../output/operation-line.ts';
 
-interface AcknowledgedWritesCounts {
+/** `FateCounts` has the elements that were acknowledged, but are missing from the final read. */
+interface AcknowledgedWritesCounts extends FateCounts {
   readonly attempted: number;
   readonly acknowledged: number;
   readonly unknown: number;
-  /** Number of elements that were acknowledged, but are missing from the final read. */
-  readonly lost: number;
   /** Adds with an unknown outcome that are in the final read. */
   readonly recovered: number;
   /** Number of elements whose add definitely failed, but that are in the final read. */
@@ -25,7 +36,9 @@ interface Examined {
   readonly checker: 'acknowledged-writes';
   readonly counts: AcknowledgedWritesCounts;
   /** Up to ten elements of each kind of error. */
-  readonly samples: Readonly<Record<(typeof KINDS)[number], readonly unknown[]>>;
+  readonly samples: Readonly<
+    Record<Exclude<Kind, Fate> | 'lost', readonly unknown[]> & Partial<Record<Fate, readonly unknown[]>>
+  >;
 }
 
 interface Explained {
@@ -47,7 +60,10 @@ const SAMPLES = 10;
  * from its result. Returns `unknown` without a final read, or if no add was acknowledged.
  * @throws HistoryStructureError for other functions, or for a `read-all` that is not an array
  */
-export function checkAcknowledgedWrites(operations: readonly Operation[]): AcknowledgedWritesResult {
+export function checkAcknowledgedWrites(
+  operations: readonly Operation[],
+  memberValues: MemberValues = NO_MEMBERS,
+): AcknowledgedWritesResult {
   const elements = new Interner();
   const adds = new Map<number, Operation>();
   let finalRead: Operation | undefined;
@@ -61,10 +77,36 @@ export function checkAcknowledgedWrites(operations: readonly Operation[]): Ackno
     }
   }
   if (finalRead === undefined) {
-    return { ...compare(elements, adds, undefined), verdict: 'unknown', reason: 'no final read-all succeeded' };
+    return {
+      ...compare(elements, adds, undefined, () => LOST_OR_STALE),
+      verdict: 'unknown',
+      reason: 'no final read-all succeeded',
+    };
   }
-  const examined = compare(elements, adds, finalRead);
+  const examined = compare(elements, adds, finalRead, createJudge(operations, finalRead, memberValues));
   return judge(examined, () => explanationOf(examined, adds, elements, finalRead));
+}
+
+/**
+ * Returns a function that gives the fate of an element that the last read lacks. A read that is not marked as final proves a loss
+ * only if no add began after it, and no read has shown the element.
+ */
+function createJudge(operations: readonly Operation[], last: Operation, memberValues: MemberValues): (element: unknown) => Fate {
+  const judgeFinal = createFinalJudge(memberValues(undefined));
+  if (last.isFinal === true) return (element) => judgeFinal(keyOf(element));
+  if (operations.some(({ f, calledAt }) => f === 'add' && calledAt > last.calledAt)) return () => LOST_OR_STALE;
+  let shown: Set<unknown> | undefined;
+  return (element) => {
+    shown ??= collectShown(operations);
+    return shown.has(keyOf(element)) ? LOST_OR_STALE : judgeFinal(keyOf(element));
+  };
+}
+
+function collectShown(operations: readonly Operation[]): Set<unknown> {
+  const shown = new Set<unknown>();
+  for (const { f, output } of operations)
+    if (f === 'read-all') for (const element of elementsOf(output) ?? []) shown.add(keyOf(element));
+  return shown;
 }
 
 /** Keeps one add per element. Prefers the first acknowledged add, then an add of unknown outcome, then a failed add. */
@@ -74,9 +116,14 @@ function addOnce(adds: Map<number, Operation>, element: number, operation: Opera
   if (earlier === undefined || says(operation) < says(earlier)) adds.set(element, operation);
 }
 
-function compare(elements: Interner, adds: ReadonlyMap<number, Operation>, finalRead: Operation | undefined): Examined {
+function compare(
+  elements: Interner,
+  adds: ReadonlyMap<number, Operation>,
+  finalRead: Operation | undefined,
+  judgeMissing: (element: unknown) => Fate,
+): Examined {
   const present = finalRead === undefined ? new Map<number, number>() : occurrences(elements, finalRead);
-  const wrong = { lost: [] as unknown[], phantom: [] as unknown[], unexpected: [] as unknown[], duplicated: [] as unknown[] };
+  const wrong = { missing: [] as unknown[], phantom: [] as unknown[], unexpected: [] as unknown[], duplicated: [] as unknown[] };
   let acknowledged = 0;
   let unknown = 0;
   let recovered = 0;
@@ -87,27 +134,29 @@ function compare(elements: Interner, adds: ReadonlyMap<number, Operation>, final
     if (add.outcome === 'unknown' && seen) recovered++;
     if (add.outcome === 'fail' && seen) wrong.phantom.push(add.input);
     const settled = finalRead !== undefined && add.returnedAt < finalRead.calledAt;
-    if (add.outcome === 'ok' && settled && !seen) wrong.lost.push(add.input);
+    if (add.outcome === 'ok' && settled && !seen) wrong.missing.push(add.input);
   }
   for (const [element, times] of present) {
     if (!adds.has(element)) wrong.unexpected.push(elements.value(element));
     if (times > 1) wrong.duplicated.push(elements.value(element));
   }
-  const { lost, phantom, unexpected, duplicated } = wrong;
+  const { missing, phantom, unexpected, duplicated } = wrong;
+  const byFate = Map.groupBy(missing, judgeMissing);
   return {
     checker: 'acknowledged-writes',
     counts: {
       attempted: adds.size,
       acknowledged,
       unknown,
-      lost: lost.length,
+      ...countFates(missing.map(judgeMissing)),
       recovered,
       phantom: phantom.length,
       unexpected: unexpected.length,
       duplicated: duplicated.length,
     },
     samples: {
-      lost: lost.slice(0, SAMPLES),
+      lost: [],
+      ...Object.fromEntries([...byFate].map(([fate, own]) => [fate, own.slice(0, SAMPLES)])),
       phantom: phantom.slice(0, SAMPLES),
       unexpected: unexpected.slice(0, SAMPLES),
       duplicated: duplicated.slice(0, SAMPLES),
@@ -135,7 +184,7 @@ function explanationOf(
   finalRead: Operation,
 ): Explained {
   const wrong = KINDS.flatMap((kind) =>
-    samples[kind].map((value) => ({
+    (samples[kind] ?? []).map((value) => ({
       add: adds.get(elements.intern(value)),
       description: `${describeValue(value)}, ${WORDS[kind]}`,
     })),
@@ -145,9 +194,10 @@ function explanationOf(
   return { explanation: [...lines, read], culprit: wrong.find(({ add }) => add !== undefined)?.add };
 }
 
-const KINDS = ['lost', 'phantom', 'unexpected', 'duplicated'] as const;
+const KINDS = [...FATES, 'phantom', 'unexpected', 'duplicated'] as const;
+type Kind = (typeof KINDS)[number];
 const WORDS = {
-  lost: 'acknowledged, but not in the final read',
+  ...MISSING_WORDS,
   phantom: 'in the final read although it definitely failed',
   unexpected: 'in the final read although it was never added',
   duplicated: 'more than once in the final read',
@@ -155,10 +205,10 @@ const WORDS = {
 
 function judge(examined: Examined, explain: () => Explained): AcknowledgedWritesResult {
   const { samples, counts } = examined;
-  const symptoms = KINDS.filter((kind) => counts[kind] > 0);
+  const symptoms = KINDS.filter((kind) => (counts[kind] ?? 0) > 0);
   const wrong = symptoms.map(
     (kind) =>
-      `${counts[kind]} ${kind} (${samples[kind].map((value) => describeValue(value)).join(', ')}${counts[kind] > SAMPLES ? ', ...' : ''})`,
+      `${counts[kind]} ${kind} (${(samples[kind] ?? []).map((value) => describeValue(value)).join(', ')}${(counts[kind] ?? 0) > SAMPLES ? ', ...' : ''})`,
   );
   if (wrong.length > 0) return { ...examined, verdict: 'violated', reason: wrong.join('; '), symptoms, ...explain() };
   if (counts.attempted > 0 && counts.acknowledged === 0)

@@ -86,18 +86,23 @@ describe('append-only lists', () => {
   });
 
   test.each([
-    ['none', 0, `${twoAppends} \n 1 invoke read \n 1 ok [1, 2]`],
-    ['one that no later read saw', 1, `${twoAppends} \n 1 invoke read \n 1 ok [1]`],
+    ['none', { lost: 0 }, `${twoAppends} \n 1 invoke read \n 1 ok [1, 2]`],
+    ['one that no later read saw', { lost: 0, 'lost or stale': 1 }, `${twoAppends} \n 1 invoke read \n 1 ok [1]`],
+    ['one without which the list went on', { lost: 1 }, `${twoAppends} \n 1 invoke read \n 1 ok [2]`],
     [
       'one under the list that another read contradicts',
-      0,
+      { lost: 0, 'lost or stale': 1 },
       `${twoAppends} \n 1 invoke read \n 1 ok [1] \n 1 invoke read \n 1 ok [2]`,
     ],
-    ['none that a later read sees again', 0, `${twoAppends} \n 1 invoke read \n 1 ok [] \n 1 invoke read \n 1 ok [1, 2]`],
-    ['none that a read under way may have missed', 0, `1 invoke read \n ${twoAppends} \n 1 ok []`],
-    ['none that may not have happened', 0, '0 invoke append 1 \n 0 info \n 1 invoke read \n 1 ok []'],
-  ])('counts lost appends: %s', async (_, lost, text) => {
-    expect(countsOf(await check(text))).toEqual({ keys: 1, lost });
+    [
+      'none that a later read sees again',
+      { lost: 0 },
+      `${twoAppends} \n 1 invoke read \n 1 ok [] \n 1 invoke read \n 1 ok [1, 2]`,
+    ],
+    ['none that a read under way may have missed', { lost: 0 }, `1 invoke read \n ${twoAppends} \n 1 ok []`],
+    ['none that may not have happened', { lost: 0 }, '0 invoke append 1 \n 0 info \n 1 invoke read \n 1 ok []'],
+  ])('counts lost appends: %s', async (_, counts, text) => {
+    expect(countsOf(await check(text))).toEqual({ keys: 1, ...counts });
   });
 
   test('refuses what is no list, and elements that are appended twice', async () => {

@@ -8,10 +8,19 @@
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
-import { sum } from '../../../runtime/sum.ts';
+import { LOST_OR_STALE } from '../../result/evidence.ts';
 import type { ExplainedOperation, Explanation } from '../linearizability/explanation.ts';
 import type { LinearizabilityOptions, LinearizabilityResult } from '../linearizability/linearizability.ts';
-import { describeValue } from '../models/model.ts';
+import {
+  countFates,
+  createFinalJudge,
+  type Fate,
+  type MemberValues,
+  NO_MEMBERS,
+  STALE,
+  VIOLATION_NAMES,
+} from '../missing-writes.ts';
+import { describeValue, keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { agreement, describeListOperation, elementOf, lengthOf, listOf, ListPrefix, ReadLists } from './read-lists.ts';
@@ -29,6 +38,8 @@ interface Contradiction {
   readonly witness: readonly Operation[];
   readonly stuck: Operation;
   readonly note: string;
+  /** The element that `stuck` lacks, if that is the contradiction. */
+  readonly lacks?: unknown;
 }
 
 /** Number of operations checked before the event loop gets a turn. */
@@ -42,7 +53,7 @@ const YIELD_AFTER_OPERATIONS = 20_000;
  */
 export async function checkAppendLists(
   operations: readonly Operation[],
-  options: Pick<LinearizabilityOptions, 'timeLimitMs' | 'clock' | 'signal' | 'onProgress'> = {},
+  options: Pick<LinearizabilityOptions, 'timeLimitMs' | 'clock' | 'signal' | 'onProgress' | 'memberValues'> = {},
 ): Promise<LinearizabilityResult> {
   const clock = options.clock ?? systemClock;
   const { timeLimitMs = Number.POSITIVE_INFINITY } = options;
@@ -50,14 +61,16 @@ export async function checkAppendLists(
   const deadline = clock.now() + timeLimitMs;
   const lists = listsOf(operations);
   const progress = { partitionsDone: 0, partitions: lists.length, operationsDone: 0, operations: operations.length, steps: 0 };
-  const lost = sum(lists, lostAppends);
+  const fates = new Map(lists.map((list) => [list, judgeMissingAppends(list, options.memberValues ?? NO_MEMBERS)]));
+  const missing = countFates([...fates.values()].flatMap((ofList) => [...ofList.values()]));
   const examined = () => ({
     checker: 'linearizability' as const,
     model: 'append',
     partitions: lists.length,
     operations: operations.length,
     steps: progress.steps,
-    lost,
+    lost: missing.lost,
+    missing,
   });
   let sinceYield = 0;
   for (const list of lists) {
@@ -72,7 +85,7 @@ export async function checkAppendLists(
     progress.steps += list.operations;
     if (contradiction !== undefined) {
       const explanation = explanationOf(list, contradiction);
-      return { ...examined(), verdict: 'violated', explanation, reason: contradiction.note };
+      return { ...examined(), verdict: 'violated', explanation, reason: nameContradiction(list, contradiction, fates.get(list)) };
     }
     sinceYield += list.operations;
     if (sinceYield < YIELD_AFTER_OPERATIONS) continue;
@@ -116,15 +129,51 @@ function addOnce({ appends }: List, append: Operation): void {
   appends.set(element, append);
 }
 
-/** Returns how many acknowledged appends no read has shown, although a read began after their acknowledgement. */
-function lostAppends({ appends, reads }: List): number {
-  const lastCall = reads.at(-1)?.calledAt ?? -1;
+/**
+ * Returns the fate of each acknowledged append that the last read lacks. The append is lost if that read is the final one, or if
+ * the list has gone on without it. A mere prefix of the list may be a stale read.
+ */
+function judgeMissingAppends({ key, appends, reads }: List, memberValues: MemberValues): Map<unknown, Fate> {
+  const fates = new Map<unknown, Fate>();
+  const last = reads.at(-1);
+  if (last === undefined) return fates;
+  const present = new Set<unknown>(listOf(last));
+  let newestCall = -1;
+  for (const [element, { calledAt }] of appends) if (present.has(element)) newestCall = Math.max(newestCall, calledAt);
+  const judgeFinal = createFinalJudge(memberValues(key));
+  let shown: ReadonlySet<unknown> | undefined;
+  for (const [element, { outcome, returnedAt }] of appends) {
+    if (outcome !== 'ok' || returnedAt > last.calledAt || present.has(element)) continue;
+    shown ??= collectShown(reads);
+    const isSkipped = returnedAt < newestCall && !shown.has(element);
+    fates.set(element, last.isFinal === true || isSkipped ? judgeFinal(keyOf(element)) : LOST_OR_STALE);
+  }
+  return fates;
+}
+
+function collectShown(reads: readonly Operation[]): Set<unknown> {
   const longest = reads.find(({ output }) => output instanceof ListPrefix)?.output as ListPrefix | undefined;
   const contrary = reads.filter(({ output }) => !(output instanceof ListPrefix)).flatMap(listOf);
-  const seen = new Set<unknown>([...(longest?.elements ?? []), ...contrary]);
-  return [...appends].filter(
-    ([element, { outcome, returnedAt }]) => outcome === 'ok' && returnedAt < lastCall && !seen.has(element),
-  ).length;
+  return new Set([...(longest?.elements ?? []), ...contrary]);
+}
+
+/** Returns the note of a contradiction. If a read lacks an element, the name of the violation comes first. */
+function nameContradiction(
+  { reads }: List,
+  { note, stuck, lacks }: Contradiction,
+  fates: ReadonlyMap<unknown, Fate> | undefined,
+): string {
+  if (lacks === undefined) return note;
+  const place =
+    reads
+      .map(({ output }) => output)
+      .find((output) => output instanceof ListPrefix)
+      ?.elements.indexOf(lacks) ?? -1;
+  const shows = (read: Operation): boolean =>
+    read.output instanceof ListPrefix ? place >= 0 && place < read.output.length : listOf(read).includes(lacks);
+  const isShownLater = reads.some((read) => read.calledAt > stuck.returnedAt && shows(read));
+  const fate = isShownLater ? STALE : (fates?.get(lacks) ?? LOST_OR_STALE);
+  return `${VIOLATION_NAMES[fate]}: ${note}`;
 }
 
 function contradictionIn(list: List): Contradiction | undefined {
@@ -222,7 +271,8 @@ function contradictionOf(
       second.f === 'append'
         ? `${describeValue(second.input)} had been appended before the read began, and the read lacks it`
         : `the later read saw ${lengthOf(first)} elements, fewer than the earlier one, which saw ${lengthOf(second)}`;
-    return { witness: pair, stuck: first, note };
+    const lacks = second.f === 'append' ? second.input : listOf(second)[lengthOf(first)];
+    return { witness: pair, stuck: first, note, lacks };
   }
   const element = describeValue(first.input);
   if (second.f === 'read') return { witness: pair, stuck: second, note: `the read saw ${element} before its append was called` };
@@ -234,7 +284,7 @@ function contradictionOf(
     position === undefined
       ? `${other} had been appended before the append of ${element} began, and the list has only ${element}`
       : `${other} had been appended before the append of ${element} began, and comes after it in the list`;
-  return { witness: [...pair, read], stuck: read, note };
+  return { witness: [...pair, read], stuck: read, note, ...(position === undefined && { lacks: second.input }) };
 }
 
 function explanationOf(list: List, { witness, stuck, note }: Contradiction): Explanation {

@@ -6,7 +6,9 @@ import { sum } from '../../../runtime/sum.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import type { Delivery } from '../../history/promises.ts';
 import { elementsOf } from '../../history/value.ts';
+import { LOST_OR_STALE } from '../../result/evidence.ts';
 import { describeValue, keyOf } from '../models/model.ts';
+import type { Fate } from '../missing-writes.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { type CheckerVerdict, type Finding, judged, sampleOf } from '../verdict.ts';
@@ -65,7 +67,7 @@ export function checkQueue(operations: readonly Operation[], promise: QueuePromi
     unanswered: unanswered.length,
     duplicated: duplicated.length,
     missing: losses.missing,
-    ...(promise !== 'at-most-once' && losses.lost > 0 && { lost: losses.lost }),
+    ...(promise !== 'at-most-once' && losses.lost > 0 && { [losses.fate]: losses.lost }),
   };
   return judged({ checker: 'queue', counts }, findings, { promise, among: PROMISES }, describeQueueOperation);
 }
@@ -117,25 +119,31 @@ function impossibleItems(items: readonly Item[]): Finding[] {
 
 /**
  * Finds acknowledged values that never came out (`missing`). `lost` counts those that dequeues with an unknown outcome
- * cannot explain.
+ * cannot explain. Their loss is proven only if the queue ended empty. Otherwise the response "empty" may have been stale.
  */
-function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: number; lost: number; findings: Finding[] } {
+function lossesIn({ all, empties, unanswered, isDrained }: Grouped): {
+  missing: number;
+  lost: number;
+  fate: Fate;
+  findings: Finding[];
+} {
   const empty = empties.at(-1);
   const left = all.flatMap(({ enqueues, dequeues }) => (dequeues.length > 0 ? [] : (enqueues.find(isAcknowledged) ?? [])));
   const missing = left.filter(({ returnedAt }) => returnedAt < (empty?.calledAt ?? -1));
   const excuses = unanswered.filter(({ calledAt }) => calledAt < (empty?.returnedAt ?? -1)).length;
   const lost = Math.max(0, missing.length - excuses);
+  const fate = isDrained ? 'lost' : LOST_OR_STALE;
   const findings: Finding[] = [];
   const what = `${missing.length} acknowledged but never dequeued ${sampleOf(missing.map(({ input }) => input))}`;
   if (empty !== undefined && lost > 0) {
     const unheard = plural(excuses, 'unanswered dequeue');
-    const excused = `at least ${lost} lost: ${what}, and ${unheard} may have taken up to ${excuses} of them`;
+    const excused = `at least ${lost} ${fate}: ${what}, and ${unheard} may have taken up to ${excuses} of them`;
     findings.push({
       // Unless the queue ended empty, the missing values break only linearizability: a weaker queue may report "empty" while a
       // value waits for its next delivery.
       breaks: isDrained ? KEEPING : ['strict-serializable'],
-      symptom: 'lost',
-      reason: excuses === 0 ? `${lost} lost: ${what}` : excused,
+      symptom: fate,
+      reason: excuses === 0 ? `${lost} ${fate}: ${what}` : excused,
       involved: [...missing.slice(0, 9), empty],
       culprit: missing[0],
     });
@@ -146,7 +154,7 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): { missing: 
     const reason = `${left.length} acknowledged but never dequeued, and the queue was not emptied at the end`;
     findings.push({ doubts: ['exactly-once', 'at-least-once'], reason });
   }
-  return { missing: missing.length, lost, findings };
+  return { missing: missing.length, lost, fate, findings };
 }
 
 /**

@@ -5,6 +5,7 @@ import { sum } from '../../../runtime/sum.ts';
 import type { HistoryEvent, HistoryModel } from '../../history/event.ts';
 import { contentOf, elementsRead, REPLICA } from '../../history/replica-reads.ts';
 import { showName } from '../../history/value.ts';
+import type { MemberValues } from '../missing-writes.ts';
 import { describeValue, keyOf } from '../models/model.ts';
 import { HistoryStructureError, type Operation } from '../operation.ts';
 import { lineOf } from '../output/operation-line.ts';
@@ -44,6 +45,10 @@ export class Replicas {
     if (type === 'ok') this.#answers.set(key, (this.#answers.get(key) ?? new Map<string, HistoryEvent>()).set(node, event));
     else if (type !== 'invoke') this.#failures.set(node, event);
   }
+
+  /** Returns the elements, or the one value, that each member held under a key. A log's records are [offset, value]. */
+  readonly valuesOf: MemberValues = (key) =>
+    [...(this.#answers.get(key)?.values() ?? [])].map(({ value }) => elementsRead(this.#model, value) ?? [value]);
 
   /**
    * Compares the members' final reads. Returns undefined if there was nothing to compare.

@@ -22,7 +22,7 @@ const MISSED = 'on key "k": read -> 1 began after write 2 had been acknowledged'
 test.each([
   ['seen later', write(1) + write(2) + read(1) + read(2), `a stale read ${MISSED}`],
   ['seen before, and not after', write(1) + write(2) + read(2) + read(1), `a lost write or a stale read ${MISSED}`],
-  ['never seen, and the old value twice', write(1) + write(2) + read(1) + read(1), `a lost write ${MISSED}`],
+  ['never seen, and the old value twice', write(1) + write(2) + read(1) + read(1), `a lost write or a stale read ${MISSED}`],
   ['never seen, and the old value once', write(1) + write(2) + read(1), `a lost write or a stale read ${MISSED}`],
   [
     'nothing there any more',

@@ -5,6 +5,7 @@ import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { type FateCounts, type MemberValues, NO_MEMBERS } from '../missing-writes.ts';
 import { anomalyOf } from './anomaly.ts';
 import type { Explanation } from './explanation.ts';
 import { explainViolation } from './explanation.ts';
@@ -32,6 +33,8 @@ export interface LinearizabilityOptions {
   readonly maxSteps?: number;
   /** Memory for remembered configurations, in bytes, above 0. Default: 512 MiB. */
   readonly maxCacheBytes?: number;
+  /** The data that each member held after the load, to tell a lost write from a stale final read. Default: unknown. */
+  readonly memberValues?: MemberValues;
   readonly clock?: Clock;
   readonly signal?: AbortSignal;
   /** Called after about every 10 ms of work, and once at the end. */
@@ -45,8 +48,10 @@ interface Examined {
   readonly partitions: number;
   readonly operations: number;
   readonly steps: number;
-  /** Number of acknowledged appends that no later read saw. Only the checker for lists sets it. */
+  /** The same as `missing.lost`. Only the checker for lists sets it. */
   readonly lost?: number;
+  /** Acknowledged writes that reads lack, by their fate. The checker for registers counts only the write of its violation. */
+  readonly missing?: Partial<FateCounts>;
 }
 
 export type LinearizabilityResult =
@@ -92,6 +97,7 @@ interface Partition {
 
 class Check {
   readonly #model: Model;
+  readonly #memberValues: MemberValues;
   readonly #store: OperationStore;
   readonly #partitions: readonly Partition[];
   readonly #clock: Clock;
@@ -114,6 +120,7 @@ class Check {
 
   constructor(operations: readonly Operation[] | OperationStore, options: LinearizabilityOptions) {
     this.#model = options.model;
+    this.#memberValues = options.memberValues ?? NO_MEMBERS;
     this.#store = operations instanceof OperationStore ? operations : storeOf(operations);
     this.#partitions = [...this.#store.keys].map((key) => ({
       key,
@@ -227,7 +234,7 @@ class Check {
       conflict: partition.conflict,
       yieldToEventLoop: () => yieldToEventLoop(this.#signal),
     });
-    const anomaly = anomalyOf([...partition.required, ...partition.optional], explanation, this.#model);
+    const anomaly = anomalyOf([...partition.required, ...partition.optional], explanation, this.#model, this.#memberValues);
     return { ...this.#examined(), verdict: 'violated', explanation, ...anomaly };
   }
 

@@ -43,6 +43,7 @@ interface Extra {
   readonly index: number;
   readonly error: string | undefined;
   readonly isClosed: true | undefined;
+  readonly isFinal: true | undefined;
 }
 
 export class OperationStore implements OperationSink {
@@ -145,13 +146,14 @@ export class OperationStore implements OperationSink {
   replace(row: number, operation: Operation): void {
     if (row < 0) return;
     const [{ integers, tookNs, output }, at] = this.#place(row);
-    const { index, calledAt, returnedAt, calledNs, returnedNs, outcome, f, node, error, isClosed } = operation;
+    const { index, calledAt, returnedAt, calledNs, returnedNs, outcome, f, node, error, isClosed, isFinal } = operation;
     integers[at * INTEGERS + RETURNED_AT] = returnedAt === Number.POSITIVE_INFINITY ? -1 : returnedAt;
     integers[at * INTEGERS + ENDED] = this.#functions.intern(f) * OUTCOMES.length + OUTCOMES.indexOf(outcome);
     integers[at * INTEGERS + NODE] = node === undefined ? 0 : this.#nodes.intern(node);
     tookNs[at] = returnedNs - calledNs;
     output[at] = isRepeated(operation) ? operation.input : operation.output;
-    if (index !== calledAt || error !== undefined || isClosed) this.#extras.set(row, { index, error, isClosed });
+    if (index !== calledAt || error !== undefined || isClosed || isFinal)
+      this.#extras.set(row, { index, error, isClosed, isFinal });
   }
 
   /** Returns the operation in a row that `add` returned. */
@@ -177,6 +179,7 @@ export class OperationStore implements OperationSink {
       calledNs: calledNs[at] as number,
       returnedNs: (calledNs[at] as number) + (tookNs[at] as number),
       ...(extra?.isClosed && { isClosed: true }),
+      ...(extra?.isFinal && { isFinal: true }),
     };
   }
 }

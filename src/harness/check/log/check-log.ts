@@ -5,7 +5,9 @@ import { firstWhere } from '../../../runtime/bisect.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { isAfter, type Offset, sortKeyOf } from '../../history/offsets.ts';
 import { DELIVERIES, type Delivery } from '../../history/promises.ts';
-import { showName } from '../../history/value.ts';
+import { elementsOf, showName } from '../../history/value.ts';
+import { LOST_OR_STALE } from '../../result/evidence.ts';
+import { createFinalJudge, type Fate, type MemberValues, NO_MEMBERS, STALE } from '../missing-writes.ts';
 import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import type { OperationStore } from '../linearizability/operation-store.ts';
@@ -15,6 +17,8 @@ import type { Log, LogRecord, LogSink } from './log-sink.ts';
 /** The delivery guarantees that each anomaly breaks. */
 const BREAKS = {
   lost: ['exactly-once', 'at-least-once'],
+  [LOST_OR_STALE]: ['exactly-once', 'at-least-once'],
+  [STALE]: ['exactly-once', 'at-least-once'],
   conflicting: DELIVERIES,
   unexpected: DELIVERIES,
   reordered: DELIVERIES,
@@ -30,7 +34,12 @@ type Case = readonly [description: string, ...rows: number[]];
 type Note = (anomaly: Anomaly, explain: () => Case, isOfLoss?: boolean) => void;
 
 /** @param mayHaveOlder whether the logs may have had records before the history began */
-export function checkLog({ store, logs }: LogSink, promise: Delivery, mayHaveOlder = false): CheckerVerdict {
+export function checkLog(
+  { store, logs }: LogSink,
+  promise: Delivery,
+  mayHaveOlder = false,
+  memberValues: MemberValues = NO_MEMBERS,
+): CheckerVerdict {
   const found = new Map<Anomaly, { count: number; readonly first: Case; readonly key: string | undefined }>();
   const totals = { acknowledged: 0, polled: 0, unread: 0 };
   let hasEmptyFinalRead = false;
@@ -45,7 +54,8 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery, mayHaveOld
       cases.count++;
       found.set(anomaly, cases);
     };
-    const { acknowledged, unread, isEmpty } = new LogCheck(log, store, note, mayHaveOlder).run();
+    const judgeFinal = createFinalJudge(memberValues(log.key).map((records) => records.map((record) => elementsOf(record)?.[1])));
+    const { acknowledged, unread, isEmpty } = new LogCheck(log, store, note, mayHaveOlder).run(judgeFinal);
     hasEmptyFinalRead ||= isEmpty;
     totals.acknowledged += acknowledged;
     totals.polled += log.polled.length;
@@ -85,8 +95,9 @@ export function checkLog({ store, logs }: LogSink, promise: Delivery, mayHaveOld
   const counted = Object.fromEntries(ANOMALIES.map((anomaly) => [anomaly, found.get(anomaly)?.count ?? 0]));
   // A run adds up all counts named `lost` as failures. At-most-once delivery allows losses, so its losses are counted as
   // `missing` instead.
-  const { lost = 0, ...others } = counted;
-  const counts = { ...totals, [promise === 'at-most-once' ? 'missing' : 'lost']: lost, ...others };
+  const { lost = 0, [LOST_OR_STALE]: unclear = 0, [STALE]: stale = 0, ...others } = counted;
+  const ofFates = { lost, ...(unclear > 0 && { [LOST_OR_STALE]: unclear }), ...(stale > 0 && { [STALE]: stale }) };
+  const counts = { ...totals, ...(promise === 'at-most-once' ? { missing: lost + unclear + stale } : ofFates), ...others };
   return judged({ checker: 'log', counts }, findings, { promise, among: DELIVERIES }, describe);
 }
 
@@ -149,10 +160,14 @@ class LogCheck {
   }
 
   /** `isEmpty` says that the last `read-all` got nothing, although the log has had records. */
-  run(): { readonly acknowledged: number; readonly unread: number; readonly isEmpty: boolean } {
+  run(judgeFinal: (value: unknown) => Fate): {
+    readonly acknowledged: number;
+    readonly unread: number;
+    readonly isEmpty: boolean;
+  } {
     for (let poll = 0; poll < this.#log.polls.length; poll++) this.#checkPoll(poll);
     const last = this.#lastReadAll();
-    const counts = this.#checkLosses(last?.isEmpty === true ? undefined : last);
+    const counts = this.#checkLosses(last?.isEmpty === true ? undefined : last, judgeFinal);
     this.#checkRecords();
     return { ...counts, isEmpty: last?.isEmpty === true && counts.acknowledged + this.#sorted.length > 0 };
   }
@@ -247,13 +262,14 @@ class LogCheck {
   }
 
   /** Finds lost values. A record that one poll skipped but another poll returned counts as skipped, not as lost. */
-  #checkLosses(last: ReadAll | undefined): { acknowledged: number; unread: number } {
+  #checkLosses(last: ReadAll | undefined, judgeFinal: (value: unknown) => Fate): { acknowledged: number; unread: number } {
     const { appends, polled } = this.#log;
     const read = this.#valuesOf(polled.view());
     const isGone = (value: unknown, knownAt: number) => last !== undefined && knownAt < last.calledAt && !last.values.has(value);
     const lost = this.#lost;
+    const polledLater = this.#valuesPolledAfter(last);
     const lose = (value: unknown, explain: () => Case) => {
-      if (lost.size < lost.add(value).size) this.#note('lost', explain);
+      if (lost.size < lost.add(value).size) this.#note(polledLater.has(value) ? STALE : judgeFinal(value), explain);
     };
     let gap = { end: 0, poll: -1 };
     for (const [at, { offset, value, shownBy, shownAt }] of this.#sorted.entries()) {
@@ -276,6 +292,19 @@ class LogCheck {
       else if (!read.has(value) && !lost.has(value)) counts.unread++;
     }
     return counts;
+  }
+
+  /** Returns the values of the polls that began after `read` had returned. */
+  #valuesPolledAfter(read: ReadAll | undefined): Set<unknown> {
+    const values = new Set<unknown>();
+    if (read === undefined) return values;
+    const { polls } = this.#log;
+    const { returnedAt } = this.#store.at(read.row);
+    for (let poll = polls.length - 1; polls.at(poll) !== read.row; poll--) {
+      if (this.#store.at(polls.at(poll)).calledAt < returnedAt) continue;
+      for (const value of this.#valuesOf(this.#recordsOf(poll))) values.add(value);
+    }
+    return values;
   }
 
   #lastReadAll(): ReadAll | undefined {

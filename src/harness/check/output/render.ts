@@ -7,6 +7,7 @@ import type { AcknowledgedWritesResult } from '../invariants/acknowledged-writes
 import type { ExplainedOperation, Explanation } from '../linearizability/explanation.ts';
 import type { LinearizabilityResult } from '../linearizability/linearizability.ts';
 import { spanOf } from './operation-line.ts';
+import { FATES } from '../missing-writes.ts';
 import type { CheckerVerdict } from '../verdict.ts';
 
 /** Default for the number of operations to print for one violation. */
@@ -18,7 +19,7 @@ export function explain(result: LinearizabilityResult, mostShown = SHOWN): strin
   if (result.verdict === 'valid') return `valid: ${examined}: all can be put in one order`;
   if (result.verdict === 'unknown') return printable(`unknown: ${result.reason} (${examined})`);
   const { reason, explanation } = result;
-  // Skip the reason if it equals the explanation's note, as it does for lists.
+  // Skip the reason if it equals the explanation's note, as it may for lists.
   const name = reason === undefined || reason === explanation.note ? [] : [`  ${reason}`];
   return [`violated: not linearizable (${examined})`, ...name, ...violationLines(explanation, mostShown)]
     .map(printable)
@@ -90,9 +91,12 @@ function printable(text: string): string {
 }
 
 export function explainAcknowledgedWrites(result: AcknowledgedWritesResult): string {
-  const { attempted, acknowledged, unknown, lost, recovered } = result.counts;
+  const { attempted, acknowledged, unknown, recovered } = result.counts;
+  const missing = FATES.flatMap((fate) => (result.counts[fate] === undefined ? [] : [`${result.counts[fate]} ${fate}`])).join(
+    ', ',
+  );
   const verdict = result.verdict === 'valid' ? 'valid: every acknowledged add survived' : `${result.verdict}: ${result.reason}`;
-  const counts = `${attempted} attempted, ${acknowledged} acknowledged, ${lost} lost, ${unknown} unknown of which ${recovered} survived`;
+  const counts = `${attempted} attempted, ${acknowledged} acknowledged, ${missing}, ${unknown} unknown of which ${recovered} survived`;
   const lines = result.verdict === 'violated' ? result.explanation.map((line) => `  ${line}`) : [];
   return [verdict, `  ${counts}`, ...lines].map(printable).join('\n');
 }

@@ -49,7 +49,8 @@ function earlierFieldsOf(result: CheckerResult): Partial<CheckedResult> {
       ...(result.verdict === 'violated' && { explanationParts: [...result.explanation] }),
     };
   }
-  const { model, partitions, operations, steps, lost } = result;
+  const { model, partitions, operations, steps } = result;
+  const lost = result.missing?.lost;
   const counts = { model, partitions, operations, steps, ...(lost !== undefined && { lost }) };
   if (result.verdict !== 'violated') return counts;
   const { key, stuck, prefix, witness } = result.explanation;
