@@ -153,6 +153,7 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
       const run = launch(
         scenarioFile(23, [
           { kind: 'partition', shape: 'isolate-leader', at: '2s', duration: '4s' },
+          { kind: 'partition', shape: 'one-way', direction: 'incoming', target: 'follower', at: '9s', duration: '1s' },
           { kind: 'partition', shape: 'one-way', target: 'n2', at: '12s', duration: '2s', mode: 'cut' },
           { kind: 'latency', target: 'n3', at: '18s', duration: '3s', delay: '60ms' },
         ]),
@@ -162,8 +163,9 @@ describe.skipIf(skipped !== undefined)(`etcd${skipped === undefined ? '' : ` (sk
       const { code } = await run.ended;
       expect(code, run.out() + run.err()).toBe(0);
       const { result } = await resultOf();
-      const [isolated, oneWay, slow] = observationsOf(result);
+      const [isolated, incoming, oneWay, slow] = observationsOf(result);
       expect(isolated).toMatch(/n\d cut off from n\d, n\d.*not one byte passed the links during it.*bytes? waited/);
+      expect(incoming).toMatch(/nothing from n\d, n\d reaches n\d.*not one byte passed the links during it.*the other way/);
       expect(oneWay).toMatch(/nothing from n2 reaches n1, n3.*not one byte passed the links during it.*broke/);
       expect(slow).toMatch(/n3->n1 took .* before and .* during it.*n2->n3 took .* during it/);
       expect(result.verdicts.correct, run.out()).toBe('valid');

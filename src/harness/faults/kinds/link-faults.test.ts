@@ -167,6 +167,26 @@ describe('a partition', () => {
     expect(links.calls).toEqual(['n3->n1', 'n3->n2'].map((key) => `apply ${key} {"block":"hold"}`));
     expect(subjectOf(fault)).toBe('one-way from n3');
   });
+
+  test.each([
+    ['nothing', 0, true],
+    ['a byte', 1, false],
+  ])('that is one-way and incoming lets the target send, and is judged by what it hears: %s', async (_, leaked, proven) => {
+    const { context, links } = world();
+    const add = (key: string, counts: object) => Object.assign(links.counts.get(key) ?? {}, counts);
+    const incoming = partition({ shape: 'one-way', target: 'n3', direction: 'incoming' });
+    for (const key of ['n1->n3', 'n3->n2']) add(key, { bytesForwarded: 100 });
+    const fault = await beginFault(incoming, context);
+    expect(links.calls).toEqual(['n1->n3', 'n2->n3'].map((key) => `apply ${key} {"block":"hold"}`));
+    expect(subjectOf(incoming)).toBe('one-way to n3');
+    add('n1->n3', { bytesForwarded: 100 + leaked, bytesHeld: 7 });
+    add('n3->n2', { bytesForwarded: 140 });
+    await fault.end();
+    expect(await fault.proof()).toMatchObject({
+      proven,
+      observations: expect.arrayContaining(['nothing from n1, n2 reaches n3', '40 bytes passed the other way']),
+    });
+  });
 });
 
 test('a hold keeps everything from everybody, and is proven like a partition', async () => {

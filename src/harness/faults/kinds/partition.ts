@@ -26,7 +26,7 @@ export const partition = defineNetworkFault({
      * on one side. `majority`, `minority`: the same, with the leader on that side.
      * `isolate-leader`: the leader alone. `majorities-ring`: each member reaches a different
      * majority (4 members at least). `bridge`: only one member reaches both sides. `one-way`: the
-     * target hears the others, but they do not hear it.
+     * target hears the others, but they do not hear it; `direction` reverses that.
      */
     shape: oneOf(...SHAPES).optional(),
     /** The service that a shape divides, if there are several. */
@@ -35,20 +35,28 @@ export const partition = defineNetworkFault({
     mode: oneOf('hold', 'cut').default('hold'),
     /** The member for the shape `one-way`. Default 'leader'. */
     target: memberSelector<Selector>().optional(),
+    /**
+     * The target's traffic that the shape `one-way` blocks. `outgoing`: it hears, but is not heard. `incoming`: it sends, but does
+     * not hear. The proof says how many bytes passed the other way. With `mode: 'cut'`, connections break in both directions.
+     * Default 'outgoing'.
+     */
+    direction: oneOf('outgoing', 'incoming').optional(),
     /** Whether the side without a majority is also cut off from the load. Default false. */
     clients: trueOrFalse().default(false),
   })),
-  subject: ({ between, shape, target = 'leader' }) =>
-    between?.join(' and ') ?? (shape === 'one-way' ? `one-way from ${target}` : (shape ?? '')),
+  subject({ between, shape = '', target = 'leader', direction }) {
+    if (between !== undefined) return between.join(' and ');
+    return shape === 'one-way' ? `one-way ${direction === 'incoming' ? 'to' : 'from'} ${target}` : shape;
+  },
   selectors({ between, shape = '', service, target = 'leader' }) {
     if (between !== undefined) return between;
     if (shape === 'one-way') return [target];
     return OF_THE_LEADER.includes(shape) ? [service === undefined ? 'leader' : `leader of ${service}`] : [];
   },
 
-  problems(path, { between, shape, service, target, clients }, everybody) {
+  problems(path, { between, shape, service, target, direction, clients }, everybody) {
     if (between !== undefined) {
-      const others = { shape, service, target, clients: clients || undefined };
+      const others = { shape, service, target, direction, clients: clients || undefined };
       const without = Object.entries(others).flatMap(([option, value]) =>
         value === undefined
           ? []
@@ -57,6 +65,7 @@ export const partition = defineNetworkFault({
       return [...without, ...sideProblems(`${path}.between`, between, everybody)];
     }
     if (shape === undefined) {
+      if (direction !== undefined) return [`${path}.direction requires shape: 'one-way'`];
       const example = target === 'leader' ? 'isolate-leader' : 'halves';
       return [`${path} must say who is cut off: between: ['load', '${everybody[0]?.id}'], or shape: '${example}'`];
     }
@@ -74,6 +83,10 @@ export const partition = defineNetworkFault({
       problems.push(`${path}.target has no meaning for the shape '${shape}', which chooses the members itself: remove target`);
     else if (shape === 'one-way')
       problems.push(...selectorProblems(`${path}.target`, target ?? 'leader', members, { one: true }));
+    if (direction !== undefined && shape !== 'one-way')
+      problems.push(
+        `${path}.direction has no meaning for the shape '${shape}', which blocks both directions: use shape: 'one-way'`,
+      );
     if (clients && WITHOUT_MAJORITY.includes(shape))
       problems.push(
         `${path}.clients has no meaning for the shape '${shape}', which leaves no member without a majority: remove clients`,
@@ -85,7 +98,7 @@ export const partition = defineNetworkFault({
 
   async begin(context) {
     const { options, system, everybody, random } = context;
-    const { between, shape, service, mode, target = 'leader', clients } = options;
+    const { between, shape, service, mode, target = 'leader', direction, clients } = options;
     if (between !== undefined || shape === undefined) {
       const { members, directions: blocked, sides } = trafficBetween(between ?? ['', ''], context);
       const description = `nothing goes between ${sides.join(' and ')}`;
@@ -97,6 +110,7 @@ export const partition = defineNetworkFault({
       members: members.map(({ id }) => id),
       leader: system.roles?.leader(members[0]?.service),
       target: shape === 'one-way' ? chooseMembers(target, { ...context, everybody: members })[0] : undefined,
+      direction,
       clients,
       random,
     });

@@ -5,7 +5,7 @@
 import { plural } from '../../../runtime/numbers.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { Direction } from '../../links/rule.ts';
-import { demandBefore, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
+import { demandBefore, type DirectionReading, type Disturbance, disturb, rise, withRule } from './disturbance.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';
 import type { FaultContext, BegunFault } from '../fault-kind.ts';
 import { along } from '../proofs/leaders.ts';
@@ -16,15 +16,17 @@ export interface Blockage {
   /** Says who cannot reach whom. */
   readonly description: string;
   readonly blocked: readonly Direction[];
+  /** Directions that stay open although their opposites are blocked. The proof says how much they carried. */
+  readonly open?: readonly Direction[];
   /** `hold`: connections stay, and bytes wait. `cut`: connections break, and new ones fail. */
   readonly mode: 'hold' | 'cut';
 }
 
 export async function beginBlockage(
-  { description, blocked, mode }: Blockage,
+  { description, blocked, open = [], mode }: Blockage,
   { system, leaders }: Pick<FaultContext<unknown, 'network'>, 'system' | 'leaders'>,
 ): Promise<BegunFault> {
-  const disturbance = await disturb(system.network, withRule(blocked, { block: mode }));
+  const disturbance = await disturb(system.network, withRule(blocked, { block: mode }), open);
   const watch = system.sockets?.watch(blocked);
   return {
     end() {
@@ -34,9 +36,19 @@ export async function beginBlockage(
     proof: async () => [
       { holds: true, text: description },
       ...effectOf(disturbance, mode),
+      ...(open.length > 0 ? [describeOpenWay(disturbance.watched())] : []),
       ...leaders.replacement(along(blocked)),
       ...noOtherWay(await watch?.stop()),
     ],
+  };
+}
+
+/** Silence in the open direction does not refute the fault: a member that only responds to requests has nothing to send. */
+function describeOpenWay(readings: readonly DirectionReading[]): Evidence {
+  const bytes = rise(readings, 'bytesForwarded', 'inForce');
+  return {
+    holds: true,
+    text: bytes > 0 ? `${plural(bytes, 'byte')} passed the other way` : 'nothing passed the other way either',
   };
 }
 

@@ -28,19 +28,36 @@ export interface Disturbance {
   end(): Promise<void>;
   /** Returns the traffic counters of each affected direction. Call it after `end` has finished. */
   readings(): readonly DirectionReading[];
+  /** Returns the same for the directions that were only watched. */
+  watched(): readonly DirectionReading[];
 }
 
-/** Applies rules to the network. Resolves when they take effect. */
-export async function disturb(network: NetworkControl, rules: readonly DirectedRule[]): Promise<Disturbance> {
+/**
+ * Applies rules to the network. Resolves when they take effect.
+ * @param watched further directions whose counters are read
+ */
+export async function disturb(
+  network: NetworkControl,
+  rules: readonly DirectedRule[],
+  watched: readonly Direction[] = [],
+): Promise<Disturbance> {
   assert(rules.length > 0, 'a fault of the network affects at least one direction');
+  const directions = [...rules, ...watched];
   const read = async () => {
     const all = await network.counters();
-    return rules.map((rule) => known(countersOf(all, rule), `no link carries ${directionKey(rule)}`));
+    return directions.map((each) => known(countersOf(all, each), `no link carries ${directionKey(each)}`));
   };
   const before = await read();
   const applied = await network.apply(rules);
   const inForce = await read();
   let last = inForce;
+  const readAll = (): DirectionReading[] =>
+    directions.map(({ from, to }, at) => ({
+      direction: { from, to },
+      before: known(before[at], 'one for each direction'),
+      inForce: known(inForce[at], 'one for each direction'),
+      last: known(last[at], 'one for each direction'),
+    }));
   return {
     async end() {
       try {
@@ -49,13 +66,8 @@ export async function disturb(network: NetworkControl, rules: readonly DirectedR
         await applied.lift();
       }
     },
-    readings: () =>
-      rules.map(({ from, to }, at) => ({
-        direction: { from, to },
-        before: known(before[at], 'one for each rule'),
-        inForce: known(inForce[at], 'one for each rule'),
-        last: known(last[at], 'one for each rule'),
-      })),
+    readings: () => readAll().slice(0, rules.length),
+    watched: () => readAll().slice(rules.length),
   };
 }
 

@@ -22,8 +22,10 @@ export interface PartitionRequest {
   readonly shape: PartitionShape;
   readonly members: readonly string[];
   readonly leader: string | undefined;
-  /** The member whose messages are lost in a one-way partition. */
+  /** The member of a one-way partition. */
   readonly target: string | undefined;
+  /** The target's traffic that a one-way partition blocks. Default 'outgoing'. */
+  readonly direction?: 'outgoing' | 'incoming' | undefined;
   /** Whether the side without a majority is also cut off from the load's clients. */
   readonly clients: boolean;
   readonly random: Random;
@@ -35,6 +37,8 @@ export interface PartitionPlan {
   /** The members without a majority. For a ring or a bridge, all members. */
   readonly members: readonly string[];
   readonly blocked: readonly Direction[];
+  /** The opposite directions, which a one-way partition leaves open. */
+  readonly open?: readonly Direction[];
 }
 
 /** Decides which directions a partition blocks. Throws AssertionError if the shape needs a leader and there is none. */
@@ -76,12 +80,22 @@ function sides({ members, clients }: PartitionRequest, minority: readonly string
   };
 }
 
-function oneWay({ members, clients }: PartitionRequest, target: string): PartitionPlan {
+function oneWay({ members, clients, direction }: PartitionRequest, target: string): PartitionPlan {
   const others = [...members.filter((member) => member !== target), ...(clients ? [CLIENT] : [])];
+  const outgoing = others.map((to) => ({ from: target, to }));
+  const incoming = others.map((from) => ({ from, to: target }));
+  if (direction === 'incoming')
+    return {
+      description: `nothing from ${others.join(', ')} reaches ${target}`,
+      members: [target],
+      blocked: incoming,
+      open: outgoing,
+    };
   return {
     description: `nothing from ${target} reaches ${others.join(', ')}`,
     members: [target],
-    blocked: others.map((to) => ({ from: target, to })),
+    blocked: outgoing,
+    open: incoming,
   };
 }
 
