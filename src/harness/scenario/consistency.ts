@@ -5,7 +5,8 @@ import { clientsProblems } from '../workloads/clients/options.ts';
 import { executorOf } from '../workloads/executors/registry.ts';
 import type { UntimedFault, ValidFault } from '../faults/fault-kind.ts';
 import { faultProblems } from '../faults/fault-options.ts';
-import { meansOne } from '../faults/members/selector.ts';
+import { meansOne, ROLE_ADVICE } from '../faults/members/selector.ts';
+import { findUnknownLeaderOf, requiredLeaders, subjectOf } from '../faults/scheduling/begin-fault.ts';
 import { collide, deletesData } from '../faults/kinds/together.ts';
 import { factsOf } from '../systems/registry.ts';
 import { checkProblems } from './check-options.ts';
@@ -38,6 +39,7 @@ export function consistencyProblems(scenario: ScenarioData): string[] {
       ...timeProblems(fault, `faults[${at}]`, scenario),
       ...untimedProblems(fault, `faults[${at}]`, scenario),
     ]),
+    ...leaderProblems(scenario),
     ...overlapProblems(scenario),
     ...secondWipeProblems(scenario),
     ...nemesisProblems(scenario),
@@ -114,6 +116,30 @@ function untimedProblems(fault: UntimedFault, path: string, { system }: Scenario
   if (impossibleOn(system, fault.kind) !== undefined) return [];
   const { members, network } = factsOf(system);
   return [...faultProblems(fault, path, members), ...(network === 'private' ? packetProblems(fault, path) : [])];
+}
+
+/**
+ * Reports the faults whose leader the run cannot know, if they make every run INVALID. A fault that may be skipped does that only
+ * if no other fault is left. A row of `resilience` is validated again when it runs.
+ */
+function leaderProblems(scenario: ScenarioData): string[] {
+  const { system, faults, nemesis } = scenario;
+  const { members } = factsOf(system);
+  const isHopeless = (all: readonly UntimedFault[]): boolean =>
+    all.every((fault) => findUnknownLeaderOf(fault, members) !== undefined);
+  const report = (fault: UntimedFault, path: string): string[] => {
+    const reason = findUnknownLeaderOf(fault, members);
+    const isReported = impossibleOn(system, fault.kind) !== undefined || untimedProblems(fault, path, scenario).length > 0;
+    return reason === undefined || isReported
+      ? []
+      : [`${path} (${fault.kind} of ${subjectOf(fault)}) needs a leader, but ${reason}. ${ROLE_ADVICE}`];
+  };
+  const leavesNone = nemesis === undefined && isHopeless(faults);
+  const mix = nemesis !== undefined && isHopeless(nemesis.mix) ? nemesis.mix : [];
+  return [
+    ...faults.flatMap((fault, at) => (leavesNone || requiredLeaders(fault).length > 0 ? report(fault, `faults[${at}]`) : [])),
+    ...mix.flatMap((fault, at) => report(fault, `nemesis.mix[${at}]`)),
+  ];
 }
 
 /** Returns the problems of the faults in `resilience.rows`, as if each row were the scenario's `faults`. */

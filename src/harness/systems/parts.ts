@@ -162,6 +162,15 @@ export interface Roles {
   leader(service?: string): string | undefined;
   /** Resolves with the first leader. Rejects with LaunchError after `timeoutMs`. */
   waitForLeader(timeoutMs: number): Promise<string>;
+  /** Describes the last results of the scenario's function `role`, if it has one. @param service default: all services */
+  answers?(service?: string): RoleAnswers | undefined;
+}
+
+export interface RoleAnswers {
+  /** Says what `role` did for each member, and what it must return if it did not. */
+  readonly text: string;
+  /** Whether `role` returned a value that is no role, such as 'Leader' or true. */
+  readonly hasWrongValue: boolean;
 }
 
 export interface Injector<Injection, State> {

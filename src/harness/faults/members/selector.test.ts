@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { CLIENT } from '../../links/rule.ts';
 import { beginFault, lacksLeader, subjectOf } from '../scheduling/begin-fault.ts';
 import { faultProblems } from '../fault-options.ts';
-import { chooseMembers, mayMeet } from './selector.ts';
+import { chooseMembers, mayMeet, ROLE_ADVICE } from './selector.ts';
 import { fakeLinks } from '../testing/fake-links.ts';
 import { membersOf, world } from '../testing/world.ts';
 
@@ -43,7 +43,7 @@ describe('a target', () => {
     ],
     [
       'leader of api',
-      "faults[0].target cannot be 'leader of api': the run does not know which member leads api. Name a member instead, such as 'api-1'",
+      `faults[0].target cannot be 'leader of api': the run does not know which member leads api. Name a member instead, such as 'api-1'. ${ROLE_ADVICE}`,
     ],
     [
       'minority of api',
@@ -56,7 +56,7 @@ describe('a target', () => {
   test('that is a role must name its service where several could be meant, or none', () => {
     const plain = SHOP.map((member) => ({ ...member, hasRoles: false }));
     expect(faultProblems({ kind: 'crash', target: 'leader' }, 'faults[0]', plain)).toEqual([
-      "faults[0].target must name a service, such as 'leader of db': there are db, api, cache",
+      `faults[0].target must name a service, such as 'leader of db': there are db, api, cache. The run does not know their leaders either. ${ROLE_ADVICE}`,
     ]);
   });
 

@@ -3,6 +3,7 @@ import { majorityOf } from '../../../runtime/majority.ts';
 import { assert, known } from '../../../runtime/assert.ts';
 import type { Random } from '../../../runtime/random.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { ROLE_EXAMPLE } from '../../systems/services/role-watch.ts';
 import type { Member } from '../../systems/running-system.ts';
 
 const ROLES = ['leader', 'follower', 'random', 'all', 'majority', 'minority'] as const;
@@ -52,6 +53,20 @@ function withRoles(service: string, everybody: readonly Member[]): boolean {
   return everybody.some((member) => member.service === service && member.hasRoles);
 }
 
+/** Says how a run learns the leader of a service. Systems that the run does not start have no such option. */
+export const ROLE_ADVICE = `To find the leader of a service that the run starts, give the service a function \`role\`, such as ${ROLE_EXAMPLE}`;
+
+function describeUnknownLeader(pool: readonly Member[]): string {
+  return `the run does not know which member leads ${servicesOf(pool).join(', ')}`;
+}
+
+/** Returns a reason if a selector means the leader of a service that has no function `role`. */
+export function findUnknownLeader(selector: string, everybody: readonly Member[]): string | undefined {
+  if (!meansLeader(selector)) return undefined;
+  const { role, pool = everybody } = parse(selector, everybody) ?? {};
+  return role === undefined || pool.some(({ hasRoles }) => hasRoles) ? undefined : describeUnknownLeader(pool);
+}
+
 export interface Allowed {
   /** Whether the selector must match exactly one member. Default false. */
   readonly one?: boolean;
@@ -76,13 +91,13 @@ export function selectorProblems(
   if (role === undefined) return [];
   if (pool === undefined) {
     const services = servicesOf(everybody);
-    return [`${path} must name a service, such as '${role} of ${services[0]}': there are ${services.join(', ')}`];
+    const lacksRoles = (role === 'leader' || role === 'follower') && !everybody.some(({ hasRoles }) => hasRoles);
+    const advice = lacksRoles ? `. The run does not know their leaders either. ${ROLE_ADVICE}` : '';
+    return [`${path} must name a service, such as '${role} of ${services[0]}': there are ${services.join(', ')}${advice}`];
   }
   const cannot = `${path} cannot be '${selector}'`;
   if ((role === 'leader' || role === 'follower') && !pool.some(({ hasRoles }) => hasRoles))
-    return [
-      `${cannot}: the run does not know which member leads ${servicesOf(pool).join(', ')}. Name a member instead, such as '${pool[0]?.id}'`,
-    ];
+    return [`${cannot}: ${describeUnknownLeader(pool)}. Name a member instead, such as '${pool[0]?.id}'. ${ROLE_ADVICE}`];
   if (role === 'follower' && pool.length === 1)
     return [`${cannot}: ${pool[0]?.id} is the only member. Use '${pool[0]?.id}' instead`];
   if (role === 'minority' && pool.length <= 2)
@@ -109,7 +124,12 @@ export function meansLeader(selector: string): boolean {
 
 /** Returns the current leader that a selector means, if any. */
 export function leaderMeant(selector: string, { system, everybody }: Omit<Choice, 'random'>): string | undefined {
-  return system.roles?.leader(parse(selector, everybody)?.pool?.[0]?.service);
+  return system.roles?.leader(serviceMeant(selector, everybody));
+}
+
+/** Returns the service whose leader a selector means. Undefined if it could be any service. */
+export function serviceMeant(selector: string, everybody: readonly Member[]): string | undefined {
+  return parse(selector, everybody)?.pool?.[0]?.service;
 }
 
 /** Whether a selector always means exactly one member. */

@@ -1,7 +1,7 @@
 import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { PARTS } from '../../systems/parts.ts';
-import { LaunchError } from '../../systems/running-system.ts';
+import { LaunchError, type Member } from '../../systems/running-system.ts';
 import { type Evidence, evidence } from '../proofs/evidence.ts';
 import type { BegunFault, FaultKind, UntimedFault } from '../fault-kind.ts';
 import type { FaultSurroundings } from '../proofs/surroundings.ts';
@@ -9,8 +9,8 @@ import { givingUp } from './giving-up.ts';
 import { leadersBefore } from '../proofs/leaders.ts';
 import { withOldNames } from '../old-names.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
-import { faultKind } from '../kinds/registry.ts';
-import { chooseMembers, leaderMeant, meansLeader } from '../members/selector.ts';
+import { faultKind, isBuiltIn } from '../kinds/registry.ts';
+import { chooseMembers, findUnknownLeader, leaderMeant, meansLeader, ROLE_ADVICE, serviceMeant } from '../members/selector.ts';
 import { type LinkScope, type Traffic, trafficBetween, trafficOf } from '../network/traffic.ts';
 
 interface FaultProof {
@@ -103,6 +103,32 @@ export function subjectOf(fault: UntimedFault): string {
 /** Whether the fault needs a leader while there is none. */
 export function lacksLeader(fault: UntimedFault, surroundings: FaultSurroundings): boolean {
   return selectorsOf(fault).some((selector) => meansLeader(selector) && leaderMeant(selector, surroundings) === undefined);
+}
+
+/** Says why a fault that needs a leader has none. */
+export function explainNoLeader(fault: UntimedFault, surroundings: FaultSurroundings): string {
+  const { system, everybody } = surroundings;
+  const selector =
+    selectorsOf(fault).find((each) => meansLeader(each) && leaderMeant(each, surroundings) === undefined) ?? 'leader';
+  const unknown = findUnknownLeader(selector, everybody);
+  if (unknown !== undefined) return `${unknown}. ${ROLE_ADVICE}`;
+  const answers = system.roles?.answers?.(serviceMeant(selector, everybody));
+  return `there was no leader at that moment${answers === undefined ? '' : `: ${answers.text}`}`;
+}
+
+/**
+ * Returns the selectors of the leaders without which a fault certainly fails. A scenario's own kind of fault may do without the
+ * leaders that it names.
+ */
+export function requiredLeaders(fault: UntimedFault): string[] {
+  return fault['optional'] === true || !isBuiltIn(fault.kind) ? [] : selectorsOf(fault).filter(meansLeader);
+}
+
+/** Returns a reason if a fault aims at a leader that the run cannot know. Such a fault fails, or is always skipped. */
+export function findUnknownLeaderOf(fault: UntimedFault, everybody: readonly Member[]): string | undefined {
+  return selectorsOf(fault)
+    .map((selector) => findUnknownLeader(selector, everybody))
+    .find((reason) => reason !== undefined);
 }
 
 export function aimsAtLeader(fault: UntimedFault): boolean {

@@ -1,9 +1,10 @@
+import { AssertionError } from '../../../runtime/assert.ts';
 import { attempt } from '../../../runtime/attempt.ts';
 import { type Clock, sleep } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import type { MemberFailure, FaultWindow, SkippedFault } from '../../result/schema.ts';
-import { type ActiveFault, beginFault, lacksLeader, subjectOf } from './begin-fault.ts';
+import { type ActiveFault, beginFault, explainNoLeader, lacksLeader, subjectOf } from './begin-fault.ts';
 import type { ValidFault } from '../fault-kind.ts';
 import { successorsBefore } from '../proofs/leaders.ts';
 import { obstacleTo, withPresentMembers } from './presence.ts';
@@ -154,7 +155,7 @@ function goneAlready(fault: ValidFault, victims: readonly string[], fallen: read
  */
 function reasonToSkip(fault: ValidFault, surroundings: FaultSurroundings, fallen: readonly string[]): string | undefined {
   if (fallen.length > 0) return `${fallen.join(', ')} had not come back`;
-  return lacksLeader(fault, surroundings) ? 'there was no leader at that moment' : obstacleTo(fault, surroundings);
+  return lacksLeader(fault, surroundings) ? explainNoLeader(fault, surroundings) : obstacleTo(fault, surroundings);
 }
 
 const FORCES = { slower: 0, disturbed: 1, out: 2 };
@@ -170,6 +171,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
   let active: ActiveFault | undefined;
   let problem: string | undefined;
   let doubt: string | undefined;
+  const withoutLeader = lacksLeader(fault, surroundings) ? explainNoLeader(fault, surroundings) : undefined;
   try {
     const successorsOf = successorsBefore(withPresentMembers(surroundings), surroundings);
     active = await beginFault(fault, surroundings);
@@ -178,7 +180,7 @@ async function runFault(fault: ValidFault, surroundings: FaultSurroundings, opti
     options.onCarriedOut(clock.now() - originMs, scheduled, threat);
     await waitUntil(fault.atMs + fault.durationMs, options);
   } catch (error) {
-    problem = `the fault could not be carried out: ${errorMessage(error)}`;
+    problem = `the fault could not be carried out: ${withoutLeader !== undefined && error instanceof AssertionError ? withoutLeader : errorMessage(error)}`;
   }
   try {
     await active?.end();

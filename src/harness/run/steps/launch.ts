@@ -26,7 +26,7 @@ import type { RunScenarioOptions } from '../run-options.ts';
 import type { LaunchedRun } from '../run-state.ts';
 import type { HandedSystem, StartedSystem } from '../started-system.ts';
 import { checkClientSources } from './client-check.ts';
-import { withLeader } from './with-leader.ts';
+import { requireReadableRoles, withLeader } from './with-leader.ts';
 import { startWithProfiler } from './with-profiler.ts';
 import { assert } from '../../../runtime/assert.ts';
 import { THE_LOAD } from '../../result/parts/outside.ts';
@@ -61,6 +61,7 @@ export async function launchRun(
   cleanup.defer(async () => void (await generators.hooks.tearDown()));
   if (scenario.hooks?.setup === true) onStep('setup', 'setting-up');
   await runSetup(generators, options);
+  await requireReadableRoles(scenario, started.system.roles, options);
   await generators.prepareUsers(signal, (text) => onStep(text, 'setting-up'));
   if (!signal.aborted) await generators.readInitialData(signal);
   for (const observer of observers) await observer.prepare?.(run);

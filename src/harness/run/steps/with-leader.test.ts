@@ -1,5 +1,8 @@
 import { expect, test, vi } from 'vitest';
-import { withLeader } from './with-leader.ts';
+import { VirtualClock } from '../../../runtime/virtual-clock.ts';
+import { processes } from '../../scenario/scenario.ts';
+import { validateScenario } from '../../scenario/validate.ts';
+import { requireReadableRoles, withLeader } from './with-leader.ts';
 
 /** Each wait for a leader takes the next answer. */
 function roles(elects: boolean, ...answers: boolean[]) {
@@ -27,3 +30,40 @@ test('a system that elects by itself must do so first', async () => {
   await expect(withLeader(roles(true, false, true), connect)).rejects.toThrow('no leader');
   expect(connect).not.toHaveBeenCalled();
 });
+
+test.each([
+  ['returns a wrong value', { hasWrongValue: true }, 'a fault needs the leader of b, but it says Leader'],
+  ['returns a wrong value until the election', { hasWrongValue: true, electedMs: 5_000 }, 'begins'],
+  ['returns a wrong value, and the fault is optional', { hasWrongValue: true, optional: true }, 'begins'],
+  ['knows no leader yet', { hasWrongValue: false }, 'begins'],
+])(
+  'the role of a second service %s',
+  async (_, given: { hasWrongValue: boolean; electedMs?: number; optional?: boolean }, outcome) => {
+    const { hasWrongValue, electedMs = Infinity, optional = false } = given;
+    const service = { count: 3, command: ['db'], role: async () => undefined };
+    const scenario = validateScenario(
+      {
+        name: 'two',
+        description: 'For a test.',
+        warmup: '0s',
+        system: processes({ a: service, b: service }),
+        loads: { a: { executor: 'constant-vus', vus: 1, duration: '20s', workload: { kind: 'http', url: '/' } } },
+        faults: [{ kind: 'crash', target: 'leader of b', at: '2s', duration: '1s', optional }],
+      },
+      'two',
+    );
+    const clock = new VirtualClock();
+    const electedAtMs = clock.now() + electedMs;
+    const ofBoth = {
+      ...roles(false),
+      leader: (name?: string) => (name !== 'b' || clock.now() >= electedAtMs ? 'somebody' : undefined),
+      answers: () => ({ text: 'it says Leader', hasWrongValue }),
+    };
+    const ended = requireReadableRoles(scenario, ofBoth, { clock, signal: new AbortController().signal }).then(
+      () => 'begins',
+      (error: Error) => error.message,
+    );
+    await clock.advanceAsync(31_000);
+    expect(await ended).toBe(outcome);
+  },
+);

@@ -4,7 +4,7 @@ import { LaunchError, type SystemEvent } from '../running-system.ts';
 import { SystemWatch } from '../watch.ts';
 import type { EventLog } from './event-log.ts';
 
-export interface ReportedRolesOptions extends Pick<Roles, 'elects'> {
+export interface ReportedRolesOptions extends Pick<Roles, 'elects' | 'answers'> {
   /** Maps members to services, if each service has its own leader. Default: the whole system has one leader. */
   readonly serviceOf?: (member: string) => string | undefined;
 }
@@ -15,7 +15,11 @@ interface Claim {
 }
 
 /** Returns the part `roles`, which tracks the leader from a system's role events. Call it before any member starts. */
-export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects, serviceOf }: ReportedRolesOptions): Roles {
+export function reportedRoles(
+  log: EventLog<SystemEvent>,
+  clock: Clock,
+  { elects, serviceOf, answers }: ReportedRolesOptions,
+): Roles {
   /** The members that claim to be leader, newest last. Keyed by service, and by undefined for the whole system. */
   const claims = new Map<string | undefined, readonly Claim[]>();
   const leaderOf = (group: string | undefined) => claims.get(group)?.at(-1)?.member;
@@ -32,12 +36,14 @@ export function reportedRoles(log: EventLog<SystemEvent>, clock: Clock, { elects
   });
   return {
     elects,
+    ...(answers && { answers }),
     leader: (service) => leaderOf(serviceOf && service),
     async waitForLeader(timeoutMs) {
       await log.until(() => leaderOf(undefined) !== undefined, clock, timeoutMs);
       const leader = leaderOf(undefined);
       if (leader !== undefined) return leader;
-      const reason = new SystemWatch(log.all).surprises.join('; ') || "see the nodes' logs for the reason";
+      const reasons = [...new SystemWatch(log.all).surprises, answers?.()?.text ?? []].flat();
+      const reason = reasons.join('; ') || "see the nodes' logs for the reason";
       throw new LaunchError(`no leader was elected within ${timeoutMs} ms; ${reason}`);
     },
   };

@@ -74,9 +74,11 @@ export abstract class ServiceSystem<
     if (options.observesCalls === true && new Set(places.map(({ service }) => service)).size > 1)
       this.observation = { services: Object.fromEntries(places.map(({ name, service }) => [name, service])) };
     const serviceOf = (member: string) => places.find(({ name }) => name === member)?.service;
+    const answers = (service?: string) =>
+      this.#roles?.describe((member) => service === undefined || serviceOf(member) === service);
     // `elects` is false, because a user's system need not replace a lost leader.
     if (places.some(({ definition }) => definition.role))
-      this.roles = reportedRoles(this.log, this.clock, { elects: false, serviceOf });
+      this.roles = reportedRoles(this.log, this.clock, { elects: false, serviceOf, answers });
     this.log.on(({ type, member }) => type === 'exited' && this.#roles?.forget(member));
   }
 
