@@ -17,6 +17,9 @@ interface Anomaly {
   readonly missing?: Partial<FateCounts>;
 }
 
+/** Limit on the further operations of an explanation that are examined. Each costs a pass over all operations on the key. */
+const MAX_SUSPECTS = 10;
+
 /** A read of a value that had been overwritten. */
 interface Miss {
   readonly fate: Fate;
@@ -49,7 +52,7 @@ export function anomalyOf(
   if (f === 'read' && output !== null && !changes.some((change) => isSame(writtenBy(change), output)))
     return { reason: `a value that was never written${describePlace(key)}: ${stuck.text}`, explanation };
   // The operation that fits into no order may be a correct read, which follows the stale one.
-  for (const { operation } of [stuck, ...witness.filter((each) => each.operation !== stuck.operation)]) {
+  for (const { operation } of [stuck, ...witness.filter((each) => each.operation !== stuck.operation).slice(-MAX_SUSPECTS)]) {
     const read = findRead(operation, operations);
     if (read === undefined) continue;
     const miss = findMiss(read, operations, changes, memberValues(key));
