@@ -60,8 +60,8 @@ describe('a register', () => {
     });
   });
 
-  test('whose first missed write is overwritten is judged by a later read of the old value', async () => {
-    const events = [write(1), write(2), read(1), write(3), read(1), cas(3, 4)];
+  test('is judged by any read of the old value that is proven to be stale', async () => {
+    const events = [write(1), write(2), read(1), write(3), read(1), read(3), write(4), read(1)];
     expect((await check({ model: 'register' }, events)).reason).toMatch(/^a stale read: /);
   });
 });
