@@ -67,15 +67,18 @@ export interface SingleOperationPlan {
   readonly batchesMs: number;
   /** An operation that takes longer is cut off. */
   readonly timeoutMs: number;
-  /** No batch begins after this time. */
+  /** No batch begins after this time, except in the first round. */
   readonly limitMs: number;
   /** Whether nobody reads what `teardown` asserts. Default false. */
   readonly mayPrecedeTeardown?: boolean;
 }
 
 export interface RunScenarioOptions {
-  /** Whether each fault waits until the system has recovered from the one before. Default: faults keep their times. */
-  readonly faultsInTurn?: boolean | undefined;
+  /**
+   * Whether the run is there for its costs, and not for its times. The members' traffic is then counted wherever it can be, and each
+   * fault waits until the system has recovered from the one before. Default false.
+   */
+  readonly isForCosts?: boolean | undefined;
   /** Default: a cluster gets no single operations after its load. */
   readonly singleOperations?: SingleOperationPlan | undefined;
   /** Runs that share a table give their routes the same names. Default: a new one. */
@@ -111,7 +114,7 @@ export interface RunScenarioOptions {
   /** Where the members send their spans if the run itself traces nothing. Default: nowhere. */
   readonly memberTracing?: LaunchContext['tracing'];
   /** Whether the caller reads the links' counters, so that `readCalls: false` must not remove them. Default false. */
-  readonly keepsLinks?: boolean | undefined;
+  readonly keepsLinks?: boolean;
   /** Whether a threshold that held stands although a generator was late. Only for upper limits on response times. */
   readonly keepsHeldThresholds?: boolean;
   /** If given, the routes are surveyed before the load, and this function gets the record as soon as it is known. */

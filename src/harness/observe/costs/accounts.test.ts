@@ -40,7 +40,7 @@ test('a figure that was not seen is absent, and is named', () => {
   expect(accounts).toEqual([
     { kind: 'operation', name: 'each write', operations: 10, figures: { cpuMs: { value: 2, samples: [2] } } },
   ]);
-  expect(listMissingFigures(accounts, { hasOthers: true, diskObstacle: 'of tmpfs' })).toEqual([
+  expect(listMissingFigures(accounts, { hasOthers: true, hasNetwork: false, diskObstacle: 'of tmpfs' })).toEqual([
     { what: 'bytes between members, messages between members, new connections', reason: expect.stringContaining('readCalls') },
     { what: 'bytes to disk', reason: 'of tmpfs' },
     { what: 'memory that stays', reason: expect.stringContaining('could not be read') },

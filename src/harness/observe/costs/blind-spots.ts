@@ -26,7 +26,11 @@ export function findDiskObstacle({ simulatedDisks, seen = [] }: RunningSystem): 
 /** Lists the figures that no account has. */
 export function listMissingFigures(
   accounts: readonly CostAccount[],
-  { hasOthers, diskObstacle }: { readonly hasOthers: boolean; readonly diskObstacle: string | undefined },
+  {
+    hasOthers,
+    hasNetwork,
+    diskObstacle,
+  }: { readonly hasOthers: boolean; readonly hasNetwork: boolean; readonly diskObstacle: string | undefined },
 ): UnseenCost[] {
   const isMissing = (figure: WorkFigure): boolean => accounts.every(({ figures }) => figures[figure] === undefined);
   const describe = (figures: readonly WorkFigure[], reason: string): UnseenCost[] => {
@@ -37,7 +41,9 @@ export function listMissingFigures(
   return [
     ...describe(
       hasOthers ? OF_NETWORK : [],
-      'the members connect directly. Links count their traffic, unless readCalls is false or --links is off',
+      hasNetwork
+        ? "the machine was too busy to read the network's counters in time"
+        : 'the members connect directly: with readCalls: false, with --links off, or as containers without a network fault',
     ),
     ...(diskObstacle === undefined ? [] : describe(['diskBytes'], diskObstacle)),
     ...describe(

@@ -12,7 +12,7 @@ import { measureCatchUp } from './catch-up.ts';
 import { findEntry } from './cluster.ts';
 import { findLeaderAt, nameFault } from './fault-names.ts';
 import type { RecordedWork } from './recorded-work.ts';
-import type { TrafficReading } from './traffic.ts';
+import { coversPeriod, type TrafficReading } from './traffic.ts';
 import { subtractIdle, type Work } from './work.ts';
 
 export interface LoadRecords {
@@ -85,7 +85,7 @@ function sampleFault(fault: FaultWindow, records: LoadRecords): CostSample {
       unavailableMs: recorder.availability.unavailable(startMs, windowEndMs, UNAVAILABLE_GAP_MS),
       longestGapMs: Math.max(longestOutageMs, recorder.hasWrites ? recorder.writes.longestGap(startMs, windowEndMs) : 0),
       ...(result.roles.some(({ role }) => role === 'leader') && { elections: elected.length }),
-      ...measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs }, ids),
+      ...(coversPeriod(traffic, window) && measureCatchUp(traffic, { targets: nodes, startMs, endMs, windowEndMs }, ids)),
     },
   };
 }

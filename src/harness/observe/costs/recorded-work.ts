@@ -5,7 +5,7 @@ import type { MemberResources } from '../../result/parts/members.ts';
 import { growthOf, stepsOf } from '../metrics/counter-growth.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
 import type { CounterNamer } from './own-counters.ts';
-import { toWork, trafficBetween, type TrafficReading } from './traffic.ts';
+import { coversPeriod, MAX_DISTANCE_MS, toWork, trafficBetween, type TrafficReading } from './traffic.ts';
 import { addTo, joinMembers, type MemberWork, type Work } from './work.ts';
 
 export interface WorkRecords {
@@ -32,7 +32,7 @@ export class RecordedWork {
 
   during(period: Interval): Work {
     const { traffic, resources } = this.#records;
-    const sent = toWork(traffic.length < 2 ? new Map() : trafficBetween(traffic, period.fromMs, period.toMs));
+    const sent = toWork(coversPeriod(traffic, period) ? trafficBetween(traffic, period.fromMs, period.toMs) : new Map());
     const used = new Map(resources.map((each) => [each.member, readResources(each, period)]));
     return {
       durationMs: lengthOf(period),
@@ -46,7 +46,11 @@ export class RecordedWork {
     const totals = new Map<string, number>();
     for (const steps of this.#steps) {
       const within = steps.filter((step) => overlapMs(step, period) > 0);
-      if (within.length === 0) return undefined;
+      // If scrapes have failed around an end of the period, nobody knows on which side of it the counters grew.
+      const isVague = (step: Interval): boolean =>
+        Math.min(overlapMs(step, period), lengthOf(step) - overlapMs(step, period)) > MAX_DISTANCE_MS ||
+        lengthOf(step) > lengthOf(period) + 2 * MAX_DISTANCE_MS;
+      if (within.length === 0 || within.some(isVague)) return undefined;
       for (const step of within)
         for (const [name, grown] of step.grown) addTo(totals, name, (grown * overlapMs(step, period)) / lengthOf(step));
     }

@@ -1,7 +1,11 @@
 // The traffic of each member, from the counters of links or packets.
 
+import type { Interval } from '../../../runtime/intervals.ts';
 import { CLIENT, type DirectionCounters } from '../../links/rule.ts';
 import type { MemberWork, Work } from './work.ts';
+
+/** Readings are a second apart, and may be late. */
+export const MAX_DISTANCE_MS = 1_000;
 
 const TOTALS = ['sentBytes', 'sentMessages', 'connections', 'receivedBytes', 'requestBytes'] as const;
 
@@ -47,6 +51,13 @@ export function trafficAt(readings: readonly TrafficReading[], atMs: number): Tr
   if (after === undefined || before === undefined) return (after ?? readings.at(-1))?.traffic ?? new Map();
   const share = (atMs - before.atMs) / (after.atMs - before.atMs);
   return combine(before.traffic, after.traffic, (first, second) => first + share * (second - first));
+}
+
+/** Whether readings lie near both ends of a period. On an overloaded machine, they may be many seconds apart. */
+export function coversPeriod(readings: readonly TrafficReading[], { fromMs, toMs }: Interval): boolean {
+  const isNear = (ms: number): boolean => readings.some(({ atMs }) => Math.abs(atMs - ms) <= MAX_DISTANCE_MS);
+  const isInside = readings.length > 1 && (readings[0]?.atMs ?? toMs) < (fromMs + toMs) / 2;
+  return isInside && isNear(fromMs) && isNear(toMs);
 }
 
 export function trafficBetween(readings: readonly TrafficReading[], fromMs: number, toMs: number): Traffic {

@@ -1,6 +1,7 @@
 // An observer watches one run, and contributes a part of its result. The steps of a run know only this interface.
 
 import type { PlannedFault } from '../../faults/scheduling/schedule.ts';
+import type { DirectionCounters } from '../../links/rule.ts';
 import type { OperationTrace } from '../../load/generators/generators.ts';
 import type { GeneratorTracing } from '../../load/generators/protocol.ts';
 import type { Ended } from '../../load/statistics/ended.ts';
@@ -44,6 +45,8 @@ export interface LoadWatch {
   begin?(load: WatchedLoad): void;
   traced?(event: Ended, trace: OperationTrace, phase: Phase): void;
   faultBegan?(): void;
+  /** Gets the network's counters whenever the run's metrics have read them. */
+  networkRead?(counters: readonly DirectionCounters[]): void;
   /** Returns figures for the live page, and for the result of a run that is killed. */
   soFar?(times: RunTimes): Partial<ScenarioResult>;
   /** Watches end in the reverse of their order, also if the load has thrown. */

@@ -128,6 +128,7 @@ async function launchSystem(
   const allFaults = [...faults, ...(nemesis?.mix ?? [])];
   const isNeeded = (part: Part): boolean => allFaults.some(({ kind }) => faultKind(kind).needs.includes(part));
   const callReading = { includesLoad: isNeeded('requests'), keepsCalls: scenario.recordDetails === true };
+  const countsTraffic = options.isForCosts === true;
   const { system, addresses, metrics } = await launch(scenario.system, {
     askedFor: askedFor(scenario),
     systemId: options.systemId ?? `${name}-${seed}`,
@@ -135,11 +136,14 @@ async function launchSystem(
     folder: options.systemFolder ?? folderOf(scenario.basedOn ?? module),
     faultControl: allFaults.some(needsFaultControl),
     simulatesDisks: needsSimulatedDisks(scenario),
-    packetFaults: packetFaultsOf(faults, nemesis?.mix ?? []) ?? (scenario.recordDetails === true ? COUNTING_ONLY : undefined),
+    packetFaults:
+      packetFaultsOf(faults, nemesis?.mix ?? []) ??
+      (scenario.recordDetails === true || countsTraffic ? COUNTING_ONLY : undefined),
     needsLinks: isNeeded('proxies') || isNeeded('requests'),
     callReading: callReading.includesLoad || callReading.keepsCalls ? callReading : undefined,
     observesCalls: scenario.readCalls !== false,
-    omitsLinks: scenario.readCalls === false && options.keepsLinks !== true && findLinkNeed(scenario) === undefined,
+    omitsLinks:
+      scenario.readCalls === false && options.keepsLinks !== true && !countsTraffic && findLinkNeed(scenario) === undefined,
     prefersLinks: scenario.preferLinks === true,
     dataFolder,
     logFolder: folder,

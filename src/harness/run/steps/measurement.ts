@@ -14,6 +14,7 @@ import {
   runFaults,
   type ScheduledFault,
 } from '../../faults/scheduling/schedule.ts';
+import type { DirectionCounters } from '../../links/rule.ts';
 import { generatorProblems, instrumentOf, limitedLoads } from '../../load/generators/generator-verdict.ts';
 import type { GenerateReport } from '../../load/generators/generators.ts';
 import { saturationOf } from '../../load/generators/saturation.ts';
@@ -41,6 +42,7 @@ import { phaseOfOperation, PhaseTracker } from '../../scenario/phases.ts';
 import { rateStepsOf } from '../../scenario/rate-steps.ts';
 import { impossibleOn } from '../../scenario/system-consistency.ts';
 import { isChecked, isFlow, operationNames, type ValidScenario } from '../../scenario/valid-scenario.ts';
+import type { NetworkControl } from '../../systems/parts.ts';
 import { factsOf } from '../../systems/registry.ts';
 import { SystemWatch } from '../../systems/watch.ts';
 import { hasExecutor } from '../../workloads/executors/executor-kind.ts';
@@ -188,15 +190,17 @@ class Measurement {
     const { system, generators, folder, metrics } = this.#parts;
     const { network } = system;
     const loads = Object.entries(this.#scenario.loads).map(([name, { workload }]) => [name, operationNames(workload)]);
+    const sources = this.#watches.reduce<NonNullable<LoadWatch['metrics']>>((all, watch) => ({ ...all, ...watch.metrics }), {});
+    const readNetwork = sources.readLinks ?? (network && (() => network.counters()));
     return new RunMetrics({
       loads: Object.fromEntries(loads) as Record<string, readonly string[]>,
       faults: this.#planned.map(({ fault }) => ({ kind: fault.kind, target: subjectOf(fault) })),
       phaseAt: (ms) => this.#tracker.phaseAt(ms),
       elapsedMs: () => this.elapsedMs,
-      readLinks: network && (() => network.counters()),
       generators: () => generators.metrics,
       users: (load) => this.#users.latest(load),
-      ...this.#watches.reduce((all, watch) => ({ ...all, ...watch.metrics }), {}),
+      ...sources,
+      readLinks: readNetwork && (() => this.#shareReading(readNetwork)),
       onScrape: (target, scrape) => {
         for (const watch of this.#watches) watch.metrics?.onScrape?.(target, scrape);
         this.#options.onScrape?.(target, scrape);
@@ -207,6 +211,12 @@ class Measurement {
       system,
       clock: this.#options.clock,
     });
+  }
+
+  async #shareReading(read: NetworkControl['counters']): Promise<readonly DirectionCounters[]> {
+    const counters = await read();
+    for (const watch of this.#watches) watch.networkRead?.(counters);
+    return counters;
   }
 
   #report(): void {
@@ -305,9 +315,7 @@ class Measurement {
       onCarriedOut: (atMs, fault, threat) => faults.carriedOut(fault, atMs, threat),
       onEnd: (atMs, fault) => this.#endFault(atMs, fault),
     };
-    return this.#options.faultsInTurn === true
-      ? runFaultsInTurn(schedule, totalDurationMs - recoveryMs / 2)
-      : runFaults(schedule);
+    return this.#options.isForCosts === true ? runFaultsInTurn(schedule, totalDurationMs - recoveryMs / 2) : runFaults(schedule);
   }
 
   #beginFault(atMs: number, fault: ScheduledFault): void {

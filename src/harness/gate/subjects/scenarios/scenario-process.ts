@@ -24,7 +24,7 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   const needs = namespaceNeeds(scenario);
   if (needs.every(isInside)) return runScenario(scenario, options);
   const { folder, seed, signal, systemFolder, systemFile, traces, profiles, program } = options;
-  const { singleOperations, faultsInTurn, keepsLinks, systemId, checkTimeLimitMs } = options;
+  const { singleOperations, isForCosts, systemId, checkTimeLimitMs } = options;
   const { loads, warmupMs, totalDurationMs, generators, faults, nemesis, recoveryMs, thresholds, readCalls, hooks } = scenario;
   const module = known(scenario.module, 'the gate plays only scenarios that are modules');
   const source = sourcePath('harness/gate/subjects/scenarios/scenario-program.ts');
@@ -51,8 +51,8 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
       profiles,
       program,
       singleOperations,
-      faultsInTurn,
-      keepsLinks,
+      isForCosts,
+
       systemId,
       checkTimeLimitMs,
     },

@@ -38,8 +38,7 @@ export interface SideOrder {
     | 'profiles'
     | 'program'
     | 'singleOperations'
-    | 'faultsInTurn'
-    | 'keepsLinks'
+    | 'isForCosts'
     | 'systemId'
     | 'checkTimeLimitMs'
   >;

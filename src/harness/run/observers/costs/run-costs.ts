@@ -1,6 +1,5 @@
 // Keeps the account of costs. During the load it only reads the network's counters. A cluster gets single operations afterwards.
 
-import { type Cancel, every } from '../../../../runtime/clock.ts';
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import type { PlannedFault } from '../../../faults/scheduling/schedule.ts';
 import { makeAccounts } from '../../../observe/costs/accounts.ts';
@@ -10,7 +9,7 @@ import { computeRatios } from '../../../observe/costs/counter-ratios.ts';
 import { findCalmPeriod, sampleFaults, sampleLoad } from '../../../observe/costs/load-samples.ts';
 import { makeCounterNamer } from '../../../observe/costs/own-counters.ts';
 import { RecordedWork } from '../../../observe/costs/recorded-work.ts';
-import { addUpTraffic, type TrafficReading } from '../../../observe/costs/traffic.ts';
+import type { TrafficReading } from '../../../observe/costs/traffic.ts';
 import { WorkMeter } from '../../../observe/costs/work-meter.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
@@ -19,11 +18,7 @@ import type { Member } from '../../../systems/running-system.ts';
 import { isWhole, type LaunchedRun, type MeasuredRun } from '../../run-state.ts';
 import type { LoadWatch, Observation, ObservedEvidence, Observer } from '../observer.ts';
 import { sampleSingleOperations, type SingleSamples } from './single-samples.ts';
-
-/** Links are read this often during a fault and its recovery, to time a catch-up. */
-const FAULT_INTERVAL_MS = 100;
-/** The interval at other times, and for the kernel's counters of packets, whose reading starts a program. */
-const INTERVAL_MS = 1_000;
+import { watchTraffic } from './traffic-watch.ts';
 
 export class RunCosts implements Observer {
   readonly #scenario: ValidScenario;
@@ -39,36 +34,14 @@ export class RunCosts implements Observer {
     this.#replicas = listReplicas(scenario);
   }
 
-  watch({ system, options: { clock } }: LaunchedRun, elapsedMs: () => number): LoadWatch {
-    this.#diskObstacle = findDiskObstacle(system);
-    const network = system.members.length > 1 ? system.network : undefined;
-    const replicas = this.#replicas.map(({ id }) => id);
-    let reading: Promise<void> | undefined;
-    let hasPackets = false;
-    let cancel: Cancel | undefined;
-    const read = async (): Promise<void> => {
-      // A network that has failed makes the run invalid elsewhere.
-      const counters = await network?.counters().catch(() => undefined);
-      if (counters !== undefined) this.#traffic.push({ atMs: elapsedMs(), traffic: addUpTraffic(counters, replicas) });
-      hasPackets = counters?.some(({ packets }) => packets !== undefined) === true;
-      reading = undefined;
-    };
+  watch(run: LaunchedRun, elapsedMs: () => number): LoadWatch {
+    this.#diskObstacle = findDiskObstacle(run.system);
+    const ofTraffic = watchTraffic(run, elapsedMs, this.#replicas, this.#traffic);
     return {
-      begin: ({ plannedFaults, phase }) => {
-        this.#planned = plannedFaults;
-        if (network === undefined) return;
-        const isDisturbed = (): boolean => phase() === 'fault' || phase() === 'recovery';
-        const isDue = (): boolean => elapsedMs() - (this.#traffic.at(-1)?.atMs ?? 0) >= INTERVAL_MS - FAULT_INTERVAL_MS / 2;
-        reading = read();
-        cancel = every(clock, plannedFaults.length > 0 ? FAULT_INTERVAL_MS : INTERVAL_MS, () => {
-          if (isDue() || (isDisturbed() && !hasPackets && replicas.length > 0)) reading ??= read();
-        });
-      },
-      faultBegan: () => void (reading ??= read()),
-      end: async () => {
-        cancel?.();
-        await reading;
-        await read();
+      ...ofTraffic,
+      begin: (load) => {
+        this.#planned = load.plannedFaults;
+        ofTraffic.begin?.(load);
       },
     };
   }
@@ -114,7 +87,7 @@ export class RunCosts implements Observer {
 
   #describe(
     result: ScenarioResult,
-    { measured: { recorder } }: MeasuredRun,
+    { system, measured: { recorder } }: MeasuredRun,
     { resources = [], memberSeries = [] }: ObservedEvidence,
   ): Partial<ScenarioResult> {
     const { isLaunched, members, counterRatios = [] } = factsOf(this.#scenario.system);
@@ -143,7 +116,11 @@ export class RunCosts implements Observer {
     const failedScrapes = new Map([...listFailedScrapes(memberSeries, calmUntilMs), ...this.#failedScrapes]);
     const unseen = [
       ...notSeen,
-      ...listMissingFigures(accounts, { hasOthers: members.length > 1, diskObstacle: this.#diskObstacle }),
+      ...listMissingFigures(accounts, {
+        hasOthers: members.length > 1,
+        hasNetwork: system.network !== undefined,
+        diskObstacle: this.#diskObstacle,
+      }),
       ...[...failedScrapes].map(([member, problem]) => ({
         what: `some of the counters of ${member}`,
         reason: `a scrape failed: ${problem}`,

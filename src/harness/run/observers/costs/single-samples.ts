@@ -18,6 +18,8 @@ const MAX_OPERATIONS = 200;
 /** A failed operation may have done less work, so a batch with more failures than this share is no sample. */
 const MAX_FAILED_SHARE = 0.1;
 
+const FIRST_ROUND_FACTOR = 3;
+
 export interface SingleSamples {
   readonly samples: readonly CostSample[];
   /** The last idle period. */
@@ -42,14 +44,17 @@ export async function sampleSingleOperations(
   };
   const samples: CostSample[] = [];
   const failures = new Map<string, string>();
-  const endMs = clock.now() + plan.limitMs;
+  const startMs = clock.now();
+  // The first round may take longer, because a kind without any sample cannot be judged.
+  const hasTime = (round: number): boolean =>
+    !signal.aborted && clock.now() - startMs < plan.limitMs * (round === 0 ? FIRST_ROUND_FACTOR : 1);
   let idle: Work | undefined;
   await pause(SETTLE_MS);
-  for (let round = 0; round < plan.rounds && clock.now() < endMs && !signal.aborted; round++) {
+  for (let round = 0; round < plan.rounds && hasTime(round); round++) {
     idle = (await meter.measure(() => pause(plan.idleMs))).work;
     samples.push({ kind: 'idle', name: 'idle second', work: idle, operations: undefined });
     for (const kind of kinds) {
-      if (signal.aborted || clock.now() >= endMs) break;
+      if (!hasTime(round)) break;
       const { work, result } = await meter.measure(() => playBatch(kind));
       const name = nameOperation(kind, kinds);
       if (result.succeeded === 0 || result.failed > MAX_FAILED_SHARE * result.succeeded) {

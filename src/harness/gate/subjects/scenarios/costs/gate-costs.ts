@@ -168,9 +168,8 @@ class CostGate {
       const systemId = `${scenario.name}-${side}-${surroundings.random.seed}`;
       const more = {
         singleOperations,
-        faultsInTurn: true,
+        isForCosts: true,
         systemId,
-        keepsLinks: true,
         traces: undefined,
         checkTimeLimitMs: CHECK_TIME_LIMIT_MS,
       };
