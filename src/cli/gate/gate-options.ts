@@ -81,7 +81,7 @@ export const GATE_OPTIONS = {
   },
   restart: { description: 'start the systems of a scenario anew in every round, and run its whole load' },
   ...GROWTH_OPTIONS,
-  'counts-only': { description: 'compare only the queries, rows, calls and response bytes of single requests, and no times' },
+  'counts-only': { description: 'compare only the counts of single requests and the costs of a cluster, and no times' },
   budget: {
     placeholder: 'DURATION',
     description: 'time limit for measuring, without the set-up; the gate ends earlier when everything is decided',

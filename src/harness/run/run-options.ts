@@ -76,7 +76,7 @@ export interface SingleOperationPlan {
 export interface RunScenarioOptions {
   /**
    * Whether the run is there for its costs, and not for its times. The members' traffic is then counted wherever it can be, and each
-   * fault waits until the system has recovered from the one before. Default false.
+   * fault waits until the system has recovered from the one before. The last recovery ends the load. Default false.
    */
   readonly isForCosts?: boolean | undefined;
   /** Default: a cluster gets no single operations after its load. */

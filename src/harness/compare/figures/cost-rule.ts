@@ -85,7 +85,7 @@ export type Certainty = 'certain' | 'likely' | 'possible';
 
 /**
  * Says how sure it is that `higher` lies above `lower`. A fault that cannot be repeated has too few samples for a rank test. A steady
- * figure is then certain if all its samples exceed the limit twice over.
+ * figure is then certain if all its samples exceed the limit twice over, and any figure is likely if they all exceed it.
  */
 export function findCertainty(
   figure: CostScale['figure'],
@@ -98,5 +98,6 @@ export function findCertainty(
   const isRepeated = lower.length > 1 && higher.length > 1;
   if (isSteadyCost(figure) && isRepeated && Math.min(...higher) > limitOf(limitOf(Math.max(...lower))))
     return { certainty: 'certain', p };
-  return { certainty: p <= LIKELY_P ? 'likely' : 'possible', p };
+  const isApart = isRepeated && Math.min(...higher) > limitOf(Math.max(...lower));
+  return { certainty: p <= LIKELY_P || isApart ? 'likely' : 'possible', p };
 }

@@ -1,6 +1,7 @@
 // Runs faults one after another, each on a system that has had its time to recover. A restart that takes long delays the faults
 // after it, where a fixed schedule would let them hit a system that still lacks a member.
 
+import { sleep } from '../../../runtime/clock.ts';
 import { poll } from '../../../runtime/wait.ts';
 import type { ValidFault } from '../fault-kind.ts';
 import { lacksLeader } from './begin-fault.ts';
@@ -23,23 +24,45 @@ export function groupOverlapping(faults: readonly ValidFault[]): ValidFault[][] 
   return groups;
 }
 
-/** Like `runFaults`. A fault that could no longer end by `untilMs` is left out, with all after it. */
-export async function runFaultsInTurn(options: FaultScheduleOptions, untilMs: number): Promise<FaultsOutcome> {
+/** Repetitions may end this share later than planned, so that an ordinary restart costs none. */
+const MAX_DELAY_SHARE = 0.15;
+
+/**
+ * Like `runFaults`, but resolves only after the last recovery. If delays have used up the planned time, repetitions are left out.
+ * @param loadEndMs no fault begins whose recovery would end later
+ */
+export async function runFaultsInTurn(
+  options: FaultScheduleOptions,
+  recoveryMs: number,
+  loadEndMs: number,
+): Promise<FaultsOutcome> {
   const { clock, originMs, signal, surroundings } = options;
+  const all = options.faults.map(({ fault }) => fault);
+  const plannedEndMs = (1 + MAX_DELAY_SHARE) * Math.max(...all.map(endOf));
+  const elapsedMs = (): number => clock.now() - originMs;
   const outcomes: FaultsOutcome[] = [];
+  const played = new Set<string>();
   let delayMs = 0;
-  for (const [at, group] of groupOverlapping(options.faults.map(({ fault }) => fault)).entries()) {
+  let skippedMs = 0;
+  for (const [at, group] of groupOverlapping(all).entries()) {
     const own = { ...surroundings, random: surroundings.random.fork(`turn ${at}`) };
-    const startMs = Math.min(...group.map(({ atMs }) => atMs));
-    const endMs = Math.max(...group.map(endOf));
-    const elapsedMs = (): number => clock.now() - originMs;
-    const isLed = (): boolean => !group.some((fault) => lacksLeader(fault, { ...own, signal }));
-    await poll(clock, { intervalMs: POLL_MS, timeoutMs: Math.max(0, untilMs - elapsedMs()) }, () => signal.aborted || isLed());
+    const startMs = Math.min(...group.map(({ atMs }) => atMs)) - skippedMs;
+    const endMs = Math.max(...group.map(endOf)) - skippedMs;
+    const name = JSON.stringify(group.map((fault) => ({ ...fault, atMs: undefined })));
+    const limitMs = played.has(name) ? plannedEndMs : loadEndMs - recoveryMs;
+    played.add(name);
+    const isLed = (): boolean => signal.aborted || !group.some((fault) => lacksLeader(fault, { ...own, signal }));
+    await poll(clock, { intervalMs: POLL_MS, timeoutMs: Math.max(0, limitMs - (endMs - startMs) - elapsedMs()) }, isLed);
     delayMs = Math.max(delayMs, elapsedMs() - startMs);
-    if (signal.aborted || endMs + delayMs > untilMs) break;
-    const faults = group.map((fault) => ({ fault: { ...fault, atMs: fault.atMs + delayMs }, by: 'scenario' as const }));
+    if (signal.aborted) break;
+    if (endMs + delayMs > limitMs) {
+      skippedMs += endMs - startMs + recoveryMs;
+      continue;
+    }
+    const shift = (fault: ValidFault): ValidFault => ({ ...fault, atMs: fault.atMs - skippedMs + delayMs });
+    const faults = group.map((fault) => ({ fault: shift(fault), by: 'scenario' as const }));
     outcomes.push(await runFaults({ ...options, faults, surroundings: own }));
-    delayMs = Math.max(delayMs, elapsedMs() - endMs);
+    await sleep(clock, recoveryMs, signal).catch(() => {});
   }
   return { faults: outcomes.flatMap(({ faults }) => faults), skipped: outcomes.flatMap(({ skipped }) => skipped) };
 }

@@ -1,6 +1,7 @@
 // Reads the members' work in a period of the load from what the run has recorded anyway, so that the load is not disturbed.
 
 import { type Interval, lengthOf, overlapMs } from '../../../runtime/intervals.ts';
+import { sum } from '../../../runtime/sum.ts';
 import type { MemberResources } from '../../result/parts/members.ts';
 import { growthOf, stepsOf } from '../metrics/counter-growth.ts';
 import type { MemberSeries } from '../metrics/member-series.ts';
@@ -70,21 +71,42 @@ function listSteps(member: MemberSeries, nameCounters: CounterNamer): CounterSte
   return all.filter((step) => lengthOf(step) > 0);
 }
 
+/** A recorded value, and the part of its interval that lies in a period. */
+export interface PeriodValue extends Interval {
+  readonly value: number;
+}
+
+/** @param at the ends of all intervals, the first of which begins at 0 */
+export function selectPeriod(
+  at: readonly number[],
+  values: readonly (number | null)[] | undefined,
+  period: Interval,
+): PeriodValue[] {
+  return at.flatMap((endMs, place) => {
+    const value = values?.[place];
+    const part = { fromMs: Math.max(period.fromMs, at[place - 1] ?? 0), toMs: Math.min(period.toMs, endMs) };
+    return typeof value === 'number' && lengthOf(part) > 0 ? { ...part, value } : [];
+  });
+}
+
+/** Adds up rates over their times. The result is in the rate's unit times milliseconds. */
+export function integrate(rates: readonly PeriodValue[]): number {
+  return sum(rates, (each) => each.value * lengthOf(each));
+}
+
 function readResources({ at, figures }: MemberResources, period: Interval): MemberWork {
-  const work: MemberWork = {};
-  const add = (figure: keyof MemberWork, value: number): void => void (work[figure] = (work[figure] ?? 0) + value);
-  for (const [place, toMs] of at.entries()) {
-    const interval = { fromMs: at[place - 1] ?? 0, toMs };
-    const withinMs = overlapMs(interval, period);
-    if (withinMs <= 0) continue;
-    const cores = figures.cpu?.[place];
-    if (typeof cores === 'number') add('cpuMs', cores * withinMs);
-    const bytesPerSecond = figures.diskWrittenBytes?.[place];
-    if (typeof bytesPerSecond === 'number') add('diskBytes', (bytesPerSecond * withinMs) / 1_000);
-    const before = figures.memoryBytes?.[place - 1];
-    const after = figures.memoryBytes?.[place];
-    if (typeof before === 'number' && typeof after === 'number')
-      add('memoryBytes', ((after - before) * withinMs) / lengthOf(interval));
-  }
-  return work;
+  const { cpu, diskWrittenBytes, memoryBytes = [] } = figures;
+  const growthPerMs = at.map((endMs, place) => {
+    const before = memoryBytes[place - 1];
+    const after = memoryBytes[place];
+    return typeof before === 'number' && typeof after === 'number' ? (after - before) / (endMs - (at[place - 1] ?? 0)) : null;
+  });
+  const cores = selectPeriod(at, cpu, period);
+  const bytesPerSecond = selectPeriod(at, diskWrittenBytes, period);
+  const growth = selectPeriod(at, growthPerMs, period);
+  return {
+    ...(cores.length > 0 && { cpuMs: integrate(cores) }),
+    ...(bytesPerSecond.length > 0 && { diskBytes: integrate(bytesPerSecond) / 1_000 }),
+    ...(growth.length > 0 && { memoryBytes: integrate(growth) }),
+  };
 }

@@ -342,9 +342,9 @@ test("the share of Go's collector leaves out idle time, and the pool of otelsql 
   });
 });
 
-test('of our own nodes there is only what thresholds name', async () => {
+test('of our own nodes there are only the counters, and what thresholds name', async () => {
   const [node] = await recorded({ [`${NODE_JOB}/n1`]: [requests(0), requests(10)] }, [
     threshold('metric{name:waiting}', 'max<1'),
   ]);
-  expect(node?.series.map(({ name }) => name)).toEqual(['waiting']);
+  expect(node?.series.map(({ name }) => name)).toEqual(['requests_total', 'waiting']);
 });

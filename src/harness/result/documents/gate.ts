@@ -157,7 +157,7 @@ const subject = z.strictObject({
       account: z.string().describe("Such as 'each write', as in `costs` of run.json"),
       figure: z.string().describe("Such as 'bytes to disk', or the name of a counter"),
       through: z.string().optional().describe('The role of the member that got the requests of these samples'),
-      limit: z.number().min(0).optional().describe('The highest value of HEAD that passes. Absent if any does'),
+      limit: z.number().min(0).describe('The highest value of HEAD that passes'),
       samples: z.strictObject({ base: z.array(z.number()), head: z.array(z.number()) }),
     })
     .optional()

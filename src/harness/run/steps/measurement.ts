@@ -90,6 +90,8 @@ class Measurement {
   readonly #crossed = new AbortController();
   /** Aborted by a generator that failed, or by an error. */
   readonly #failed = new AbortController();
+  /** Aborted when a run for costs has no fault left. */
+  readonly #done = new AbortController();
   readonly #stop: AbortSignal;
   /** The active faults, with their labels for the progress line. */
   readonly #lasting = new Map<ScheduledFault, string>();
@@ -135,7 +137,7 @@ class Measurement {
     );
     this.#recorder.sampledInHook(parts.generators.hooks.samples.splice(0), 0);
     this.#live = new LiveThresholds(allThresholds(scenario), this.#recorder);
-    this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal]);
+    this.#stop = AbortSignal.any([signal, this.#crossed.signal, this.#failed.signal, this.#done.signal]);
     const offsetMs = wallOffsetMs(clock);
     this.#originMs = clock.now();
     this.#startedWallMs = this.#originMs + offsetMs;
@@ -315,7 +317,10 @@ class Measurement {
       onCarriedOut: (atMs, fault, threat) => faults.carriedOut(fault, atMs, threat),
       onEnd: (atMs, fault) => this.#endFault(atMs, fault),
     };
-    return this.#options.isForCosts === true ? runFaultsInTurn(schedule, totalDurationMs - recoveryMs / 2) : runFaults(schedule);
+    if (this.#options.isForCosts !== true || this.#planned.length === 0) return runFaults(schedule);
+    return runFaultsInTurn(schedule, recoveryMs, totalDurationMs).finally(() =>
+      this.#done.abort(new Error('all faults are over')),
+    );
   }
 
   #beginFault(atMs: number, fault: ScheduledFault): void {

@@ -11,6 +11,7 @@ export function withTrafficOfServices(
   scenarios: readonly ValidScenario[],
   onNote?: (note: string) => void,
 ): GateLists {
+  if (lists.acceptances.length + lists.thresholds.length === 0) return lists;
   const currentIds = new Map(scenarios.flatMap(listFormerIds));
   const translate = <Entry extends { readonly benchmark: string }>(file: string, entry: Entry): Entry => {
     const benchmark = currentIds.get(entry.benchmark);

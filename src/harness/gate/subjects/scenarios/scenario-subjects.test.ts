@@ -37,7 +37,7 @@ test.for([
     'nothing to count',
     { countsOnly, scenario: { loads: {} } },
     [
-      'shop counts undecided: checked workloads, private networks and the reference cluster are not counted: remove --counts-only',
+      'shop counts undecided: a single service under a checked workload, or on a private network, is not counted: remove --counts-only',
     ],
   ],
   ['a HEAD that does not start', { countsOnly, canStart: (side) => side === 'base' }, ['shop counts failed: HEAD: no start']],
@@ -129,10 +129,11 @@ test('the later stages reach each experiment', async () => {
 });
 
 test('a gate without scenarios describes none', async () => {
-  const listing = listScenarioSubjects({ scenarios: [] }, {});
-  expect([listing.isEmpty, listScenarioSubjects({ scenarios: [{}] }, {}).isEmpty, (await listing.prepare()).describe()]).toEqual([
-    true,
-    false,
-    {},
-  ]);
+  const lists = { acceptances: [], thresholds: [] };
+  const listing = listScenarioSubjects({ scenarios: [] }, lists);
+  expect([
+    listing.isEmpty,
+    listScenarioSubjects({ scenarios: [{}] }, lists).isEmpty,
+    (await listing.prepare()).describe(),
+  ]).toEqual([true, false, {}]);
 });

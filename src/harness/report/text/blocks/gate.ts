@@ -74,9 +74,9 @@ export function gateBlocks(original: Gate, path?: string): Block[] {
 }
 
 /** Whether a change passes, has no cause, and is a cost or too small to show in its rounded values. The page has such rows. */
-function isInvisible({ direction, base, head, isCost, isFolded, causes = [] }: Change): boolean {
+function isInvisible({ direction, base, head, isCost, causes = [] }: Change): boolean {
   // A cluster has dozens of costs.
-  if (isCost === true && isFolded) return true;
+  if (isCost === true && direction === 'none') return true;
   return direction === 'small' && base.text === head.text && causes.length === 0;
 }
 

@@ -22,8 +22,8 @@ const MAX_REPEATS = 4;
 /** A fault must outlast an election timeout. Those of usual Raft libraries end within 2 s. */
 const MIN_FAULT_MS = 3_000;
 const MIN_RECOVERY_MS = 2_500;
-/** The load lasts this much longer for each restart. Slower restarts leave time for fewer faults. */
-const RESTART_MS = 500;
+/** The load ends with the last recovery. Slow restarts may delay that up to this multiple of the planned time. */
+const MAX_STRETCH = 3;
 
 /** Faults that overlap, with times from the start of the first. */
 export interface FaultGroup {
@@ -80,8 +80,7 @@ export function planFaultRun(scenario: ValidScenario, { groups, recoveryMs, limi
     for (const fault of group.faults) faults.push({ ...fault, atMs: atMs + fault.atMs, optional: true });
     atMs += group.lengthMs + recoveryMs;
   }
-  const restarts = faults.filter(({ kind }) => faultKind(kind).needs.includes('processes')).length;
-  return { ...lasting(withoutJudgement(scenario), atMs + restarts * RESTART_MS), faults, recoveryMs };
+  return { ...lasting(withoutJudgement(scenario), MAX_STRETCH * atMs), faults, recoveryMs };
 }
 
 /** The checkers stay. Of the thresholds, only those on counters stay, because they select the counters. */

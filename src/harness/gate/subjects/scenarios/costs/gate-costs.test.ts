@@ -51,7 +51,7 @@ async function gate(play, { scenario = makeStore(), seed = 1, ...options } = {})
     const hasFaults = played.faults.length > 0;
     const earlier = runs.filter((each) => each.side === side && each.hasFaults === hasFaults).length;
     runs.push({ side, hasFaults, played });
-    if (side === 'head') clock.advance(hasFaults ? played.totalDurationMs + 2_000 : 16_000);
+    if (side === 'head') clock.advance(hasFaults ? played.faults.at(-1).atMs + 8_000 : 16_000);
     const given = play(side, played, earlier);
     const own = Array.isArray(given) ? { costs: { accounts: given, notSeen: [] } } : given;
     return { result: { checks: [], faults: [], ...own } };

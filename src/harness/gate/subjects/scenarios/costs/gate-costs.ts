@@ -19,11 +19,11 @@ import { answerCosts, type ComparedCosts, type CostEvidence, type SideRun } from
 import { planCalmRun, planFaultRun, planFaults } from './cost-plan.ts';
 import { type CostRules, hasRisen, judgeCosts, type JudgedCost } from './judge-costs.ts';
 
-/** No look begins that would end later, unless it may confirm a likely rise. */
+/** No look begins that would end later, unless the gate would otherwise pass over a rise or a gap. */
 const TIME_LIMIT_MS = 85_000;
 const MAX_LOOKS = 4;
 /** The times of one look, if the sides run at once. Two such looks fit into the limit, with the starts of three processes. */
-const TIMES = { loadMs: 4_000, singlesMs: 8_000, faultsMs: 18_000 };
+const TIMES = { loadMs: 4_000, singlesMs: 8_000, faultsMs: 22_000 };
 const SINGLES = { rounds: 4, idleMs: 700, batchesMs: 800, timeoutMs: 5_000, mayPrecedeTeardown: true };
 const CHECK_TIME_LIMIT_MS = 2_000;
 
@@ -152,7 +152,8 @@ class CostGate {
       const isLikely = doubts.some(({ trend }) => trend !== 'possible');
       // Once the gate has failed, a look is worth its time only if it may add a likely cause.
       const isWanted = hasFailed ? isLikely && part.looks === 1 : doubts.length + unpaired.length > 0;
-      const mayRunOver = isLikely && !hasFailed;
+      const isUnchecked = part.looks === 1 && (doubts.length > 0 || paired.onlyInBase.some(part.isAbout));
+      const mayRunOver = !hasFailed && (isLikely || isUnchecked);
       if (isWanted && (part.lastMs <= leftMs || mayRunOver))
         return { part, open: [...doubts.map(({ row }) => row.fault), ...unpaired.map(({ fault }) => fault)] };
     }

@@ -63,7 +63,8 @@ function judgeCost(row: CostRow, { scenario, thresholds, namedCounters, minChang
   const judged = { row, id, limit: limitOf(base.value), decides };
   if (head.value > limitOf(base.value)) {
     const { certainty, p } = findCertainty(figure, base.samples, head.samples, limitOf);
-    return { ...judged, trend: certainty, p };
+    // A heap grows in steps, so the medians of equal code often differ by any factor.
+    return { ...judged, trend: figure === 'memoryBytes' && certainty === 'possible' ? 'same' : certainty, p };
   }
   const hasFallen =
     base.value > limitOf(head.value) && findCertainty(figure, head.samples, base.samples, limitOf).certainty !== 'possible';
@@ -79,7 +80,9 @@ export function hasRisen({ trend }: JudgedCost): boolean {
  * @param isLastWord whether no timed rounds follow, so that a likely rise must not pass
  */
 export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, isLastWord: boolean): GateSubject[] {
-  const shown = judged.filter(({ decides, row }) => decides && row.base.value + row.head.value > 0);
+  const shown = judged.filter(
+    ({ decides, row, limit }) => decides && row.base.value + row.head.value > 0 && Number.isFinite(limit),
+  );
   return shown.map((each): GateSubject => {
     const { row, id, trend, limit, p } = each;
     const { base, head } = row;
@@ -102,7 +105,7 @@ export function toCostSubjects(judged: readonly JudgedCost[], scenario: string, 
         account: row.account,
         figure: row.name,
         ...(row.through && { through: row.through }),
-        ...(Number.isFinite(limit) && { limit }),
+        limit,
         samples: { base: base.samples, head: head.samples },
       },
       ...(causes.length > 0 && { causes }),

@@ -22,13 +22,18 @@ const result = {
 } as unknown as ScenarioResult;
 
 test('costs are per request, of all members of a service, and without the warm-up', () => {
-  const figures = costFigures({ result, routes: [], traffic: [{ from: 'api-1', to: 'db', bytes: 60_000 }] });
+  const traffic = [
+    { from: 'api-1', to: 'db', bytes: 45_000 },
+    { from: 'api-2', to: 'db', bytes: 15_000 },
+    { from: 'api-1', to: 'api-2', bytes: 9_000 },
+  ];
+  const figures = costFigures({ result, routes: [], traffic });
   expect(Object.fromEntries(figures.map(({ name, value }) => [name, value]))).toEqual({
     'api: CPU time per request': 5,
     'api: memory': 12e6,
     'api: memory growth per request': 20_000,
     'db_queries_total per request': 4,
-    'api-1: bytes to db per request': 200,
+    'api: bytes to db per request': 200,
   });
 });
 

@@ -1,8 +1,10 @@
 // Computes what a request costs each service: CPU time, memory, traffic, and the calls that its own metrics count.
 
+import { totalMs } from '../../../../../runtime/intervals.ts';
 import { namesInShort } from '../../../../../runtime/numbers.ts';
 import { sum } from '../../../../../runtime/sum.ts';
 import { GROWN } from '../../../../compare/rounds/gate-rule.ts';
+import { integrate, type PeriodValue, selectPeriod } from '../../../../observe/costs/recorded-work.ts';
 import { isOfRuntime, type MemberFigure, type MemberResources } from '../../../../result/parts/members.ts';
 import type { ScenarioResult } from '../../../../result/schema.ts';
 import type { CountedRoute } from '../counts/counted-routes.ts';
@@ -119,28 +121,15 @@ function callFigure(name: string, value: number, limit: number): Figure {
   return { name, value, rule: { measure: 'calls', unit: 'per operation', better: 'lower', leastChange, floor: MIN_CALLS } };
 }
 
-interface IntervalValue {
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly value: number;
-}
-
-/** Returns the values of the intervals that end after the warm-up. `at` has the ends of all intervals. */
 function afterWarmUp(
   { phases }: ScenarioResult,
   at: readonly number[],
-  values: readonly (number | null)[] = [],
-): IntervalValue[] {
-  const warmMs = phases.find(({ phase }) => phase === 'warmup')?.endMs ?? 0;
-  return at.flatMap((toMs, index) => {
-    const value = values[index];
-    return typeof value === 'number' && toMs > warmMs ? [{ fromMs: Math.max(warmMs, at[index - 1] ?? 0), toMs, value }] : [];
-  });
+  values: readonly (number | null)[] | undefined,
+): PeriodValue[] {
+  return selectPeriod(at, values, { fromMs: phases.find(({ phase }) => phase === 'warmup')?.endMs ?? 0, toMs: Infinity });
 }
 
 /** Returns the mean over time, or NaN without intervals. */
-function meanOf(intervals: readonly IntervalValue[]): number {
-  return (
-    sum(intervals, ({ fromMs, toMs, value }) => value * (toMs - fromMs)) / sum(intervals, ({ fromMs, toMs }) => toMs - fromMs)
-  );
+function meanOf(intervals: readonly PeriodValue[]): number {
+  return integrate(intervals) / totalMs(intervals);
 }
