@@ -62,7 +62,7 @@ test('a run counts the bytes, pages and syncs of a write, and shows them', TIMEO
 
 test('a run names what it could not see', TIMEOUT, async () => {
   const { costs, account } = await run(USUAL, { env: { TMPDIR: '/dev/shm' }, more: 'readCalls: false,' });
-  expect(Object.keys(account('each write').figures)).toEqual(['cpuMs', 'memoryBytes']);
+  expect(Object.keys(account('each write').figures)).toEqual(['aloneMs', 'cpuMs', 'memoryBytes']);
   expect(costs.notSeen.map(({ reason }) => reason)).toEqual([
     expect.stringContaining('readCalls'),
     expect.stringContaining('TMPDIR'),

@@ -4,10 +4,31 @@ import { Random } from '../../../src/runtime/random.ts';
 
 const PAGE_BYTES = 4_096;
 
-export const USUAL = {
+export interface ClusterSettings {
+  readonly members: number;
+  readonly leader: number;
+  /** The members that get requests: the leader, each in turn, or the first whatever its role. */
+  readonly entry: 'leader' | 'any' | 'first';
+  readonly messageBytes: number;
+  readonly entryBytes: number;
+  readonly leaderSyncs: number;
+  readonly readRounds: number;
+  readonly heartbeatMs: number;
+  readonly leakBytes: number;
+  /** The leader waits this long before each write. */
+  readonly lingerMs: number;
+  /** The kind of a fault that hits a follower. */
+  readonly fault: string | undefined;
+  readonly awayMs: number;
+  readonly catchUpBytes: number;
+  readonly stallMs: number;
+}
+
+type Change = (base: ClusterSettings) => Partial<ClusterSettings>;
+
+export const USUAL: ClusterSettings = {
   members: 3,
   leader: 0,
-  /** The members that get requests: the leader, each in turn, or the first whatever its role. */
   entry: 'leader',
   messageBytes: 100,
   entryBytes: 4_000,
@@ -15,7 +36,7 @@ export const USUAL = {
   readRounds: 1,
   heartbeatMs: 100,
   leakBytes: 0,
-  /** A fault that hits a follower. */
+  lingerMs: 0,
   fault: undefined,
   awayMs: 600,
   catchUpBytes: 20_000,
@@ -23,17 +44,18 @@ export const USUAL = {
 };
 
 /** Each harmful change, with the account and the figure that must fail the gate. */
-const HARMFUL = [
+const HARMFUL: readonly { readonly change: Change; readonly id: string; readonly needsFault?: true }[] = [
   { change: ({ entryBytes }) => ({ entryBytes: 3 * entryBytes }), id: 'each write: bytes between members' },
   { change: ({ leaderSyncs, members }) => ({ leaderSyncs: 2 * leaderSyncs + members }), id: 'each write: bytes to disk' },
   { change: ({ readRounds }) => ({ readRounds: 2 * readRounds + 1 }), id: 'each read: messages between members' },
   { change: ({ heartbeatMs }) => ({ heartbeatMs: heartbeatMs / 5 }), id: 'idle second: messages between members' },
   { change: () => ({ leakBytes: 500_000 }), id: 'each read: memory that stays' },
+  { change: () => ({ lingerMs: 100 }), id: 'each write: time alone' },
   { change: () => ({ catchUpBytes: 2_000_000 }), id: 'of follower: bytes to catch up', needsFault: true },
   { change: () => ({ stallMs: 1_500 }), id: 'of follower: longest gap', needsFault: true },
 ];
 
-const HARMLESS = [
+const HARMLESS: readonly Change[] = [
   () => ({}),
   ({ leader, members }) => ({ leader: (leader + 1) % members }),
   ({ entryBytes }) => ({ entryBytes: Math.round(1.1 * entryBytes) }),
@@ -45,11 +67,11 @@ export function drawCluster(seed: number) {
   const random = new Random(seed).fork('cluster');
   const members = random.pick([3, 3, 5]);
   const harmful = random.chance(0.6) ? random.pick(HARMFUL) : undefined;
-  const base = {
+  const base: ClusterSettings = {
     ...USUAL,
     members,
     leader: random.pick([0, 1, 2]),
-    entry: random.pick(harmful ? ['leader', 'any'] : ['leader', 'any', 'first']),
+    entry: random.pick<ClusterSettings['entry']>(harmful ? ['leader', 'any'] : ['leader', 'any', 'first']),
     entryBytes: random.pick([2_000, 4_000, 16_000]),
     leaderSyncs: random.pick([1, 2]),
     readRounds: random.pick([0, 1, 2]),
@@ -59,7 +81,7 @@ export function drawCluster(seed: number) {
   return { base, head: { ...base, ...(harmful?.change ?? random.pick(HARMLESS))(base) }, risen: harmful?.id };
 }
 
-export function knownCosts(settings: typeof USUAL) {
+export function knownCosts(settings: ClusterSettings) {
   const { members, leader, entry, messageBytes, entryBytes, leaderSyncs, readRounds, heartbeatMs } = settings;
   const followers = members - 1;
   const passedOn = { leader: 0, any: followers / members, first: Number(leader !== 0) }[entry];

@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { USUAL } from './draw-cluster.ts';
+import type { ClusterSettings } from './draw-cluster.ts';
 
-export function writeCluster(folder: string, base: typeof USUAL, head = base, more = ''): void {
+export function writeCluster(folder: string, base: ClusterSettings, head = base, more = ''): void {
   const { members, entry, fault } = base;
   const faults = fault === undefined ? '' : `{ kind: '${fault}', target: 'follower', at: '1s', duration: '1500ms' }`;
   const choose = {

@@ -117,7 +117,7 @@ function findService(
   base: readonly CostAccount[],
   head: readonly CostAccount[],
 ): CostRow['service'] {
-  if (figure === 'counter' || isFaultFigure(figure)) return undefined;
+  if (figure === 'counter' || figure === 'aloneMs' || isFaultFigure(figure)) return undefined;
   const samplesOf = (accounts: readonly CostAccount[], name: string): number[] =>
     accounts.flatMap(({ services }) => services?.[name]?.[figure]?.samples ?? []);
   const changes = [...new Set(head.flatMap(({ services = {} }) => Object.keys(services)))].flatMap((name) => {

@@ -25,6 +25,7 @@ const LIMITS: Readonly<Record<CostFigure | 'counter', CostLimit>> = {
   cpuMs: { factor: 2, allowance: 0.1, idleAllowance: 30, error: 40 },
   memoryBytes: { factor: 3, allowance: 4_096, idleAllowance: Infinity, error: 4 * 2 ** 20 },
   counter: { factor: 1.25, allowance: 0.25, idleAllowance: 2, error: 3 },
+  aloneMs: { factor: 3, allowance: 10 },
   unavailableMs: { factor: 1.5, allowance: 300 },
   longestGapMs: { factor: 1.5, allowance: 300 },
   elections: { factor: 1.25, allowance: 0.5 },
@@ -67,7 +68,7 @@ export function findFactor({ kind, figure }: CostScale): number {
 
 /** Whether equal code gives nearly equal samples, whatever the machine and the garbage collector do. */
 export function isSteadyCost(figure: CostScale['figure']): boolean {
-  return !['cpuMs', 'memoryBytes', 'unavailableMs', 'longestGapMs', 'elections', 'catchUpMs'].includes(figure);
+  return !['cpuMs', 'memoryBytes', 'aloneMs', 'unavailableMs', 'longestGapMs', 'elections', 'catchUpMs'].includes(figure);
 }
 
 /** Returns the limit for runs that were recorded separately, with a sample or two each. A time or a heap may pass it twice over. */

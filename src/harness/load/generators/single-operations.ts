@@ -39,17 +39,16 @@ export interface BatchOrder {
 }
 
 export interface PlayedBatch {
-  readonly succeeded: number;
-  readonly failed: number;
-  /** The code of the first failure. */
-  readonly code?: string | undefined;
+  /** The times of the operations that succeeded. */
+  readonly timesMs: readonly number[];
+  /** The error codes of the others. */
+  readonly codes: readonly string[];
 }
 
 export class SingleOperations {
   readonly #clock: Clock;
   readonly #plans = new Map<string, OperationPlan>();
   #isActive = false;
-  #sent = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -74,30 +73,31 @@ export class SingleOperations {
   async play(order: BatchOrder, players: RoundPlayers, signal: AbortSignal): Promise<PlayedBatch> {
     const { kind, maxOperations, durationMs, timeoutMs } = order;
     const load = players.drivers.loads?.[kind.load];
-    if (load === undefined) return { succeeded: 0, failed: 0 };
+    if (load === undefined) return { timesMs: [], codes: [] };
     const plan = this.#plans.get(kind.load) ?? makePlan(kind.load, load, players);
     this.#plans.set(kind.load, plan);
     const users = kind.isApart || operationNames(load.workload).length <= 1 ? countUsers(load, order.users) : 1;
     const endMs = this.#clock.now() + durationMs;
-    const played = { succeeded: 0, failed: 0, code: undefined as string | undefined };
+    const timesMs: number[] = [];
+    const codes: string[] = [];
     this.#isActive = true;
     // Each user gets as many turns as the others, so that every batch meets the members in the same proportion.
     for (let sent = 0; !signal.aborted; sent++) {
       if (sent % users === 0 && (sent >= maxOperations || this.#clock.now() >= endMs)) break;
-      const operation = draw(plan, kind, this.#sent++ % users);
+      const operation = draw(plan, kind, sent % users);
       if (operation === undefined) break;
+      const startMs = this.#clock.now();
       const answer = await this.#invoke(operation, players, timeoutMs, signal);
       plan.learn(operation, answer);
       if (answer.outcome === 'ok' || isRefusal(answer.outcome, answer.code)) {
-        played.succeeded++;
+        timesMs.push(this.#clock.now() - startMs - (answer.pausedMs ?? 0));
         continue;
       }
-      played.failed++;
-      played.code ??= answer.code;
-      if (this.#clock.now() >= endMs || (played.succeeded === 0 && played.failed >= MAX_FIRST_FAILURES)) break;
+      codes.push(answer.code);
+      if (this.#clock.now() >= endMs || (timesMs.length === 0 && codes.length >= MAX_FIRST_FAILURES)) break;
     }
     this.#isActive = false;
-    return played;
+    return { timesMs, codes };
   }
 
   async #invoke(operation: PlannedOperation, { drivers }: RoundPlayers, timeoutMs: number, signal: AbortSignal): Promise<Answer> {

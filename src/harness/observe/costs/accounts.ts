@@ -14,7 +14,8 @@ export interface CostSample extends Pick<CostAccount, 'kind' | 'name' | 'through
   readonly work: Work;
   /** The successful operations of the period. Undefined for an idle period, whose figures are for one second. */
   readonly operations: number | undefined;
-  readonly totals?: Partial<Record<FaultFigure, number>>;
+  /** The figures that are no work of the members. */
+  readonly totals?: Partial<Record<FaultFigure | 'aloneMs', number>>;
 }
 
 export interface AccountOptions {
@@ -50,7 +51,7 @@ function makeAccount({ kind, name, through, fault }: CostSample, samples: readon
     ...(fault && { fault }),
     ...(operations.length > 0 && { operations: Math.round(medianOf(operations)) }),
     ...(missed.length > 0 && { missedOperations: Math.round(medianOf(missed)) }),
-    figures: { ...summarise(FAULT_FIGURES, totals), ...readWork(() => true) },
+    figures: { ...summarise([...FAULT_FIGURES, 'aloneMs'], totals), ...readWork(() => true) },
     ...(services.length > 1 && { services: Object.fromEntries(byService) }),
     ...(counters && { counters }),
   } satisfies CostAccount;

@@ -11,7 +11,7 @@ export type WorkFigure = (typeof WORK_FIGURES)[number];
 export const FAULT_FIGURES = ['unavailableMs', 'longestGapMs', 'elections', 'catchUpBytes', 'catchUpMs'] as const;
 export type FaultFigure = (typeof FAULT_FIGURES)[number];
 
-export const COST_FIGURES = [...FAULT_FIGURES, ...WORK_FIGURES] as const;
+export const COST_FIGURES = [...FAULT_FIGURES, ...WORK_FIGURES, 'aloneMs'] as const;
 export type CostFigure = (typeof COST_FIGURES)[number];
 
 export const COST_UNITS = ['count', 'bytes', 'ms'] as const;
@@ -30,6 +30,7 @@ export const COST_WORDS: Readonly<Record<CostFigure, { readonly name: string; re
   diskBytes: { name: 'bytes to disk', unit: 'bytes' },
   cpuMs: { name: 'CPU time', unit: 'ms' },
   memoryBytes: { name: 'memory that stays', unit: 'bytes' },
+  aloneMs: { name: 'time alone', unit: 'ms' },
 };
 
 const costValue = z.strictObject({
@@ -72,6 +73,9 @@ const costAccount = z.strictObject({
       elections: costValue.optional().describe('Times that a member became the leader'),
       catchUpBytes: costValue.optional().describe('Bytes that the returning members got beyond those of an undisturbed follower'),
       catchUpMs: costValue.optional().describe('Time from their return until they got as much as that follower again'),
+      aloneMs: costValue
+        .optional()
+        .describe('The median time of a single operation. A wait for a timer shows in no other figure'),
       ...work,
     })
     .describe('Sums over all members. The last six are for one operation, or for the idle second. An absent figure was not seen'),

@@ -22,6 +22,7 @@ const HEADS: Readonly<Record<CostFigure, string>> = {
   diskBytes: 'to disk',
   cpuMs: 'CPU time',
   memoryBytes: 'memory',
+  aloneMs: 'alone',
   unavailableMs: 'no service',
   longestGapMs: 'longest gap',
   elections: 'elections',
@@ -33,7 +34,7 @@ const HEADS: Readonly<Record<CostFigure, string>> = {
 const MAX_COUNTER_COLUMNS = 6;
 
 const LEGEND =
-  'Sums over all members, for one operation or for the idle second. Bytes, messages and connections are those between members. Memory is what stayed.';
+  'Sums over all members, for one operation or for the idle second. Bytes, messages and connections are those between members. Memory is what stayed, and alone is the time of a single operation.';
 
 export function costSection({ costs }: ScenarioResult): Section {
   if (costs === undefined || costs.accounts.length === 0) return section('costs', []);
@@ -49,7 +50,7 @@ export function costSection({ costs }: ScenarioResult): Section {
   });
   const faultRows = faults.map((account) => ({ name: nameAccount(account), figures: account.figures }));
   const parts = [
-    [...figureTable('costs', WORK_FIGURES, workRows), paragraph(LEGEND, { indent: 4, tone: 'faint' })],
+    [...figureTable('costs', [...WORK_FIGURES, 'aloneMs'], workRows), paragraph(LEGEND, { indent: 4, tone: 'faint' })],
     figureTable('until recovery from', FAULT_FIGURES, faultRows),
     counterTable(accounts),
     sentenceList(

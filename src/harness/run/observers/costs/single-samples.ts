@@ -1,6 +1,7 @@
 // Measures a cluster after its load: an idle moment, and then a batch of each kind of operation, in rounds.
 
 import { sleep } from '../../../../runtime/clock.ts';
+import { medianOf } from '../../../../runtime/median.ts';
 import type { OperationKind, PlayedBatch } from '../../../load/generators/single-operations.ts';
 import type { CostSample } from '../../../observe/costs/accounts.ts';
 import { findEntry } from '../../../observe/costs/cluster.ts';
@@ -57,12 +58,14 @@ export async function sampleSingleOperations(
       if (!hasTime(round)) break;
       const { work, result } = await meter.measure(() => playBatch(kind));
       const name = nameOperation(kind, kinds);
-      if (result.succeeded === 0 || result.failed > MAX_FAILED_SHARE * result.succeeded) {
-        failures.set(name, `single operations failed after the load${result.code === undefined ? '' : `, with ${result.code}`}`);
+      const { timesMs, codes } = result;
+      if (timesMs.length === 0 || codes.length > MAX_FAILED_SHARE * timesMs.length) {
+        failures.set(name, `single operations failed after the load${codes[0] === undefined ? '' : `, with ${codes[0]}`}`);
         continue;
       }
       const through = findEntry(work, ids, system.roles?.leader(replicas[0]?.service));
-      samples.push({ kind: 'operation', name, through, work: subtractIdle(work, idle), operations: result.succeeded });
+      const totals = { aloneMs: medianOf(timesMs) };
+      samples.push({ kind: 'operation', name, through, work: subtractIdle(work, idle), operations: timesMs.length, totals });
     }
   }
   const missing = kinds.map((kind) => nameOperation(kind, kinds)).filter((name) => !samples.some((each) => each.name === name));
