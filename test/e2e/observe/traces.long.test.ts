@@ -332,6 +332,7 @@ test(
     }
     expect(traces?.spansLost).toBeGreaterThan(0);
     expect(traces?.lostBecause).toMatch(/responded with HTTP 500; traces go to jaeger=/);
+    expect(printed).toMatch(/traces {2}incomplete, [\d,]+ spans lost: .*HTTP 500/);
     expect(result?.verdicts.explained).toBe('partial');
   },
   TIMEOUT_MS,

@@ -387,3 +387,24 @@ describe('URLs that always fail', () => {
     expect(screenAfter('401')).toMatch(/6 load generator connections[^]*100% +default limit on failures/);
   });
 });
+
+test.each([
+  [0, /traces {2}sent to otlp=http:\/\/collector\n +trace {3}http:\/\/jaeger\/(ab){16}\n +calls {3}http:\/\/jaeger\/cd\n/],
+  [40, /traces {2}incomplete, 40 spans lost: HTTP 400; traces go to otlp=http:\/\/collector\n +more /],
+])('with %i lost spans, the screen links to traces only if the collector has them all', (spansLost, expected) => {
+  const kept = { traceId: 'ab'.repeat(16), keptFor: ['slowest'], load: 'a', operation: 'read', phase: 'baseline', outcome: 'ok' };
+  const traces = {
+    kept: 1,
+    incomplete: 0,
+    spansReceived: 2,
+    spansDropped: 0,
+    spansLost,
+    criticalPaths: [],
+    withMostCalls: 'cd',
+    list: [{ ...kept, startMs: 0, responseMs: 1, serviceMs: 1 }],
+    sentTo: 'otlp=http://collector',
+    page: 'http://jaeger/{traceId}',
+    ...(spansLost > 0 && { lostBecause: 'HTTP 400; traces go to otlp=http://collector' }),
+  };
+  expect(screenOf(httpRun({ traces } as Partial<ScenarioResult>))).toMatch(expected);
+});

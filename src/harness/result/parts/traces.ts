@@ -91,3 +91,13 @@ export const scenarioTraces = z.strictObject({
   readFrom: z.string().optional().describe("The Jaeger from which the system's spans were read"),
 });
 export type ScenarioTraces = z.infer<typeof scenarioTraces>;
+
+/** Whether traces were exported, and no span was lost. After a loss, a link to the collector may lead to no trace. */
+export function hasExportedAll({ sentTo, spansLost }: Pick<ScenarioTraces, 'sentTo' | 'spansLost'>): boolean {
+  return sentTo !== undefined && spansLost === 0;
+}
+
+/** Returns the URL that opens a trace in a browser, unless the collector behind it may lack the trace. */
+export function tracePageOf(traces: Pick<ScenarioTraces, 'page' | 'sentTo' | 'spansLost'>): string | undefined {
+  return traces.sentTo === undefined || hasExportedAll(traces) ? traces.page : undefined;
+}

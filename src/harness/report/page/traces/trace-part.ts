@@ -2,6 +2,7 @@
 
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { formatCount, plural } from '../../../../runtime/numbers.ts';
+import { tracePageOf } from '../../../result/parts/traces.ts';
 import { mostOf, traceFacts } from '../../text/causes/path-table.ts';
 import { plainDeep } from '../../text/layout/text.ts';
 import type { CriticalPath, FaultWindow, KeptTrace, ScenarioResult } from '../../../result/schema.ts';
@@ -67,7 +68,7 @@ export interface ShownTraces {
 export function shownTraces(scenario: ScenarioResult, { spans, mostBytes }: TraceContext): ShownTraces {
   if (spans === undefined) return { groups: [], kept: [] };
   const { traces, faults, startedAt, phases } = scenario;
-  const linkOf = traceLink(traces?.page);
+  const linkOf = traceLink(traces && tracePageOf(traces));
   const classOf = partClasses(traces ?? { criticalPaths: [] });
   const list = traces?.list ?? [];
   const startedMs = Date.parse(startedAt);

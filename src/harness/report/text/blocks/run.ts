@@ -6,6 +6,7 @@ import type { Run, ScenarioResult } from '../../../result/schema.ts';
 import { fixedLines, RANK, type ScreenPart } from '../layout/fit-screen.ts';
 import { commandLine } from '../verdict/next-steps.ts';
 import { outcomeOf } from '../verdict/outcome.ts';
+import { tracePageOf } from '../../../result/parts/traces.ts';
 import { slowestLink, tracePlaces } from '../causes/path-table.ts';
 import { plainDeep, type Style } from '../layout/text.ts';
 import { afterBench, benchLegend } from './bench.ts';
@@ -80,7 +81,8 @@ export function reasonList(reasons: readonly string[]): List {
 /** Lists where to find the result, its page and its traces. The lines are not wrapped, so that they can be copied. */
 function places({ scenarios }: Run, path: string, page: string | undefined, style: Style): ScreenPart {
   const traced = scenarios.flatMap(({ traces }) => traces ?? []);
-  const link = slowestLink({ page: traced[0]?.page, list: traced.flatMap(({ list }) => list) });
+  const viewable = traced.filter((traces) => tracePageOf(traces) !== undefined);
+  const link = slowestLink({ page: viewable[0]?.page, list: viewable.flatMap(({ list }) => list) });
   const rows = [
     page === undefined ? ['result', path] : ['page', page],
     ...[...new Set(traced.flatMap(tracePlaces))].map((where) => ['traces', where]),
@@ -97,9 +99,9 @@ function places({ scenarios }: Run, path: string, page: string | undefined, styl
 
 /** Links to the trace with the most calls, because the slowest request may have overlapped others, and then shows none. */
 function callsLink({ traces }: ScenarioResult): string[] {
-  return traces?.page === undefined || traces.withMostCalls === undefined
-    ? []
-    : [traces.page.replace('{traceId}', traces.withMostCalls)];
+  if (traces?.withMostCalls === undefined) return [];
+  const page = tracePageOf(traces);
+  return page === undefined ? [] : [page.replace('{traceId}', traces.withMostCalls)];
 }
 
 /** Tells a reader of Markdown which run this was. */

@@ -1,5 +1,6 @@
 // Table of where requests spent their time, by phase and percentile.
 
+import { tracePageOf } from '../../../result/parts/traces.ts';
 import {
   type CriticalPath,
   type KeptTrace,
@@ -13,7 +14,7 @@ import { partsOf } from '../../../result/path-parts.ts';
 import { formatCount, formatLatency, formatPercent, plural } from '../../../../runtime/numbers.ts';
 import { pathNotes } from './path-notes.ts';
 import { type Cell, hang, shownLength, type Style, table, wrapFacts } from '../layout/text.ts';
-import { fit } from '../../../../runtime/plain-text.ts';
+import { fit, safeLine } from '../../../../runtime/plain-text.ts';
 import { labelLoad } from '../load-labels.ts';
 
 /** Phases and percentiles that the terminal shows. The page also shows the other phases and p99.9. */
@@ -113,7 +114,7 @@ function phaseBlock(columns: readonly Column[], parts: readonly PathPart[], styl
 }
 
 function destinationLines(traces: ScenarioTraces, style: Style, width: number): string[] {
-  const [places, link] = [tracePlaces(traces), slowestLink(traces)];
+  const [places, link] = [tracePlaces(traces), slowestLink({ ...traces, page: tracePageOf(traces) })];
   if (places.length === 0) return [];
   const [first = '', ...rest] = hang('  traces ', places, width);
   // Do not wrap the link, because it could then not be clicked.
@@ -121,8 +122,15 @@ function destinationLines(traces: ScenarioTraces, style: Style, width: number): 
 }
 
 /** Says where traces went or came from: 'sent to otlp=URL' and 'read from URL'. Empty if they are only in the result. */
-export function tracePlaces({ sentTo, readFrom }: ScenarioTraces): string[] {
-  return [...(sentTo === undefined ? [] : [`sent to ${sentTo}`]), ...(readFrom === undefined ? [] : [`read from ${readFrom}`])];
+export function tracePlaces(traces: ScenarioTraces): string[] {
+  const { readFrom } = traces;
+  return [...describeExport(traces), ...(readFrom === undefined ? [] : [`read from ${readFrom}`])];
+}
+
+function describeExport({ sentTo, spansLost, lostBecause = `traces go to ${sentTo}` }: ScenarioTraces): string[] {
+  if (sentTo === undefined) return [];
+  if (spansLost === 0) return [`sent to ${sentTo}`];
+  return [`incomplete, ${plural(spansLost, 'span')} lost: ${safeLine(lostBecause)}`];
 }
 
 /** Returns a link to the slowest trace, preferring complete traces after the warm-up. Undefined if no viewer is known. */
