@@ -344,6 +344,12 @@ export const SPANS = {
       'windtunnel.paused_ms': 'number',
     },
   },
+  'load.wait': {
+    kind: 'internal',
+    named: 'the part of the breakdown: wait: retry pause',
+    help: 'Time that no other span shows, with its cause. Only exported traces have it.',
+    attributes: { 'windtunnel.wait.cause': 'string', 'windtunnel.fault': 'string' },
+  },
   'http.request': {
     kind: 'client',
     named: 'method: GET',
@@ -355,6 +361,7 @@ export const SPANS = {
       ...ROUND_TRIP,
       ...ERROR,
       'url.full': 'string',
+      'windtunnel.operation': 'string',
       'http.request.resend_count': 'number',
       'windtunnel.server_timing': 'string',
     },
@@ -363,7 +370,7 @@ export const SPANS = {
     kind: 'client',
     named: 'service and method: shop.Cart/Add',
     help: 'One call of a gRPC load, with the wait for a connection.',
-    attributes: { ...RPC, ...SERVER, ...LOOP, ...ROUND_TRIP, ...ERROR },
+    attributes: { ...RPC, ...SERVER, ...LOOP, ...ROUND_TRIP, ...ERROR, 'windtunnel.operation': 'string' },
   },
   'client.execute': {
     kind: 'client',

@@ -72,7 +72,9 @@ Examples:
       if (known === undefined) throw new StackError(`there is no stack yet: ${UP} starts one`);
       if (action === 'status') return printStatus(known, await answering(known));
       await compose(known, 'down');
-      process.stdout.write('the stack is down; Prometheus keeps its data in a volume\n');
+      process.stdout.write(
+        'the stack is down; Prometheus keeps its data in a volume. The traces in Jaeger are gone, but the page of each run has its own\n',
+      );
       return EXIT.passed;
     }
     const chosen = {

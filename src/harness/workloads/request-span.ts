@@ -34,6 +34,8 @@ export function drawRequest(drawing: Drawing, parentSpanId: string, describe: Re
     name: request.name ?? line?.method ?? 'request',
     attributes: {
       ...(line && serverOf(line.url)),
+      // The root has this attribute too, so one search finds a request whether it is an operation or a part of a flow.
+      'windtunnel.operation': request.name,
       'windtunnel.event_loop.busy_ms': loopMs,
       'windtunnel.round_trip_ms': roundTripMs,
       ...attributes,

@@ -33,6 +33,6 @@ export async function startObservers(
     scenario.recordDetails === true ? observeDetails(links) : undefined,
     observeDisks(),
     // The kept traces include the calls that the links have read.
-    traces && cleanup.use(await RunTraces.start({ ...traces, clock, random, scenario, onSignal })),
+    traces && cleanup.use(await RunTraces.start({ ...traces, clock, random, scenario, onSignal, runId: options.runId })),
   ].filter((observer) => observer !== undefined);
 }

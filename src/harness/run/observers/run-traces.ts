@@ -34,6 +34,7 @@ import { RoundTrips } from '../../observe/traces/round-trips.ts';
 import type { EndedOperation } from '../../observe/traces/selection.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
 import { SpanSources, generatorSource, otlpSource } from '../../observe/traces/span-sources.ts';
+import { sendWaitSpans, waitSpans } from '../../observe/traces/wait-spans.ts';
 import type { LaunchedRun, MeasuredRun, StoppedRun } from '../run-state.ts';
 import type { LoadWatch, Observation, ObservedEvidence, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
@@ -44,6 +45,7 @@ export interface RunTracesOptions extends TraceOptions, Pick<CollectionOptions, 
   readonly clock: Clock;
   readonly random: Random;
   readonly scenario: ValidScenario;
+  readonly runId?: string | undefined;
 }
 
 const FINISH_TIMEOUT_MS = 10_000;
@@ -130,7 +132,8 @@ export class RunTraces implements Observer {
    * Starts to receive spans.
    * @throws ConfigurationError if a port of `receive` is in use, or if the Jaeger at `readFrom` does not respond
    */
-  static async start(options: RunTracesOptions): Promise<RunTraces> {
+  static async start(given: RunTracesOptions): Promise<RunTraces> {
+    const options = withRunInResource(given);
     const { random, clock, destination, resource, receive = [], readFrom, onSignal } = options;
     const jaeger = readFrom === undefined ? undefined : new JaegerReader(readFrom);
     await jaeger?.check();
@@ -233,7 +236,12 @@ export class RunTraces implements Observer {
     const resource = (this.#resources[trace.generator] ??= resourceOf(
       generatorResource(this.#options.resource, trace.generator),
     ));
-    this.#export.addOutgoing(this.#spansOf(offered).map((span) => outgoingSpan(spanWithoutSecrets(span), resource)));
+    const spans = this.#spansOf(offered);
+    const root = known(spans[0], 'the root');
+    // The times of an operation are shifted by its think time, and `sentMs` includes the wait for a connection.
+    const lateMs = event.sentMs - event.scheduledMs - (event.exchange?.waitMs ?? 0);
+    const waits = sendWaitSpans(root, root.startMs, root.startMs + lateMs);
+    this.#export.addOutgoing([...spans, ...waits].map((span) => outgoingSpan(spanWithoutSecrets(span), resource)));
   }
 
   /** Chooses the traces to keep, and waits for their spans. Processes that hold spans must still run. */
@@ -335,7 +343,7 @@ export class RunTraces implements Observer {
     this.#export?.addOutgoing(outgoingSpans(withoutSecrets(spans.filter(({ traceId }) => this.#isSampled(traceId)))));
   }
 
-  /** Exports a kept trace's spans, except those that the destination already has. */
+  /** Exports a kept trace's spans, except those that the destination already has, and spans for its waits. */
   #exportKept(spans: readonly ReceivedSpan[]): void {
     const jaeger = this.#jaeger;
     this.#hasForeignSpans ||= spans.some((span) => isForeign(span) && span.scope !== LINK_SCOPE);
@@ -343,9 +351,8 @@ export class RunTraces implements Observer {
     const isSent = this.#isSampled(spans[0]?.traceId ?? '');
     const hasRead =
       jaeger !== undefined && hostOf(this.#options.destination) === sameForLoopback(new URL(jaeger.origin).hostname);
-    this.#export?.addOutgoing(
-      outgoingSpans(spans.filter((span) => (jaeger?.has(span) === true ? !hasRead : !isSent || span.scope === LINK_SCOPE))),
-    );
+    const unsent = spans.filter((span) => (jaeger?.has(span) === true ? !hasRead : !isSent || span.scope === LINK_SCOPE));
+    this.#export?.addOutgoing(outgoingSpans([...unsent, ...waitSpans(spans, isSent)]));
   }
 
   #countLinkCalls(spans: readonly ReceivedSpan[]): void {
@@ -370,6 +377,13 @@ export class RunTraces implements Observer {
       requestSpan: workloadKind(known(scenario.loads[event.load], 'a load').workload.kind).requestSpan,
     });
   }
+}
+
+/** Jaeger matches all tags of a search on one span, and counts the tags of its process. So every span of the load can be found by its run. */
+function withRunInResource(options: RunTracesOptions): RunTracesOptions {
+  const { runId, resource, scenario } = options;
+  if (runId === undefined) return options;
+  return { ...options, resource: { ...resource, 'windtunnel.run': runId, 'windtunnel.scenario': scenario.name } };
 }
 
 function hostOf(destination: TraceDestination | undefined): string | undefined {
