@@ -157,7 +157,7 @@ services:
       GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: 'false'
       # Where browsers find it: the provisioned data source links to its page.
       JAEGER_PAGE: http://127.0.0.1:${WINDTUNNEL_JAEGER_PORT:-16686}
-      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/home.json
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/runs.json
     cap_drop: [ALL]
     ports: ['127.0.0.1:${WINDTUNNEL_GRAFANA_PORT:-3000}:3000']
     volumes:

@@ -1,6 +1,7 @@
 // Dashboard of the clients: retries, breakers and pools.
 
-import { board, current, EVERYBODY, graph, HARNESS, quantile, rate, states } from './dashboard.ts';
+import { board } from './board.ts';
+import { current, EVERYBODY, graph, HARNESS, quantile, rate, states } from './dashboard.ts';
 
 const POOL = ['instance', 'pool'];
 const pool = '{{instance}} {{pool}}';
@@ -12,6 +13,7 @@ export const clients = board({
   uid: 'windtunnel-clients',
   title: 'Pool, breaker and retry',
   description: 'The smart client in the generators of load, and the pools of clients and nodes.',
+  whyEmpty: 'No client of the reference cluster had this event in the time range. Other systems have no such metric.',
   rows: [
     {
       title: 'Circuit breakers',

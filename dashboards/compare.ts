@@ -1,13 +1,14 @@
 // Two runs of a scenario. The base is moved in time, so that both begin where the head does.
 
-import { QueryVariableBuilder, VariableHide, VariableRefresh, VariableSort } from '@grafana/grafana-foundation-sdk/dashboard';
-import { board, DATASOURCE, graph, NEUTRAL, type PanelOptions, stat } from './dashboard.ts';
-import { REQUEST_TIME, REQUESTS, runFigures, type RunFigures } from './run-figures.ts';
+import { BigValueTextMode } from '@grafana/grafana-foundation-sdk/common';
+import { type QueryVariableBuilder, VariableHide } from '@grafana/grafana-foundation-sdk/dashboard';
+import { board, queryVariable } from './board.ts';
+import { graph, type PanelOptions, stat } from './dashboard.ts';
+import { type LastValue, REQUEST_TIME, REQUESTS, runFigures, type RunFigures } from './run-figures.ts';
+import { KEPT, START, verdictsOf } from './run-queries.ts';
+import { verdictTile } from './verdict-row.ts';
 
 const RESPONSE = `${REQUEST_TIME}_bucket`;
-const START = 'distributed_load_start_time_seconds';
-/** How far back runs are found, from the end of the dashboard's time range. */
-const KEPT = '[30d]';
 
 type Side = 'base' | 'head';
 const SIDES: readonly Side[] = ['base', 'head'];
@@ -23,55 +24,65 @@ const final = (metric: string, side: Side, own = ''): string => `last_over_time(
 
 type Words = Omit<PanelOptions, 'queries'>;
 
-const figures = (side: Side): RunFigures => runFigures((metric, own) => final(metric, side, own), 'total');
+const lastOf =
+  (side: Side): LastValue =>
+  (metric, own) =>
+    final(metric, side, own);
+const figures = (side: Side): RunFigures => runFigures(lastOf(side), lastOf(side), 'total');
 const totals = (words: Words, expr: (figures: RunFigures) => string) =>
-  stat(
-    { ...words, width: 6, queries: SIDES.map((side) => ({ expr: expr(figures(side)), legend: side, instant: true })) },
-    NEUTRAL,
-  );
+  stat({
+    ...words,
+    width: 6,
+    queries: SIDES.map((side) => ({ expr: expr(figures(side)), legend: side, instant: true })),
+  }).textMode(BigValueTextMode.ValueAndName);
+const verdict = (side: Side, whyEmpty: string) =>
+  verdictTile({
+    title: `Verdict of the ${side}`,
+    whyEmpty,
+    width: 12,
+    queries: [{ expr: verdictsOf(lastOf(side)), legend: '{{run}}: {{verdict}}', instant: true }],
+  }).height(3);
 const courses = (words: Words, expr: (side: Side) => string, legend = '') =>
   graph({ ...words, width: 12, queries: SIDES.map((side) => ({ expr: expr(side), legend: `${side} ${legend}`.trim() })) });
 
-function variable(name: string, description: string, expr: string, regex: string): QueryVariableBuilder {
-  const query = `query_result(${expr})`;
-  return new QueryVariableBuilder(name)
-    .label(name.replace(/^./, (letter) => letter.toUpperCase()))
-    .description(description)
-    .datasource(DATASOURCE)
-    .query({ query, refId: name })
-    .definition(query)
-    .regex(regex)
-    .refresh(VariableRefresh.OnTimeRangeChanged)
-    .sort(VariableSort.AlphabeticalDesc);
-}
+const startOf = (matchers: string): string => `last_over_time(${START}{job="windtunnel-harness",${matchers}}${KEPT})`;
 
 /** The ids of runs begin with their time, so the newest comes first. */
-const labelVariable = (name: string, description: string, label: string, own: string) =>
-  variable(
-    name,
-    description,
-    `max by (${label}) (last_over_time(${START}{job="windtunnel-harness",${own}}${KEPT}))`,
-    `/${label}="([^"]+)"/`,
-  );
+function labelVariable(name: string, description: string, label: string, expr: string): QueryVariableBuilder {
+  return queryVariable(name, description, `query_result(max by (${label}) (${expr}))`).regex(`/${label}="([^"]+)"/`);
+}
 
 export const compare = board({
   uid: 'windtunnel-compare',
   title: 'Two runs',
   description: 'Two runs of a scenario, laid over each other. Choose a time range that shows the head.',
   of: [
-    labelVariable('head', 'The run whose time is shown.', 'run', 'run!=""'),
-    labelVariable('scenario', 'A scenario of the head.', 'scenario', 'run="$head"'),
-    labelVariable('base', 'An earlier run of that scenario.', 'run', 'scenario=~"$scenario",run!="$head"'),
-    variable(
+    labelVariable('head', 'The run whose time is shown.', 'run', startOf('run!=""')),
+    labelVariable('scenario', 'A scenario of the head.', 'scenario', startOf('run="$head"')),
+    labelVariable(
+      'base',
+      'An earlier run of that scenario.',
+      'run',
+      `${startOf('scenario=~"$scenario",run!=""')} < scalar(max(${final(START, 'head')}))`,
+    ),
+    queryVariable(
       'shift',
       'Milliseconds from the start of the base to that of the head. Without a base it is 1, so that the queries still parse.',
-      `round(1000 * (max(${final(START, 'head')}) - max(${final(START, 'base')}))) or vector(1)`,
-      String.raw`/\} (-?\d+) /`,
-    ).hide(VariableHide.HideVariable),
+      `query_result(round(1000 * (max(${final(START, 'head')}) - max(${final(START, 'base')}))) or vector(1))`,
+    )
+      .regex(String.raw`/\} (-?\d+) /`)
+      .hide(VariableHide.HideVariable),
   ],
+  whyEmpty: 'Neither run has this figure, or the time range misses the head. Open the comparison from Runs.',
   rows: [
     {
+      title: 'Verdicts',
+      firstId: 100,
+      panels: [verdict('base', 'The scenario has no earlier run.'), verdict('head', 'No run was pushed in the last 30 days.')],
+    },
+    {
       title: 'In all',
+      firstId: 1,
       panels: [
         totals(
           { title: 'Succeeded', description: 'Requests that succeeded.', unit: 'none' },
@@ -91,7 +102,7 @@ export const compare = board({
         ...[50, 99].map((p) =>
           courses(
             { title: `p${p} over time`, description: `Response time of successes at the ${p}th percentile.`, unit: 's' },
-            (side) => `histogram_quantile(${p / 100}, sum by (le) (${growth(RESPONSE, side)}))`,
+            (side) => `histogram_quantile(${p / 100}, sum by (le) (${growth(RESPONSE, side)})) >= 0`,
           ),
         ),
         courses(
@@ -106,6 +117,7 @@ export const compare = board({
     },
     {
       title: 'Members',
+      whyEmpty: 'Neither run has measured a member in this time range.',
       panels: [
         courses(
           { title: 'CPU', description: 'Cores that each member uses.', unit: 'short' },

@@ -2,9 +2,10 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Dashboard } from '@grafana/grafana-foundation-sdk/dashboard';
+import { type Dashboard, DashboardLinkType } from '@grafana/grafana-foundation-sdk/dashboard';
 import { describe, expect, test } from 'vitest';
 import { HARNESS_JOB, NODE_JOB } from '../src/harness/observe/metrics/run-metrics.ts';
+import { sum } from '../src/runtime/sum.ts';
 import { METRICS } from '../src/telemetry/catalogue.ts';
 import { DistributedMetrics } from '../src/telemetry/metrics.ts';
 import type { MetricDefinition } from '../src/telemetry/signal.ts';
@@ -12,13 +13,13 @@ import { DASHBOARDS } from './all.ts';
 import { panelsOf } from './dashboard.ts';
 import { fillIn } from './grafana-api.ts';
 import { catalogueName, selectedMetrics } from './testing/promql.ts';
-import { annotationQueries, panelQueries, variableQueries } from './testing/queries.ts';
+import { annotationQueries, panelQueries } from './testing/queries.ts';
 
 const JSON_FOLDER = join(import.meta.dirname, 'grafana', 'dashboards');
 const RULES_FOLDER = join(import.meta.dirname, 'prometheus', 'rules');
 
 const dashboards = Object.values(DASHBOARDS);
-const FOR_ANY_SYSTEM = ['home.json', 'compare.json'].map((name) => DASHBOARDS[name]);
+const FOR_ANY_SYSTEM = ['runs.json', 'home.json', 'compare.json', 'cluster.json'].map((name) => DASHBOARDS[name]);
 const definitions: Readonly<Record<string, MetricDefinition>> = METRICS;
 const isHistogram = (name: string) => definitions[name]?.type === 'histogram';
 const allQueries = dashboards.flatMap((dashboard) => [...panelQueries(dashboard), ...annotationQueries(dashboard)]);
@@ -54,7 +55,7 @@ describe('the JSON', () => {
 describe.each(dashboards.map((dashboard) => [dashboard.title ?? '', dashboard] as const))('%s', (_, dashboard) => {
   test('says of every panel what it shows, and in which unit', () => {
     const panels = panelsOf(dashboard);
-    expect(panels.length).toBeGreaterThan(5);
+    expect(panels.length).toBeGreaterThan(3);
     expect(new Set(panels.map(({ title }) => title)).size).toBe(panels.length);
     for (const { title = '', description = '', fieldConfig, targets = [] } of panels) {
       expect(title).toMatch(/^[\p{L}]/u);
@@ -66,61 +67,95 @@ describe.each(dashboards.map((dashboard) => [dashboard.title ?? '', dashboard] a
   });
 
   const isOfTwoRuns = dashboard === DASHBOARDS['compare.json'];
+  const isList = dashboard === DASHBOARDS['runs.json'];
   const isOfAnySystem = FOR_ANY_SYSTEM.includes(dashboard);
 
   test('takes its Prometheus, its nodes and its runs from variables, everywhere', () => {
-    const runs = isOfTwoRuns ? /scenario=~"\$scenario",run="\$(base|head)"/ : /scenario=~"\$scenario",run=~"\$run"/;
+    const ofOneRun = isList ? /scenario=~"\$scenario",run!=""/ : /scenario=~"\$scenario",run=~"\$run"/;
+    const runs = isOfTwoRuns ? /scenario=~"\$scenario",run="\$(base|head)"/ : ofOneRun;
     for (const panel of panelsOf(dashboard)) expect(panel.datasource?.uid).toBe('${datasource}');
     for (const { datasource } of dashboard.annotations?.list ?? []) expect(datasource?.uid).toBe('${datasource}');
     for (const { place, expr } of [...panelQueries(dashboard), ...annotationQueries(dashboard)]) {
       const selectors = [...expr.matchAll(/(?<!\$)\{([^}]*)\}/g)].map(([, inside = '']) => inside);
       expect([place, selectors.length]).not.toEqual([place, 0]);
       for (const selector of selectors) {
-        expect([place, selector]).toEqual([place, expect.stringMatching(/job=~?"windtunnel-/)]);
+        expect([place, selector]).toEqual([place, expect.stringMatching(/job(=~?|!=)"windtunnel-/)]);
         expect([place, selector]).toEqual([place, expect.stringMatching(runs)]);
-        if (isOfAnySystem) expect(selector).toContain(`job="${HARNESS_JOB}"`);
+        // The members' own metrics are those of all other jobs, and only of runs.
+        if (isOfAnySystem) expect(selector).toMatch(new RegExp(`job="${HARNESS_JOB}"|job!="${HARNESS_JOB}".*,run!=""`));
         // Elections concern all nodes, whichever are selected.
         const isOfCluster = place.includes(' / Leaders ') || place.includes(' annotation ');
         if (selector.includes(`job="${NODE_JOB}"`) && !isOfCluster) expect(selector).toContain('instance=~"$instance"');
       }
-      // A fixed range may be shorter than the scrape interval. Annotations have a fixed step.
-      if (!place.includes('annotation')) expect(expr.replaceAll(/\[(\$__rate_interval|\$__range|30d)\]/g, '')).not.toContain('[');
+      // A fixed window would miss samples between the steps of a chart. Only the peak has one, within its own fixed steps.
+      const windows = /\[(\$__rate_interval|\$__interval|\$__range|60d)\]|\[4s\]\)+\[\$__range:1s\]/g;
+      expect([place, expr.replaceAll(windows, '')]).toEqual([place, expect.not.stringContaining('[')]);
     }
-    // stack.long.test.ts resolves the variables of two runs.
-    if (!isOfTwoRuns)
-      for (const { place, metric, label } of variableQueries(dashboard)) expect([place, metric, label]).not.toContain('');
+  });
+
+  test("has a point for each second, whatever the data source's scrape interval is", () => {
+    for (const { title, interval, targets = [] } of panelsOf(dashboard)) {
+      const intervals = [interval, ...(targets as { interval?: string }[]).map((target) => target.interval)];
+      expect([title, new Set(intervals)]).toEqual([title, new Set(['1s'])]);
+    }
+  });
+
+  test('says of every panel without data why it has none', () => {
+    for (const { title, fieldConfig } of panelsOf(dashboard))
+      expect([title, fieldConfig?.defaults.noValue]).toEqual([title, expect.stringMatching(/^[A-Z].{15,}[.]$/)]);
+  });
+
+  test('has tables whose columns all fit a screen of 1,440 pixels', () => {
+    for (const { type, title, gridPos, fieldConfig } of panelsOf(dashboard)) {
+      if (type !== 'table') continue;
+      const { minWidth = 150 } = (fieldConfig?.defaults.custom ?? {}) as { minWidth?: number };
+      const columns = (fieldConfig?.overrides ?? []).map(
+        ({ properties }) => new Map(properties.map(({ id, value }) => [id, value])),
+      );
+      const shown = columns.filter((column) => !column.has('custom.hidden'));
+      const width = sum(shown, (column) => Number(column.get('custom.width') ?? minWidth));
+      expect(shown.length, title).toBeGreaterThan(1);
+      expect(width, title).toBeLessThan((1_380 * Number(gridPos?.w)) / 24);
+    }
+  });
+
+  test('gives each panel an id of its own', () => {
+    const ids = (dashboard.panels ?? []).map(({ id }) => id);
+    expect(new Set(ids).size).toBe(ids.length);
   });
 
   test('shades the faults of one run, and marks the elections of the reference cluster', () => {
-    expect(annotationQueries(dashboard).map(({ expr }) => selectedMetrics(expr))).toEqual([
-      ...(isOfTwoRuns ? [] : [['distributed_fault_active', 'up']]),
-      ...(isOfAnySystem || isOfTwoRuns ? [] : [['distributed_raft_term']]),
-    ]);
+    const names = (dashboard.annotations?.list ?? []).map(({ name }) => name);
+    if (isList) expect(names).toEqual(['Commits']);
+    else expect(names).toEqual([...(isOfTwoRuns ? [] : ['Faults']), ...(isOfAnySystem ? [] : ['Elections'])]);
   });
 
-  test('shows links to the others, and not only in a menu', () => {
-    const [link, ...others] = dashboard.links ?? [];
-    expect(others).toEqual([]);
-    expect(link).toMatchObject({ type: 'dashboards', tags: dashboard.tags, keepTime: true, includeVars: true });
-    for (const shown of [link, ...(dashboard.annotations?.list ?? [])]) expect(shown).not.toHaveProperty('placement');
+  test('shows links to all others, and not only in a menu', () => {
+    const { links = [] } = dashboard;
+    const isLinked = ({ uid, tags = [] }: Dashboard): boolean =>
+      links.some((link) => link.url?.startsWith(`/d/${uid}?`) === true || link.tags.some((tag) => tags.includes(tag)));
+    expect(dashboards.filter((other) => other !== dashboard && !isLinked(other))).toEqual([]);
+    // The 30 days of the list are no range for a run's charts.
+    for (const link of links.filter(({ type }) => type === DashboardLinkType.Dashboards))
+      expect(link).toMatchObject({ keepTime: !isList, includeVars: true });
+    for (const shown of [...links, ...(dashboard.annotations?.list ?? [])]) expect(shown).not.toHaveProperty('placement');
   });
 
-  test('says with colours which numbers are good', () => {
-    for (const { type, title, fieldConfig } of panelsOf(dashboard)) {
+  test('colours only verdicts and the state of a cluster, and judges no figure by a limit of its own', () => {
+    for (const { type, title = '', fieldConfig } of panelsOf(dashboard)) {
       if (type !== 'stat') continue;
-      const { steps = [] } = fieldConfig?.defaults.thresholds ?? {};
-      expect([title, steps[0]]).toEqual([title, { value: null, color: expect.stringMatching(/^(green|red|text)$/) }]);
-      const bounds = steps.slice(1).map(({ value }) => Number(value));
-      expect([title, bounds]).toEqual([title, bounds.toSorted((a, b) => a - b)]);
+      const colours = (fieldConfig?.defaults.thresholds?.steps ?? []).map(({ value, color }) => `${value} ${color}`);
+      if (['Leaders', 'Nodes down'].includes(title)) continue;
+      expect([title, colours]).toEqual([title, title.startsWith('Verdict') ? ['null text', '0 green', '1 red'] : ['null text']]);
     }
   });
 
   test('shows gauges and totals of no target that is gone', () => {
     for (const { place, expr } of panelQueries(dashboard)) {
       // Selectors with a range need no such condition.
-      for (const [selector, name] of expr.matchAll(/(\w+)\{[^}]*\}(?![[])/g)) {
+      for (const { 0: selector, 1: name, index } of expr.matchAll(/(\w+)\{[^}]*\}(?![[])/g)) {
         if (name === 'up') continue;
-        const rest = expr.slice(expr.indexOf(selector) + selector.length);
+        const rest = expr.slice(index + selector.length);
         expect([place, name, rest]).toEqual([
           place,
           name,
@@ -131,14 +166,24 @@ describe.each(dashboards.map((dashboard) => [dashboard.title ?? '', dashboard] a
   });
 });
 
-test('what is red on the first dashboard is what an alert fires at', () => {
-  const redFrom = (panel: string) => {
-    const found = panelsOf(DASHBOARDS['overview.json'] as Dashboard).find(({ title }) => title === panel);
-    return found?.fieldConfig?.defaults.thresholds?.steps.find(({ color }) => color === 'red')?.value;
-  };
-  const boundOf = (alert: string) => Number(new RegExp(`alert: ${alert}\\n +expr: .* > (\\S+)\\n`).exec(rules.join('\n'))?.[1]);
-  expect(redFrom('Errors')).toBe(boundOf('WindtunnelErrors'));
-  expect(redFrom('p99')).toBe(boundOf('WindtunnelSlowRequests'));
+test('Grafana opens on the runs of 30 days', () => {
+  const compose = readFileSync(join(import.meta.dirname, '..', 'docker-compose.yml'), 'utf8');
+  const [, name = ''] = /HOME_DASHBOARD_PATH: .*\/(\S+)/.exec(compose) ?? [];
+  expect(DASHBOARDS[name]).toMatchObject({ uid: 'windtunnel-runs', time: { from: 'now-30d', to: 'now' } });
+  expect(compose).toContain('retention.time=30d');
+});
+
+test.each([
+  ['windtunnel-home', 2, 'Rate'],
+  ['windtunnel-home', 6, 'Requests'],
+  ['windtunnel-home', 31, 'Disk'],
+  ['windtunnel-compare', 2, 'Succeeded'],
+  ['windtunnel-compare', 13, 'Memory'],
+  ['windtunnel-harness', 2, 'Succeeded'],
+  ['windtunnel-overview', 2, 'Peak rate'],
+])('a released link to %s still shows panel %i, %s', (uid, id, title) => {
+  const { panels = [] } = dashboards.find((each) => each.uid === uid) ?? {};
+  expect(panels.find((panel) => panel.id === id)?.title).toBe(title);
 });
 
 describe('metrics', () => {
@@ -150,11 +195,11 @@ describe('metrics', () => {
         .map((series) => `${place}: ${series}`),
     );
     expect(unknown).toEqual([]);
-    expect(allQueries.every(({ expr }) => selectedMetrics(expr).length > 0)).toBe(true);
+    expect(allQueries.filter(({ expr }) => selectedMetrics(expr).length === 0 && !expr.includes('__name__=~"$'))).toEqual([]);
   });
 
   test('every label that is matched or grouped by is one of its metric, or of the target', () => {
-    const ofTargets = ['job', 'instance', 'scenario', 'run', 'generator', 'le'];
+    const ofTargets = ['job', 'instance', 'scenario', 'run', 'generator', 'le', '__name__'];
     const wrong: string[] = [];
     for (const { place, expr } of allQueries) {
       const names = selectedMetrics(expr).map((series) => catalogueName(series, isHistogram));

@@ -9,6 +9,7 @@ const legend = '{{from}} → {{to}}';
 
 export const dependencyRow = {
   title: 'Dependencies (from the survey before the load, in a run with two passes)',
+  whyEmpty: 'No link read a call between services in this time range. Links read calls only in a system that the run starts.',
   panels: [
     graph({
       title: 'Calls',

@@ -11,6 +11,7 @@ const share = (metric: string): string =>
 
 export const flowRow = {
   title: 'User flows',
+  whyEmpty: 'No flow or k6 script recorded this in the time range.',
   panels: [
     graph({
       title: 'Requests of flows',

@@ -1,16 +1,13 @@
 // Dashboard of the harness: its load, the answers, and whether its measurements are reliable.
 
+import { board, NO_LINKS } from './board.ts';
 import {
-  board,
   current,
   EVERYBODY,
   faultStates,
   graph,
   HARNESS,
   heatmap,
-  lastInRange,
-  latestRun,
-  NEUTRAL,
   percentiles,
   phaseStates,
   quantile,
@@ -20,6 +17,7 @@ import {
 } from './dashboard.ts';
 import { flowRow } from './flow-row.ts';
 import { runFigures } from './run-figures.ts';
+import { lastInRange, lastKept, lastOfRun, ofShownRuns } from './run-queries.ts';
 
 const RESPONSE = 'distributed_load_response_time_seconds';
 const SERVICE = 'distributed_load_service_time_seconds';
@@ -27,70 +25,54 @@ const OPERATIONS = 'distributed_load_operations_total';
 const DIRECTION = ['from', 'to'];
 const direction = '{{from}} to {{to}}';
 
-const total = (metric: string, own = ''): string => `sum by (scenario, run) (${lastInRange(metric, own)})`;
-const ofRun = (expr: string): Query => ({ expr: latestRun(expr), legend: '{{scenario}}', instant: true });
+const total = (metric: string, own = ''): string => `sum by (scenario, run) (${lastOfRun(metric, own)})`;
+const ofRun = (expr: string): Query => ({ expr: ofShownRuns(expr), legend: '{{scenario}}', instant: true });
 
 export const harness = board({
   uid: 'windtunnel-harness',
   title: 'Harness',
   description: 'Offered and achieved load, response and service times, links, and the health of the instrument.',
+  of: 'harness',
   rows: [
     {
       title: 'The latest run of each scenario',
       panels: [
-        stat(
-          {
-            title: 'Succeeded',
-            description: 'Operations of the scenario that ended ok.',
-            unit: 'none',
-            width: 5,
-            queries: [ofRun(total(OPERATIONS, ',outcome="ok"'))],
-          },
-          NEUTRAL,
-        ),
-        stat(
-          {
-            title: 'Failed',
-            description: 'Operations of the scenario that failed, those that fail by design left out.',
-            unit: 'none',
-            width: 5,
-            queries: [ofRun(total(OPERATIONS, ',outcome!="ok"'))],
-          },
-          ['green', [1, 'red']],
-        ),
-        stat(
-          {
-            title: 'Dropped',
-            description: 'Operations that were due and found no virtual user free.',
-            unit: 'none',
-            width: 5,
-            queries: [ofRun(total('distributed_load_dropped_total'))],
-          },
-          ['green', [1, 'red']],
-        ),
-        stat(
-          {
-            title: 'p99',
-            description: 'Response time of successful requests at the 99th percentile.',
-            unit: 's',
-            width: 5,
-            queries: [ofRun(runFigures(lastInRange, 'total').p99)],
-          },
-          ['green', [0.25, 'orange'], [1, 'red']],
-        ),
-        stat(
-          {
-            title: 'Late by',
-            description: 'How late operations began, at the 99th percentile. Beyond a fortieth of the deadline a run is invalid.',
-            unit: 's',
-            queries: [
-              ofRun(
-                `histogram_quantile(0.99, sum by (le, scenario, run) (${lastInRange('distributed_load_lag_seconds_bucket')}))`,
-              ),
-            ],
-          },
-          ['green', [0.025, 'orange'], [0.125, 'red']],
-        ),
+        stat({
+          title: 'Succeeded',
+          description: 'Operations of the scenario that ended ok.',
+          unit: 'none',
+          width: 5,
+          queries: [ofRun(total(OPERATIONS, ',outcome="ok"'))],
+        }),
+        stat({
+          title: 'Failed',
+          description: 'Operations of the scenario that failed, those that fail by design left out.',
+          unit: 'none',
+          width: 5,
+          queries: [ofRun(total(OPERATIONS, ',outcome!="ok"'))],
+        }),
+        stat({
+          title: 'Dropped',
+          description: 'Operations that were due and found no virtual user free.',
+          unit: 'none',
+          width: 5,
+          queries: [ofRun(total('distributed_load_dropped_total'))],
+        }),
+        stat({
+          title: 'p99',
+          description: 'Response time of successful requests at the 99th percentile.',
+          unit: 's',
+          width: 5,
+          queries: [ofRun(runFigures(lastKept, lastInRange, 'total').p99)],
+        }),
+        stat({
+          title: 'Late by',
+          description: 'How late operations began, at the 99th percentile. Beyond a fortieth of the deadline a run is invalid.',
+          unit: 's',
+          queries: [
+            ofRun(`histogram_quantile(0.99, sum by (le, scenario, run) (${lastOfRun('distributed_load_lag_seconds_bucket')}))`),
+          ],
+        }),
       ],
     },
     {
@@ -181,6 +163,7 @@ export const harness = board({
           title: 'Spans lost',
           description:
             'Spans a second that a node or a generator could not send. None is good: a run that relies on them is invalid.',
+          whyEmpty: 'No generator or node exported spans in this time range.',
           unit: 'ops',
           queries: [
             {
@@ -216,6 +199,7 @@ export const harness = board({
     },
     {
       title: 'Links',
+      whyEmpty: NO_LINKS,
       panels: [
         graph({
           title: 'Traffic',

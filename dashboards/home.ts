@@ -1,19 +1,14 @@
-// The home dashboard. It asks only for the harness's metrics, so it has data for any system.
+// The dashboard of one run. It asks only for the harness's metrics, so it has data for any system.
 
+import { board } from './board.ts';
 import {
-  board,
   current,
-  ERROR_SHARE,
   faultStates,
   graph,
   HARNESS,
   heatmap,
-  lastInRange,
-  LATENCY,
-  latestRun,
   lines,
   MEMBERS,
-  NEUTRAL,
   type PanelOptions,
   phaseStates,
   quantile,
@@ -21,8 +16,11 @@ import {
   stat,
 } from './dashboard.ts';
 import { dependencyRow } from './dependency-row.ts';
+import { networkRow } from './network-row.ts';
 import { errorTable, requestTable } from './request-tables.ts';
 import { REQUEST_TIME as RESPONSE, REQUESTS, runFigures } from './run-figures.ts';
+import { lastInRange, lastKept, ofShownRuns } from './run-queries.ts';
+import { verdictRow } from './verdict-row.ts';
 
 const OPERATIONS = 'distributed_load_operations_total';
 const SUCCEEDED = `${HARNESS},outcome="ok"`;
@@ -37,29 +35,29 @@ const growthOfMembers = (metric: string, ...words: string[]) => ({
   legend: ['{{member}}', ...words].join(' '),
 });
 
-const TOTAL = runFigures(lastInRange, 'total');
+const TOTAL = runFigures(lastKept, lastInRange, 'total');
 
 function tile(title: string, meaning: string, unit: string, expr: string): PanelOptions {
   const description = `${meaning} Until the run has pushed its result, the figure is an estimate.`;
-  return { title, description, unit, width: 6, queries: [{ expr: latestRun(expr), legend: '{{scenario}}', instant: true }] };
+  return { title, description, unit, width: 6, queries: [{ expr: ofShownRuns(expr), legend: '{{scenario}}', instant: true }] };
 }
 
 export const home = board({
   uid: 'windtunnel-home',
-  title: 'Home',
-  description: "Load, errors, latency, faults and each member's resources, whatever is under test.",
+  title: 'Run',
+  description: "The verdict of a run, and its load, errors, latency, faults and each member's resources, whatever is under test.",
   of: 'any system',
   rows: [
+    verdictRow,
     {
-      title: 'The latest run of each scenario',
+      title: 'Figures',
+      firstId: 1,
+      whyEmpty: 'No request ended, or none succeeded.',
       panels: [
-        stat(tile('Rate', 'Requests that ended a second.', 'reqps', TOTAL.rate), NEUTRAL),
-        stat(
-          tile('Errors', 'Share of the requests that failed, or whose outcome is not known.', 'percentunit', TOTAL.errors),
-          ERROR_SHARE,
-        ),
-        stat(tile('p50', 'Median response time of successes.', 's', TOTAL.p50), LATENCY),
-        stat(tile('p99', 'Response time of successes at the 99th percentile.', 's', TOTAL.p99), LATENCY),
+        stat(tile('Rate', 'Requests that ended a second.', 'reqps', TOTAL.rate)),
+        stat(tile('Errors', 'Share of the requests that failed, or whose outcome is not known.', 'percentunit', TOTAL.errors)),
+        stat(tile('p50', 'Median response time of successes.', 's', TOTAL.p50)),
+        stat(tile('p99', 'Response time of successes at the 99th percentile.', 's', TOTAL.p99)),
         requestTable,
         errorTable,
       ],
@@ -104,6 +102,7 @@ export const home = board({
     },
     {
       title: 'Latency',
+      whyEmpty: 'No request succeeded in this time range.',
       panels: [
         graph({
           title: 'Response time',
@@ -126,7 +125,7 @@ export const home = board({
         graph({
           title: 'Traces',
           description:
-            'The p99 of operations, or of whole iterations. After the run, each point is a kept trace, and opens it in Jaeger.',
+            'The p99 of operations, or of whole iterations. After the run, each point is a kept trace, and opens it in Jaeger until Jaeger restarts.',
           unit: 's',
           width: 24,
           queries: [
@@ -139,6 +138,8 @@ export const home = board({
     { title: 'Phases and faults', panels: [phaseStates(), faultStates()] },
     {
       title: 'Members',
+      whyEmpty:
+        'No member was measured in this time range. A run cannot read the resources of a service that it knows only by URL.',
       panels: [
         graph({
           title: 'CPU',
@@ -177,5 +178,6 @@ export const home = board({
         }),
       ],
     },
+    networkRow,
   ],
 });

@@ -1,26 +1,13 @@
 // The reference cluster at a glance: rate, errors and duration of the nodes' answers.
 
-import {
-  board,
-  CLUSTER,
-  current,
-  ERROR_SHARE,
-  graph,
-  heatmap,
-  LATENCY,
-  lines,
-  NEUTRAL,
-  NODES,
-  once,
-  quantile,
-  rate,
-  stat,
-  states,
-  TARGET,
-} from './dashboard.ts';
+import { board } from './board.ts';
+import { CLUSTER, current, graph, heatmap, lines, NODES, once, quantile, rate, stat, states, TARGET } from './dashboard.ts';
 
 const DURATION = 'distributed_request_duration_seconds';
 const TERMS_OF_LEADERS = `${current('distributed_raft_term', CLUSTER)} and on (${TARGET}) distributed_raft_role{${CLUSTER},role="leader"} == 1`;
+
+/** A chart's window grows with the time range, and would average a peak away. This one stays at four scrapes. */
+const PEAK_RATE = `max_over_time(${rate('distributed_requests_total', NODES, [], '4s')}[$__range:1s])`;
 
 export const overview = board({
   uid: 'windtunnel-overview',
@@ -30,42 +17,32 @@ export const overview = board({
     {
       title: 'At a glance',
       panels: [
-        stat(
-          {
-            title: 'Peak rate',
-            description: 'The most requests a second that the chosen nodes answered in the time range.',
-            unit: 'reqps',
-            queries: [{ expr: rate('distributed_requests_total', NODES, []), legend: 'requests' }],
-          },
-          NEUTRAL,
-          'max',
-        ),
-        stat(
-          {
-            title: 'Errors',
-            description:
-              'Share of the requests in the time range that were not answered ok. A leader that is gone makes followers refuse writes.',
-            unit: 'percentunit',
-            queries: [
-              {
-                expr: `${rate('distributed_requests_total', `${NODES},outcome!="ok"`, [], '$__range')} / ${rate('distributed_requests_total', NODES, [], '$__range')}`,
-                legend: 'errors',
-                instant: true,
-              },
-            ],
-          },
-          ERROR_SHARE,
-        ),
-        stat(
-          {
-            title: 'p99',
-            description:
-              'Time from receiving a request to answering it, at the 99th percentile of the time range, estimated from buckets.',
-            unit: 's',
-            queries: [{ expr: quantile(0.99, DURATION, NODES, [], '$__range'), legend: 'p99', instant: true }],
-          },
-          LATENCY,
-        ),
+        stat({
+          title: 'Peak rate',
+          description: 'The most requests a second that the chosen nodes answered in the time range, over four seconds.',
+          unit: 'reqps',
+          queries: [{ expr: PEAK_RATE, legend: 'requests', instant: true }],
+        }),
+        stat({
+          title: 'Errors',
+          description:
+            'Share of the requests in the time range that were not answered ok. A leader that is gone makes followers refuse writes.',
+          unit: 'percentunit',
+          queries: [
+            {
+              expr: `${rate('distributed_requests_total', `${NODES},outcome!="ok"`, [], '$__range')} / ${rate('distributed_requests_total', NODES, [], '$__range')}`,
+              legend: 'errors',
+              instant: true,
+            },
+          ],
+        }),
+        stat({
+          title: 'p99',
+          description:
+            'Time from receiving a request to answering it, at the 99th percentile of the time range, estimated from buckets.',
+          unit: 's',
+          queries: [{ expr: quantile(0.99, DURATION, NODES, [], '$__range'), legend: 'p99', instant: true }],
+        }),
         stat(
           {
             title: 'Nodes down',
@@ -90,15 +67,12 @@ export const overview = board({
           },
           ['red', [1, 'green'], [2, 'red']],
         ),
-        stat(
-          {
-            title: 'Connections',
-            description: 'Sessions of clients, sockets and streams of peers, together.',
-            unit: 'short',
-            queries: [{ expr: `sum(${once(current('distributed_active_connections', NODES))})`, legend: 'connections' }],
-          },
-          NEUTRAL,
-        ),
+        stat({
+          title: 'Connections',
+          description: 'Sessions of clients, sockets and streams of peers, together.',
+          unit: 'short',
+          queries: [{ expr: `sum(${once(current('distributed_active_connections', NODES))})`, legend: 'connections' }],
+        }),
       ],
     },
     {
@@ -127,6 +101,7 @@ export const overview = board({
           title: 'Errors by code',
           description:
             'Errors answered a second, by the code of the error registry. not-leader and no-leader belong to an election.',
+          whyEmpty: 'No node of the reference cluster answered with an error in this time range.',
           unit: 'reqps',
           queries: [{ expr: `${rate('distributed_errors_total', NODES, ['code'])} > 0`, legend: '{{code}}' }],
         }),

@@ -23,8 +23,8 @@ import { fillIn, Grafana } from './grafana-api.ts';
 import { checkStack } from './stack-checks.ts';
 import { startFakeGrafana } from './testing/fake-grafana.ts';
 import { lintMetrics, type Prometheus, prometheusMissing, promtool, type Series, startPrometheus } from './testing/prometheus.ts';
-import { shownPanels } from './testing/shown.ts';
-import { annotationQueries, panelQueries, type PlacedQuery, variableQueries } from './testing/queries.ts';
+import { shownPanels, shownRows, variableOptions, variableValues } from './testing/shown.ts';
+import { annotationQueries, panelQueries, type PlacedQuery } from './testing/queries.ts';
 
 const skipped = prometheusMissing();
 if (skipped !== undefined)
@@ -132,7 +132,15 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
 
   const filled = (expr: string) =>
     // Grafana fills in all values of every variable, and four scrapes for a rate.
-    fillIn(expr, { instance: '.*', member: '.*', scenario: '.*', run: '.*', __rate_interval: '4s', __range: '1h' });
+    fillIn(expr, {
+      ...Object.fromEntries(['instance', 'member', 'scenario', 'run'].map((name) => [name, '.*'])),
+      commit_time: 'distributed_raft_fsync_seconds_bucket',
+      __interval: '1s',
+      __rate_interval: '4s',
+      __range: '1h',
+      __from: String(1_000 * range.startSeconds),
+      __to: String(1_000 * range.endSeconds),
+    });
   const hasData = (series: readonly Series[]) => series.some(({ values }) => values.some(([, value]) => value !== 'NaN'));
 
   async function emptyOnes(queries: readonly PlacedQuery[]): Promise<string[]> {
@@ -144,14 +152,17 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
 
   test('every query of every panel returns data', async () => {
     // The reference cluster has no dependencies. stack.long.test.ts has a service with some.
-    const queries = dashboards.flatMap(panelQueries).filter(({ expr }) => !expr.includes('distributed_dependency_'));
+    // runs.long.test.ts has a failed run with findings, and a member whose own metrics it chooses.
+    const elsewhere = /distributed_dependency_|distributed_result_(reason|finding)_|\$(metric|round_trip)/;
+    const queries = dashboards.flatMap(panelQueries).filter(({ expr }) => !elsewhere.test(expr));
     expect(queries.length).toBeGreaterThan(60);
     expect(await emptyOnes(queries)).toEqual([]);
   });
 
   test('faults and elections are annotated, at their time', async () => {
-    const queries = dashboards.flatMap(annotationQueries);
-    expect(queries.length).toBe(2 * dashboards.length - 1);
+    // The run has a commit only in a git repository.
+    const queries = dashboards.flatMap(annotationQueries).filter(({ place }) => !place.endsWith('Commits'));
+    expect(queries.length).toBe(2 + 2 * (dashboards.length - 3));
     expect(await emptyOnes(queries)).toEqual([]);
     const [faults, elections] = annotationQueries(DASHBOARDS['overview.json'] as Dashboard) as [PlacedQuery, PlacedQuery];
     const [series, ...more] = await prometheus.queryRange(filled(faults.expr), range);
@@ -170,12 +181,23 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
   });
 
   test('every variable has values', async () => {
-    const queries = dashboards.flatMap(variableQueries);
-    expect(queries.length).toBe(3 * dashboards.length);
-    for (const { place, metric, label } of queries)
-      expect([place, await prometheus.labelValues(label, metric)]).not.toEqual([place, []]);
-    const [instance] = variableQueries(DASHBOARDS['overview.json'] as Dashboard);
-    expect(await prometheus.labelValues(instance?.label ?? '', instance?.metric ?? '')).toEqual(['n1', 'n2', 'n3']);
+    const view = { ...range, chosen: {} };
+    const offered: Record<string, string[]> = {};
+    for (const dashboard of dashboards) {
+      const values = await variableValues(dashboard, prometheus, view);
+      for (const variable of dashboard.templating?.list ?? [])
+        if (variable.definition !== undefined) offered[variable.name] = await variableOptions(variable, values, prometheus, view);
+    }
+    expect(offered).toEqual({
+      scenario: [scenario],
+      run: readdirSync(join(folder, 'results')),
+      member: ['n3', 'n2', 'n1'],
+      instance: ['n3', 'n2', 'n1'],
+      // The nodes do not measure their round trips.
+      round_trip: [],
+      commit_time: expect.arrayContaining(['distributed_raft_fsync_seconds_bucket']),
+      metric: expect.arrayContaining(['distributed_raft_term']),
+    });
   });
 
   test('exemplars are in the export, and lead to traces that were sent', () => {
@@ -238,12 +260,22 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
     const { ok, dropped } = result.totals;
     const failed = result.errors.reduce((sum, { count }) => sum + count, 0);
     expect(failed).toBeGreaterThan(0);
-    expect((await shown('harness.json', 'Failed'))[0]?.value).toBe(0);
+    // A time range that ends before the run does has the same figure.
+    expect((await shown('harness.json', 'Failed'))[0]?.value).toBe(failed);
     expect([await last('Succeeded'), await last('Failed'), await last('Dropped')]).toEqual([ok, failed, dropped]);
   });
 
-  test('the tables of the home dashboard have the counts of the result', async () => {
-    const panels = await shownPanels(DASHBOARDS['home.json'] as Dashboard, prometheus, { ...range, chosen: {} });
+  test('an imported run has its verdict', async () => {
+    const runs = DASHBOARDS['runs.json'] as Dashboard;
+    const rows = shownRows(runs, await shownPanels(runs, prometheus, { ...range, chosen: {} }), 'Runs');
+    expect(rows).toMatchObject([{ scenario, verdict: 'passed', p99: Number(result.requests?.[0]?.responseTime?.p99) / 1_000 }]);
+  });
+
+  test.each(['with', 'without'])("the tables of a run's dashboard have the counts of the result, %s its figures", async (way) => {
+    // A scraped run and a killed one lack the figures.
+    const json = JSON.stringify(DASHBOARDS['home.json']);
+    const home = JSON.parse(way === 'with' ? json : json.replaceAll('distributed_result_', 'absent_')) as Dashboard;
+    const panels = await shownPanels(home, prometheus, { ...range, chosen: {} });
     const byName = (series: readonly Series[] = []) =>
       Object.fromEntries(series.map(({ metric, values }) => [`${metric['load']} ${metric['name']}`, Number(values[0]?.[1])]));
     const [counts, failures, rates, means, , , p99, max] = (panels.get('Requests') ?? []).map(byName);
@@ -267,8 +299,8 @@ describe.skipIf(skipped !== undefined)('a recorded run in a Prometheus', () => {
       expect.stringMatching(/^Nodes down: .*2/),
       expect.stringMatching(/^Errors: .*, (0\.\d+|1)/),
       // The words have three digits. `isRight` compares the exact count.
-      expect.stringMatching(new RegExp(`^Succeeded: .*, ${Number(result.totals.ok.toPrecision(3))}$`)),
-      expect.stringMatching(/^Failed: .*, [1-9]\d*$/),
+      expect.stringMatching(new RegExp(`^Succeeded: ${Number(result.totals.ok.toPrecision(3))}$`)),
+      expect.stringMatching(/^Failed: [1-9]\d*$/),
       expect.stringMatching(/^a trace from the load to the nodes: [0-9a-f]{32}: windtunnel[-\w]*, windtunnel[-\w]*$/),
     ]);
     const wrongOnes = async (changed: Partial<ScenarioResult>, other: Partial<typeof stack> = {}) =>

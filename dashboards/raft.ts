@@ -1,6 +1,7 @@
 // Dashboard of consensus: leaders, logs and disks.
 
-import { board, current, graph, lines, mean, NODES, percentiles, rate, states } from './dashboard.ts';
+import { board } from './board.ts';
+import { current, graph, lines, mean, NODES, percentiles, rate, states } from './dashboard.ts';
 
 const role = (name: string) => `(max by (instance) (${current('distributed_raft_role', NODES, `role="${name}"`)}) == 1)`;
 

@@ -1,41 +1,63 @@
-// The home dashboard's tables of requests and errors, with links to their traces in Jaeger.
+// A run's tables of requests and errors, with links to their traces in Jaeger.
 
 import { HARNESS_SERVICE } from '../src/telemetry/resource.ts';
-import { lastInRange, latestRun, table } from './dashboard.ts';
 import { runFigures } from './run-figures.ts';
+import { lastInRange, lastKept, lastOfRun, ofShownRuns } from './run-queries.ts';
+import { cell, type Column, type Link, table } from './table.ts';
 
 const ERRORS = 'distributed_load_request_errors_total';
-const FIGURES = runFigures(lastInRange, 'requests');
+const FIGURES = runFigures(lastKept, lastInRange, 'requests');
 const UNITS = { count: 'locale', failed: 'locale', rate: 'reqps', mean: 's', p50: 's', p95: 's', p99: 's', max: 's' } as const;
 
-/** Returns the address of a search in Jaeger over the dashboard's time range. Jaeger takes microseconds. */
-function search(condition: string): string {
-  return `\${jaeger:raw}/search?service=${HARNESS_SERVICE}&lookback=custom&start=\${__from}000&end=\${__to}000&limit=100&${condition}`;
+/**
+ * Returns a link to a search in Jaeger for the traces of the row's run, over the dashboard's time range.
+ * @param attribute of a span, which must equal the row's cell in `column`
+ */
+function search(what: string, attribute: string, column: string): Link {
+  const tags = { 'windtunnel.run': 'run', 'windtunnel.scenario': 'scenario', [attribute]: column };
+  const pairs = Object.entries(tags).map(([name, head]) => `%22${name}%22%3A%22${cell(head)}%22`);
+  // Jaeger takes microseconds.
+  const range = 'lookback=custom&start=${__from}000&end=${__to}000';
+  return {
+    title: `${what} in Jaeger (after its restart, see the run's page)`,
+    url: `\${jaeger:raw}/search?service=${HARNESS_SERVICE}&${range}&limit=100&tags=%7B${pairs.join('%2C')}%7D`,
+    targetBlank: true,
+  };
 }
 
-/** Returns a search condition that a span's attribute equals a column of the row. */
-function tag(attribute: string, column: string): string {
-  return `tags=${encodeURIComponent(`{"${attribute}":"`)}\${__data.fields.${column}:percentencode}${encodeURIComponent('"}')}`;
-}
+const RUN: readonly Column[] = [
+  { label: 'run', isHidden: true },
+  { label: 'scenario', width: 120 },
+];
 
 export const requestTable = table({
   title: 'Requests',
   description:
     'The figures of each request, as in the report. Until the run has pushed its result, they are estimates. A name leads to its traces.',
-  width: 17,
-  labels: ['scenario', 'load', 'name'],
-  columns: Object.entries(UNITS).map(([head, unit]) => ({ head, unit, expr: latestRun(FIGURES[head as keyof typeof UNITS]) })),
-  links: [
-    { title: 'Traces with this request in Jaeger', url: search('operation=${__data.fields.name:percentencode}') },
-    { title: 'Traces of this load in Jaeger', url: search(tag('windtunnel.load', 'load')) },
+  height: 8,
+  columns: [
+    ...RUN,
+    { label: 'load', width: 120, links: [search('Traces of this load', 'windtunnel.load', 'load')] },
+    { label: 'name', links: [search('Traces with this request', 'windtunnel.operation', 'name')] },
+    ...Object.entries(UNITS).map(([head, unit]) => ({
+      head,
+      unit,
+      width: 100,
+      expr: ofShownRuns(FIGURES[head as keyof typeof UNITS]),
+    })),
   ],
 });
 
 export const errorTable = table({
   title: 'Errors by code',
   description: 'Failed requests of the run. A code leads to its traces.',
-  width: 7,
-  labels: ['scenario', 'load', 'code'],
-  columns: [{ head: 'count', unit: 'locale', expr: latestRun(`sum by (scenario, run, load, code) (${lastInRange(ERRORS)})`) }],
-  links: [{ title: 'Traces with this error in Jaeger', url: search(tag('error.type', 'code')) }],
+  whyEmpty: 'No request failed.',
+  height: 5,
+  sortBy: { field: 'count', desc: true },
+  columns: [
+    ...RUN,
+    { label: 'load', width: 120 },
+    { label: 'code', links: [search('Traces with this error', 'error.type', 'code')] },
+    { head: 'count', unit: 'locale', width: 100, expr: ofShownRuns(`sum by (scenario, run, load, code) (${lastOfRun(ERRORS)})`) },
+  ],
 });

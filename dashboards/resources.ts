@@ -1,6 +1,7 @@
 // Dashboard of a node's resources: actors, store and process.
 
-import { board, current, graph, lines, mean, NODES, percentiles, quantile, rate } from './dashboard.ts';
+import { board } from './board.ts';
+import { current, graph, lines, mean, NODES, percentiles, quantile, rate } from './dashboard.ts';
 
 export const resources = board({
   uid: 'windtunnel-resources',

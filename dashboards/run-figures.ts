@@ -10,15 +10,19 @@ export type RunFigures = Readonly<
   Record<'count' | 'failed' | 'errors' | 'rate' | 'mean' | 'p50' | 'p95' | 'p99' | 'max', string>
 >;
 
-/** Each query gives a series for each run of each scenario, or for each request of those. */
-export function runFigures(last: LastValue, level: 'total' | 'requests'): RunFigures {
+/**
+ * Each query gives a series for each run of each scenario, or for each request of those.
+ * @param lastPushed reads the result of a run
+ * @param last reads the counters of a run without a result
+ */
+export function runFigures(lastPushed: LastValue, last: LastValue, level: 'total' | 'requests'): RunFigures {
   const labels = level === 'total' ? 'scenario, run' : 'scenario, run, load, name';
   const sum = (metric: string, own = ''): string => `sum by (${labels}) (${last(metric, own)})`;
   const pushed = (name: string, own = ''): string =>
-    sum(`distributed_result_${name}`, `,name${level === 'total' ? '=' : '!='}""${own}`);
+    `sum by (${labels}) (${lastPushed(`distributed_result_${name}`, `,name${level === 'total' ? '=' : '!='}""${own}`)})`;
   // Names that were declared and never sent, such as the flows of a mix, have a count of 0.
   const either = (exact: string, soFar: string): string =>
-    `(${exact} or ((${soFar}) and ${sum(REQUESTS)} > 0 unless on (scenario, run) ${last('distributed_result_requests')}))`;
+    `(${exact} or ((${soFar}) and ${sum(REQUESTS)} > 0 unless on (scenario, run) ${lastPushed('distributed_result_requests')}))`;
   const time = (statistic: string, soFar: string): string =>
     either(pushed('response_time_seconds', `,statistic="${statistic}"`), soFar);
   const slowest = `(max by (${labels}) (${last('distributed_load_slowest_request_seconds')}) > 0)`;

@@ -8,6 +8,7 @@ import { delimiter, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePortRow } from '../src/cli/testing/free-port-row.ts';
+import { light } from '../src/cli/testing/scenario-folder.ts';
 import { installed, start } from '../src/cli/testing/windtunnel.ts';
 import { COMPOSE_PORTS } from '../src/harness/observe/stack/checkout-stack.ts';
 import { readRun } from '../src/harness/result/storage/files.ts';
@@ -20,7 +21,7 @@ import { harness } from './harness.ts';
 import { home } from './home.ts';
 import { type OtlpStandIn, otlpStandIn } from './testing/otlp-stand-in.ts';
 import { prometheusMissing, type Series } from './testing/prometheus.ts';
-import { emptyPanels, parseLink, shownPanels, shownTiles } from './testing/shown.ts';
+import { emptyPanels, parseLink, shownPanels, shownRows, shownTiles } from './testing/shown.ts';
 
 const EXAMPLES = installed().examples;
 const SHOP = join(EXAMPLES, 'slow-shop', 'express.scenario.ts');
@@ -114,7 +115,9 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
 
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...head.range, chosen: { run: head.id } });
-    expect([panels.size, emptyPanels(panels)]).toEqual([25, ['Errors by code']]);
+    // A busy machine may add warnings and findings.
+    const empty = emptyPanels(panels).filter((title) => !['Reasons', 'Findings'].includes(title));
+    expect([panels.size, empty]).toEqual([35, ['Faults of the run', 'Errors by code', 'Missed checks']]);
     expect(panels.get('Calls')?.[0]?.map(({ metric }) => metric['to'])).toContain('postgres');
     const memory = panels.get('Memory')?.[0] ?? [];
     expect(memory.map(({ metric }) => metric['member'])).toEqual(head.result.nodes.toSorted());
@@ -122,7 +125,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     expect(memory[0]?.values.at(-1)?.[0]).toBeLessThan(head.range.endSeconds);
 
     const both = await shownPanels(compare, prometheus, { ...head.range, chosen: { head: head.id } });
-    expect([both.size, emptyPanels(both)]).toEqual([10, []]);
+    expect([both.size, emptyPanels(both)]).toEqual([12, []]);
     expect(both.get('Succeeded')?.map(lastOf)).toEqual([base, head].map(({ result }) => result.requests?.[0]?.count));
     const [before = 0, after = 0] = both.get('Successes')?.map(([series]) => series?.values[0]?.[0] ?? 0) ?? [];
     expect(Math.abs(before - after)).toBeLessThanOrEqual(2);
@@ -157,7 +160,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     );
     const common = { Errors: [failed / count], p50: [p50], p99: [p99] };
     const panels = await open(home, /http\S+var-run\S+/);
-    expect(shownTiles(home, panels)).toEqual({ Rate: [perSecond], ...common });
+    expect(shownTiles(home, panels)).toEqual({ Verdict: [0], Rate: [perSecond], ...common });
     expect(panels.get('Requests')?.map(lastOf)).toEqual([count, failed, perSecond, mean, p50, p95, p99, max]);
     expect(panels.get('Errors by code')?.map(lastOf)).toEqual([failed]);
     expect(shownTiles(harness, await open(harness, /http\S+var-run\S+/))).toMatchObject({
@@ -167,7 +170,12 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
       p99: [p99],
     });
     // The scenario has had no other run, so there is no base.
-    expect(shownTiles(compare, await open(compare, /http\S+var-head\S+/))).toEqual({ Succeeded: [count - failed], ...common });
+    expect(shownTiles(compare, await open(compare, /http\S+var-head\S+/))).toEqual({
+      'Verdict of the base': [],
+      'Verdict of the head': [0],
+      Succeeded: [count - failed],
+      ...common,
+    });
 
     const [slowest] =
       result.traces?.list.filter(({ outcome }) => outcome === 'ok').sort((a, b) => b.responseMs - a.responseMs) ?? [];
@@ -175,6 +183,32 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
       expect(Buffer.concat(bodies).includes(Buffer.from(slowest.traceId, 'hex'))).toBe(true);
     // The service was running already, and nobody has asked it to trace.
     expect(new Set(headers)).toEqual(new Set([undefined]));
+  });
+
+  test('a failed run pushes its verdict, and so does one whose system does not start', async () => {
+    const args = ['http', `http://127.0.0.1:${ports.grafana}/`, '--rate', '20', '--duration', '1s'];
+    const failed = await windtunnel([...args, '--threshold', 'requests:count<1']);
+    const system = { kind: 'processes', services: { api: { command: [process.execPath, '--eval', 'process.exit(3)'] } } };
+    const loads = { calls: light('1s', { kind: 'http', url: '/' }) };
+    writeFileSync(
+      join(folder, 'broken.ts'),
+      `export default ${JSON.stringify({ name: 'broken', description: 'a', system, loads })};`,
+    );
+    const broken = await windtunnel(['run', 'broken.ts']);
+    expect([failed.code, broken.code], failed.said + broken.said).toEqual([99, 1]);
+    await using prometheus = await pushed.loaded(folder);
+    const shown = [];
+    for (const { said } of [failed, broken]) {
+      const panels = await shownPanels(home, prometheus, parseLink(/http\S+var-run\S+/.exec(said)?.[0] ?? said));
+      shown.push([
+        shownTiles(home, panels)['Verdict'],
+        shownRows(home, panels, 'Reasons').find(({ rank }) => rank === 1)?.['reason'],
+      ]);
+    }
+    expect(shown).toEqual([
+      [[99], expect.stringMatching(/^threshold requests count<1 did not hold/)],
+      [[1], expect.stringContaining('exit code 3')],
+    ]);
   });
 
   test('--push-metrics needs no stack, and a receiver that takes nothing stops the run before it begins', async () => {
@@ -185,7 +219,8 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     await using prometheus = await pushed.loaded(folder);
     const panels = await shownPanels(home, prometheus, { ...range, chosen: { run: id } });
     // The run knows no members of such a service.
-    expect(emptyPanels(panels)).toEqual([
+    expect(emptyPanels(panels).filter((title) => !['Reasons', 'Findings'].includes(title))).toEqual([
+      'Faults of the run',
       'Errors by code',
       'Calls',
       'Failed calls',
@@ -196,6 +231,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
       'Threads',
       'Open files',
       'Disk',
+      'Missed checks',
     ]);
     expect(await windtunnel([...args, `${address}/nowhere`])).toEqual({
       code: 1,

@@ -20,7 +20,7 @@ const KEYWORDS = new Set([
 /** Returns the names of the selected series, in order of appearance. */
 export function selectedMetrics(query: string): string[] {
   const bare = query
-    .replaceAll(/\$\{\w+\}/g, '1')
+    .replaceAll(/\$\{\w+\}|\$__interval/g, '1')
     .replaceAll(/"(?:[^"\\]|\\.)*"/g, '""')
     .replaceAll(/\{[^}]*\}/g, ' ')
     .replaceAll(/\[[^\]]*\]/g, ' ')

@@ -1,6 +1,6 @@
-// Collects all queries of a dashboard, from panels, variables and annotations.
+// Collects all queries of a dashboard, from panels and annotations.
 
-import { type Dashboard, VariableType } from '@grafana/grafana-foundation-sdk/dashboard';
+import type { Dashboard } from '@grafana/grafana-foundation-sdk/dashboard';
 import { panelsOf } from '../dashboard.ts';
 
 export interface PlacedQuery {
@@ -28,21 +28,4 @@ export function annotationQueries(dashboard: Dashboard): PlacedQuery[] {
     place: `${dashboard.title} / annotation ${name}`,
     expr,
   }));
-}
-
-export interface PlacedLabelQuery {
-  readonly place: string;
-  readonly metric: string;
-  readonly label: string;
-}
-
-/** Returns the queries of variables: label_values(METRIC, LABEL). */
-export function variableQueries(dashboard: Dashboard): PlacedLabelQuery[] {
-  return (dashboard.templating?.list ?? [])
-    .filter(({ type }) => type === VariableType.Query)
-    .map(({ name, query }) => {
-      const text = typeof query === 'string' ? query : String((query as Record<string, unknown> | undefined)?.['query']);
-      const [, metric = '', label = ''] = /^label_values\((.+), (\w+)\)$/.exec(text) ?? [];
-      return { place: `${dashboard.title} / $${name}`, metric, label };
-    });
 }

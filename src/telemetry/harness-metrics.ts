@@ -2,8 +2,10 @@
 
 import { atMost, type MetricDefinition, oneOf, tenPerDecade } from './signal.ts';
 
-const LATENCY_SECONDS = tenPerDecade(0.000_25, 10);
-const LAG_SECONDS = tenPerDecade(0.000_1, 1);
+/** Prometheus draws every longer time at the highest bound. Each further decade costs ten series for each request. */
+const MAX_SECONDS = 1_000;
+const LATENCY_SECONDS = tenPerDecade(0.000_25, MAX_SECONDS);
+const LAG_SECONDS = tenPerDecade(0.000_1, MAX_SECONDS);
 
 const LOAD = atMost(4);
 const OPERATION = { load: LOAD, operation: atMost(8) } as const;
@@ -66,8 +68,57 @@ export const MEMBER_METRICS = {
   },
 } as const satisfies Record<string, MetricDefinition>;
 
-/** The figures of run.json, which a run pushes at the end of each scenario. The total has neither `load` nor `name`. */
+/** A label with a name or a sentence from the result. A scenario pushes at most this many rows of one metric. */
+export const MAX_RESULT_ROWS = 64;
+const TEXT = atMost(MAX_RESULT_ROWS);
+
+/**
+ * The verdict and the figures of run.json, which a run pushes at the end of each scenario. The total of the requests has neither
+ * `load` nor `name`.
+ */
 export const RESULT_METRICS = {
+  distributed_result_exit_code: {
+    type: 'gauge',
+    unit: 'count',
+    help: 'Exit code of a scenario that has ended, with its verdict in words and the commit of the run.',
+    labels: { verdict: TEXT, commit: TEXT },
+  },
+  distributed_result_time_seconds: {
+    type: 'gauge',
+    unit: 'seconds',
+    help: 'When the metrics of a scenario begin and end, since the Unix epoch.',
+    labels: { edge: oneOf('start', 'end') },
+  },
+  distributed_result_reason_rank: {
+    type: 'gauge',
+    unit: 'count',
+    help: 'Position of a reason for the verdict, or of a warning. The most serious has 1.',
+    labels: { kind: oneOf('reason', 'warning'), reason: TEXT },
+  },
+  distributed_result_judgement_rank: {
+    type: 'gauge',
+    unit: 'count',
+    help: 'Position of a threshold or a check, with its result. Those that did not hold come first.',
+    labels: { result: TEXT, name: TEXT, limit: TEXT, observed: TEXT },
+  },
+  distributed_result_finding_rank: {
+    type: 'gauge',
+    unit: 'count',
+    help: 'Position of a finding. The most important has 1.',
+    labels: { finding: TEXT, remedy: TEXT },
+  },
+  distributed_result_fault_start_seconds: {
+    type: 'gauge',
+    unit: 'seconds',
+    help: 'When a fault began, from the start of the scenario.',
+    labels: { fault: TEXT, during: TEXT, effect: TEXT },
+  },
+  distributed_result_trace_seconds: {
+    type: 'gauge',
+    unit: 'seconds',
+    help: 'Response time of a kept trace that is among the slowest. An exported trace has its id in the label jaeger too.',
+    labels: { trace_id: TEXT, jaeger: TEXT, name: TEXT, outcome: TEXT, phase: PHASE, page: TEXT },
+  },
   distributed_result_requests: { type: 'gauge', unit: 'count', help: 'Requests of a scenario that has ended.', labels: NAMED },
   distributed_result_failed_requests: {
     type: 'gauge',
@@ -93,6 +144,13 @@ export const HARNESS_METRICS = {
     unit: 'state',
     help: 'Whether a fault lasts: 1 from its beginning to its end.',
     labels: { kind: atMost(16), target: atMost(32) },
+  },
+
+  distributed_member_role: {
+    type: 'gauge',
+    unit: 'state',
+    help: 'Role of a member: 1 for the current one. A member that has not said whether it leads is up.',
+    labels: { member: MEMBER.member, role: oneOf('leader', 'follower', 'candidate', 'pre-candidate', 'up', 'down') },
   },
 
   distributed_load_phase: {
@@ -184,6 +242,25 @@ export const HARNESS_METRICS = {
     labels: { load: LOAD },
   },
 
+  distributed_load_bytes_total: {
+    type: 'counter',
+    unit: 'bytes',
+    help: 'Bytes of the requests and responses of loads over HTTP and gRPC.',
+    labels: { load: LOAD, direction: oneOf('sent', 'received') },
+  },
+  distributed_load_exchanges_total: {
+    type: 'counter',
+    unit: 'count',
+    help: 'Requests that succeeded, and whose use of the network was measured.',
+    labels: { load: LOAD },
+  },
+  distributed_load_exchange_seconds_total: {
+    type: 'counter',
+    unit: 'seconds',
+    help: 'Time of those requests, by its part.',
+    labels: { load: LOAD, part: oneOf('wait', 'connect', 'tls', 'first byte', 'body') },
+  },
+
   distributed_flow_requests_total: {
     type: 'counter',
     unit: 'count',
@@ -272,6 +349,18 @@ export const HARNESS_METRICS = {
     type: 'counter',
     unit: 'count',
     help: 'Connections that a fault of the network cut or reset.',
+    labels: DIRECTION,
+  },
+  distributed_link_blocked_packets_total: {
+    type: 'counter',
+    unit: 'count',
+    help: 'Packets that a partition dropped, in a network that acts on packets.',
+    labels: DIRECTION,
+  },
+  distributed_link_slowed_chunks_total: {
+    type: 'counter',
+    unit: 'count',
+    help: 'Times that a fault delayed a piece of data, lost it, or let it wait for bandwidth.',
     labels: DIRECTION,
   },
   distributed_link_refused_total: {

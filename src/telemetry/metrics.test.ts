@@ -36,8 +36,10 @@ describe('catalogue', () => {
     }
   });
 
-  // The series of calls are limited as a whole, and not label by label. call-metrics.test.ts counts them.
-  test.each(definitions.filter(([name]) => !name.startsWith('distributed_dependency_')))(
+  // The series of calls are limited as a whole, and not label by label. call-metrics.test.ts counts them. So are the rows
+  // of a result that have sentences, which metrics-push.test.ts counts.
+  const isLimitedAsWhole = /^distributed_(dependency_|result_(judgement|fault|trace)_)/;
+  test.each(definitions.filter(([name]) => !isLimitedAsWhole.test(name)))(
     '%s has a bounded number of series',
     (name, definition) => {
       const perLabel = Object.values(definition.labels).map(

@@ -10,6 +10,11 @@ export class ScenarioTopics {
     this.#name = scenario;
   }
 
+  /** Whether a question is one of this scenario. */
+  includes({ name }: PlannedQuestion): boolean {
+    return name === this.#name || name.startsWith(`${this.#name}: `);
+  }
+
   /** Did the scenario run to its end, with all its members? */
   scenario(): PlannedQuestion {
     return { topic: 'scenario', name: this.#name };

@@ -5,6 +5,8 @@ import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { home } from '../../../dashboards/home.ts';
+import { shownLink } from '../../../dashboards/testing/shown.ts';
 import { readRun } from '../../../src/harness/result/storage/files.ts';
 import { jaegerPath } from '../../../src/harness/observe/traces/testing/jaeger-path.ts';
 import { type Jaeger, jaegerMissing, startJaeger, takesOtlp } from './testing/jaeger.ts';
@@ -79,6 +81,48 @@ describe.skipIf(skipped !== undefined)('a Jaeger', () => {
       await expectWhole('load-member', (traces?.kept ?? 0) + 1);
       const [, traceId] = new RegExp(`${jaeger.origin}/trace/(\\w{32})`).exec(printed) ?? [];
       expect((await fetch(`${jaeger.origin}/api/traces/${traceId}`)).status).toBe(200);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
+    "a dashboard's search finds the requests of one run, and a request that was sent late shows its wait",
+    async () => {
+      const system = { kind: 'processes', services: { api: { command: [process.execPath, TRACED_SERVICE] } } };
+      // The first iteration blocks the generator, so the next ones begin late.
+      const block = 'if (!globalThis.hasBlocked) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200)';
+      const path =
+        folder.writeOwn(`system: ${JSON.stringify(system)}, warmupLimit: '0s', operationTimeout: '60s', passes: 'timed',
+        loads: { flow: { executor: 'constant-arrival-rate', rate: 20, duration: '1s', preAllocatedVUs: 30, workload: { kind: 'function',
+          async run({ http }) { ${block}; globalThis.hasBlocked = true; await http.get('/invoices'); } } } }`);
+      const results = join(folder.path, 'results');
+      const running = folder.start(['run', path, '--results', results, '--traces', `jaeger=http://${jaeger.thrift}`]);
+      expect((await running.ended).code, running.out() + running.err()).toBe(0);
+      const { id, scenarios } = await folder.resultOf(results);
+      const count = async (runId: string): Promise<number> => {
+        const row = { run: runId, scenario: folder.scenario, name: 'GET /invoices' };
+        const { searchParams } = new URL(shownLink(home, 'Requests', 'name', row, { jaeger: jaeger.origin }));
+        const query = new URLSearchParams({ service: searchParams.get('service') ?? '', tags: searchParams.get('tags') ?? '' });
+        return ((await (await fetch(`${jaeger.origin}/api/traces?${query.toString()}`)).json()) as { data: unknown[] }).data
+          .length;
+      };
+      await vi.waitFor(async () => expect(await count(id)).toBeGreaterThan(0), { timeout: 20_000, interval: 200 });
+      expect(await count('another run')).toBe(0);
+
+      const late = scenarios[0]?.traces?.list.filter(({ responseMs, serviceMs }) => responseMs - serviceMs > 2) ?? [];
+      expect(late.length).toBeGreaterThan(0);
+      await vi.waitFor(
+        async () => {
+          const stored = await jaeger.traces('windtunnel');
+          for (const { traceId } of late) {
+            const { spans = [] } = stored.find((trace) => trace.traceId.padStart(32, '0') === traceId) ?? {};
+            expect(spans.filter(({ name }) => name === 'wait: generator wait')).toMatchObject([
+              { tags: { 'windtunnel.wait.cause': expect.stringContaining('load generator') } },
+            ]);
+          }
+        },
+        { timeout: 20_000, interval: 200 },
+      );
     },
     TIMEOUT_MS,
   );

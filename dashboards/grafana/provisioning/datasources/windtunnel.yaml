@@ -17,7 +17,7 @@ datasources:
       exemplarTraceIdDestinations:
         - name: trace_id
           url: ${JAEGER_PAGE}/trace/$${__value.raw}
-          urlDisplayLabel: Trace in Jaeger
+          urlDisplayLabel: Trace in Jaeger (after its restart, see the run's page)
   - name: Jaeger
     uid: windtunnel-jaeger
     type: jaeger

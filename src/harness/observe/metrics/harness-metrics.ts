@@ -15,10 +15,13 @@ import type { Listener } from '../../load/statistics/recorder.ts';
 import { RequestFilter } from '../../load/statistics/timelines/request-filter.ts';
 import type { Sample } from '../../load/statistics/requests/sample-recorder.ts';
 import type { Outcome, Phase } from '../../result/schema.ts';
+import type { SystemEvent } from '../../systems/running-system.ts';
 import { CallMetrics } from './call-metrics.ts';
+import { ExchangeMetrics } from './exchange-metrics.ts';
 import { ExpositionReader, type Family, formatFamilies, mergeFamilies } from './exposition.ts';
 import { FlowMetrics } from './flow-metrics.ts';
 import { RequestMetrics } from './request-metrics.ts';
+import { RoleMetrics } from './role-metrics.ts';
 import { SeriesReaders } from './series-readers.ts';
 
 export interface HarnessMetricsOptions {
@@ -38,6 +41,8 @@ export interface HarnessMetricsOptions {
   readonly calls?: () => readonly CallFigures[];
   /** Returns the members' resource use. Default: nothing. */
   readonly members?: () => readonly Family[];
+  /** The events of the system, which give its members their roles. The list may still grow. Default: none. */
+  readonly events?: readonly SystemEvent[] | undefined;
 }
 
 interface FaultName {
@@ -61,6 +66,8 @@ export class HarnessMetrics implements Listener {
   readonly #lag = this.#registry.histogram('distributed_load_lag_seconds').series({});
   readonly #requests = new RequestMetrics(this.#registry);
   readonly #calls = new CallMetrics(this.#registry);
+  readonly #exchanges = new ExchangeMetrics(this.#registry);
+  readonly #roles = new RoleMetrics(this.#registry);
   readonly #filter = new RequestFilter();
   /** Metrics of flows. They are created on first use, because most runs have no flows. */
   #flows: FlowMetrics | undefined;
@@ -117,6 +124,7 @@ export class HarnessMetrics implements Listener {
   ended(event: Ended, phase: Phase): void {
     const { load, operation, outcome, scheduledMs, sentMs, atMs } = event;
     if (this.#filter.isRequest(event)) this.#requests.add(event);
+    this.#exchanges.add(event);
     this.#ended++;
     const { ended, response, service } = this.#operations.get(load)?.get(operation) ?? this.#meterOf(load, operation);
     ended[outcome][phase]++;
@@ -129,6 +137,7 @@ export class HarnessMetrics implements Listener {
   requestEnded(request: Ended): void {
     this.#filter.requestEnded(request);
     this.#requests.add(request);
+    this.#exchanges.add(request);
     (this.#flows ??= new FlowMetrics(this.#registry)).requestEnded(request);
   }
 
@@ -155,6 +164,7 @@ export class HarnessMetrics implements Listener {
   async families(): Promise<readonly Family[]> {
     if (!this.#isClosed) await this.#readLinks();
     this.#calls.update(this.#options.calls?.() ?? []);
+    this.#roles.update(this.#options.events ?? []);
     const readerOf = (at: number) => (this.#generatorReaders[at] ??= new ExpositionReader('generator', String(at + 1)));
     return [
       ...this.#registry.families(),
@@ -217,6 +227,13 @@ export class HarnessMetrics implements Listener {
       registry.collect('distributed_link_connections', labels, () => now().connectionsOpen),
       registry.collect('distributed_link_resets_total', labels, () => now().resets),
       registry.collect('distributed_link_refused_total', labels, () => now().connectionsRefused),
+      registry.collect('distributed_link_slowed_chunks_total', labels, () => countSlowed(now())),
+      // Links between processes act on streams, and drop no packets.
+      registry.collect('distributed_link_blocked_packets_total', labels, () => now().packets?.blocked ?? 0),
     );
   }
+}
+
+function countSlowed({ chunksDelayed, chunksLost, chunksThrottled }: DirectionCounters): number {
+  return chunksDelayed + chunksLost + chunksThrottled;
 }

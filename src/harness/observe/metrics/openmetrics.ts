@@ -1,14 +1,19 @@
 // Writes a recorded run as OpenMetrics text with timestamps, which `promtool tsdb
 // create-blocks-from openmetrics` loads.
 
-import { type Family, familyHead, joinLabels } from './exposition.ts';
+import { known } from '../../../runtime/assert.ts';
+import { type Family, familyHead, joinLabels, labelsText } from './exposition.ts';
+import { beginsAtZero } from './first-values.ts';
 import type { MetricsRecord, ScrapeLine } from './record.ts';
+import { HARNESS_TARGET } from './run-metrics.ts';
 import { labelText, parseLabels, seriesText } from './sample-line.ts';
 
 export interface LabelledRecord {
   readonly record: MetricsRecord;
   /** Added to every series, besides job and instance: scenario, run, commit. */
   readonly labels: Readonly<Record<string, string>>;
+  /** Returns the scenario's result as gauges, given the times of the first and the last scrape. */
+  readonly result?: (period: { readonly startMs: number; readonly endMs: number }) => readonly Family[];
 }
 
 /** The metrics `up` and `scrape_duration_seconds`, which Prometheus adds to every scrape. */
@@ -29,7 +34,25 @@ export function* openMetricsOf(records: readonly LabelledRecord[]): Generator<st
     yield familyHead(family, true);
     for (const source of sources) yield* source.linesOf(family.name);
   }
+  for (const all of Map.groupBy(records.flatMap(resultOf), ({ family }) => family.name).values()) {
+    yield familyHead(known(all[0], 'a family').family, true);
+    for (const { lines } of all) yield* lines;
+  }
   yield '# EOF\n';
+}
+
+/** Returns the lines of each family of a result. As in a push, they follow the last scrape by a millisecond. */
+function resultOf({ record: { scrapes }, labels: all, result }: LabelledRecord): { family: Family; lines: string[] }[] {
+  if (result === undefined || scrapes.length === 0) return [];
+  const startMs = scrapes.reduce((first, { at }) => Math.min(first, at), Infinity);
+  const endMs = scrapes.reduce((last, { at }) => Math.max(last, at), 0);
+  // The result names its commit itself.
+  const { commit: _commit, ...added } = all;
+  const target = labelsText({ ...added, ...HARNESS_TARGET });
+  return result({ startMs, endMs }).map((family) => ({
+    family,
+    lines: family.samples.map(({ name, labels, value }) => sampleLine(name, joinLabels(labels, target), value, endMs + 1)),
+  }));
 }
 
 interface Source {
@@ -74,8 +97,11 @@ function sourcesOf({ record, labels: added }: LabelledRecord): Source[] {
       *linesOf(family) {
         for (const [series, ofSeries] of changes) {
           const [ofFamily, name, own] = record.series[series] as (typeof record.series)[number];
-          if (record.families[ofFamily]?.name === family)
-            yield* seriesLines(name, joinLabels(withoutClash(own, added), labels), ofSeries, scrapes);
+          const head = record.families[ofFamily];
+          if (head?.name !== family) continue;
+          const all = joinLabels(withoutClash(own, added), labels);
+          if (!name.endsWith('_created')) yield* zeroLines(head, name, all, ofSeries, scrapes);
+          yield* seriesLines(name, all, ofSeries, scrapes);
         }
       },
     };
@@ -114,6 +140,20 @@ function changesOf(scrapes: readonly ScrapeLine[]): Map<number, Change[]> {
     }
   });
   return bySeries;
+}
+
+/** Yields a 0 before the first value of a series that began during the run, so that Prometheus counts that value. */
+function* zeroLines(
+  family: Pick<Family, 'name' | 'type'>,
+  name: string,
+  labels: string,
+  [first]: readonly Change[],
+  scrapes: readonly ScrapeLine[],
+): Generator<string> {
+  if (first === undefined) return;
+  const before = scrapes.slice(0, first.scrape).findLast(({ took }) => took !== undefined);
+  if (beginsAtZero(family, before === undefined))
+    yield sampleLine(name, labels, 0, before?.at ?? (scrapes[first.scrape] as ScrapeLine).at - 1);
 }
 
 function* seriesLines(

@@ -58,6 +58,23 @@ test('a series stands while it does not change, ends with its target or by itsel
   ]);
 });
 
+test('a counter that appears during the run begins at 0, and one that was there before does not', async () => {
+  const recorder = new MetricsRecorder(path);
+  const n1 = recorder.addTarget({ job: 'nodes', instance: 'n1' });
+  const old = '# TYPE a_total counter\na_total{x="old"} 5\n';
+  recorder.scraped(n1, 1_000, { families: parseExposition(old), tookMs: 1 });
+  recorder.scraped(n1, 2_000, { families: parseExposition(`${old}a_total{x="new"} 10\nlevel 3\n`), tookMs: 1 });
+  await recorder.close();
+  const lines = samplesOf(await exported({})).map((line) => line.replace(/,?job="nodes",instance="n1"/, ''));
+  expect(lines.filter((line) => /^(a_total|level)/.test(line))).toEqual([
+    'a_total{x="old"} 5 1.000',
+    'a_total{x="old"} 5 2.000',
+    'a_total{x="new"} 0 1.000',
+    'a_total{x="new"} 10 2.000',
+    'level{} 3 2.000',
+  ]);
+});
+
 test('random scrapes of several targets come out as they went in', async () => {
   const random = new Random(4);
   const recorder = new MetricsRecorder(path);

@@ -22,7 +22,7 @@ interface LoadMeter {
   endMs: number;
 }
 
-/** The caller must limit the number of distinct names. A series that was not declared begins with its first value. */
+/** The caller must limit the number of distinct names. */
 export class RequestMetrics {
   readonly #registry: SeriesReaders;
   readonly #times: Histogram;

@@ -12,6 +12,7 @@ import { type Scrape, scrapePatiently, Scraper, type ScraperOptions, type Scrape
 /** Prometheus job names. They match the Prometheus configuration in dashboards/. */
 export const NODE_JOB = 'windtunnel-node';
 export const HARNESS_JOB = 'windtunnel-harness';
+export const HARNESS_TARGET: TargetName = { job: HARNESS_JOB, instance: 'harness' };
 
 export interface MetricsEndpoint {
   /** Default: `NODE_JOB`. */
@@ -48,7 +49,7 @@ export interface RunMetricsOptions extends HarnessMetricsOptions, Pick<ScraperOp
   /** Whether the record gets the harness's own metrics. Those scrapes also call `readLinks`. Default true. */
   readonly scrapesHarness?: boolean;
   /** Reports when members end and start, because their counters then begin anew. */
-  readonly system?: Pick<RunningSystem, 'onEvent'>;
+  readonly system?: Pick<RunningSystem, 'onEvent'> & Partial<Pick<RunningSystem, 'events'>>;
 }
 
 export class RunMetrics {
@@ -63,10 +64,10 @@ export class RunMetrics {
 
   constructor(options: RunMetricsOptions) {
     const { folder, endpoints, clock, system, onScrape, scrapesHarness = true } = options;
-    this.harness = new HarnessMetrics(options);
+    this.harness = new HarnessMetrics({ ...options, events: system?.events });
     this.path = join(folder, METRICS_FILE);
     this.#record = new MetricsRecorder(this.path);
-    const self = { job: HARNESS_JOB, instance: 'harness', read: () => this.harness.families() };
+    const self = { ...HARNESS_TARGET, read: () => this.harness.families() };
     this.#scraper = new Scraper({
       targets: [...endpoints.map(targetOf), ...(scrapesHarness ? [self] : [])],
       record: this.#record,

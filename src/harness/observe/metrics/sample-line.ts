@@ -81,7 +81,9 @@ export function parseLabels(labels: string): [name: string, value: string][] {
 /** The number that a sample's value stands for. */
 export function numberOf(value: number | string): number {
   if (typeof value === 'number') return value;
-  return /inf/i.test(value) ? (value.startsWith('-') ? -Infinity : Infinity) : Number(value);
+  const number = Number(value);
+  if (!Number.isNaN(number) || !/inf/i.test(value)) return number;
+  return value.startsWith('-') ? -Infinity : Infinity;
 }
 
 /** Removes quotes, if there are any. An unknown escape keeps its backslash, as in Prometheus. */

@@ -19,7 +19,8 @@ import { createClient } from '../../../reference/rpc/client.ts';
 import { RpcError } from '../../../reference/rpc/errors.ts';
 import { startFakeNode } from '../../../reference/rpc/testing/fake-node.ts';
 import { ResourceWatch } from '../resources/resource-watch.ts';
-import { addResult } from '../stack/result-metrics.ts';
+import { buildResultPush } from '../stack/result-metrics.ts';
+import { pushedResult } from '../stack/testing/pushed-result.ts';
 import { type Family, parseExposition } from './exposition.ts';
 import { OWN_KINDS, STREAM_KINDS } from '../../workloads/measures.ts';
 import { HarnessMetrics } from './harness-metrics.ts';
@@ -65,7 +66,8 @@ test('every metric is written by somebody, and shown by whom it is of', async ()
   const harness = await harnessOfAScenario();
 
   const requests = [{ count: 1, failed: 1, perSecond: 1, responseTime: { p50: 1 } }];
-  const pushed = addResult(parseExposition((await harness.expose()).text), { requests });
+  const scraped = parseExposition((await harness.expose()).text);
+  const pushed = [...scraped, ...buildResultPush(scraped, { ...pushedResult(), requests }, { startMs: 0, endMs: 1 })];
   const expected = {
     node: { ...NODE_METRICS, ...SHARED_METRICS },
     client: { ...CLIENT_METRICS, ...SHARED_METRICS },
@@ -224,6 +226,13 @@ async function harnessOfAScenario(): Promise<HarnessMetrics> {
   const harness = new HarnessMetrics({
     members: () => resources.families(),
     users: () => 3,
+    events: [
+      { type: 'started', member: 'api', wallMs: 0 },
+      { type: 'role', member: 'n1', role: 'leader', term: 1, wallMs: 1 },
+      { type: 'started', member: 'n1', wallMs: 2 },
+      { type: 'started', member: 'n2', wallMs: 2 },
+      { type: 'exited', member: 'n2', expected: true, how: 'SIGKILL', wallMs: 3 },
+    ],
     calls: () => [
       {
         from: 'api',
@@ -253,8 +262,8 @@ async function harnessOfAScenario(): Promise<HarnessMetrics> {
         connectionsTotal: 2,
         connectionsRefused: 1,
         resets: 1,
-        chunksDelayed: 0,
-        chunksLost: 0,
+        chunksDelayed: 2,
+        chunksLost: 1,
         chunksThrottled: 0,
         closesDelayed: 0,
       },
@@ -280,7 +289,9 @@ async function harnessOfAScenario(): Promise<HarnessMetrics> {
   harness.ended({ ...read, outcome: 'fail', code: 'no-leader' }, 'baseline');
   // An operation that was not announced.
   harness.ended({ ...read, operation: 'cas' }, 'fault');
-  harness.requestEnded({ ...read, load: 'flow', operation: 'login' });
+  const exchange = { waitMs: 1, connectMs: 2, firstByteMs: 4, bodyMs: 8, bytesSent: 10, bytesReceived: 200 };
+  harness.requestEnded({ ...read, load: 'flow', operation: 'login', exchange });
+  harness.requestEnded({ ...read, load: 'flow', operation: 'login', exchange, outcome: 'fail', code: 'HTTP_500' });
   for (const kind of [...OWN_KINDS, ...STREAM_KINDS]) harness.sampled({ load: 'flow', kind, name: 'own', value: 1, atMs: 0 });
   harness.faultBegan({ kind: 'crash', target: 'leader' });
   return harness;
@@ -314,6 +325,15 @@ test('the harness shows what happened, and the generators under a label of their
     'distributed_link_resets_total{from="n1",to="n2"} 1',
     'distributed_link_refused_total{from="n1",to="n2"} 1',
     'distributed_link_connections{from="n1",to="n2"} 1',
+    'distributed_link_slowed_chunks_total{from="n1",to="n2"} 3',
+    'distributed_member_role{member="api",role="up"} 1',
+    'distributed_member_role{member="n1",role="leader"} 1',
+    'distributed_member_role{member="n2",role="down"} 1',
+    // A failure has bytes, but no times.
+    'distributed_load_bytes_total{load="flow",direction="received"} 400',
+    'distributed_load_exchanges_total{load="flow"} 1',
+    'distributed_load_exchange_seconds_total{load="flow",part="first byte"} 0.004',
+    'distributed_load_exchange_seconds_total{load="flow",part="tls"} 0',
     'distributed_retry_attempts_total{generator="1",operation="read"} 3',
   ])
     expect(text).toContain(`${line}\n`);

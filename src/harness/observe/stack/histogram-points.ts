@@ -1,6 +1,6 @@
 // Converts Prometheus's histograms, whose buckets are cumulative, to those of OTLP, whose buckets lie between two bounds.
 
-import type { Family } from '../metrics/exposition.ts';
+import { type Family, MAX_SAMPLES } from '../metrics/exposition.ts';
 import { numberOf } from '../metrics/sample-line.ts';
 
 interface TraceExemplar {
@@ -24,31 +24,75 @@ export interface HistogramPoint {
 const BOUND = /(^|,)le="([^"]*)"(?=,|$)/;
 const EXEMPLAR = /\btrace_?id="([\da-f]{32})".*\}\s+(\S+)(?:\s+([\d.e+]+))?$/i;
 
-export function toHistogramPoints({ name, samples }: Family): HistogramPoint[] {
-  const bySeries = Map.groupBy(samples, ({ labels }) => labels.replace(BOUND, '').replace(/^,/, ''));
-  return [...bySeries].flatMap(([labels, own]) => {
-    const buckets = own
-      .filter((sample) => sample.name === `${name}_bucket`)
-      .map((sample) => ({ sample, bound: numberOf(BOUND.exec(sample.labels)?.[2] ?? 'NaN'), below: numberOf(sample.value) }))
-      .filter(({ bound }) => !Number.isNaN(bound))
-      .sort((a, b) => a.bound - b.bound);
-    const valueOf = (suffix: string): number | undefined => {
-      const sample = own.find((each) => each.name === `${name}${suffix}`);
-      return sample && numberOf(sample.value);
-    };
-    const count = buckets.find(({ bound }) => bound === Infinity)?.below ?? valueOf('_count');
-    if (count === undefined) return [];
-    const finite = buckets.filter(({ bound }) => bound < Infinity);
-    const counts = [...finite.map(({ below }) => below), count].map((below, at) =>
-      Math.max(0, below - (finite[at - 1]?.below ?? 0)),
-    );
-    const exemplars = buckets.flatMap(({ sample }) => parseExemplar(sample.exemplar) ?? []);
-    return { labels, count, sum: valueOf('_sum'), bounds: finite.map(({ bound }) => bound), counts, exemplars };
-  });
+/** A sample's labels, split into those of its histogram and the bound of its bucket. The bound is NaN if it has none. */
+interface SplitLabels {
+  readonly labels: string;
+  readonly bound: number;
 }
 
-function parseExemplar(text: string | undefined): TraceExemplar | undefined {
-  const [, traceId, value = '', seconds] = EXEMPLAR.exec(text ?? '') ?? [];
-  if (traceId === undefined) return undefined;
-  return { traceId, value: numberOf(value), atMs: seconds === undefined ? undefined : Number(seconds) * 1_000 };
+interface Bucket {
+  readonly bound: number;
+  readonly below: number;
+  readonly exemplar: string | undefined;
+}
+
+/** The samples of one histogram. */
+interface Gathered {
+  readonly buckets: Bucket[];
+  count?: number;
+  sum?: number;
+}
+
+/** Caches split labels. Buckets are most of a push, and have the same labels every second. */
+const splits = new Map<string, SplitLabels>();
+
+export function toHistogramPoints(family: Family): HistogramPoint[] {
+  const points: HistogramPoint[] = [];
+  for (const [labels, { buckets, count: ownCount, sum }] of gather(family)) {
+    buckets.sort((a, b) => a.bound - b.bound);
+    const count = buckets.find(({ bound }) => bound === Infinity)?.below ?? ownCount;
+    if (count === undefined) continue;
+    const bounds: number[] = [];
+    const counts: number[] = [];
+    const exemplars: TraceExemplar[] = [];
+    let before = 0;
+    for (const { bound, below, exemplar } of buckets) {
+      if (exemplar !== undefined) exemplars.push(...parseExemplar(exemplar));
+      if (bound === Infinity) continue;
+      bounds.push(bound);
+      counts.push(Math.max(0, below - before));
+      before = below;
+    }
+    counts.push(Math.max(0, count - before));
+    points.push({ labels, count, sum, bounds, counts, exemplars });
+  }
+  return points;
+}
+
+function gather({ name: family, samples }: Family): Map<string, Gathered> {
+  const all = new Map<string, Gathered>();
+  for (const { name, labels: text, value, exemplar } of samples) {
+    const { labels, bound } = splitLabels(text);
+    let own = all.get(labels);
+    if (own === undefined) all.set(labels, (own = { buckets: [] }));
+    if (!Number.isNaN(bound) && name.endsWith('_bucket')) own.buckets.push({ bound, below: numberOf(value), exemplar });
+    else if (name === `${family}_count`) own.count ??= numberOf(value);
+    else if (name === `${family}_sum`) own.sum ??= numberOf(value);
+  }
+  return all;
+}
+
+function splitLabels(text: string): SplitLabels {
+  let split = splits.get(text);
+  if (split !== undefined) return split;
+  split = { labels: text.replace(BOUND, '').replace(/^,/, ''), bound: numberOf(BOUND.exec(text)?.[2] ?? 'NaN') };
+  if (splits.size >= MAX_SAMPLES) splits.clear();
+  splits.set(text, split);
+  return split;
+}
+
+function parseExemplar(text: string): TraceExemplar[] {
+  const [, traceId, value = '', seconds] = EXEMPLAR.exec(text) ?? [];
+  if (traceId === undefined) return [];
+  return [{ traceId, value: numberOf(value), atMs: seconds === undefined ? undefined : Number(seconds) * 1_000 }];
 }

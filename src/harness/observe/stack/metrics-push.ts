@@ -1,13 +1,14 @@
 // Pushes each scrape of a run to a receiver, labelled with the run and the scenario.
 
 import type { Family } from '../metrics/exposition.ts';
+import { FirstValues } from '../metrics/first-values.ts';
 import { DURATION } from '../metrics/openmetrics.ts';
 import type { TargetName } from '../metrics/record.ts';
-import { HARNESS_JOB } from '../metrics/run-metrics.ts';
+import { HARNESS_TARGET } from '../metrics/run-metrics.ts';
 import type { Scrape } from '../metrics/scraper.ts';
 import type { MetricsReceiver } from './metrics-receiver.ts';
 import type { TargetSnapshot } from './otlp-metrics.ts';
-import { addResult, type PushedResult } from './result-metrics.ts';
+import { buildResultPush, type PushedResult } from './result-metrics.ts';
 
 /** A target is marked as gone this long after its last scrape. Otherwise Prometheus would show it for five more minutes. */
 const FORGOTTEN_AFTER_MS = 1_000;
@@ -21,6 +22,9 @@ interface Line {
   /** Whether `latest` has not been sent yet. */
   isWaiting: boolean;
   sending: Promise<void> | undefined;
+  readonly firstValues: FirstValues;
+  /** Time of the last scrape that was sent. */
+  sentAtMs: number | undefined;
 }
 
 /**
@@ -30,6 +34,7 @@ interface Line {
 export class MetricsPush {
   readonly #receiver: MetricsReceiver;
   readonly #run: string;
+  /** The lines of the running scenario, by their target. */
   readonly #lines = new Map<string, Line>();
   #sent = 0;
   #failed = 0;
@@ -51,29 +56,39 @@ export class MetricsPush {
 
   scraped(scenario: string, target: TargetName, { atMs, answer }: Scrape): void {
     const families = 'problem' in answer ? [up('0')] : [...answer.families, up('1'), scrapeDuration(answer.tookMs)];
-    const key = JSON.stringify([scenario, target.job, target.instance]);
-    const line = this.#lines.get(key);
-    if (line !== undefined) return this.#push(line, families, atMs);
-    const latest = { target, families, labels: { run: this.#run, scenario }, sinceMs: atMs, atMs: 0 };
-    const fresh = { latest, isWaiting: false, sending: undefined };
-    this.#lines.set(key, fresh);
-    this.#push(fresh, families, atMs);
+    this.#push(this.#findLine(scenario, target, atMs), families, atMs);
   }
 
   /** Sends the pending scrapes and the result, and then reports that the targets are gone. Never rejects. */
   async scenarioEnded(result: PushedResult): Promise<void> {
+    // A scenario whose system did not start has no scrapes, but it has a verdict.
+    const ofHarness = this.#findLine(result.name, HARNESS_TARGET, Date.parse(result.startedAt));
     const lines = [...this.#lines.values()];
     this.#lines.clear();
     await Promise.all(
       lines.map(async (line) => {
         await line.sending;
-        const { target, families, atMs } = line.latest;
-        if (target.job === HARNESS_JOB) this.#push(line, addResult(families, result), atMs);
+        const { families, sinceMs, atMs } = line.latest;
+        if (line === ofHarness) this.#push(line, buildResultPush(families, result, { startMs: sinceMs, endMs: atMs }), atMs);
         await line.sending;
         this.#push(line, [up('NaN')], line.latest.atMs + FORGOTTEN_AFTER_MS);
         await line.sending;
       }),
     );
+  }
+
+  /** Returns the line of a target. A new line begins at `atMs`. */
+  #findLine(scenario: string, target: TargetName, atMs: number): Line {
+    const key = JSON.stringify([target.job, target.instance]);
+    const line = this.#lines.get(key) ?? {
+      latest: { target, families: [], labels: { run: this.#run, scenario }, sinceMs: atMs - 1, atMs: Math.ceil(atMs) - 1 },
+      isWaiting: false,
+      sending: undefined,
+      firstValues: new FirstValues(),
+      sentAtMs: undefined,
+    };
+    this.#lines.set(key, line);
+    return line;
   }
 
   #push(line: Line, families: readonly Family[], atMs: number): void {
@@ -86,13 +101,22 @@ export class MetricsPush {
   async #drain(line: Line): Promise<void> {
     while (line.isWaiting) {
       line.isWaiting = false;
-      const problem = await this.#receiver.send(line.latest);
+      const problem = await this.#receiver.send(withZeros(line));
       this.#sent++;
       if (problem !== undefined) this.#failed++;
       this.#problem ??= problem;
     }
     line.sending = undefined;
   }
+}
+
+/** Returns the latest scrape of a line, with a 0 at the time of the scrape before for each of its new series. */
+function withZeros(line: Line): TargetSnapshot {
+  const { latest, sentAtMs = latest.atMs - 1 } = line;
+  line.sentAtMs = latest.atMs;
+  const hasResponded = latest.families.length > 1;
+  const families = hasResponded ? line.firstValues.zerosBefore(latest.families) : [];
+  return families.length === 0 ? latest : { ...latest, earlier: { families, atMs: sentAtMs } };
 }
 
 /** Returns the metric `up`, which Prometheus adds only when it scrapes. The dashboards hide targets that are not up. */

@@ -3,7 +3,7 @@
 
 import { writeAttributes } from '../../../telemetry/otlp-encoder.ts';
 import { ProtobufWriter } from '../../../telemetry/protobuf-writer.ts';
-import type { Family } from '../metrics/exposition.ts';
+import { type Family, MAX_SAMPLES } from '../metrics/exposition.ts';
 import { shownLabelValue } from '../metrics/hidden-labels.ts';
 import type { TargetName } from '../metrics/record.ts';
 import { numberOf, parseLabels } from '../metrics/sample-line.ts';
@@ -18,6 +18,9 @@ const HISTOGRAM = { count: 4, sum: 5, counts: 6, bounds: 7, exemplars: 8, attrib
 const EXEMPLAR = { time: 2, value: 3, traceId: 5 } as const;
 const CUMULATIVE = 2;
 
+/** Caches parsed labels, because a target has the same ones every second. */
+const parsedLabels = new Map<string, ReturnType<typeof parseLabels>>();
+
 export interface TargetSnapshot {
   readonly target: TargetName;
   readonly families: readonly Family[];
@@ -29,23 +32,30 @@ export interface TargetSnapshot {
   /** Milliseconds since the Unix epoch: when the counting began, and when it was read. */
   readonly sinceMs: number;
   readonly atMs: number;
+  /** Values that series of `families` had at an earlier time. Prometheus takes the samples of a series only in order. */
+  readonly earlier?: Pick<TargetSnapshot, 'families' | 'atMs'>;
 }
 
 /** Returns an ExportMetricsServiceRequest. Metrics get no unit, because Prometheus would append it to their names again. */
 export function encodeMetrics(snapshot: TargetSnapshot): Uint8Array {
-  const { target, families } = snapshot;
+  const { target, earlier } = snapshot;
   const out = new ProtobufWriter(1 << 16).begin(1).begin(1);
   // Prometheus derives `job` and `instance` from these two attributes.
   writeAttributes(out, 1, { 'service.name': target.job, 'service.instance.id': target.instance });
   out.end().begin(2).begin(1).text(1, 'windtunnel').end();
-  for (const family of families) {
+  if (earlier !== undefined) writeFamilies(out, { ...snapshot, ...earlier });
+  writeFamilies(out, snapshot);
+  return out.end().end().finish();
+}
+
+function writeFamilies(out: ProtobufWriter, snapshot: TargetSnapshot): void {
+  for (const family of snapshot.families) {
     if (family.type === 'histogram') writeHistogram(out, family, snapshot);
     // A summary becomes gauges with the names of its series.
     else
       for (const [name, samples] of Map.groupBy(family.samples, (sample) => sample.name))
         writeNumbers(out, { ...family, name, samples }, snapshot);
   }
-  return out.end().end().finish();
 }
 
 function writeNumbers(out: ProtobufWriter, family: Family, snapshot: TargetSnapshot): void {
@@ -92,6 +102,13 @@ function beginPoint(out: ProtobufWriter, attributesField: number, own: string, {
  */
 function attributes(own: string, added: Attributes): Attributes {
   const isOurs = (name: string): boolean => name === 'job' || name === 'instance' || Object.hasOwn(added, name);
-  const pairs = parseLabels(own).map(([name, value]) => [isOurs(name) ? `exported_${name}` : name, shownLabelValue(value)]);
-  return { ...(Object.fromEntries(pairs) as Attributes), ...added };
+  let pairs = parsedLabels.get(own);
+  if (pairs === undefined) {
+    if (parsedLabels.size >= MAX_SAMPLES) parsedLabels.clear();
+    parsedLabels.set(own, (pairs = parseLabels(own)));
+  }
+  // The values are hidden anew each time, because a run learns secrets while it runs.
+  const all: Record<string, string> = {};
+  for (const [name, value] of pairs) all[isOurs(name) ? `exported_${name}` : name] = shownLabelValue(value);
+  return Object.assign(all, added);
 }

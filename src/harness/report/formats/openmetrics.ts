@@ -3,6 +3,9 @@ import { dirname, join } from 'node:path';
 import { type LabelledRecord, openMetricsOf } from '../../observe/metrics/openmetrics.ts';
 import { readMetricsRecord } from '../../observe/metrics/record.ts';
 import { ResultError } from '../../result/storage/error.ts';
+import { resultFamilies } from '../../observe/stack/result-metrics.ts';
+import { showResult } from '../text/verdict/shown-result.ts';
+import { html } from './html.ts';
 import type { Reporter } from './reporter.ts';
 
 /** Approximate number of characters per write. */
@@ -17,13 +20,15 @@ export const openMetrics: Reporter = {
     const folder = dirname(resultPath);
     const commit = run.environment.git?.commit;
     const records: LabelledRecord[] = [];
-    for (const { name, metricsFile } of run.scenarios) {
+    for (const scenario of run.scenarios) {
+      const { name, metricsFile } = scenario;
       if (metricsFile === undefined) continue;
       const labels = { scenario: name, run: run.id, ...(commit !== undefined && { commit }) };
       const file = join(folder, metricsFile);
       if (!existsSync(file))
         throw new ResultError('missing', `${file} does not exist: the metrics of this run were not kept with it`);
-      records.push({ record: await readMetricsRecord(file), labels });
+      const shown = showResult(run, scenario, join(folder, html.defaultFile));
+      records.push({ record: await readMetricsRecord(file), labels, result: (period) => resultFamilies(shown, period) });
     }
     if (records.length === 0) throw new ResultError('missing', `no metrics were recorded in ${folder}: run its scenarios again`);
     return inPieces(openMetricsOf(records));

@@ -68,7 +68,7 @@ export async function measureParts(plan: Plan, record: RunRecord, surroundings: 
     record.underWay = undefined;
     ui?.scenarioEnded();
     record.saveUnfinished();
-    await surroundings.tools.scenarioEnded(result);
+    await surroundings.tools.scenarioEnded(record);
   }
 }
 

@@ -1,6 +1,8 @@
 // Connects a run to external tools: the receiver of --push-metrics, or a stack that is up.
 
 import { inspect } from 'node:util';
+import { known } from '../../../runtime/assert.ts';
+import { shortPath } from '../../../runtime/folders.ts';
 import { PACKAGE_ROOT } from '../../../runtime/package-files.ts';
 import type { TargetName } from '../../observe/metrics/record.ts';
 import type { Scrape } from '../../observe/metrics/scraper.ts';
@@ -16,7 +18,8 @@ import { factsOf } from '../../systems/registry.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { warnOnStandardError } from '../../../telemetry/otel-variables.ts';
 import type { Plan } from './plan.ts';
-import type { PushedResult } from '../../observe/stack/result-metrics.ts';
+import { showResult } from '../../report/text/verdict/shown-result.ts';
+import type { RunRecord } from './run-record.ts';
 import { DEFAULT_SAMPLE } from './trace-settings.ts';
 
 /** The tools that a run may send data to. */
@@ -128,8 +131,11 @@ export class OutsideTools {
     this.#run?.push.scraped(scenario, target, scrape);
   }
 
-  async scenarioEnded(result: PushedResult): Promise<void> {
-    await this.#run?.push.scenarioEnded(result);
+  /** Pushes the result of the record's last scenario. */
+  async scenarioEnded(record: RunRecord): Promise<void> {
+    if (this.#run === undefined) return;
+    const run = record.soFar('complete');
+    await this.#run.push.scenarioEnded(showResult(run, known(run.scenarios.at(-1), 'a scenario'), shortPath(record.page)));
   }
 
   /**
