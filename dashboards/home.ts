@@ -20,7 +20,7 @@ import { networkRow } from './network-row.ts';
 import { errorTable, requestTable } from './request-tables.ts';
 import { REQUEST_TIME as RESPONSE, REQUESTS, runFigures } from './run-figures.ts';
 import { lastInRange, lastKept, ofShownRuns } from './run-queries.ts';
-import { verdictRow } from './verdict-row.ts';
+import { evidenceRow, verdictRow } from './verdict-row.ts';
 
 const OPERATIONS = 'distributed_load_operations_total';
 const SUCCEEDED = `${HARNESS},outcome="ok"`;
@@ -62,8 +62,10 @@ export const home = board({
         errorTable,
       ],
     },
+    evidenceRow,
     {
       title: 'Load and errors',
+      firstId: 8,
       panels: [
         graph({
           title: 'Users',

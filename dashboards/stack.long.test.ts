@@ -117,7 +117,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     const panels = await shownPanels(home, prometheus, { ...head.range, chosen: { run: head.id } });
     // A busy machine may add warnings and findings.
     const empty = emptyPanels(panels).filter((title) => !['Reasons', 'Findings'].includes(title));
-    expect([panels.size, empty]).toEqual([35, ['Faults of the run', 'Errors by code', 'Missed checks']]);
+    expect([panels.size, empty]).toEqual([35, ['Errors by code', 'Faults of the run', 'Missed checks']]);
     expect(panels.get('Calls')?.[0]?.map(({ metric }) => metric['to'])).toContain('postgres');
     const memory = panels.get('Memory')?.[0] ?? [];
     expect(memory.map(({ metric }) => metric['member'])).toEqual(head.result.nodes.toSorted());
@@ -220,8 +220,8 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     const panels = await shownPanels(home, prometheus, { ...range, chosen: { run: id } });
     // The run knows no members of such a service.
     expect(emptyPanels(panels).filter((title) => !['Reasons', 'Findings'].includes(title))).toEqual([
-      'Faults of the run',
       'Errors by code',
+      'Faults of the run',
       'Calls',
       'Failed calls',
       'Mean time of a call',

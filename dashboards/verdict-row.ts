@@ -1,7 +1,7 @@
-// The first row of a run's dashboard. It shows the verdict as the run has pushed it, and judges nothing itself.
+// The panels that show a scenario's verdict as the run has pushed it. They judge nothing themselves.
 
 import type { Builder } from '@grafana/grafana-foundation-sdk/cog';
-import { BigValueGraphMode, BigValueTextMode } from '@grafana/grafana-foundation-sdk/common';
+import { BigValueGraphMode, BigValueTextMode, VizTextDisplayOptionsBuilder } from '@grafana/grafana-foundation-sdk/common';
 import type { Panel } from '@grafana/grafana-foundation-sdk/dashboard';
 import type { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import type { Row } from './board.ts';
@@ -11,7 +11,9 @@ import { byRun, lastKept, ofShownRuns, rangesOf, verdictsOf } from './run-querie
 import { cell, type Column, table, type TableOptions, type Tones } from './table.ts';
 
 const NO_RUN = 'No run was pushed in the last 30 days.';
-const UNTIL_END = 'A run pushes them when its scenario ends.';
+const OR_RUNNING = 'or the scenario has not ended.';
+/** Pixels. Grafana would choose a size at which a verdict of two lines is cut off. */
+const VERDICT_FONT_SIZE = 24;
 /** A chart has about this many points, so in a longer time range it has less than one for each second. */
 const MAX_EXACT_RANGE_MS = 500_000;
 
@@ -31,7 +33,7 @@ const RESULT_TONES: Tones = {
 const RANGE_TONES: Tones = {
   values: {
     0: { text: 'show the run', color: 'transparent' },
-    1: { text: 'miss some or all of the run: click it', color: 'orange' },
+    1: { text: 'do not cover the run: click it', color: 'orange' },
     2: { text: 'average the run away: click it', color: 'orange' },
   },
   otherwise: 'transparent',
@@ -41,6 +43,7 @@ export function verdictTile(options: Omit<PanelOptions, 'description' | 'unit'>)
   const description = 'The verdict of the report. A scenario has none while it runs, or if its run was killed.';
   return stat({ ...options, description, unit: 'none' }, ['text', [0, 'green'], [1, 'red']])
     .textMode(BigValueTextMode.Name)
+    .text(new VizTextDisplayOptionsBuilder().valueSize(VERDICT_FONT_SIZE))
     .graphMode(BigValueGraphMode.None);
 }
 
@@ -97,7 +100,7 @@ export function verdictPanels(uid: string): Builder<Panel>[] {
       {
         title: 'Reasons',
         description: 'Why the scenario did not pass, the most serious first, and its warnings.',
-        whyEmpty: `No reasons and no warnings. ${UNTIL_END}`,
+        whyEmpty: `No reasons and no warnings, ${OR_RUNNING}`,
         height: 5,
       },
     ),
@@ -115,7 +118,7 @@ export function faultTable(): Builder<Panel> {
     {
       title: 'Faults of the run',
       description: 'Each fault with its members, its time from the start of the scenario, and what happened to the operations.',
-      whyEmpty: `No faults. ${UNTIL_END}`,
+      whyEmpty: `No faults, ${OR_RUNNING}`,
       height: 5,
     },
   );
@@ -140,7 +143,7 @@ const traceTable = resultTable(
     title: 'Slowest traces',
     description:
       "The slowest successes and failures. Jaeger forgets its traces when it restarts, and the run's HTML page keeps them.",
-    whyEmpty: `No kept traces. ${UNTIL_END}`,
+    whyEmpty: `No kept traces, ${OR_RUNNING}`,
     sortBy: { field: 'response time', desc: true },
     height: 8,
   },
@@ -164,7 +167,7 @@ export const verdictRow: Row = {
         title: 'Thresholds and checks',
         description:
           "The scenario's thresholds, the checkers' verdicts and the named checks. Those that did not hold come first.",
-        whyEmpty: `No thresholds and no checks. ${UNTIL_END}`,
+        whyEmpty: `No thresholds and no checks, ${OR_RUNNING}`,
         width: 12,
         height: 8,
       },
@@ -178,12 +181,12 @@ export const verdictRow: Row = {
       {
         title: 'Findings',
         description: "The most important causes of slowness and errors. The run's HTML page has their evidence.",
-        whyEmpty: `No findings. ${UNTIL_END}`,
+        whyEmpty: `No findings, ${OR_RUNNING}`,
         width: 12,
         height: 8,
       },
     ),
-    faultTable(),
-    traceTable,
   ],
 };
+
+export const evidenceRow: Row = { title: 'Faults and traces', firstId: 110, panels: [faultTable(), traceTable] };
