@@ -10,6 +10,7 @@ import { SpanRecorder } from './span-recorder.ts';
 import { spanWithoutSecrets } from './span-secrets.ts';
 import { createExporter, type TraceDestination } from './trace-destination.ts';
 import { type TracedWork, Tracer } from './tracer.ts';
+import { retryPauses } from './wait-span.ts';
 
 export interface TracingOptions {
   /** Identifies this process. See `resourceFrom`. */
@@ -91,7 +92,8 @@ export class Tracing {
     this.#cancelExport = undefined;
     for (const work of this.#sampled.splice(0)) {
       const spans = work.draw();
-      this.#live?.add(this.#mayHaveSecrets ? spans.map(spanWithoutSecrets) : spans);
+      const exported = [...spans, ...retryPauses(spans)];
+      this.#live?.add(this.#mayHaveSecrets ? exported.map(spanWithoutSecrets) : exported);
       if (work.isRepeated !== true) this.#recorder.add(work.pack?.() === undefined ? drawn(work, spans) : work);
     }
   }

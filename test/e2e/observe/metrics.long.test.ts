@@ -89,12 +89,12 @@ test('a run serves its metrics, records those of everybody, a crashed node as a 
   const text = readFileSync(file, 'utf8');
   expect(text.endsWith('# EOF\n')).toBe(true);
   const recorded = namesOf(text.replaceAll(/ \d+\.\d{3}(?= #|$)/gm, ''));
-  // The crash may cause no error.
-  const names = (Object.keys(METRICS) as MetricName[]).filter((name) => name !== 'distributed_load_request_errors_total');
-  // This run has no flow, and no calls between services. dashboards/prometheus.long.test.ts records a flow.
-  // The figures of the result are only pushed, which dashboards/stack.long.test.ts covers.
+  // The crash may cause no error, no warning and no finding.
+  const byChance = /^distributed_(load_request_errors_total|result_(reason|finding)_rank)$/;
+  const names = (Object.keys(METRICS) as MetricName[]).filter((name) => !byChance.test(name));
+  // This run has no flow, no HTTP, and no calls between services. dashboards/prometheus.long.test.ts records a flow.
   expect(names.filter((name) => !recorded.has(name))).toEqual(
-    names.filter((name) => /^distributed_(flow|dependency|result)_/.test(name)),
+    names.filter((name) => /^distributed_(flow_|dependency_|load_(bytes|exchange))/.test(name)),
   );
   const active = [...text.matchAll(/^distributed_fault_active\{(.*)\} ([01]) ([\d.]+)$/gm)];
   expect(active.map(([, , value]) => value).join('')).toMatch(/^0+1+0+$/);

@@ -125,7 +125,8 @@ test(
     const seen = attributesOf(all);
     const UNLUCKY = /^error\.type$|^http\.|^url\.|pool\.waiting$|^windtunnel\.(fault|paused_ms)$/;
     for (const [kind, { attributes }] of Object.entries(SPANS)) {
-      if (kind === 'http.request' || kind === 'grpc.call') continue;
+      // Only exported traces have waits, which jaeger.long.test.ts reads.
+      if (kind === 'http.request' || kind === 'grpc.call' || kind === 'load.wait') continue;
       const expected = Object.keys(attributes).filter((attribute) => !UNLUCKY.test(attribute));
       expect([...(seen.get(kind as SpanName) ?? [])], kind).toEqual(expect.arrayContaining(expected));
     }

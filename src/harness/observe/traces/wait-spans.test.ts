@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { addWrite, EPOCH_MS, TraceBuilder } from '../../../../bench/traces/trace-builder.ts';
+import { retryPauses, sampledWait } from '../../../telemetry/wait-span.ts';
 import type { ReceivedSpan } from './received-span.ts';
 import { ServiceTrace } from './testing/service-trace.ts';
-import { sendWaitSpans, waitSpans } from './wait-spans.ts';
+import { waitSpans } from './wait-spans.ts';
 
 const describe = ({ name, startMs, endMs }: Pick<ReceivedSpan, 'name' | 'startMs' | 'endMs'>): string =>
   `${name} ${Math.round(startMs - EPOCH_MS)}-${Math.round(endMs - EPOCH_MS)}`;
@@ -44,8 +45,8 @@ test('a wait lies inside its parent, also on a node whose clock is wrong', () =>
 test('in a trace that was exported before, waits are children of the root, whose id is the same there', () => {
   const spans = slowWrite();
   const waits = waitSpans(spans, true);
-  expect(waits.map(({ name }) => name)).not.toContain('wait: generator wait');
-  expect(waits.map(({ parentSpanId }) => parentSpanId)).toEqual(Array.from({ length: 5 }, () => spans[0]?.spanId));
+  expect(new Set(waits.map(({ name }) => name))).toEqual(new Set(['wait: network', 'wait: peer network']));
+  expect(waits.map(({ parentSpanId }) => parentSpanId)).toEqual(Array.from({ length: 4 }, () => spans[0]?.spanId));
 });
 
 test("the waits around a service name the fault, and the service's own work is no wait", () => {
@@ -76,6 +77,15 @@ test('a trace without gaps, or without its root, gets no wait', () => {
 
 test('a sampled operation gets the wait before it was sent, unless that is mere overhead', () => {
   const { root } = new ServiceTrace(75);
-  expect(sendWaitSpans(root, root.startMs, root.startMs + 56).map(describe)).toEqual(['wait: generator wait 0-56']);
-  expect(sendWaitSpans(root, root.startMs, root.startMs + 0.5)).toEqual([]);
+  expect(sampledWait('generator wait', root, root.startMs, root.startMs + 56).map(describe)).toEqual([
+    'wait: generator wait 0-56',
+  ]);
+  expect(sampledWait('generator wait', root, root.startMs, root.startMs + 0.5)).toEqual([]);
+});
+
+test('a sampled call gets the same pauses between its attempts as a kept one', () => {
+  const spans = slowWrite();
+  const kept = waitSpans(spans, false).filter(({ name }) => name === 'wait: retry pause');
+  expect(retryPauses(spans).map(describe)).toEqual(['wait: retry pause 61-68']);
+  expect(retryPauses(spans)).toMatchObject(kept.map(({ parentSpanId, attributes }) => ({ parentSpanId, attributes })));
 });

@@ -15,6 +15,7 @@ import { spanWithoutSecrets } from '../../../telemetry/span-secrets.ts';
 import { createExporter, shownDestination, type TraceDestination } from '../../../telemetry/trace-destination.ts';
 import type { TraceCounts } from '../../../telemetry/tracing.ts';
 import { droppedDatagrams, SPANS_IN_DATAGRAM } from '../../../telemetry/udp-drops.ts';
+import { sampledWait } from '../../../telemetry/wait-span.ts';
 import type { OperationTrace } from '../../load/generators/generators.ts';
 import type { OperationIds } from '../../load/users/operation-ids.ts';
 import type { CallAnalysis } from '../../observe/calls/call-analysis.ts';
@@ -34,7 +35,7 @@ import { RoundTrips } from '../../observe/traces/round-trips.ts';
 import type { EndedOperation } from '../../observe/traces/selection.ts';
 import { isForeign } from '../../observe/traces/span-names.ts';
 import { SpanSources, generatorSource, otlpSource } from '../../observe/traces/span-sources.ts';
-import { sendWaitSpans, waitSpans } from '../../observe/traces/wait-spans.ts';
+import { waitSpans } from '../../observe/traces/wait-spans.ts';
 import type { LaunchedRun, MeasuredRun, StoppedRun } from '../run-state.ts';
 import type { LoadWatch, Observation, ObservedEvidence, Observer, ObserverSettings, WatchedLoad } from './observer.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
@@ -240,7 +241,7 @@ export class RunTraces implements Observer {
     const root = known(spans[0], 'the root');
     // The times of an operation are shifted by its think time, and `sentMs` includes the wait for a connection.
     const lateMs = event.sentMs - event.scheduledMs - (event.exchange?.waitMs ?? 0);
-    const waits = sendWaitSpans(root, root.startMs, root.startMs + lateMs);
+    const waits = sampledWait('generator wait', root, root.startMs, root.startMs + lateMs);
     this.#export.addOutgoing([...spans, ...waits].map((span) => outgoingSpan(spanWithoutSecrets(span), resource)));
   }
 
