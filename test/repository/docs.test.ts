@@ -208,7 +208,7 @@ describe('the page of the containers', () => {
       (JSON.parse(readRepositoryFile(file)) as { title: string }).title.replace('Windtunnel / ', ''),
     );
     const [, ...rows] = [...toLookAt.matchAll(/^\| ([A-Z][^|]+) \|/gm)].map(([, name]) => name);
-    expect(titles.length).toBe(7);
+    expect(titles.length).toBe(9);
     expect(new Set(rows)).toEqual(new Set(titles));
   });
 
