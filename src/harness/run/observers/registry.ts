@@ -35,6 +35,6 @@ export async function startObservers(
     observeDisks(),
     new RunCosts(scenario),
     // The kept traces include the calls that the links have read.
-    traces && cleanup.use(await RunTraces.start({ ...traces, clock, random, scenario, onSignal })),
+    traces && cleanup.use(await RunTraces.start({ ...traces, clock, random, scenario, onSignal, runId: options.runId })),
   ].filter((observer) => observer !== undefined);
 }
