@@ -1,7 +1,8 @@
-// The dashboard of any cluster: who leads, who reaches whom, and what its members report themselves.
+// The dashboard of any cluster: who leads, who reaches whom, what that costs, and what its members report themselves.
 
 import { type QueryVariableBuilder, VariableSort } from '@grafana/grafana-foundation-sdk/dashboard';
 import { board, NO_LINKS, queryVariable } from './board.ts';
+import { costRow } from './cost-tables.ts';
 import {
   current,
   faultStates,
@@ -85,7 +86,7 @@ function roundTrips(): Query {
 export const cluster = board({
   uid: UID,
   title: 'Cluster',
-  description: "The roles of any system's members, its faults, who reaches whom, and the members' own metrics.",
+  description: "The roles of any system's members, its faults, who reaches whom, its costs, and the members' own metrics.",
   of: 'any system',
   moreVariables: [
     metricVariable('round_trip', 'Round trips', '.*(round_trip|rtt).*_seconds_bucket'),
@@ -121,6 +122,7 @@ export const cluster = board({
         ).height(10),
       ],
     },
+    costRow,
     {
       title: 'What the load saw',
       panels: [

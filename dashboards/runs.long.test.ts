@@ -256,6 +256,20 @@ describe.skipIf(skipped !== undefined)('four runs of yesterday', { timeout: 60_0
     });
   });
 
+  test.each([
+    ['of the run', ofRun],
+    ['of 24 hours', ofDay],
+  ])("a cluster's costs are those of its result in the time range %s, and an unseen figure is not 0", async (_, shown) => {
+    const panels = await shownPanels(cluster, prometheus, shown);
+    const place = { run: 'r1', scenario: 'shop' };
+    expect(shownRows(cluster, panels, 'Cost of an operation')).toEqual([
+      { ...place, account: 'each write', 'bytes to disk': 12_288, 'CPU time': 0.002, 'messages between members': 4 },
+    ]);
+    expect(shownRows(cluster, panels, 'Cost of a fault')).toEqual([
+      { ...place, account: 'crash of leader', 'time without service': 1.2, elections: 0 },
+    ]);
+  });
+
   test("a cluster has its roles, who reaches whom, and its members' own metrics", async () => {
     const panels = await shownPanels(cluster, prometheus, { ...ofRun, chosen: { run: 'r1', metric: 'distributed_raft_term' } });
     /** Returns each change of a row's state, such as 'blocked from 8'. */

@@ -71,6 +71,7 @@ export const MEMBER_METRICS = {
 /** A label with a name or a sentence from the result. A scenario pushes at most this many rows of one metric. */
 export const MAX_RESULT_ROWS = 64;
 const TEXT = atMost(MAX_RESULT_ROWS);
+const COST = { account: TEXT, figure: atMost(8) } as const;
 
 /**
  * The verdict and the figures of run.json, which a run pushes at the end of each scenario. The total of the requests has neither
@@ -118,6 +119,19 @@ export const RESULT_METRICS = {
     unit: 'seconds',
     help: 'Response time of a kept trace that is among the slowest. An exported trace has its id in the label jaeger too.',
     labels: { trace_id: TEXT, jaeger: TEXT, name: TEXT, outcome: TEXT, phase: PHASE, page: TEXT },
+  },
+  distributed_result_cost_bytes: {
+    type: 'gauge',
+    unit: 'bytes',
+    help: 'Bytes that an operation, an idle second or a fault cost all members, by the figure of run.json.',
+    labels: COST,
+  },
+  distributed_result_cost_seconds: { type: 'gauge', unit: 'seconds', help: 'The same for costs in time.', labels: COST },
+  distributed_result_cost_events: {
+    type: 'gauge',
+    unit: 'count',
+    help: 'The same for messages, connections and elections.',
+    labels: COST,
   },
   distributed_result_requests: { type: 'gauge', unit: 'count', help: 'Requests of a scenario that has ended.', labels: NAMED },
   distributed_result_failed_requests: {

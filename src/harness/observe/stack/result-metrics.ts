@@ -4,6 +4,7 @@
 import { safeLine } from '../../../runtime/plain-text.ts';
 import type { LabelsOf } from '../../../telemetry/catalogue.ts';
 import { HARNESS_METRICS, MAX_RESULT_ROWS, type RESULT_METRICS } from '../../../telemetry/harness-metrics.ts';
+import { COST_FIGURES, COST_WORDS, type CostUnit, nameAccount } from '../../result/parts/costs.ts';
 import { hasExportedAll, type KeptTrace } from '../../result/parts/traces.ts';
 import type { ScenarioResult } from '../../result/schema.ts';
 import { roundNumber } from '../../result/storage/layout.ts';
@@ -22,7 +23,7 @@ export interface ShownResult {
   readonly page: string;
 }
 
-export interface PushedResult extends Pick<ScenarioResult, 'name' | 'requests' | 'traces' | 'startedAt'> {
+export interface PushedResult extends Pick<ScenarioResult, 'name' | 'requests' | 'traces' | 'costs' | 'startedAt'> {
   readonly shown: ShownResult;
 }
 
@@ -41,6 +42,13 @@ const START = 'distributed_load_start_time_seconds';
 const MAX_TEXT_LENGTH = 500;
 /** Number of the slowest successes that a dashboard lists, and of the slowest failures. */
 const LISTED_TRACES = 3;
+
+/** The metric for the costs in each unit, and the number of those units in one of the metric's. */
+export const COST_METRICS = {
+  bytes: { name: 'distributed_result_cost_bytes', divisor: 1 },
+  ms: { name: 'distributed_result_cost_seconds', divisor: 1_000 },
+  count: { name: 'distributed_result_cost_events', divisor: 1 },
+} as const satisfies Record<CostUnit, { name: keyof typeof RESULT_METRICS; divisor: number }>;
 
 /**
  * Returns the push that follows the harness's last scrape. Exemplars need their histogram, so that is sent again.
@@ -63,6 +71,7 @@ export function resultFamilies(result: PushedResult, { startMs, endMs }: Metrics
     ]),
     ...buildVerdict(result.shown),
     ...buildFigures(result),
+    ...buildCosts(result),
     textGauge('distributed_result_trace_seconds', listTraces(result)),
   ];
 }
@@ -96,6 +105,20 @@ function buildFigures({ requests = [] }: PushedResult): Family[] {
       Object.entries(responseTime ?? {}).map(([statistic, ms]) => [{ ...labels, statistic }, roundNumber(ms) / 1_000]),
     ),
   ];
+}
+
+function buildCosts({ costs }: PushedResult): Family[] {
+  // Prometheus refuses a push that has a series twice.
+  const byName = new Map(costs?.accounts.map((account) => [safeLine(nameAccount(account), MAX_TEXT_LENGTH), account.figures]));
+  const accounts = [...byName].slice(0, MAX_RESULT_ROWS);
+  return Object.entries(COST_METRICS).map(([unit, { name, divisor }]) => {
+    const rows = COST_FIGURES.filter((figure) => COST_WORDS[figure].unit === unit).flatMap((figure) =>
+      accounts.flatMap(([account, { [figure]: cost }]): LabelledValue[] =>
+        cost === undefined ? [] : [[{ account, figure }, cost.value / divisor]],
+      ),
+    );
+    return gauge(name, rows);
+  });
 }
 
 function listTraces({ traces, shown }: PushedResult): LabelledValue[] {

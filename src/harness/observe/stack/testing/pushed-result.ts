@@ -1,6 +1,9 @@
 // The result of a scenario that has passed, as a run pushes it.
 
+import type { CostValue } from '../../../result/parts/costs.ts';
 import type { PushedResult } from '../result-metrics.ts';
+
+const cost = (value: number): CostValue => ({ value, samples: [value] });
 
 export function pushedResult(): PushedResult {
   return {
@@ -14,6 +17,14 @@ export function pushedResult(): PushedResult {
       findings: [{ finding: 'an N+1 query', remedy: 'Fetch all rows with one query.' }],
       faults: [{ startMs: 2_000, fault: 'crash of api', during: '2.0s to 3.0s', effect: '0 failed' }],
       page: 'results/r1/report.html',
+    },
+    costs: {
+      isCluster: true,
+      notSeen: [],
+      accounts: [
+        { kind: 'operation', name: 'each write', figures: { diskBytes: cost(12_288), cpuMs: cost(2), messages: cost(4) } },
+        { kind: 'fault', name: 'crash of leader', figures: { unavailableMs: cost(1_200), elections: cost(0) } },
+      ],
     },
     traces: {
       kept: 1,
