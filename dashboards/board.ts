@@ -18,6 +18,7 @@ import {
   VariableSort,
 } from '@grafana/grafana-foundation-sdk/dashboard';
 import { DEFAULT_JAEGER_PAGE } from '../src/harness/observe/stack/stack-files.ts';
+import { known } from '../src/runtime/assert.ts';
 import { CLUSTER, DATASOURCE, FAULTS, MIN_STEP } from './dashboard.ts';
 import { KEPT, START } from './run-queries.ts';
 
@@ -95,9 +96,16 @@ function finishPanels(
       id = row?.firstId ?? id;
     }
     panel.id = id;
-    if ('fieldConfig' in panel && panel.fieldConfig !== undefined)
-      panel.fieldConfig.defaults.noValue ??= row?.whyEmpty ?? whyEmpty;
+    if ('targets' in panel) explainEmptiness(panel, row?.whyEmpty ?? whyEmpty);
   }
+}
+
+function explainEmptiness({ type, fieldConfig, targets = [] }: Panel, usual: string): void {
+  const { defaults } = known(fieldConfig, 'a panel has a unit');
+  defaults.noValue ??= usual;
+  // A gauge is read only at the steps of a chart. A tile has no room for another sentence.
+  const readsGauge = targets.some((target) => 'expr' in target && String(target.expr).includes('up{'));
+  if (readsGauge && type !== 'stat') defaults.noValue += ' A long time range can also miss a short run.';
 }
 
 /** The list of runs has its own time range, which no other dashboard may get, and which no other may replace. */

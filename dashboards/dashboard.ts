@@ -90,7 +90,7 @@ export function graph({ max, ...options }: PanelOptions & { readonly max?: numbe
   return max === undefined ? panel : panel.max(max);
 }
 
-/** The first colour, and others with the values from which they apply, ascending. */
+/** The first colour, which a tile without data has too, and others with the values from which they apply, ascending. */
 export type Colours = readonly [lowest: string, ...(readonly [from: number, colour: string])[]];
 
 /** For figures, which only the user's thresholds may judge. Without colours, Grafana shows everything from 80 on in red. */

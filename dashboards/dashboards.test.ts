@@ -145,6 +145,8 @@ describe.each(dashboards.map((dashboard) => [dashboard.title ?? '', dashboard] a
     for (const { type, title = '', fieldConfig } of panelsOf(dashboard)) {
       if (type !== 'stat') continue;
       const colours = (fieldConfig?.defaults.thresholds?.steps ?? []).map(({ value, color }) => `${value} ${color}`);
+      // A tile without data has the first colour.
+      expect([title, colours[0]]).toEqual([title, 'null text']);
       if (['Leaders', 'Nodes down'].includes(title)) continue;
       expect([title, colours]).toEqual([title, title.startsWith('Verdict') ? ['null text', '0 green', '1 red'] : ['null text']]);
     }

@@ -16,6 +16,7 @@ export const overview = board({
   rows: [
     {
       title: 'At a glance',
+      whyEmpty: 'No node is in view.',
       panels: [
         stat({
           title: 'Peak rate',
@@ -50,7 +51,7 @@ export const overview = board({
             unit: 'short',
             queries: [{ expr: `sum(${once(`1 - (up{${NODES}} >= 0)`)})`, legend: 'down' }],
           },
-          ['green', [1, 'orange'], [2, 'red']],
+          ['text', [0, 'green'], [1, 'orange'], [2, 'red']],
         ),
         stat(
           {
@@ -65,7 +66,7 @@ export const overview = board({
               },
             ],
           },
-          ['red', [1, 'green'], [2, 'red']],
+          ['text', [0, 'red'], [1, 'green'], [2, 'red']],
         ),
         stat({
           title: 'Connections',

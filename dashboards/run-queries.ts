@@ -30,12 +30,13 @@ export function byRun(expr: string, ...labels: readonly string[]): string {
 }
 
 /**
- * Keeps the latest run of each scenario, among the chosen runs in the time range. If the range has none, it keeps the latest of
- * those outside it.
+ * Keeps the latest run of each scenario, among the chosen runs in the time range. If the range has none, it keeps the scenarios
+ * of the latest run outside it.
  */
 export function ofShownRuns(expr: string): string {
   const latest = (last: LastValue): string => `topk by (scenario) (1, ${byRun(last(START))})`;
-  return `(${expr}) and on (scenario, run) (${latest(lastInRange)} or on () ${latest(lastKept)})`;
+  const outside = `${latest(lastKept)} and on (run) topk(1, ${byRun(lastKept(START))})`;
+  return `(${expr}) and on (scenario, run) (${latest(lastInRange)} or on () (${outside}))`;
 }
 
 /** Query for the exit code of each run, with the labels verdict and commit. */

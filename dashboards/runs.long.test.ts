@@ -194,6 +194,12 @@ describe.skipIf(skipped !== undefined)('four runs of yesterday', { timeout: 60_0
     expect(shownRows(home, panels, 'Slowest traces')).toMatchObject([{ 'response time': 0.03, page: 'results/r1/report.html' }]);
   });
 
+  test('without a choice, the dashboard of a run shows the latest one, which was killed and is no pass', async () => {
+    const panels = await shownPanels(home, prometheus, { ...view(today - 900, today), chosen: {} });
+    expect(panels.get('Verdict')?.[0]).toMatchObject([{ metric: { run: 'r3', verdict: 'no verdict' } }]);
+    expect(shownTiles(home, panels)['Verdict']).toEqual([-1]);
+  });
+
   test('a row leads to a comparison with the run before it, and no later run is offered as the base', async () => {
     const base = known(
       compare.templating?.list?.find(({ name }) => name === 'base'),

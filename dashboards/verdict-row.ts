@@ -6,14 +6,14 @@ import type { Panel } from '@grafana/grafana-foundation-sdk/dashboard';
 import type { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat';
 import type { Row } from './board.ts';
 import { type PanelOptions, stat } from './dashboard.ts';
-import { linkToRun, rangeColumns, startColumn } from './run-columns.ts';
+import { linkToRun, rangeColumns, startColumn, VERDICT_TONES } from './run-columns.ts';
 import { byRun, lastKept, ofShownRuns, rangesOf, verdictsOf } from './run-queries.ts';
 import { cell, type Column, table, type TableOptions, type Tones } from './table.ts';
 
 const NO_RUN = 'No run was pushed in the last 30 days.';
 const OR_RUNNING = 'or the scenario has not ended.';
 /** Pixels. Grafana would choose a size at which a verdict of two lines is cut off. */
-const VERDICT_FONT_SIZE = 24;
+const VERDICT_FONT_SIZE = 22;
 /** A chart has about this many points, so in a longer time range it has less than one for each second. */
 const MAX_EXACT_RANGE_MS = 500_000;
 
@@ -71,24 +71,28 @@ function resultTable(
 export function verdictPanels(uid: string): Builder<Panel>[] {
   const links = [linkToRun('Show this run at its own time range', uid)];
   const columns: Column[] = [
-    { label: 'run', links, width: 240 },
+    { label: 'run', links, width: 225 },
     { label: 'scenario' },
-    { label: 'commit', width: 150 },
-    { label: 'verdict', isHidden: true },
+    { label: 'commit', width: 85 },
+    { label: 'verdict', width: 215, tones: VERDICT_TONES },
     { head: 'exit code', expr: verdictsOf(lastKept), isHidden: true },
     startColumn(lastKept),
-    { head: 'the charts', expr: rangeFit(), tones: RANGE_TONES, width: 260 },
+    { head: 'the charts', expr: rangeFit(), tones: RANGE_TONES, width: 220 },
     ...rangeColumns(lastKept),
   ];
-  const queries = [{ expr: ofShownRuns(verdictsOf(lastKept)), legend: '{{scenario}}: {{verdict}}', instant: true } as const];
+  // Several verdicts would not fit the tile. It shows one that is no pass, if there is any, and the table has them all.
+  const queries = [
+    { expr: `topk(1, ${ofShownRuns(verdictsOf(lastKept))})`, legend: '{{scenario}}: {{verdict}}', instant: true } as const,
+  ];
   return [
-    verdictTile({ title: 'Verdict', whyEmpty: NO_RUN, width: 7, queries }),
+    verdictTile({ title: 'Verdict', whyEmpty: NO_RUN, width: 5, queries }).height(5),
     table({
       title: 'Run',
       description: 'The latest chosen run of each scenario. Tiles and tables show this run, and charts show the time range.',
       whyEmpty: NO_RUN,
-      width: 17,
-      height: 4,
+      width: 19,
+      height: 5,
+      sortBy: { field: 'exit code', desc: true },
       columns: columns.map((column) => ('expr' in column ? { ...column, expr: ofShownRuns(column.expr) } : column)),
     }),
     resultTable(
@@ -161,7 +165,7 @@ export const verdictRow: Row = {
         { label: 'result', width: 95, tones: RESULT_TONES },
         { label: 'name', wraps: true },
         { label: 'limit', width: 110 },
-        { label: 'observed', width: 150, wraps: true },
+        { label: 'observed', wraps: true },
       ],
       {
         title: 'Thresholds and checks',

@@ -114,6 +114,7 @@ export class MetricsPush {
 function withZeros(line: Line): TargetSnapshot {
   const { latest, sentAtMs = latest.atMs - 1 } = line;
   line.sentAtMs = latest.atMs;
+  // A scrape without a response has only `up`.
   const hasResponded = latest.families.length > 1;
   const families = hasResponded ? line.firstValues.zerosBefore(latest.families) : [];
   return families.length === 0 ? latest : { ...latest, earlier: { families, atMs: sentAtMs } };

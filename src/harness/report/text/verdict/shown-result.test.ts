@@ -44,6 +44,19 @@ test.each<[string, Partial<ScenarioResult>, number]>([
   expect(first.verdict.verdict).not.toBe('passed');
 });
 
+test('the first five findings are shown by their headlines, with their remedies', () => {
+  const findings = Array.from({ length: 7 }, (_, at) => ({
+    kind: 'n-plus-one',
+    headline: `N+1 query ${at}`,
+    sentence: 'a long sentence',
+    evidence: [],
+    remedy: 'Fetch all rows.',
+    link: { to: 'profile', member: 'api' } as const,
+  }));
+  const { first } = showBoth({ diagnosis: { findings, notKnown: [], summary: '' } });
+  expect(first.findings).toEqual([0, 1, 2, 3, 4].map((at) => ({ finding: `N+1 query ${at}`, remedy: 'Fetch all rows.' })));
+});
+
 test('a planned question without an answer is no pass', () => {
   const { first, second } = showBoth({}, [{ topic: 'threshold', name: 'steady: checks rate>0.9' }]);
   expect([first.exitCode, second.exitCode]).toEqual([96, 0]);
