@@ -53,6 +53,14 @@ export function listMissingFigures(
   ];
 }
 
+/** @param problems the reason of a failed scrape, by member */
+export function describeFailedScrapes(problems: ReadonlyMap<string, string>): UnseenCost[] {
+  return [...Map.groupBy(problems, ([, problem]) => problem)].map(([problem, members]) => ({
+    what: `some counters of ${members.map(([member]) => member).join(', ')}`,
+    reason: `a scrape failed: ${problem}`,
+  }));
+}
+
 /** Names the members whose scrapes have failed while no fault lasted. */
 export function listFailedScrapes(members: readonly MemberSeries[], untilMs: number): [member: string, problem: string][] {
   return members.flatMap(({ member, scrapes }): [string, string][] => {

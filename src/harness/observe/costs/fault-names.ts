@@ -5,15 +5,15 @@ import { subjectOf } from '../../faults/scheduling/begin-fault.ts';
 import type { PlannedFault } from '../../faults/scheduling/schedule.ts';
 import type { FaultWindow, RoleChange } from '../../result/schema.ts';
 
-type Aimed = Pick<FaultWindow, 'kind' | 'target'>;
+export type AimedFault = Pick<FaultWindow, 'kind' | 'target'>;
 
 /** Returns a key that is equal for the faults that may share an account. @param replicas only those that have roles */
-export function classifyFault({ kind, target }: Aimed, replicas: readonly string[]): string {
+export function classifyFault({ kind, target }: AimedFault, replicas: readonly string[]): string {
   const isOneReplica = replicas.includes(target) || (target === 'random' && replicas.length > 0);
   return `${kind} ${isOneReplica ? 'a replica' : target}`;
 }
 
-export function aimOf(fault: ValidFault): Aimed {
+export function aimOf(fault: ValidFault): AimedFault {
   return { kind: fault.kind, target: subjectOf(fault) };
 }
 

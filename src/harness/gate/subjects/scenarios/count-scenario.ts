@@ -20,7 +20,7 @@ import { runsSameSystem } from './same-system.ts';
 import { sidesOf } from './scenario-sides.ts';
 import { checkHeadAlone, type UncomparedScenario } from './without-base.ts';
 
-const NOT_COUNTABLE = 'a single service under a checked workload, or on a private network, is not counted: remove --counts-only';
+const NOT_COUNTABLE = 'checked workloads and private networks are counted only for a cluster: remove --counts-only';
 const NONE_SUCCEEDED = 'no request succeeded three times on both sides: try the load with `run --once`';
 
 export interface CountedScenario {

@@ -241,7 +241,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
     if (!this.hasRounds) await this.#sessions.stop();
     const options = { launcher: this.#launcher, sides, thresholds, minChangeMs, onStep, isLastWord: !this.hasRounds };
     this.#costs = await gateCosts(this.#scenario, options, surroundings);
-    for (const note of this.#costs.notes) this.notes.add(note);
+    for (const note of this.#costs?.notes ?? []) this.notes.add(note);
     return this.#costs;
   }
 

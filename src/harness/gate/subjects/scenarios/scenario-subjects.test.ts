@@ -36,9 +36,7 @@ test.for([
   [
     'nothing to count',
     { countsOnly, scenario: { loads: {} } },
-    [
-      'shop counts undecided: a single service under a checked workload, or on a private network, is not counted: remove --counts-only',
-    ],
+    ['shop counts undecided: checked workloads and private networks are counted only for a cluster: remove --counts-only'],
   ],
   ['a HEAD that does not start', { countsOnly, canStart: (side) => side === 'base' }, ['shop counts failed: HEAD: no start']],
 ])('the rows for %s', async ([, script, expected]) => {

@@ -3,7 +3,12 @@
 import { errorMessage } from '../../../../runtime/error-message.ts';
 import type { PlannedFault } from '../../../faults/scheduling/schedule.ts';
 import { makeAccounts } from '../../../observe/costs/accounts.ts';
-import { findDiskObstacle, listFailedScrapes, listMissingFigures } from '../../../observe/costs/blind-spots.ts';
+import {
+  describeFailedScrapes,
+  findDiskObstacle,
+  listFailedScrapes,
+  listMissingFigures,
+} from '../../../observe/costs/blind-spots.ts';
 import { hasCheckedLoad, listReplicas } from '../../../observe/costs/cluster.ts';
 import { computeRatios } from '../../../observe/costs/counter-ratios.ts';
 import { findCalmPeriod, sampleFaults, sampleLoad } from '../../../observe/costs/load-samples.ts';
@@ -121,10 +126,7 @@ export class RunCosts implements Observer {
         hasNetwork: system.network !== undefined,
         diskObstacle: this.#diskObstacle,
       }),
-      ...[...failedScrapes].map(([member, problem]) => ({
-        what: `some of the counters of ${member}`,
-        reason: `a scrape failed: ${problem}`,
-      })),
+      ...describeFailedScrapes(failedScrapes),
     ];
     return { ...ofNodes, costs: { isCluster: this.#isCluster, accounts, notSeen: unseen } };
   }

@@ -1,11 +1,12 @@
 // Says what the runs of both commits have shown about a cluster's costs, and what they could not show.
 
 import type { PairedCosts } from '../../../../compare/figures/cost-rows.ts';
+import type { AimedFault } from '../../../../observe/costs/fault-names.ts';
 import type { GateSubject } from '../../../../result/documents/gate.ts';
 import { nameOfCheck, unexcusedMemberFailures } from '../../../../result/evidence.ts';
 import type { CostAccount } from '../../../../result/parts/costs.ts';
 import type { Question } from '../../../../result/parts/questions.ts';
-import type { FaultWindow, ScenarioResult } from '../../../../result/schema.ts';
+import type { ScenarioResult } from '../../../../result/schema.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 import type { Side } from '../../benchmarks/paired-round.ts';
 import { withoutCounts } from '../counts/judge-counts.ts';
@@ -24,14 +25,12 @@ export interface CostEvidence {
   readonly judged: readonly JudgedCost[];
 }
 
-type Aimed = Pick<FaultWindow, 'kind' | 'target'>;
-
 export interface AskedCosts {
   readonly scenario: string;
   /** Whether no timed rounds follow. */
   readonly isLastWord: boolean;
-  readonly played: readonly Aimed[];
-  readonly skipped: readonly Aimed[];
+  readonly played: readonly AimedFault[];
+  readonly skipped: readonly AimedFault[];
   readonly whySkipped: string;
 }
 
@@ -66,7 +65,9 @@ export function answerCosts(evidence: CostEvidence, asked: AskedCosts): Compared
     gaps.filter(({ isOfHead }) => isOfHead !== true),
     ({ reason }) => reason,
   );
-  const subjects = [...findViolation(evidence.runs, scenario), ...toCostSubjects(evidence.judged, scenario, isLastWord)];
+  const violation = findViolation(evidence.runs);
+  const subjects = toCostSubjects(evidence.judged, scenario, isLastWord);
+  if (violation !== undefined) subjects.unshift({ ...withoutCounts(scenario, 'failed', violation), violated: true });
   return {
     subjects,
     answers,
@@ -89,6 +90,7 @@ function listGaps({ runs, paired }: CostEvidence, { played, skipped, whySkipped 
   const isByChance = ({ fault }: CostAccount): boolean =>
     fault !== undefined && inHead.some((each) => isSameAim(each.fault, fault));
   return [
+    ...listCasualties(runs),
     ...unseen,
     ...skipped.map((aim) => ({ what: nameAim(aim), reason: whySkipped })),
     ...unproven.map((aim) => ({ what: nameAim(aim), reason: explainFault(aim, runs) })),
@@ -102,11 +104,11 @@ function listGaps({ runs, paired }: CostEvidence, { played, skipped, whySkipped 
   ];
 }
 
-function isSameAim(one: Aimed | undefined, other: Aimed): boolean {
+function isSameAim(one: AimedFault | undefined, other: AimedFault): boolean {
   return one?.kind === other.kind && one.target === other.target;
 }
 
-function nameAim({ kind, target }: Aimed): string {
+function nameAim({ kind, target }: AimedFault): string {
   return `${kind} of ${target}`;
 }
 
@@ -116,7 +118,7 @@ function explainAccount({ name, fault }: CostAccount, runs: readonly SideRun[]):
   return findProblem(runs) ?? unseen?.reason ?? 'no operation succeeded';
 }
 
-function explainFault(aim: Aimed, runs: readonly SideRun[]): string {
+function explainFault(aim: AimedFault, runs: readonly SideRun[]): string {
   const results = runs.flatMap(({ result }) => result ?? []);
   const unproven = results.flatMap(({ faults }) => faults).find((each) => isSameAim(each, aim) && !each.proof.proven);
   if (unproven !== undefined) return `its effect was not observed (${unproven.proof.observations.join('; ')})`;
@@ -133,12 +135,21 @@ function findProblem(runs: readonly SideRun[]): string | undefined {
   return undefined;
 }
 
-function findViolation(runs: readonly SideRun[], scenario: string): GateSubject[] {
+/** The figures of a system that has lost a member may look fine. */
+function listCasualties(runs: readonly SideRun[]): Gap[] {
+  const findCasualty = (side: Side): string | undefined =>
+    runs.flatMap((run) => (run.side === side && run.result ? unexcusedMemberFailures(run.result) : []))[0]?.reason;
+  const reason = findCasualty('head');
+  return reason === undefined
+    ? []
+    : [{ what: 'a run with all its members', reason, isOfHead: findCasualty('base') === undefined }];
+}
+
+/** Describes the first history that has violated its model. */
+export function findViolation(runs: readonly SideRun[]): string | undefined {
   for (const { side, result } of runs) {
     const wrong = result?.checks.find(({ verdict }) => verdict === 'violated');
-    if (wrong === undefined) continue;
-    const reason = `${side.toUpperCase()} gave wrong responses: ${nameOfCheck(wrong)} is violated`;
-    return [{ ...withoutCounts(scenario, 'failed', reason), violated: true }];
+    if (wrong !== undefined) return `${side.toUpperCase()} gave wrong responses: ${nameOfCheck(wrong)} is violated`;
   }
-  return [];
+  return undefined;
 }

@@ -64,7 +64,7 @@ async function gate(play, { scenario = makeStore(), seed = 1, ...options } = {})
     { launcher: { runWhole }, sides, thresholds: [], isLastWord: true, ...options },
     surroundings,
   );
-  const blocking = compared.subjects.filter(
+  const blocking = (compared?.subjects ?? []).filter(
     ({ verdict, notRequired }) => verdict !== 'same' && verdict !== 'faster' && !notRequired,
   );
   return { ...compared, runs, tookMs: clock.now() - startMs, verdicts: blocking.map(({ id, verdict }) => `${id} ${verdict}`) };
@@ -165,6 +165,20 @@ test('a side that does not start is named', async () => {
     return [writes()];
   });
   expect(failure).toBe('HEAD: db-1 ended');
+});
+
+test('a member that ends only in HEAD keeps the gate from passing', async () => {
+  const casualties = [{ member: 'db-2', reason: 'db-2 ended by itself', excused: false }];
+  const costs = { accounts: [writes()], notSeen: [] };
+  const { answers } = await gate((side) => (side === 'base' ? [writes()] : { costs, casualties }));
+  expect(answers).toMatchObject([{ answer: 'not answered', reason: expect.stringContaining('db-2 ended by itself') }]);
+});
+
+test('stateless replicas are left to the counts of routes', async () => {
+  const { subjects, runs } = await gate(() => ({ costs: { isCluster: false, accounts: [writes()], notSeen: [] } }), {
+    scenario: makeStore({ faults: [CRASH] }),
+  });
+  expect([subjects, runs.length]).toEqual([undefined, 2]);
 });
 
 test('a violation fails the gate at once', async () => {

@@ -1,0 +1,64 @@
+// The two parts of the account that the gate measures apart: the operations of a calm cluster, and its faults.
+
+import { listReplicas } from '../../../../observe/costs/cluster.ts';
+import { type AimedFault, aimOf, classifyFault } from '../../../../observe/costs/fault-names.ts';
+import type { CostAccount } from '../../../../result/parts/costs.ts';
+import type { SingleOperationPlan } from '../../../../run/run-options.ts';
+import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
+import { findUnevenLoad } from '../turn-plan.ts';
+import { type FaultGroup, type FaultPlan, planCalmRun, planFaultRun, planFaults } from './cost-plan.ts';
+
+/** The times of one look. A look at both parts and a second one at the faults fit into 90 s, with the starts of three processes. */
+const LOAD_MS = 4_000;
+const SINGLES_MS = 8_000;
+const FAULTS_MS = 22_000;
+const SINGLES = { rounds: 4, idleMs: 700, batchesMs: 800, timeoutMs: 5_000, mayPrecedeTeardown: true };
+
+export interface CostPart {
+  readonly step: string;
+  readonly isAbout: (account: Pick<CostAccount, 'kind'>) => boolean;
+  /** @param open the faults that need more samples. Empty in the first look */
+  readonly plan: (open: readonly AimedFault[]) => { scenario: ValidScenario; singleOperations?: SingleOperationPlan };
+}
+
+export interface CostParts {
+  readonly calm: CostPart;
+  /** Undefined if there is no fault to play. */
+  readonly disturbed: CostPart | undefined;
+  readonly played: readonly AimedFault[];
+  readonly skipped: readonly AimedFault[];
+  readonly whySkipped: string;
+}
+
+/** @param runsAtOnce whether both sides run at the same time. Otherwise each gets half of the time */
+export function planCostParts(scenario: ValidScenario, seed: number, runsAtOnce: boolean): CostParts {
+  const share = runsAtOnce ? 1 : 0.5;
+  const calm: CostPart = {
+    step: 'counting the costs of operations',
+    isAbout: ({ kind }) => kind !== 'fault',
+    plan: () => ({ scenario: planCalmRun(scenario, LOAD_MS), singleOperations: { ...SINGLES, limitMs: share * SINGLES_MS } }),
+  };
+  const faults = planFaults(scenario, seed, share * FAULTS_MS);
+  const planned = faults.groups.flatMap((group) => group.faults).map(aimOf);
+  const leftOut = faults.leftOut.map(aimOf);
+  const uneven = findUnevenLoad(scenario);
+  if (uneven !== undefined)
+    return { calm, disturbed: undefined, played: [], skipped: [...planned, ...leftOut], whySkipped: uneven };
+  const disturbed: CostPart = {
+    step: 'repeating the faults',
+    isAbout: ({ kind }) => kind === 'fault',
+    plan: (open) => ({ scenario: planFaultRun(scenario, { ...faults, groups: selectGroups(scenario, faults, open) }) }),
+  };
+  const whySkipped = 'the scenario has too many faults to repeat them all';
+  return { calm, disturbed: planned.length > 0 ? disturbed : undefined, played: planned, skipped: leftOut, whySkipped };
+}
+
+function selectGroups(scenario: ValidScenario, { groups }: FaultPlan, open: readonly AimedFault[]): readonly FaultGroup[] {
+  const withRoles = listReplicas(scenario).flatMap(({ id, hasRoles }) => (hasRoles ? id : []));
+  const classes = new Set(open.map((each) => classifyFault(each, withRoles)));
+  const isOpen = ({ faults }: FaultGroup): boolean => faults.some((each) => classes.has(classifyFault(aimOf(each), withRoles)));
+  const lastOpen = groups.findLastIndex(isOpen);
+  if (lastOpen < 0) return groups;
+  // A fault may depend on an earlier one that cannot be repeated, as a `leave` does on a `join`.
+  return groups.filter((group, at) => isOpen(group) || (!group.isRepeatable && at < lastOpen));
+}
