@@ -30,6 +30,7 @@ function widthOf(head: string): number {
 
 export const costRow: Row = {
   title: 'Costs',
+  firstId: 100,
   panels: [
     costTable([...WORK_FIGURES, 'aloneMs'], {
       title: 'Cost of an operation',
