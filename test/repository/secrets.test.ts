@@ -57,7 +57,7 @@ const WRITERS: Listing = {
 };
 
 const KEPT_FIELDS: Listing = {
-  'ids, and names from the scenario or the system': `* added untimed after before benchmark caller causedBy code count except figure formerId formerName method forwardedTo from id load
+  'ids, and names from the scenario or the system': `* account added untimed after before benchmark caller causedBy code count except figure formerId formerName method forwardedTo from id load
     member metric name node nodes operation operations part path peer profile profiled removed route scenario service subject tables target
     threshold timed to type variables withMostCalls workload`,
   'paths and addresses':
@@ -65,7 +65,7 @@ const KEPT_FIELDS: Listing = {
   'the machine and the commits': `architecture base branch commit cpuModel governor harnessVersion head host hostname kernel
     machineName nodeVersion platform ref valgrind`,
   "Windtunnel's own words": `checker failure finishedAt generator histogram imitates kind label notCounted phase promised protocol
-    protocols recoveryUnknown remedy runtime startedAt strongest summary symptoms topic what words wouldTell`,
+    protocols recoveryUnknown remedy runtime startedAt strongest summary symptoms through topic what words wouldTell`,
   "the user's reason in accepted.json": 'accepted',
   'hidden before the text was cut or quoted':
     'at command conclusion evidence example headline library pattern place sentence text title',
