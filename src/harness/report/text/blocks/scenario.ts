@@ -87,8 +87,8 @@ export function scenarioBlocks(scenario: ScenarioResult, folder: string): Block[
     { ...ownFigureList(scenario), shortening: { rank: RANK.figure, keep: 1 } },
     failures(scenario),
     sentences('·', briefReasonsOf(scenario), { rank: RANK.figure, keep: 1 }),
-    sentences('·', describeFaultCosts(scenario), { rank: RANK.detail, keep: 1 }),
-    sentences('·', describeOperationCosts(scenario), { rank: RANK.detail }),
+    sentences('·', describeFaultCosts(scenario), { rank: RANK.cause, keep: 1 }),
+    sentences('·', describeOperationCosts(scenario), { rank: RANK.detail, keep: 1 }),
     sentences('·', [...warnOfEmptyLists(scenario), ...otherNamesHint(scenario), ...repeatedRequests(scenario)], {
       rank: RANK.cause,
       keep: 1,

@@ -121,7 +121,9 @@ export function describeOperationCosts({ costs }: ScenarioResult): string[] {
   if (costs?.isCluster !== true) return [];
   const ofKind = (kind: CostAccount['kind']): CostAccount[] => costs.accounts.filter((each) => each.kind === kind);
   const operations = ofKind('operation').length > 0 ? ofKind('operation') : ofKind('load');
-  return [...operations, ...ofKind('idle')].flatMap((account) => {
+  // A full screen keeps only the first line, so that is the dearest operation.
+  const dearestFirst = operations.toSorted((a, b) => (b.figures.bytes?.value ?? 0) - (a.figures.bytes?.value ?? 0));
+  return [...dearestFirst, ...ofKind('idle')].flatMap((account) => {
     const { figures } = account;
     const messages = formatFigure(figures, 'messages');
     const facts = [
