@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { known } from '../../runtime/assert.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
@@ -300,4 +301,14 @@ describe('by hand', () => {
     breaker.close();
     expect(breaker.state).toMatchObject({ consecutiveFailures: 2 });
   });
+});
+
+test('calls with a timeout share one listener on their signal, so that their cost does not grow with their number', async () => {
+  const { breaker, clock } = makeBreaker({ callTimeoutMs: 10 });
+  const { signal } = new AbortController();
+  const calls = [1, 2, 3].map(() => breaker.execute(() => new Promise(() => {}), { signal }));
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+  clock.advance(10);
+  await Promise.allSettled(calls);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
 });

@@ -1,3 +1,4 @@
+import { onAbort } from '../../runtime/abort.ts';
 import { unreachable } from '../../runtime/assert.ts';
 import { BreakerOpenError, CallTimeoutError } from './errors.ts';
 import { BreakerMachine, REFUSED } from './machine.ts';
@@ -95,14 +96,13 @@ export class CircuitBreaker {
     const machine = this.#machine;
     return new Promise<T>((resolve, reject) => {
       const controller = new AbortController();
-      const passOnAbort = () => controller.abort(signal?.reason);
-      signal?.addEventListener('abort', passOnAbort, { once: true });
+      const unlisten = signal && onAbort(signal, () => controller.abort(signal.reason));
       let waiting = true;
       const stopWaiting = (): boolean => {
         if (!waiting) return false;
         waiting = false;
         cancelTimer();
-        signal?.removeEventListener('abort', passOnAbort);
+        unlisten?.();
         return true;
       };
       const cancelTimer = this.#settings.clock.schedule(timeoutMs, () => {

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { describe, expect, test, vi } from 'vitest';
 import { AssertionError } from '../../runtime/assert.ts';
 import { settle, VirtualClock } from '../../runtime/virtual-clock.ts';
@@ -252,4 +253,14 @@ describe('arguments', () => {
     expect((error as Error).message).toContain(text);
     expect(call).not.toHaveBeenCalled();
   });
+});
+
+test('fan-outs share one listener on their signal, so that their cost does not grow with their number', async () => {
+  const clock = new VirtualClock();
+  const { signal } = new AbortController();
+  const results = [1, 2, 3].map(() => fanOut(['a'], () => new Promise(() => {}), { quorum: 1, timeoutMs: 10, signal, clock }));
+  expect(getEventListeners(signal, 'abort')).toHaveLength(1);
+  clock.advance(10);
+  await Promise.all(results);
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
 });

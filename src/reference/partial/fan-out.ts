@@ -1,3 +1,4 @@
+import { onAbort } from '../../runtime/abort.ts';
 import { assert } from '../../runtime/assert.ts';
 import { type Cancel, type Clock, LONGEST_TIMER_MS, systemClock } from '../../runtime/clock.ts';
 import { NodeCancelledError, NodeTimeoutError } from './errors.ts';
@@ -66,6 +67,7 @@ class Gathering<T, Node extends string> {
   readonly #done = Promise.withResolvers<PartialResult<T, Node>>();
   readonly #onAbort = () => this.#cancelRest('aborted', this.#options.signal?.reason);
   #cancelTimer: Cancel | undefined;
+  #unlisten: Cancel | undefined;
   #answered = 0;
   #over = false;
 
@@ -79,7 +81,7 @@ class Gathering<T, Node extends string> {
     const { signal, timeoutMs, clock = systemClock } = this.#options;
     if (signal?.aborted === true) this.#onAbort();
     else {
-      signal?.addEventListener('abort', this.#onAbort, { once: true });
+      this.#unlisten = signal && onAbort(signal, this.#onAbort);
       this.#cancelTimer = clock.schedule(timeoutMs, () => this.#giveUpRest((node) => new NodeTimeoutError(node, timeoutMs)));
       for (const node of this.#nodes) this.#begin(node, call);
     }
@@ -132,7 +134,7 @@ class Gathering<T, Node extends string> {
   #finish(): void {
     this.#over = true;
     this.#cancelTimer?.();
-    this.#options.signal?.removeEventListener('abort', this.#onAbort);
+    this.#unlisten?.();
     this.#done.resolve(partialResultOf(this.#nodes, this.#ends, this.#options.quorum));
   }
 }
