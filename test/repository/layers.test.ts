@@ -230,7 +230,7 @@ describe('systems', () => {
 
   test('nothing generic imports Raft, our RPC, our nodes or their store', () => {
     const mayImport =
-      /^src\/(harness\/(systems\/kinds\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|cluster\/(running-cluster|cluster-access))\.ts)/;
+      /^src\/(harness\/(systems\/kinds\/reference|workloads\/sql)\/|cli\/(commands\/(node|cluster|query)|cluster\/(running-cluster|cluster-access|timing-options))\.ts)/;
     expect(
       importsWhere((file, imported) => /^src\/reference\/(raft|rpc|node|store)\//.test(imported) && !mayImport.test(file)),
     ).toEqual([]);

@@ -11,11 +11,13 @@ import { freshSeed, Random } from '../../runtime/random.ts';
 import { launchProcesses } from '../../harness/systems/kinds/reference/as-processes.ts';
 import type { NodeCluster } from '../../harness/systems/kinds/reference/node-cluster.ts';
 import type { ClusterEvent } from '../../harness/systems/kinds/reference/node-process.ts';
+import { listTimingFlags } from '../../reference/node/timing.ts';
 import type { AccessFiles } from '../../reference/rpc/access-files.ts';
 import type { MemberChange } from '../../reference/rpc/backend.ts';
 import { changeMembers, transferLeadership } from '../../reference/rpc/cluster-client.ts';
 import { prepareTls } from '../cluster/cluster-access.ts';
 import { bringBack } from '../cluster/cluster-restart.ts';
+import { readTiming, TIMING_OPTIONS } from '../cluster/timing-options.ts';
 import { type CommandDefinition, flag, type Invocation, type OptionSpecs, text, wholeNumber } from '../command.ts';
 import { catchInterrupts } from '../../harness/run/process/interrupt.ts';
 import {
@@ -54,6 +56,7 @@ const OPTIONS = {
     defaultText: String(DEFAULT_PORT),
   },
   tls: { description: 'encrypt everything, and require a token from clients' },
+  ...TIMING_OPTIONS,
   ...ACCESS_OPTIONS,
 } satisfies OptionSpecs;
 
@@ -109,6 +112,7 @@ async function up(invocation: ClusterInvocation): Promise<number> {
   const nodes = wholeNumber(invocation, 'nodes', 1, 9) ?? DEFAULT_NODES;
   const voters = wholeNumber(invocation, 'voters', 1, nodes) ?? nodes;
   const firstPort = wholeNumber(invocation, 'port', 1, 65_535 - 2 * nodes + 1) ?? DEFAULT_PORT;
+  const timingFlags = listTimingFlags(readTiming(invocation));
   const data = resolve(text(invocation, 'data') ?? DEFAULT_DATA_FOLDER);
   const tls = flag(invocation, 'tls') ? await prepareTls(data, systemClock) : undefined;
   await mkdir(data, { recursive: true });
@@ -124,7 +128,7 @@ async function up(invocation: ClusterInvocation): Promise<number> {
     firstPort,
     clock: systemClock,
     random: new Random(freshSeed()),
-    nodeArguments: tls?.nodeArguments,
+    nodeArguments: [...(tls?.nodeArguments ?? []), ...timingFlags],
     tracing: { destination: undefined },
     // A new cluster needs all nodes to start: until all nodes have responded, a new cluster cannot be told from a cluster that
     // has lost its data.

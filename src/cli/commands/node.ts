@@ -28,6 +28,7 @@ import {
   wholeNumber,
 } from '../command.ts';
 import { openTraceReceiver, type TraceReceiver, wantedTraces } from '../cluster/node-trace-receiver.ts';
+import { readTiming, TIMING_OPTIONS } from '../cluster/timing-options.ts';
 
 const OPTIONS = {
   id: { placeholder: 'ID', description: 'name of this node' },
@@ -59,6 +60,7 @@ const OPTIONS = {
       'read under a lease, which is safe while no clock runs more than RATIO times as fast as another; the same for every node',
     defaultText: 'a majority confirms every read',
   },
+  ...TIMING_OPTIONS,
   'secret-file': {
     placeholder: 'FILE',
     description: 'secret that authenticates the nodes of a cluster, the same for all of them',
@@ -169,6 +171,7 @@ async function settingsOf(invocation: NodeInvocation) {
     advertised: new Map(addressesOf(invocation, 'advertise')),
     keptLogBytes: wholeNumber(invocation, 'kept-log', 0, 2 ** 40),
     leaseClockRatio: clockRatioOf(invocation),
+    ...readTiming(invocation),
   } satisfies Partial<NodeOptions>;
 }
 

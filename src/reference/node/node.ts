@@ -26,6 +26,7 @@ import { deliverTo, sendThrough } from './peer-wiring.ts';
 import { ProgressWatch } from './progress-watch.ts';
 import { RaftTracing } from './raft-tracing.ts';
 import { DamagedStoreError, Replica, type Said } from './replica.ts';
+import { findTimingProblem, type NodeTiming, toRaftTiming } from './timing.ts';
 
 export { DataFolderError } from './data-folder.ts';
 export { LostLogError } from './deprecated.ts';
@@ -34,7 +35,7 @@ export type { NodeEvent } from '../rpc/node-event.ts';
 export type { ServerTls } from '../../runtime/grpc-access.ts';
 export { ListenError } from '../rpc/server.ts';
 
-export interface NodeOptions {
+export interface NodeOptions extends NodeTiming {
   readonly id: NodeId;
   readonly clusterId: string;
   /** host:port for gRPC. */
@@ -103,7 +104,7 @@ const SLOW_FOUNDING_MS = 3_000;
 
 /**
  * Recovers from the data folder and begins to listen.
- * @throws DataFolderError, DamagedDataError, ListenError. Nothing is left open then
+ * @throws DataFolderError, DamagedDataError, ListenError; RangeError for a heartbeat that does not fit the election timeout. Nothing is left open then
  * @example
  * ```ts
  * import { systemClock as clock } from '@windtunnel/harness/clock';
@@ -116,6 +117,8 @@ const SLOW_FOUNDING_MS = 3_000;
  * ```
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
+  const problem = findTimingProblem(options);
+  if (problem !== undefined) throw new RangeError(`${problem}: change electionTimeoutMs or heartbeatMs`);
   const cleanup = new AsyncDisposableStack();
   try {
     return await assemble(options, cleanup);
@@ -206,7 +209,7 @@ function connectReplica(shared: Shared, data: NodeData): Replica {
       shared.onFatal(error);
     },
     mostWaiting: 2 * MAX_REQUESTS,
-    settings: { keptLogBytes, leaseClockRatio },
+    settings: { keptLogBytes, leaseClockRatio, ...toRaftTiming(shared) },
   });
   cleanup.defer(() => replica.close());
   cleanup.defer(() => links.forEach((link) => link.close()));

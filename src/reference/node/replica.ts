@@ -22,6 +22,7 @@ import { COMPARISON_MARK, isMark, ReplicaComparison } from './replica-comparison
 import { type FetchProgress, SnapshotFetch } from './snapshot-fetch.ts';
 import type { SnapshotFiles } from './snapshot-files.ts';
 import { SnapshotSource } from './snapshot-source.ts';
+import { TICK_MS } from './timing.ts';
 
 export type Said = DistributiveOmit<NodeEvent, 'time' | 'node'>;
 
@@ -90,7 +91,6 @@ export class DamagedStoreError extends Error {
   }
 }
 
-const TICK_MS = 10;
 const STOP_GRACE_MS = 1_000;
 
 /**

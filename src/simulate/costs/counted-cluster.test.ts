@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { every } from '../../runtime/clock.ts';
+import { toRaftTiming } from '../../reference/node/timing.ts';
+import { every, sleep } from '../../runtime/clock.ts';
 import { Random } from '../../runtime/random.ts';
 import { CountedCluster, type CountedClusterOptions } from './counted-cluster.ts';
 import { runInVirtualTime, timeWork } from './virtual-time.ts';
@@ -38,6 +39,27 @@ test("an isolated leader is replaced, and the client finds out by its attempt's 
   const { virtualMs, before, after } = await writeAfter(({ network, leader }) => network.isolate(leader.id, 60_000));
   expect(virtualMs).toBeGreaterThan(1_000);
   expect(after.elections).toBeGreaterThan(before.elections);
+});
+
+test('nodes that are 160 ms apart serve with a longer election timeout, and not with the default', async () => {
+  const countWrites = (options: CountedClusterOptions): Promise<number> =>
+    runInVirtualTime((clock) => {
+      const cluster = new CountedCluster(clock, new Random(1), options);
+      return cluster.run(async () => {
+        cluster.network.peerDelayMs = 160;
+        await sleep(clock, 2_000);
+        let writes = 0;
+        for (let at = 0; at < 5; at++)
+          void cluster.write().then(
+            () => writes++,
+            () => {},
+          );
+        await sleep(clock, 5_000);
+        return writes;
+      });
+    });
+  expect(await countWrites({})).toBe(0);
+  expect(await countWrites({ settings: toRaftTiming({ electionTimeoutMs: 1_500, heartbeatMs: 300 }) })).toBe(5);
 });
 
 test('a node that fails gives an error, and no counts', async () => {

@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { findTimingProblem, listTimingFlags } from '../../../../reference/node/timing.ts';
 import { deferred } from '../../../../runtime/deferred.ts';
+import type { Duration } from '../../../../runtime/duration.ts';
 import { withPackage } from '../../../../runtime/optional-package.ts';
-import { between, byteSize, integer, oneOf, options, positive, text, trueOrFalse } from '../../../options/options.ts';
+import { between, byteSize, duration, integer, oneOf, options, positive, text, trueOrFalse } from '../../../options/options.ts';
 import type { KeptSpans } from '../../running-system.ts';
 import {
   type LaunchContext,
@@ -33,6 +35,13 @@ export interface ReferenceOptions {
    * node's clock runs more than this many times as fast as another's. 1 to 10. Default: no leases.
    */
   readonly leaseClockRatio?: number;
+  /**
+   * A node that hears no leader for one to two times this long stands for election. Choose several round trips between the nodes.
+   * Default '150ms'.
+   */
+  readonly electionTimeout?: Duration;
+  /** Time between the leader's heartbeats, below `electionTimeout`. Default '50ms'. */
+  readonly heartbeat?: Duration;
   /** Runs each node in a container. Needs a Docker engine. Default: processes of this machine. */
   readonly containers?: ContainerOptions;
   /**
@@ -86,13 +95,18 @@ const schema = deferred(() =>
     reads: oneOf('leader', 'any').default('any'),
     keptLog: byteSize(2 ** 10).optional(),
     leaseClockRatio: between(1, 10).optional(),
+    electionTimeout: duration({ zero: 'refused' }).optional(),
+    heartbeat: duration({ zero: 'refused' }).optional(),
     containers: containers.optional(),
     compose: z.union([z.string(), z.literal(true)], 'must be the name of a compose project, or true').optional(),
   }).superRefine((system, context) => {
     const message =
       'needs nodes that the run launches: with compose, docker-compose.yml decides how they start. Remove this option, or the option compose';
-    for (const name of ['keptLog', 'leaseClockRatio'] as const)
+    for (const name of ['keptLog', 'leaseClockRatio', 'electionTimeout', 'heartbeat'] as const)
       if (system.compose !== undefined && system[name] !== undefined) context.addIssue({ code: 'custom', path: [name], message });
+    const problem = findTimingProblem({ electionTimeoutMs: system.electionTimeout, heartbeatMs: system.heartbeat });
+    const path = [system.heartbeat === undefined ? 'electionTimeout' : 'heartbeat'];
+    if (problem !== undefined) context.addIssue({ code: 'custom', path, message: `does not fit: ${problem}` });
   }),
 );
 
@@ -171,6 +185,7 @@ async function launch(system: ValidReference, context: LaunchContext) {
   const nodeArguments = [
     ...(keptLog === undefined ? [] : [`--kept-log=${keptLog}`]),
     ...(leaseClockRatio === undefined ? [] : [`--lease-clock-ratio=${leaseClockRatio}`]),
+    ...listTimingFlags({ electionTimeoutMs: system.electionTimeout, heartbeatMs: system.heartbeat }),
   ];
   const common = { ...context, ...launchedWithLinks(system, context), voters: system.voters, environment, nodeArguments };
   if (inside === undefined) return (await import('./as-processes.ts')).launchProcesses(common);
