@@ -1,4 +1,4 @@
-# Every benchmark and the standard scenarios at length, some others, with the runs of the nights before beside it; and searches with new seeds.
+# Every benchmark and the standard scenarios at length, with the runs of the nights before beside them; all shipped scenarios; and searches with new seeds.
 name: nightly
 
 on:
@@ -35,9 +35,6 @@ jobs:
           unzip -q -n "$RUNNER_TEMP/history.zip" -d results
       - if: ${{ !cancelled() }}
         run: npm run --silent windtunnel -- bench --preset full
-      # What the standard scenarios do not have; in a folder of its own, because the series is of them.
-      - if: always()
-        run: npm run --silent windtunnel -- run transactions http-saturation --results other-scenarios
       - name: the series
         if: always()
         run: |
@@ -58,6 +55,23 @@ jobs:
           name: ${{ steps.before.outcome == 'success' && 'history' || 'one-night' }}
           path: results/*/run.json
           retention-days: 90
+
+  scenarios:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 20
+      - run: npm ci
+      - name: every shipped scenario ends as it should
+        run: bash .github/scripts/run-scenarios.sh scenario-results
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: scenarios
+          path: scenario-results
 
   # Times the last day's commits: every affected benchmark, and real clusters. Each part has a machine, or they would take hours.
   gate:

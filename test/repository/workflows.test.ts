@@ -1,5 +1,6 @@
 // Checks that GitHub can read the workflows, and that all our commands in them exist.
 
+import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -90,7 +91,7 @@ describe.each(workflows)('$name', ({ name, workflow }) => {
       expect(command, line).toBeDefined();
       if (command) expect(() => parseInvocation(command, argv.slice(1)), line).not.toThrow();
     }
-    expect(found).toBe({ kubernetes: 3, nightly: 6, stack: 1, 'benchmarks-history': 4 }[name] ?? 0);
+    expect(found).toBe({ kubernetes: 3, nightly: 5, stack: 1, 'benchmarks-history': 4 }[name] ?? 0);
   });
 
   test('puts nothing that a contributor names into a shell', () => {
@@ -109,6 +110,17 @@ test('the gate has the history that it needs, and arguments that exist', () => {
   const ofPullRequest = String(quick?.steps.at(-1)?.with?.['arguments']);
   for (const words of [ofRecipe, ofPullRequest, ...parts.map(({ what }) => what)])
     expect(() => parseInvocation(gate, words.split(' '))).not.toThrow();
+});
+
+test('the night runs every shipped scenario, and fails if one ends with another exit code than it should', () => {
+  expect(runsOf(named('nightly'))).toContain('bash .github/scripts/run-scenarios.sh scenario-results');
+  // A function stands in for npm, and ends with 0 for every scenario.
+  const script = 'npm() { echo "$6"; }; source .github/scripts/run-scenarios.sh unused';
+  const { stdout, status } = spawnSync('bash', ['-c', script], { cwd: ROOT, encoding: 'utf8' });
+  expect(stdout.trim().split('\n').sort()).toEqual(
+    [...globSync('scenarios/*.ts', { cwd: ROOT }), 'scenarios/stale-lease.ts ended with exit code 0, not 95'].sort(),
+  );
+  expect(status).toBe(1);
 });
 
 test('the night mutates every area, and no other workflow installs Stryker', () => {
