@@ -5,6 +5,9 @@ import type { Cancel, Clock } from '../runtime/clock.ts';
 export class ProcessClock implements Clock {
   readonly #true: Clock;
   readonly #rate: number;
+  /** The callbacks of pending timers. They are kept here, so that a timer does not hold the memory of a process that has ended. */
+  readonly #callbacks = new Map<number, () => void>();
+  #lastId = 0;
   #isOver = false;
   /** Callbacks that became due during a pause. Undefined while the process runs. */
   #held: (() => void)[] | undefined;
@@ -28,15 +31,18 @@ export class ProcessClock implements Clock {
   }
 
   schedule(delayMs: number, callback: () => void): Cancel {
-    let isCancelled = false;
+    const id = ++this.#lastId;
+    if (!this.#isOver) this.#callbacks.set(id, callback);
     const fire = () => {
-      if (this.#isOver || isCancelled) return;
-      if (this.#held === undefined) callback();
-      else this.#held.push(fire);
+      const due = this.#callbacks.get(id);
+      if (due === undefined) return;
+      if (this.#held !== undefined) return void this.#held.push(fire);
+      this.#callbacks.delete(id);
+      due();
     };
     const cancel = this.#true.schedule(delayMs / this.#rate, fire);
     return () => {
-      isCancelled = true;
+      this.#callbacks.delete(id);
       cancel();
     };
   }
@@ -69,5 +75,6 @@ export class ProcessClock implements Clock {
 
   end(): void {
     this.#isOver = true;
+    this.#callbacks.clear();
   }
 }

@@ -44,7 +44,7 @@ export class StreamNetwork {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #listeners = new Map<string, StreamListener>();
-  /** Both directions of every stream. */
+  /** The other end of each open end of a stream. */
   readonly #otherEnds = new Map<StreamEnd, StreamEnd>();
   #isolated = { host: '', untilMs: 0 };
 
@@ -117,6 +117,7 @@ export class StreamNetwork {
   #close(end: StreamEnd, other: StreamEnd): void {
     if (!end.isOpen) return;
     end.isOpen = false;
+    this.#otherEnds.delete(end);
     this.#carry(end, other, 0, () => other.events.emit('end'));
   }
 

@@ -15,13 +15,13 @@ const MAX_IDLE_TURNS = 10_000;
 export type Trial = (clock: Clock, random: Random) => Promise<Pick<Counts, 'operations' | 'counted'>>;
 
 /** @throws what `work` throws; Error if it does not end */
-export async function runInVirtualTime<T>(work: (clock: Clock) => Promise<T>): Promise<T> {
-  const clock = new VirtualClock(1_000_000);
+export async function runInVirtualTime<T>(work: (clock: Clock) => Promise<T>, clock = new VirtualClock(1_000_000)): Promise<T> {
+  const startMs = clock.now();
   let isOver = false;
   const end = (): void => void (isOver = true);
   const result = work(clock);
   void result.then(end, end);
-  for (let idleTurns = 0; idleTurns < MAX_IDLE_TURNS && clock.now() < MAX_VIRTUAL_MS; clock.fireNext()) {
+  for (let idleTurns = 0; idleTurns < MAX_IDLE_TURNS && clock.now() - startMs < MAX_VIRTUAL_MS; clock.fireNext()) {
     // Sessions send their frames in a `setImmediate`. Promises settle first, so that ours runs after theirs.
     await new Promise((resolve) => process.nextTick(resolve));
     await settle();
@@ -29,7 +29,7 @@ export async function runInVirtualTime<T>(work: (clock: Clock) => Promise<T>): P
     idleTurns = clock.pendingTimers === 0 ? idleTurns + 1 : 0;
   }
   throw new Error(
-    `the simulation had not ended after ${Math.round(clock.now())} virtual ms. Look for a promise that never settles, or a timer that is not set on the injected clock`,
+    `the simulation had not ended after ${Math.round(clock.now() - startMs)} virtual ms. Look for a promise that never settles, or a timer that is not set on the injected clock`,
   );
 }
 
