@@ -57,7 +57,7 @@ const WRITERS: Listing = {
 };
 
 const KEPT_FIELDS: Listing = {
-  'ids, and names from the scenario or the system': `* added untimed after before benchmark caller causedBy code count except figure formerId formerName method forwardedTo from id load
+  'ids, and names from the scenario or the system': `* added unreached untimed after before benchmark caller causedBy code count except figure formerId formerName method forwardedTo from id load
     member metric name node nodes operation operations part path peer profile profiled removed route scenario service subject tables target
     threshold timed to type variables withMostCalls workload`,
   'paths and addresses':

@@ -77,7 +77,7 @@ export const bench: CommandDefinition<typeof OPTIONS> = {
   everyday: ['preset', 'load-size', 'target', 'benchmarks', 'seed', 'verbose', 'results', 'ui'],
   notes: `To run only your microbenchmarks, use windtunnel micro. To load your own application, use windtunnel run.
 
-The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, which by default is Windtunnel's own replicated store. bad-network is left out if that system does not support network faults. Each microbenchmark is warmed up and measured in three processes. Ctrl-C keeps what has been measured.`,
+The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the system that --target names, which by default is Windtunnel's own replicated store. bad-network is left out if that system does not support network faults. Each microbenchmark is warmed up and measured in three processes, or with the preset quick in two that agree. Ctrl-C keeps what has been measured.`,
   async run(invocation) {
     if (invocation.positionals.length > 0) {
       throw new UsageError(
@@ -98,7 +98,7 @@ The standard scenarios are ${STANDARD_SCENARIOS.join(', ')}. They run on the sys
       loadSize: choice(invocation, 'load-size', ['auto', 'full', 'reduced', 'minimal'], 'auto'),
       seed: wholeNumber(invocation, 'seed', 0, Number.MAX_SAFE_INTEGER) ?? freshSeed(),
       scenarios: scenarios.map((scenario) => withOverrides(scenario, overrides)),
-      micro: { timeBudgetMs, patterns: patternsOf(invocation) },
+      micro: { timeBudgetMs, isQuick: preset === 'quick', patterns: patternsOf(invocation) },
       ...recordingOf(invocation),
     });
   },

@@ -77,7 +77,7 @@ after 10, 20 and 30 rounds, or after 4 if the times differ by more than a factor
   same       the confidence interval lies within 5%; a benchmark with very steady results may end after only 7 rounds
   undecided  none of the above
 
-A benchmark is not affected, and is not measured, if its file uses no module, package or data that differs between the commits.
+A benchmark is not affected, and is not measured, if it uses no function, constant, package or data that differs between the commits.
 --all, --inject and --base HEAD measure everything.
 
 The gate also judges the mean time and the memory of each benchmark, and lists them when they changed.

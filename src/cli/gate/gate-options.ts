@@ -31,7 +31,8 @@ export const GATE_OPTIONS = {
   filter: { placeholder: 'PATTERN', description: "only benchmarks whose 'suite/name' contains it" },
   timed: {
     placeholder: 'NAMES',
-    description: "time only these benchmarks, and only if no count rose; all counts are compared: 'orders/total,cart/*'",
+    description:
+      "time only these benchmarks, and only if no count or sized benchmark got worse: 'orders/total,cart/*'; 'auto': those that call the changed functions most, as many as --budget allows",
     multiple: true,
     defaultText: 'all',
   },

@@ -84,6 +84,7 @@ export function worseText(subject: GateSubject): string {
   if (subject.withData !== undefined) return `${id}: ${subject.reason}`;
   if (measure === 'failures') return `${id}: ${formatShare(base / 100)} became ${formatShare(head / 100)}`;
   const { ratio = NaN } = shownValues(subject);
+  if (subject.sizes !== undefined) return `${id} at the size ${formatCount(subject.sizes[1])}: x${ratio.toFixed(2)}`;
   if (measure === 'instructions') return `${id} takes more instructions: x${ratio.toFixed(3)}`;
   return `${id}${measure === 'time' ? ' is slower' : ''}: x${ratio.toFixed(2)}`;
 }

@@ -89,7 +89,7 @@ export function timesAnEmptyCall({ operation }: ReadyBenchmark, clock: Clock): n
  * @throws Error if even `MAX_CALLS` calls take no measurable time
  */
 export async function calibrate(
-  benchmark: ReadyBenchmark,
+  benchmark: Parameters<typeof batchOf>[0],
   clock: Pick<Clock, 'now'>,
   budgetMs: number,
   signal: AbortSignal,

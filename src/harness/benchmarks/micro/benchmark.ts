@@ -52,7 +52,35 @@ export interface CountBenchmark extends Required<Named> {
   readonly kind: 'count';
 }
 
-export type Benchmark = OperationBenchmark | ProcessBenchmark | CountBenchmark;
+/** The work of a sized benchmark, with the data that it runs on. */
+export interface SizedState {
+  /** The work to measure, called many times in a row. It must leave the state at its size, and may return a promise. */
+  operation(): unknown;
+  /** Operations in one call, such as 1,000 for a call that fills and empties a queue of that size. Default: 1. */
+  readonly operationsPerCall?: number;
+  /**
+   * A small request that the operation must not hold up, such as a write to another thread. It is repeated beside the operation,
+   * and its longest time counts as a stall. Default: only the event loop is watched.
+   */
+  probe?(): Promise<unknown>;
+  /** Stops what `start` started. */
+  close?(): unknown;
+}
+
+/**
+ * Measures an operation at a small size and at its limit: how its CPU time grows, how much memory it holds and leaks, and for how
+ * long it stalls the event loop.
+ */
+export interface SizedBenchmark extends Pick<Named, 'name'> {
+  readonly kind: 'sized';
+  readonly count?: undefined;
+  /** Two whole numbers in a unit of your choice, such as rows, clients or bytes. */
+  readonly sizes: readonly [small: number, limit: number];
+  /** Builds the state for one size, untimed. The states of both sizes exist at the same time. */
+  readonly start: (size: number) => SizedState | Promise<SizedState>;
+}
+
+export type Benchmark = OperationBenchmark | ProcessBenchmark | CountBenchmark | SizedBenchmark;
 
 export interface PreparedSuite {
   readonly benchmarks: readonly Benchmark[];

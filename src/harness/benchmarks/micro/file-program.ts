@@ -8,6 +8,7 @@ import type { ListedBenchmark } from './names.ts';
 import { type BenchmarkFile, listFile, type Listing, runFile } from './load.ts';
 import { failed } from './doubts.ts';
 import { OwnTime } from './own-time.ts';
+import { isTimed } from './ready-benchmark.ts';
 import { type MicroOptions, type MicroProgress, runSuites } from './runner.ts';
 import { MachineSpeed } from './yardstick.ts';
 import { known } from '../../../runtime/assert.ts';
@@ -24,7 +25,7 @@ export interface RepeatPlan {
   readonly timeLimitMs: number;
   /** Whether each benchmark first runs until it is warm. */
   readonly warmsUp: boolean;
-  /** Ids of the benchmarks to time again, without counting them. Undefined in the first repeat. */
+  /** Ids of the benchmarks to measure. Those with a time are not counted again. Undefined in the first repeat. */
   readonly again: readonly string[] | undefined;
 }
 
@@ -46,6 +47,7 @@ export type FileNews =
   | { readonly is: 'discovered'; readonly found: FoundSuites }
   | { readonly is: 'progress'; readonly progress: MicroProgress }
   | { readonly is: 'measured-suite'; readonly results: Microbenchmark[] }
+  | { readonly is: 'untimed'; readonly id: string }
   | { readonly is: 'listed'; readonly listing: Listing }
   | { readonly is: 'begun'; readonly id: string }
   | { readonly is: 'measured'; readonly result: Microbenchmark }
@@ -104,11 +106,12 @@ async function measureSuite({ project, file, filter, again }: SuiteJob, options:
   const prepare = async () => {
     const prepared = await suite.prepare();
     if (again === undefined) return prepared;
-    const timed = prepared.benchmarks.filter(({ name }) => again.includes(`${suite.name}/${name}`));
-    return { benchmarks: timed.map(withoutCount), close: () => prepared.close?.() };
+    const wanted = prepared.benchmarks.filter(({ name }) => again.includes(`${suite.name}/${name}`));
+    return { benchmarks: wanted.map((each) => (isTimed(each) ? withoutCount(each) : each)), close: () => prepared.close?.() };
   };
   const onProgress = (progress: MicroProgress): void => void tell({ is: 'progress', progress });
-  return runSuites([{ ...suite, prepare }], { ...options, filter, onProgress, signal: stop.signal });
+  const onUntimed = again === undefined ? (id: string): void => void tell({ is: 'untimed', id }) : undefined;
+  return runSuites([{ ...suite, prepare }], { ...options, filter, onProgress, onUntimed, signal: stop.signal });
 }
 
 /** Inherits from the benchmark, because a copy would lose the methods of a class. */

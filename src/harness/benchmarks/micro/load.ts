@@ -56,6 +56,7 @@ export async function runFile(
       await offers.visit({
         path: [benchmark.name],
         counts: benchmark.kind === 'count' ? 'only' : benchmark.count && 'too',
+        ...(benchmark.kind === 'sized' && { isSized: true }),
         start: async () => ({ benchmark, stop: async () => {} }),
       });
   } finally {
@@ -150,9 +151,10 @@ export async function listFile(place: BenchmarkFile, filter = ''): Promise<Listi
   );
   if (suite !== undefined) {
     const { name: current, formerName: former = current } = suite;
-    const benchmarks = found.map(({ path: [name = ''], counts }) => ({
+    const benchmarks = found.map(({ path: [name = ''], counts, isSized }) => ({
       name,
       counts,
+      isSized,
       key: name,
       formerId: makeIds(`${current}/${name}`, `${former}/${name}`).formerId,
     }));

@@ -10,7 +10,9 @@ import type { Microbenchmark } from '../../result/schema.ts';
 import { batchOf, calibrate, emptySink } from './batch.ts';
 import type { Benchmark } from './benchmark.ts';
 import { countTwice, doubtOf, failed } from './doubts.ts';
-import { getReady, type ReadyBenchmark } from './ready-benchmark.ts';
+import { type CheckedSample, checkSpeed, findQuietMs } from './quiet-time.ts';
+import { getReady, isTimed, type ReadyBenchmark } from './ready-benchmark.ts';
+import { measureSizes } from './sized/measure-sizes.ts';
 import { summarise } from './statistics.ts';
 import type { BenchmarkWarmer } from './warm-up.ts';
 
@@ -20,8 +22,8 @@ const WARM_UP_SHARE = 0.25;
 /** Minimum number of samples for a 95 % interval of the median. */
 const MIN_SAMPLES = 6;
 
-/** Counting does a fixed amount of work, however busy the machine is, so it gets this multiple of the time limit. */
-const COUNT_TIME_FACTOR = 6;
+/** Counting, and building a state, take a fixed amount of work however busy the machine is. They get this multiple of the time limit. */
+const FIXED_WORK_FACTOR = 6;
 
 /** V8 counts allocations in buffers of this size. */
 const ALLOCATION_STEP_BYTES = 256 * 1_024;
@@ -42,7 +44,7 @@ export interface MeasureOptions {
 /** Measures a benchmark. A failure gives a result with status 'failed'. Resolves with undefined if the signal is aborted. */
 export async function measure(id: string, benchmark: Benchmark, options: MeasureOptions): Promise<Microbenchmark | undefined> {
   const { clock, signal } = options;
-  const timeLimitMs = options.timeLimitMs * (benchmark.kind === 'count' ? COUNT_TIME_FACTOR : 1);
+  const timeLimitMs = options.timeLimitMs * (isTimed(benchmark) ? 1 : FIXED_WORK_FACTOR);
   // This controller also stops tinybench's loop, which would otherwise go on beside the next benchmark.
   const stop = new AbortController();
   const onAbort = () => stop.abort(signal.reason);
@@ -59,6 +61,11 @@ export async function measure(id: string, benchmark: Benchmark, options: Measure
     if (benchmark.kind === 'count') {
       const counts = await abortable(countTwice(benchmark), stop.signal);
       return { id, status: 'ok', samples: 0, operationsPerSample: 0, counts };
+    }
+    if (benchmark.kind === 'sized') {
+      const { timeBudgetMs, now = () => clock.now() } = options;
+      const sized = await abortable(measureSizes(benchmark, { timeBudgetMs, now, clock, signal: stop.signal }), stop.signal);
+      return { id, status: 'ok', samples: 0, operationsPerSample: 0, sized };
     }
     return await abortable(measureUntil(id, benchmark, options, stop.signal), stop.signal);
   } catch (error) {
@@ -80,7 +87,13 @@ async function measureUntil(
   const benchmark = await getReady(declared);
   const isWarm = await warmer?.warmUp(benchmark, signal);
   const calls = await calibrate(benchmark, clock, timeBudgetMs * WARM_UP_SHARE, signal);
-  const { samplesMs, allocatedBytes } = await sample(benchmark, calls, timeBudgetMs * (1 - WARM_UP_SHARE), now, signal);
+  const { samplesMs, checked, allocatedBytes } = await sample(
+    benchmark,
+    calls,
+    timeBudgetMs * (1 - WARM_UP_SHARE),
+    { clock, now },
+    signal,
+  );
   const operationsPerSample = calls * benchmark.operationsPerCall;
   const nanoseconds = summarise(samplesMs.map((ms) => (ms * 1e6) / operationsPerSample));
   const doubt = doubtOf(benchmark, nanoseconds.median, clock);
@@ -93,6 +106,7 @@ async function measureUntil(
     id,
     status: 'ok',
     nanoseconds,
+    quietTimes: [(findQuietMs(checked) * 1e6) / operationsPerSample],
     ...(isWarm === false && { unsettled: 'warming up' }),
     samples: samplesMs.length,
     operationsPerSample,
@@ -102,7 +116,13 @@ async function measureUntil(
   };
 }
 
-async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number, now: () => number, signal: AbortSignal) {
+async function sample(
+  benchmark: ReadyBenchmark,
+  calls: number,
+  budgetMs: number,
+  { clock, now }: { readonly clock: Clock; readonly now: () => number },
+  signal: AbortSignal,
+) {
   const allocated = { before: 0, after: 0 };
   const bench = new Bench({
     time: budgetMs,
@@ -114,18 +134,38 @@ async function sample(benchmark: ReadyBenchmark, calls: number, budgetMs: number
     retainSamples: true,
     signal,
   });
-  const { timeCalls } = benchmark;
-  const selfTimed = async () => {
-    const startMs = now();
-    return { overriddenDuration: await timeCalls?.(calls), overriddenIterationCost: now() - startMs };
+  // tinybench sorts its samples, so their order and the machine's speed around them are kept here.
+  let checked: CheckedSample[] = [];
+  let lastCheckMs = 0;
+  const record = (startMs: number, ownMs?: number) => {
+    const costMs = now() - startMs;
+    const checkMs = checkSpeed(clock);
+    checked.push({ ms: ownMs ?? costMs, checkMs: Math.max(lastCheckMs, checkMs) });
+    lastCheckMs = checkMs;
+    return { overriddenDuration: ownMs ?? costMs, overriddenIterationCost: costMs };
   };
-  bench.add('batch', timeCalls === undefined ? batchOf(benchmark, calls) : selfTimed, {
+  const batch = batchOf(benchmark, calls);
+  const timeSync = () => {
+    const startMs = now();
+    void batch();
+    return record(startMs);
+  };
+  const timeAsync = async () => {
+    const startMs = now();
+    if (benchmark.timeCalls !== undefined) return record(startMs, await benchmark.timeCalls(calls));
+    await batch();
+    return record(startMs);
+  };
+  bench.add('batch', benchmark.kind === 'async' ? timeAsync : timeSync, {
     async: benchmark.kind === 'async',
-    beforeAll: () => void (allocated.before = getHeapStatistics().total_allocated_bytes),
+    beforeAll() {
+      checked = [];
+      allocated.before = getHeapStatistics().total_allocated_bytes;
+    },
     afterAll: () => void (allocated.after = getHeapStatistics().total_allocated_bytes),
   });
   const [task] = benchmark.kind === 'async' ? await bench.run() : bench.runSync();
-  return { samplesMs: samplesOf(task), allocatedBytes: allocated.after - allocated.before };
+  return { samplesMs: samplesOf(task), checked, allocatedBytes: allocated.after - allocated.before };
 }
 
 /** Returns the samples in milliseconds. tinybench shows a failure only in the state of the task. */

@@ -40,6 +40,7 @@ export interface ListedBenchmark {
   readonly twins?: number;
   /** Present if the benchmark has counts: 'only' if it cannot be timed. */
   readonly counts?: 'only' | 'too' | undefined;
+  readonly isSized?: boolean | undefined;
   /** The benchmark's whole id in version 0.1, if it differs from the current one. */
   readonly formerId?: string | undefined;
 }

@@ -1,8 +1,10 @@
 // Measures all benchmarks of a project. Each repeat of each file has a child process of its own.
 
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type Cancel, systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { inLanes } from '../../../runtime/lanes.ts';
 import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, raisedTimeoutMs, stepTimeoutMs } from '../../../runtime/step-timeout.ts';
@@ -13,7 +15,7 @@ import { type Listing, NODE_FLAGS } from './load.ts';
 import { failed } from './doubts.ts';
 import { canContain, isExcludedBy, matchesFilter } from './filter.ts';
 import { kindOf } from './file-kind.ts';
-import { countRepeats, joinRepeats } from './repeats.ts';
+import { countRepeats, doRepeatsAgree, joinRepeats } from './repeats.ts';
 import { chooseTimeLimitMs, type MicroProgress } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
 
@@ -21,6 +23,9 @@ const PROGRAM = sourcePath('harness/benchmarks/micro/file-program.ts');
 
 /** A benchmark file's process times out if it sends no message for this long, plus the time for measuring one benchmark. */
 const SILENCE_MS = 60_000;
+
+/** Suites whose untimed benchmarks a quick run measures at once. Counts and CPU times suffer little from a neighbour. */
+const QUICK_LANES = 2;
 
 export interface ProjectProgress extends MicroProgress {
   /** Index of the repeat, from 0. `result` covers all repeats so far. */
@@ -31,6 +36,8 @@ export interface ProjectProgress extends MicroProgress {
 export interface ProjectOptions {
   /** Time for each benchmark, which its repeats share. */
   readonly timeBudgetMs: number;
+  /** Whether a benchmark ends once two repeats agree, and untimed benchmarks run side by side. Default: false. */
+  readonly isQuick?: boolean | undefined;
   readonly filter?: string;
   readonly patterns: readonly string[] | undefined;
   readonly onProgress?: (progress: ProjectProgress) => void;
@@ -40,6 +47,7 @@ export interface ProjectOptions {
 interface Repeat {
   readonly plan: RepeatPlan;
   readonly onProgress: (progress: MicroProgress) => void;
+  readonly onUntimed: (id: string) => void;
 }
 
 interface SuiteStep {
@@ -107,7 +115,17 @@ async function findSuites(project: string, files: readonly string[], options: Pr
   return found;
 }
 
-/** Goes through all suites for each repeat, so that the repeats of a benchmark meet the machine at different times. */
+interface SuiteProgress {
+  readonly step: SuiteStep;
+  readonly results: Microbenchmark[];
+  /** Ids of the benchmarks that the first repeat has left out, because they are only counted or sized. */
+  readonly untimed: string[];
+}
+
+/**
+ * Goes through all suites for each repeat, so that the repeats of a benchmark meet the machine at different times. Benchmarks
+ * without a time come last, in processes whose heap the others have not filled.
+ */
 async function repeatSuites(steps: readonly SuiteStep[], options: ProjectOptions): Promise<Microbenchmark[]> {
   const repeatCount = countRepeats(options.timeBudgetMs);
   const common = {
@@ -115,26 +133,37 @@ async function repeatSuites(steps: readonly SuiteStep[], options: ProjectOptions
     timeLimitMs: chooseTimeLimitMs(options.timeBudgetMs),
     warmsUp: repeatCount > 1,
   };
-  const suites = steps.map((step) => ({ step, repeats: [] as Microbenchmark[] }));
-  const joinAll = (repeats: readonly Microbenchmark[]) => [...Map.groupBy(repeats, ({ id }) => id).values()].map(joinRepeats);
+  const suites = steps.map((step): SuiteProgress => ({ step, results: [], untimed: [] }));
+  const joinAll = ({ results }: SuiteProgress) => [...Map.groupBy(results, ({ id }) => id).values()].map(joinRepeats);
+  const run = async (
+    suite: SuiteProgress,
+    again: RepeatPlan['again'],
+    repeat: Pick<ProjectProgress, 'repeatIndex' | 'repeatCount'>,
+  ): Promise<void> => {
+    if (options.signal.aborted || again?.length === 0) return;
+    const { step, results, untimed } = suite;
+    const onProgress = ({ result: own, ...place }: MicroProgress): void => {
+      const result = own && joinRepeats([...results.filter(({ id }) => id === own.id), own]);
+      const position = { suiteIndex: suites.indexOf(suite), suiteCount: suites.length, ...repeat };
+      options.onProgress?.({ ...place, ...position, ...(result && { result }) });
+    };
+    results.push(...(await step.run({ plan: { ...common, again }, onProgress, onUntimed: (id) => untimed.push(id) })));
+  };
+  const needsRepeat = (each: Microbenchmark): boolean =>
+    each.nanoseconds !== undefined && !(options.isQuick === true && doRepeatsAgree(each));
   for (let repeatIndex = 0; repeatIndex < repeatCount; repeatIndex++)
-    for (const [suiteIndex, { step, repeats }] of suites.entries()) {
-      const again = repeatIndex === 0 ? undefined : joinAll(repeats).flatMap(({ id, nanoseconds }) => (nanoseconds ? id : []));
-      if (options.signal.aborted || again?.length === 0) continue;
-      const onProgress = ({ result: own, ...place }: MicroProgress): void => {
-        const result = own && joinRepeats([...repeats.filter(({ id }) => id === own.id), own]);
-        options.onProgress?.({
-          ...place,
-          suiteIndex,
-          suiteCount: steps.length,
-          repeatIndex,
-          repeatCount,
-          ...(result && { result }),
-        });
-      };
-      repeats.push(...(await step.run({ plan: { ...common, again }, onProgress })));
+    for (const suite of suites) {
+      const again =
+        repeatIndex === 0
+          ? undefined
+          : joinAll(suite)
+              .filter(needsRepeat)
+              .map(({ id }) => id);
+      await run(suite, again, { repeatIndex, repeatCount });
     }
-  return suites.flatMap(({ repeats }) => joinAll(repeats));
+  const lanes = options.isQuick === true ? Math.min(QUICK_LANES, availableParallelism()) : 1;
+  await inLanes(suites, lanes, (suite) => run(suite, suite.untimed, { repeatIndex: 0, repeatCount: 1 }));
+  return suites.flatMap(joinAll);
 }
 
 async function measureSuite(project: string, file: string, options: ProjectOptions, repeat: Repeat): Promise<Microbenchmark[]> {
@@ -142,6 +171,7 @@ async function measureSuite(project: string, file: string, options: ProjectOptio
   let results: Microbenchmark[] = [];
   const error = await runJob({ do: 'measure-suite', project, file, filter, ...repeat.plan }, options, (news) => {
     if (news.is === 'measured-suite') results = news.results;
+    if (news.is === 'untimed') repeat.onUntimed(news.id);
     if (news.is !== 'progress') return;
     if (news.progress.result !== undefined) results.push(news.progress.result);
     repeat.onProgress(news.progress);

@@ -22,6 +22,11 @@ export interface ReadyBenchmark extends SelfTimed {
 
 const OUTPUT_TAIL_LENGTH = 2_000;
 
+/** Whether the benchmark has an operation to take samples of. */
+export function isTimed({ kind }: Benchmark): boolean {
+  return kind !== 'count' && kind !== 'sized';
+}
+
 /**
  * Sets the benchmark up, and calls its operation once to see whether it returns a promise.
  * @throws what the operation throws; TypeError if it is declared synchronous but returns a promise;
@@ -29,13 +34,15 @@ const OUTPUT_TAIL_LENGTH = 2_000;
  */
 export async function getReady(benchmark: Benchmark & SelfTimed): Promise<ReadyBenchmark> {
   const { count } = benchmark;
-  if (benchmark.kind === 'count') throw new TypeError("a benchmark of the kind 'count' has no operation to time");
+  if (benchmark.kind === 'count' || benchmark.kind === 'sized')
+    throw new TypeError(`a benchmark of the kind '${benchmark.kind}' has no operation to time`);
   if (benchmark.kind === 'process') {
     const operation = () => runCommand(benchmark);
     await refuseRunner(benchmark);
     return { kind: 'async', operation, operationsPerCall: 1, count, isProcess: true };
   }
   const { operation, operationsPerCall = 1, setUp } = benchmark;
+  if ('sizes' in benchmark) throw new TypeError("a benchmark with sizes needs kind: 'sized', and a function start(size)");
   if (typeof operation !== 'function') throw new TypeError(`a benchmark's operation must be a function, not ${typeof operation}`);
   if (!Number.isInteger(operationsPerCall) || operationsPerCall < 1)
     throw new RangeError(`operationsPerCall must be an integer >= 1, not ${operationsPerCall}`);

@@ -12,6 +12,8 @@ import { matchesFilter } from './filter.ts';
 import { type BenchmarkIds, makeIds } from './former-ids.ts';
 import { measure } from './measure.ts';
 import { slugOf } from './names.ts';
+import { primeSpeedCheck } from './quiet-time.ts';
+import { isTimed } from './ready-benchmark.ts';
 import type { NamedSuite } from './suite-file.ts';
 import type { BenchmarkWarmer } from './warm-up.ts';
 
@@ -42,6 +44,8 @@ export interface MicroOptions {
   /** Returns a function that reports how this thread spent its time since the call. */
   readonly watchThread?: () => () => ThreadUse | undefined;
   readonly warmer?: BenchmarkWarmer | undefined;
+  /** Receives the ids of the benchmarks that are only counted or sized. They are then left out. Default: they are measured. */
+  readonly onUntimed?: ((id: string) => void) | undefined;
   readonly onProgress?: (progress: MicroProgress) => void;
   /** Ends the run. Finished benchmarks are returned. */
   readonly signal?: AbortSignal;
@@ -57,11 +61,14 @@ export async function runSuites(suites: readonly NamedSuite[], options: MicroOpt
   if (!(timeBudgetMs > 0 && timeBudgetMs < Infinity)) throw new RangeError(`timeBudgetMs must be > 0, not ${timeBudgetMs}`);
   const { timeLimitMs = chooseTimeLimitMs(timeBudgetMs), now, warmer } = options;
   primeLoops();
+  primeSpeedCheck();
   const results: Microbenchmark[] = [];
   for (const [suiteIndex, suite] of suites.entries()) {
     if (signal.aborted) break;
     await withPrepared(suite, results, async (prepared) => {
-      const benchmarks = selected(suite, prepared, options.filter, results);
+      const wanted = selected(suite, prepared, options.filter, results);
+      const benchmarks = options.onUntimed === undefined ? wanted : wanted.filter(isTimed);
+      for (const each of wanted) if (!isTimed(each)) options.onUntimed?.(idsOf(suite, each).id);
       let after: Speed | undefined;
       for (const [benchmarkIndex, benchmark] of benchmarks.entries()) {
         const ids = idsOf(suite, benchmark);

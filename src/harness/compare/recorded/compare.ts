@@ -37,6 +37,7 @@ import {
   compareCounts,
   compareInstructions,
   compareMicrobenchmark,
+  compareSized,
   countsMissing,
   mayBeNeighbours,
 } from './microbenchmarks.ts';
@@ -124,7 +125,10 @@ function judgeBenchmark(
       ? drift && { ratio: drift.ratio, by: 'benchmarks' }
       : { ratio: speedRatio(base.speed, head.speed) ?? machine, by: 'yardstick' };
   const judged = compareMicrobenchmark(both).map((each) => judge(each, speed, chooseFactor(base.run, head.run)));
-  return mayBeNeighbours(both) ? judged.map(withoutChange) : judged;
+  return [
+    ...(mayBeNeighbours(both) ? judged.map(withoutChange) : judged),
+    ...compareSized(both, chooseFactor(base.run, head.run)),
+  ];
 }
 
 type ComparedFigures = Omit<Comparison, 'schema' | 'schemaVersion' | 'base' | 'head' | 'differences' | 'onTimes' | 'exit'>;

@@ -1,10 +1,13 @@
+import { isDeepStrictEqual } from 'node:util';
+import { known } from '../../../runtime/assert.ts';
 import { medianOf as medianOfAll } from '../../../runtime/median.ts';
 import type { Allocation, CountComparison, Measurement, Quantity } from '../../result/documents/comparison.ts';
 import { isCountOnly } from '../../result/parts/microbenchmarks.ts';
+import { findSizedRatio, listSizedFigures, withoutNoise } from '../../result/parts/sized-benchmarks.ts';
 import type { Environment, Microbenchmark } from '../../result/schema.ts';
 import { countingFingerprintOf } from './environments.ts';
 import { judgeInstructions } from '../figures/instructions.ts';
-import { relate } from './judge.ts';
+import { CLOSELY, relate } from './judge.ts';
 
 type Pair = readonly [base: Microbenchmark, head: Microbenchmark];
 
@@ -12,17 +15,63 @@ type Counted = Pick<Microbenchmark, 'id' | 'counts'>;
 
 export function compareMicrobenchmark([base, head]: Pair): Measurement[] {
   if (isCountOnly(base) || isCountOnly(head)) return [];
+  if (base.sized !== undefined || head.sized !== undefined) return [];
   const common = { kind: 'microbenchmark', name: base.id, unit: 'ns', better: 'lower' } as const;
-  const median = { ...common, metric: 'median', ...sides(medianOf(base), medianOf(head)) };
+  // Results of older versions have no quiet time, so their medians are compared.
+  const time =
+    base.quietTimes !== undefined && head.quietTimes !== undefined
+      ? { ...common, metric: 'quiet time', base: describeQuietTime(base.quietTimes), head: describeQuietTime(head.quietTimes) }
+      : { ...common, metric: 'median', ...sides(medianOf(base), medianOf(head)) };
   const failure = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD');
   const [baseP99, headP99] = [p99Of(base), p99Of(head)];
   const p99 = { ...common, metric: 'p99', ...sides(baseP99, headP99) };
   // Compare p99 only if both results have one. Most benchmarks have too few samples for it.
-  return [relate(median, failure), ...(baseP99 !== undefined && headP99 !== undefined ? [relate(p99, failure)] : [])];
+  return [relate(time, failure), ...(baseP99 !== undefined && headP99 !== undefined ? [relate(p99, failure)] : [])];
 }
 
 export function sides(base: Quantity | undefined, head: Quantity | undefined): { base?: Quantity; head?: Quantity } {
   return { ...(base !== undefined && { base }), ...(head !== undefined && { head }) };
+}
+
+/** The interval reaches from the best repeat to the second best, as the spread that a run prints. */
+function describeQuietTime(quietTimes: readonly number[]): Quantity {
+  const value = Math.min(...quietTimes);
+  const [, second = value] = quietTimes.toSorted((a, b) => a - b);
+  return { value, interval95: [value, second] };
+}
+
+/**
+ * Compares the figures of a sized benchmark. Each has one value, so only a large factor gives a verdict. The machine's speed is
+ * left out of account, because it does not move a growth or a leak.
+ */
+export function compareSized([base, head]: Pair, clearly: number): Measurement[] {
+  if (base.sized === undefined && head.sized === undefined) return [];
+  const common = { kind: 'microbenchmark', name: base.id, better: 'lower' } as const;
+  if (base.sized === undefined || head.sized === undefined) {
+    const reason = failureOf(base, 'BASE') ?? failureOf(head, 'HEAD') ?? 'only one result has its sizes';
+    return [relate({ ...common, metric: 'CPU time', unit: 'ns' }, reason)];
+  }
+  const isAlike = isDeepStrictEqual(base.sized.sizes, head.sized.sizes);
+  const ofHead = listSizedFigures(head.sized);
+  return listSizedFigures(base.sized).flatMap((before, at): Measurement | [] => {
+    const after = known(ofHead[at], 'both have all figures');
+    const values = { base: { value: withoutNoise(before) }, head: { value: withoutNoise(after) } };
+    if (values.base.value + values.head.value === 0) return [];
+    const compared = { ...common, metric: before.name, unit: before.unit, ...values };
+    if (!isAlike) return relate(compared, 'its sizes differ');
+    const ratio = findSizedRatio(before, after);
+    return {
+      ...compared,
+      ...(values.base.value * values.head.value > 0 && { ratio: after.value / before.value }),
+      verdict: judgeRatio(ratio, clearly),
+    };
+  });
+}
+
+function judgeRatio(ratio: number, clearly: number): Measurement['verdict'] {
+  if (ratio > clearly) return 'slower';
+  if (ratio < 1 / clearly) return 'faster';
+  return Math.max(ratio, 1 / ratio) < CLOSELY ? 'same' : 'inconclusive';
 }
 
 function medianOf({ nanoseconds }: Microbenchmark): Quantity | undefined {

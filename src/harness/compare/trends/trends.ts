@@ -18,6 +18,7 @@ import {
 import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
+import { readFurtherFigures } from './benchmark-readings.ts';
 import { type CommitGraph, NO_COMMITS } from './commit-graph.ts';
 import { describeLinkChanges, isLinked, type PlacedScenario } from './link-changes.ts';
 import { describeMachineChanges, type MachineFacts, MachineList } from './machines.ts';
@@ -247,7 +248,13 @@ function ofRun(run: Run, usual: Speed | undefined): TrendReading[] {
       ? []
       : [{ metric: `${id} instructions`, unit: 'per operation', ...lower, value: medianOf(counts), counts }],
   );
-  return [...ofBenchmarks, ...counted, ...run.scenarios.filter(({ status }) => status === 'complete').flatMap(ofScenario)];
+  const further = run.microbenchmarks.flatMap(readFurtherFigures);
+  return [
+    ...ofBenchmarks,
+    ...further,
+    ...counted,
+    ...run.scenarios.filter(({ status }) => status === 'complete').flatMap(ofScenario),
+  ];
 }
 
 function hasReliableTimes(scenario: ScenarioResult): boolean {

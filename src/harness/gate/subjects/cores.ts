@@ -1,7 +1,8 @@
 // Pins processes to CPU cores. The processes of BASE and HEAD share one core, so that neither has a faster core.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
+import { processTree } from '../../../runtime/process-threads.ts';
 import { type CommandLine, runProgram, runProgramSync } from '../../../runtime/program.ts';
 
 /** Returns the cores to which this process can pin others. Empty without Linux or taskset. */
@@ -38,25 +39,4 @@ export async function moveToCore(pid: number, core: number): Promise<string | un
   } catch (error) {
     return (error as Error).message.trim();
   }
-}
-
-/** Returns `pid`, followed by the ids of its descendants. */
-export function processTree(pid: number): number[] {
-  return [pid, ...childrenOf(pid).flatMap(processTree)];
-}
-
-/** The folders of a process's threads in /proc. */
-export function threadsOf(pid: number): string[] {
-  return orNone(() => readdirSync(`/proc/${pid}/task`)).map((thread) => `/proc/${pid}/task/${thread}`);
-}
-
-function childrenOf(pid: number): number[] {
-  return threadsOf(pid).flatMap((thread) =>
-    orNone(() => readFileSync(`${thread}/children`, 'utf8').split(' ').filter(Boolean)).map(Number),
-  );
-}
-
-/** Returns an empty list for a process or thread that has ended. */
-function orNone(read: () => string[]): string[] {
-  return attempt(read) ?? [];
 }

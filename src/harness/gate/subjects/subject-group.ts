@@ -66,7 +66,9 @@ export interface SubjectGroup {
   /** Returns the answers that belong to no subject. */
   answers?(): readonly Question[];
   /** Returns this kind's own fields of gate.json. @param timed the experiments of all kinds that had rounds */
-  describe?(timed: readonly Experiment[]): Partial<Pick<Gate, 'counting' | 'counts' | 'scenarios' | 'unread' | 'untimed'>>;
+  describe?(
+    timed: readonly Experiment[],
+  ): Partial<Pick<Gate, 'counting' | 'counts' | 'scenarios' | 'unread' | 'unreached' | 'untimed'>>;
 }
 
 /** A gate of a commit against itself, or with an injected slowdown, is a test of the gate. Such a gate must measure. */

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { Project } from '../../benchmarks/micro/testing/project.ts';
-import { findUnaffected } from './affected.ts';
+import { findEffects } from './affected.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -19,14 +19,14 @@ async function unaffected(common: Files, before: Files, after: Files, key = 'a')
     .filter((file) => file.startsWith('bench/'))
     .map((file) => ({ id: file, files: { base: file, head: file }, names: { base: key, head: key }, edited: false }));
   const notes: string[] = [];
-  const found = await findUnaffected(benchmarks, {
+  const { unaffected: found, unreached } = await findEffects(benchmarks, {
     trees: { base: { folder: base.folder, project: base.folder }, head: { folder: head.folder, project: head.folder } },
     clock: systemClock,
     signal: new AbortController().signal,
     onStep() {},
     onNote: (note) => notes.push(note),
   });
-  return { files: found.map(({ id }) => id), notes };
+  return { files: found.map(({ id }) => id), notes, unreached };
 }
 
 test('only a benchmark that uses no changed path is not affected', { timeout: 180_000 }, async () => {
@@ -79,6 +79,33 @@ test('a file that an earlier benchmark built from a changed one counts as change
   const { files, notes } = await unaffected({ 'bench/a.js': built, 'bench/b.js': built }, { source: '1' }, { source: '2' });
   expect([files, notes.at(-1)]).toEqual([[], 'bench/b.js is measured, because it uses built.']);
 });
+
+test(
+  'a benchmark is affected by the changed functions that it, its set-up or its thread may run',
+  { timeout: 180_000 },
+  async () => {
+    const library = (version: number) => ({
+      'lib.js': `export const same = () => 0; export function changed() { return ${version}; } export function unused() { return ${version}; }`,
+    });
+    const head = "import { same, changed } from '../lib.js'; import { Worker } from 'node:worker_threads';";
+    const { files, notes, unreached } = await unaffected(
+      {
+        'bench/calls.js': suite('operation: changed', head),
+        'bench/loads.js': suite('operation: same', head),
+        'bench/prepares.js': suite('operation: same', `${head} changed();`),
+        'bench/sets-up.js': suite('operation: same, setUp: changed', head),
+        'bench/thread.js': suite(
+          "operation: same, setUp: () => new Promise((done) => new Worker('./lib.js').on('exit', done))",
+          head,
+        ),
+      },
+      library(1),
+      library(2),
+    );
+    expect([files, unreached]).toEqual([['bench/loads.js'], ['unused (lib.js)']]);
+    expect(notes[0]).toBe('bench/calls.js is measured, because it uses changed (lib.js).');
+  },
+);
 
 const file = (module: string) => `import { test } from 'vitest'; import value from '../${module}';
   test('t', ({ bench }) => bench('b', () => value).run());`;

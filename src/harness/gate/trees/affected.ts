@@ -1,10 +1,12 @@
-// Finds the benchmarks that a change cannot affect. Each file of benchmarks runs once in both trees. If neither run uses a path
-// that differs between the trees, both run the same code on the same data. When in doubt, a benchmark counts as affected.
+// Finds the benchmarks that a change cannot affect. Each file of benchmarks runs once in both trees. A benchmark is not affected if
+// neither run uses a path that differs between the trees, or if such a path is a module whose changed functions it never calls.
+// When in doubt, a benchmark counts as affected.
 
 import { realpathSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { namesInShort } from '../../../runtime/numbers.ts';
 import { isWithin } from '../../../runtime/real-path.ts';
 import { startVitestFor } from '../../benchmarks/micro/discover.ts';
 import { serveVitest } from '../../benchmarks/micro/runners/vitest-servers.ts';
@@ -14,10 +16,16 @@ import { type ChangedPath, findChangedPaths } from './changed-files.ts';
 import type { Surroundings } from '../../compare/rounds/experiment.ts';
 import { type Side, SIDES } from '../subjects/benchmarks/paired-round.ts';
 import { BenchmarkProcess } from '../subjects/benchmarks/benchmark-process.ts';
+import type { Exercised } from './exercise.ts';
+import { findKey } from '../subjects/benchmarks/file-outcomes.ts';
+import { findReach, type Reach, type ReachedChanges } from './reached-changes.ts';
+import { SourceChange } from './source-changes.ts';
 import type { Tree } from './trees.ts';
 
 export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> {
   readonly trees: Readonly<Record<Side, Pick<Tree, 'folder' | 'project'>>> & { readonly checkout?: string };
+  /** Whether trial runs are short. They may then miss what a benchmark does rarely. */
+  readonly isBrief?: boolean;
   readonly onStep: (step: string) => void;
   /** Receives the reason why a file's benchmarks are measured. */
   readonly onNote?: ((note: string) => void) | undefined;
@@ -28,20 +36,41 @@ export interface AffectedOptions extends Pick<Surroundings, 'clock' | 'signal'> 
 /** A run may build files that a later run reads. If the trees still get new differences after this many passes, all is affected. */
 const MAX_PASSES = 2;
 
+export interface ChangeEffects {
+  readonly unaffected: readonly CommonBenchmark[];
+  /** By the ids of the benchmarks whose trial runs succeeded. */
+  readonly reached: ReadonlyMap<string, ReachedChanges>;
+  /** Changed functions of HEAD that no trial run was seen to call. Empty if a benchmark had no trial run. */
+  readonly unreached: readonly string[];
+}
+
+export const UNKNOWN_EFFECTS: ChangeEffects = { unaffected: [], reached: new Map(), unreached: [] };
+
+interface Findings {
+  /** Parses a changed module once. Undefined for other paths. */
+  readonly readSource: (changed: ChangedPath) => SourceChange | undefined;
+  readonly reached: Map<string, ReachedChanges>;
+  /** Changed paths that a trial run has used. */
+  readonly read: Set<string>;
+  /** Changed modules whose functions may have run unseen. */
+  readonly opaque: Set<string>;
+}
+
 /**
- * Returns the benchmarks that are not affected. No other process may use the trees meanwhile.
+ * Finds out which benchmarks meet which changes. No other process may use the trees meanwhile.
  * @throws the signal's reason
  */
-export async function findUnaffected(all: readonly CommonBenchmark[], options: AffectedOptions): Promise<CommonBenchmark[]> {
+export async function findEffects(all: readonly CommonBenchmark[], options: AffectedOptions): Promise<ChangeEffects> {
   const { trees, signal, onStep, onNote } = options;
-  let left = all.filter(({ edited, files, names }) => !edited && files.base === files.head && names?.base === names?.head);
+  let left = all.filter(({ files, names }) => files.base === files.head && names?.base === names?.head);
   const [seen, equal] = [new Set<string>(), new Set<string>()];
-  let sources: readonly string[] = [];
+  const findings: Findings = { readSource: makeSourceReader(trees), reached: new Map(), read: new Set(), opaque: new Set() };
+  let sources: readonly ChangedPath[] = [];
   try {
     for (let pass = 0; left.length > 0; pass++) {
       onStep('comparing the files of both commits');
       const changed = await findChangedPaths(trees.base.folder, trees.head.folder, equal, signal);
-      if (pass === 0) sources = changed.filter(isSourceFile).map(({ path }) => path);
+      if (pass === 0) sources = changed.filter(isSourceFile);
       if (pass > 0 && changed.every(({ path }) => seen.has(path))) break;
       if (pass === MAX_PASSES)
         throw new Error('they keep writing new files, so the gate cannot tell which of them a change affects');
@@ -52,16 +81,44 @@ export async function findUnaffected(all: readonly CommonBenchmark[], options: A
       left = [];
       for (const [at, [file, benchmarks]] of [...files].entries()) {
         onStep(`checking whether ${file} is affected, ${at + 1} of ${files.size}`);
-        left.push(...(await unaffectedIn(file, benchmarks, changed, options)));
+        left.push(...(await unaffectedIn(file, benchmarks, changed, findings, options)).filter(({ edited }) => !edited));
       }
     }
-    if (left.length > 0 && left.length === all.length) options.onUnread?.(sources);
-    return left;
+    if (left.length > 0 && left.length === all.length)
+      options.onUnread?.(sources.map(({ path }) => path).filter((path) => !findings.read.has(path)));
+    const isComplete = all.every(({ id }) => findings.reached.has(id));
+    return { unaffected: left, reached: findings.reached, unreached: isComplete ? listUnreached(sources, findings) : [] };
   } catch (error) {
     signal.throwIfAborted();
     onNote?.(`All benchmarks are measured, because ${errorMessage(error)}.`);
-    return [];
+    return UNKNOWN_EFFECTS;
   }
+}
+
+const MODULE = /\.[cm]?[jt]s$/;
+
+function isOwnModule(changed: ChangedPath): boolean {
+  return MODULE.test(changed.path) && isSourceFile(changed);
+}
+
+function makeSourceReader({ base, head }: AffectedOptions['trees']): Findings['readSource'] {
+  const read = new Map<string, SourceChange>();
+  return (changed) => {
+    if (!isOwnModule(changed)) return undefined;
+    const source = read.get(changed.path) ?? new SourceChange(changed, { base: base.folder, head: head.folder });
+    read.set(changed.path, source);
+    return source;
+  };
+}
+
+/** Matches tests, benchmarks and their helpers. Nobody expects a benchmark to run those. */
+const NO_PRODUCT = /\.(test|spec|test-d|bench|benchmark)\.|(^|\/)(tests?|testing|__tests__|bench)\//;
+
+function listUnreached(sources: readonly ChangedPath[], { readSource, reached, opaque }: Findings): string[] {
+  const called = new Set([...reached.values()].flatMap((changes) => [...changes.keys()]));
+  const visible = sources.filter(({ path }) => !opaque.has(path) && !NO_PRODUCT.test(path));
+  const changed = new Set(visible.flatMap((each) => readSource(each)?.listChangedFunctions() ?? []));
+  return [...changed].filter((name) => !called.has(name));
 }
 
 /** Matches installed packages, git's files, workflows, documents and pictures. Nobody expects a benchmark to read those. */
@@ -76,32 +133,66 @@ async function unaffectedIn(
   file: string,
   benchmarks: readonly CommonBenchmark[],
   changed: readonly ChangedPath[],
+  findings: Findings,
   options: AffectedOptions,
 ): Promise<CommonBenchmark[]> {
-  const keyOf = ({ id, names }: CommonBenchmark) => names?.head ?? id.slice(id.indexOf('/') + 1);
   await using cleanup = new AsyncDisposableStack();
   // Use fresh servers, because Vite reads a module only once.
   cleanup.use(serveVitest());
-  const runs = await Promise.allSettled(SIDES.map((side) => runSide(side, file, benchmarks.map(keyOf), changed, options)));
+  const keys = benchmarks.map((each) => findKey('head', each));
+  const runs = await Promise.allSettled(SIDES.map((side) => runSide(side, file, keys, changed, options)));
   options.signal.throwIfAborted();
-  const sides = runs.flatMap((run) => (run.status === 'fulfilled' ? [run.value] : []));
-  const used = sides.find((side) => side.used !== undefined)?.used;
+  const trials = runs.flatMap((run) => (run.status === 'fulfilled' ? [run.value] : []));
   // The measurement reports the error of a run that failed.
-  if (used !== undefined || sides.length < SIDES.length) {
-    options.onNote?.(`${file} is measured, because ${used === undefined ? 'a trial run failed' : `it uses ${used}`}.`);
+  if (trials.length < SIDES.length) {
+    options.onNote?.(`${file} is measured, because a trial run failed.`);
     return [];
   }
-  return benchmarks.filter((each) => sides.every(({ keys }) => keys.includes(keyOf(each))));
+  // Modules are parsed only now, because reading them would look like a use by a run that is still going on.
+  const sides = trials.map((trial) => interpret(trial, findings));
+  const causes = new Set<string>();
+  const unaffected = benchmarks.filter((benchmark) => {
+    const ofSides = sides.flatMap(({ byKey }) => byKey.get(findKey('head', benchmark)) ?? []);
+    if (ofSides.length < SIDES.length) return false;
+    // A later entry replaces an earlier one, so the higher rate of the two sides stays.
+    const reached = new Map(ofSides.flatMap((changes) => [...changes]).sort(([, one], [, other]) => one - other));
+    findings.reached.set(benchmark.id, reached);
+    for (const name of reached.keys()) causes.add(name);
+    return reached.size === 0;
+  });
+  const share = unaffected.length === 0 ? file : `A part of ${file}`;
+  if (causes.size > 0) options.onNote?.(`${share} is measured, because it uses ${namesInShort([...causes])}.`);
+  return unaffected;
 }
 
-/** Runs a file in one tree. Resolves with the benchmarks that ran, and with a changed path that the run used, if there is one. */
+interface Trial {
+  readonly side: Side;
+  readonly realFolder: string;
+  readonly exercised: Exercised;
+  /** The changed paths that the run has used. */
+  readonly used: readonly ChangedPath[];
+}
+
+function interpret({ side, realFolder, exercised, used }: Trial, findings: Findings): Reach {
+  const changes = used.map((each) => ({
+    path: each.path,
+    realPath: join(realFolder, each.path),
+    source: findings.readSource(each),
+  }));
+  const reach = findReach(side, exercised, changes);
+  for (const { path } of used) findings.read.add(path);
+  for (const path of reach.opaque) findings.opaque.add(path);
+  return reach;
+}
+
+/** Runs a file in one tree. */
 async function runSide(
   side: Side,
   file: string,
   wanted: readonly string[],
   changed: readonly ChangedPath[],
-  { trees, clock, signal }: AffectedOptions,
-): Promise<{ readonly keys: readonly string[]; readonly used: string | undefined }> {
+  { trees, clock, signal, isBrief = false }: AffectedOptions,
+): Promise<Trial> {
   const { folder, project } = trees[side];
   const { checkout } = trees;
   const own = changed.filter((each) => each[side] !== undefined);
@@ -112,13 +203,16 @@ async function runSide(
   await using cleanup = new AsyncDisposableStack();
   const process = new BenchmarkProcess({ side, folder: project, checkout, core: undefined, clock, signal });
   cleanup.defer(() => process.close());
-  const { keys, ...paths } = await process.ask({ do: 'exercise', file, names: wanted }, 'exercised');
-  const inTree = (path: string) => relative(realpathSync(folder), attempt(() => realpathSync(path)) ?? path);
-  const probed = new Set(paths.probed.map(inTree));
-  const copied = paths.copied.map(inTree).filter((path) => !path.startsWith('..'));
+  const realFolder = realpathSync(folder);
+  const modules = own.filter(isOwnModule).map(({ path }) => join(realFolder, path));
+  const exercised = await process.ask({ do: 'exercise', file, names: wanted, modules, isBrief }, 'exercised');
+  const inTree = (path: string) => relative(realFolder, attempt(() => realpathSync(path)) ?? path);
+  const probed = new Set(exercised.probed.map(inTree));
+  const copied = exercised.copied.map(inTree).filter((path) => !path.startsWith('..'));
   const isProbed = ({ path, base, head }: ChangedPath) => probed.has(path) && !(base?.isDirectory() && head?.isDirectory());
-  const used =
-    own.find(({ path }) => wasRead(join(folder, path))) ??
-    changed.find((each) => isProbed(each) || copied.some((source) => isWithin(source, each.path)));
-  return { keys, used: used?.path };
+  const isUsed = (each: ChangedPath): boolean =>
+    (each[side] !== undefined && wasRead(join(folder, each.path))) ||
+    isProbed(each) ||
+    copied.some((source) => isWithin(source, each.path));
+  return { side, realFolder, exercised, used: changed.filter(isUsed) };
 }

@@ -1,47 +1,105 @@
-// Runs the benchmarks of a file without timing them, so that the gate can see which files they use (see affected.ts).
+// Runs the benchmarks of a file without timing them, so that the gate can see which files and functions they use (see affected.ts).
 
+import { subscribe } from 'node:diagnostics_channel';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { batchOf, calibrate } from '../../benchmarks/micro/batch.ts';
 import { type BenchmarkFile, runFile } from '../../benchmarks/micro/load.ts';
 import { andThen, type Started } from '../../benchmarks/micro/runners/offers.ts';
 import { getReady } from '../../benchmarks/micro/ready-benchmark.ts';
+import { checkSizes, startState } from '../../benchmarks/micro/sized/ready-state.ts';
+import { type CalledFunctions, coverCalls } from './call-coverage.ts';
 
 /** A benchmark runs as long and as often as in a round, so it reaches the files that a measurement would reach. */
 const EXERCISE_MS = 300;
 const MIN_CALLS = 16;
 
+/** The time in a quick gate, and for a sized benchmark, whose set-up has already taken it to its limit. */
+const BRIEF_MS = 25;
+
+export interface ExercisedBenchmark {
+  readonly key: string;
+  /** Functions that its set-up and its first call ran. */
+  readonly setUp: CalledFunctions;
+  /** Functions that its further calls ran in `elapsedMs`. */
+  readonly calls: CalledFunctions;
+  readonly elapsedMs: number;
+  /** Whether another thread or process may have worked for it. Their functions cannot be seen. */
+  readonly hasHelpers: boolean;
+}
+
 export interface Exercised {
-  /** Keys of the benchmarks that ran. A benchmark of the kind 'process' is left out, because its tools may have caches. */
-  readonly keys: readonly string[];
+  /** Functions that ran while the file was loaded and its suite was prepared. */
+  readonly prepared: CalledFunctions;
+  /** The benchmarks that ran, in order. One of the kind 'process' is left out, because its tools may have caches. */
+  readonly benchmarks: readonly ExercisedBenchmark[];
   /** Paths that were used in ways that need not set an access time, such as a test for existence. */
   readonly probed: readonly string[];
   /** Files and folders that were copied or moved whole. */
   readonly copied: readonly string[];
 }
 
-/** Nothing may be timed in this process afterwards. @throws what the file or a benchmark throws */
-export async function exercise(place: BenchmarkFile, wanted: readonly string[], clock: Pick<Clock, 'now'>): Promise<Exercised> {
+/**
+ * Nothing may be timed in this process afterwards.
+ * @param wanted the keys of the benchmarks, and the real paths of the modules whose functions are of interest
+ * @throws what the file or a benchmark throws
+ */
+export async function exercise(
+  place: BenchmarkFile,
+  wanted: { readonly names: readonly string[]; readonly modules: readonly string[]; readonly isBrief: boolean },
+  clock: Pick<Clock, 'now'>,
+): Promise<Exercised> {
   const probed = watchCalls(['exists', 'access', 'stat', 'lstat']);
   const copied = watchCalls(['copyFile', 'cp', 'link', 'rename']);
-  const keys: string[] = [];
+  const hasHelpers = watchHelpers();
+  const takeCalls = await coverCalls(wanted.modules);
+  const never = new AbortController().signal;
+  const benchmarks: ExercisedBenchmark[] = [];
+  let prepared: CalledFunctions | undefined;
   const run = async (key: string, { benchmark }: Started) => {
     if (benchmark.kind === 'process') return;
-    const ready = await getReady(benchmark);
-    await batchOf(ready, MIN_CALLS)();
-    await calibrate(ready, clock, EXERCISE_MS, new AbortController().signal);
-    await ready.count?.();
-    keys.push(key);
+    await using cleanup = new AsyncDisposableStack();
+    const isSized = benchmark.kind === 'sized';
+    const ready = isSized ? await startState(benchmark, checkSizes(benchmark)[1], cleanup) : await getReady(benchmark);
+    if ('count' in ready) await ready.count?.();
+    const setUp = await takeCalls();
+    const startMs = clock.now();
+    if (!isSized) await batchOf(ready, MIN_CALLS)();
+    await calibrate(ready, clock, isSized || wanted.isBrief ? BRIEF_MS : EXERCISE_MS, never);
+    const elapsedMs = clock.now() - startMs;
+    await cleanup.disposeAsync();
+    benchmarks.push({ key, setUp, calls: await takeCalls(), elapsedMs, hasHelpers: hasHelpers() });
   };
   await runFile(place, async (key, offer) => {
-    if (!wanted.includes(key)) return;
+    if (!wanted.names.includes(key)) return;
+    prepared ??= await takeCalls();
     const started = await offer.start();
     await andThen(run(key, started), started.stop);
   });
-  return { keys, probed: [...probed], copied: [...copied] };
+  return { prepared: prepared ?? {}, benchmarks, probed: [...probed], copied: [...copied] };
+}
+
+/** Returns a function that says whether a thread or a child process has been started so far. Its results may still be in use. */
+function watchHelpers(): () => boolean {
+  let hasStarted = false;
+  const note = (): void => void (hasStarted = true);
+  process.on('worker', note);
+  subscribe('child_process', note);
+  // Programs that run synchronously are not announced.
+  const programs = process.getBuiltinModule('node:child_process') as unknown as Record<string, () => unknown>;
+  for (const name of ['spawnSync', 'execSync', 'execFileSync'])
+    programs[name] = new Proxy(known(programs[name], name), {
+      apply(real, self, args: unknown[]): unknown {
+        note();
+        return Reflect.apply(real, self, args);
+      },
+    });
+  syncBuiltinESMExports();
+  return () => hasStarted;
 }
 
 /** Returns a set that collects the first argument of these functions of node:fs, in all their forms. */

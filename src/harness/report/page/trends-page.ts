@@ -99,7 +99,7 @@ function chartOf(trend: Trend): ChartData {
     title: `${trendName(trend)}${unit === 'percent' ? ', in percent' : ''}`,
     x: 'result',
     names: points.map(nameOf),
-    unit: unit === 'percent' ? 'value' : unit,
+    unit: unit === 'percent' || unit === 'factor' ? 'value' : unit,
     scale: 'linear',
     height: HEIGHT,
     at: points.map((_, at) => at + 1),

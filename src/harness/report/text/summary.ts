@@ -12,6 +12,7 @@ import { layoutOf, plainDeep, type Style, table, type TextOptions } from './layo
 import { type Block, GAP, drawing, paragraph, section, sentenceList, separate } from './layout/block.ts';
 import { commitText, runOutcome } from './blocks/run.ts';
 import { countSection, listTimed, timeSection } from './sections/microbenchmarks.ts';
+import { sizedSection } from './sections/sized-benchmarks.ts';
 import { coverageBlocks } from './blocks/coverage.ts';
 import { fixedLines } from './layout/fit-screen.ts';
 import { quote, series } from './layout/phrase.ts';
@@ -38,6 +39,7 @@ export function renderSummary(original: Run, options: SummaryOptions): string {
     ...run.scenarios.map((scenario) => wholeScenario(scenario, dirname(files.path), width)),
     timeSection(listTimed(run)),
     countSection(run),
+    sizedSection(run),
     observerSection(run.observerCost),
     section('verdicts', run.scenarios.flatMap(verdicts), { titleIn: 'rule' }),
     [runOutcome(run), sentenceList('-', outcomeOf(run).reasons), ...coverageBlocks(run.questions)],

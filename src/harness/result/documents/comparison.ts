@@ -50,7 +50,7 @@ const measurement = z.strictObject({
     .optional()
     .describe("For a percentile of a scenario, the name of its row on the run's page, such as GET /orders"),
   label,
-  unit: z.enum(['ns', 'ms', 'per second', 'per operation']),
+  unit: z.enum(['ns', 'ms', 'per second', 'per operation', 'bytes', 'factor']),
   better: z.enum(['lower', 'higher']),
   base: quantity.optional().describe('Absent when it was not measured'),
   head: quantity.optional(),

@@ -21,7 +21,17 @@ export const GATE_WORDS = ['slower', 'accepted', 'faster', 'undecided', 'failed'
 export const SERVICE_MEASURES = ['tail', 'failures', 'cpu', 'resident', 'leak', 'calls', 'traffic'] as const;
 
 /** The quantities that the gate measures for a benchmark. Time is always shown, and the others only if they changed. */
-const MEASURES = ['time', 'mean', 'allocated', 'prepared', 'retained', 'instructions', ...SERVICE_MEASURES] as const;
+const MEASURES = [
+  'time',
+  'mean',
+  'allocated',
+  'prepared',
+  'retained',
+  'instructions',
+  'growth',
+  'stall',
+  ...SERVICE_MEASURES,
+] as const;
 
 const tree = z.strictObject({
   ref: z.string().optional().describe('The git ref as the user gave it. Absent: the working tree'),
@@ -99,9 +109,9 @@ const subject = z.strictObject({
   measure: z
     .enum(MEASURES)
     .describe(
-      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. instructions: counted for an operation, instead of all these. For a scenario, tail: the p95 of a request; failures: the share that failed; cpu, calls and traffic: CPU time, statements or calls, and bytes to a dependency for a request; resident: memory in use; leak: its growth for a request. Others than time and instructions are listed when they changed',
+      'time: the median, or what a scenario has; mean: of all samples; allocated: bytes for an operation; prepared and retained: memory in use before the first and after the last operation. instructions: counted for an operation, instead of all these. For a sized benchmark, cpu, growth, retained, leak and stall: its figures at the limit. For a scenario, tail: the p95 of a request; failures: the share that failed; cpu, calls and traffic: CPU time, statements or calls, and bytes to a dependency for a request; resident: memory in use; leak: its growth for a request. Others than time and instructions are listed when they changed',
     ),
-  unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation', 'instructions', 'percent']),
+  unit: z.enum(['ns', 'ms', 'per second', 'bytes', 'per operation', 'instructions', 'percent', 'factor']),
   better: z.enum(['lower', 'higher']),
   verdict: z.enum(GATE_WORDS),
   reason: z.string().optional().describe('Why there is no clearer verdict, or why it does not count'),
@@ -133,6 +143,12 @@ const subject = z.strictObject({
     .describe('The values that reports show: geometric means of the same rounds, the half whose ratios lie in the middle'),
   first: ratios,
   rerun: ratios.optional().describe('The fresh rounds that confirm a slowdown. Absent when there was none to confirm'),
+  sizes: z
+    .tuple([z.int(), z.int()])
+    .optional()
+    .describe(
+      'Present for a figure of a sized benchmark. Its rounds have no test, and `base` and `head` are the best of them, or 0 for noise',
+    ),
   callsPerSample: z.int().min(1).optional(),
   seconds: z.number().min(0).describe('How long it was measured'),
   grown: z.array(grownFunction).optional().describe('Functions that take more time in HEAD. Only with --cpu-profile'),
@@ -250,6 +266,7 @@ export const gateSchema = z.strictObject({
   subjects: z.array(subject),
   counts: z.array(countComparison).describe('Deterministic, compared exactly or within their tolerance'),
   untimed: z.array(z.string()).optional().describe('Benchmarks that were not timed because of --timed'),
+  unreached: z.array(z.string()).optional().describe('Changed functions that no timed or sized benchmark was seen to run'),
   added: z.array(z.string()).describe('In HEAD only'),
   removed: z.array(z.string()).describe('In BASE only'),
   broken: z.array(brokenSuite).describe('Files of benchmarks that cannot be loaded or prepared'),

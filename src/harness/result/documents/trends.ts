@@ -8,7 +8,7 @@ import { type RequestQuantity, requestQuantity } from './comparison.ts';
 /** Raise this version when a reader of the old format would misread the new one. */
 export const TRENDS_VERSION = 1;
 
-const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation', 'percent'] as const;
+const TREND_UNITS = ['ns', 'ms', 'bytes', 'per second', 'per operation', 'percent', 'factor'] as const;
 export type TrendUnit = (typeof TREND_UNITS)[number];
 
 export function unitOfQuantity(quantity: RequestQuantity): TrendUnit {

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { count, share } from '../fields.ts';
 import { speed } from './machine.ts';
+import { sizedResult } from './sized-benchmarks.ts';
 
 const threadUse = z.strictObject({
   asleep: share.describe('Share of the time in which the thread waited for a disk, a timer, or another thread or process'),
@@ -41,10 +42,19 @@ export const microbenchmark = z.strictObject({
     .array(z.number().min(0))
     .optional()
     .describe('Nanoseconds per operation in each repeat that the figures rest on. Each repeat has its own process'),
+  quietTimes: z
+    .array(z.number().min(0))
+    .min(1)
+    .optional()
+    .describe(
+      'For each repeat, the mean nanoseconds per operation while the machine ran at full speed, with garbage collection and rare slow calls. Reports print the lowest. Absent in results of older versions',
+    ),
   unsettled: z
     .enum(['warming up', 'wide spread', 'measured once'])
     .optional()
-    .describe('Why another run may give a very different time. Absent if the time has settled, and in results of older versions'),
+    .describe(
+      'Why another run may give a very different median. Absent if the median has settled, and in results of older versions',
+    ),
   samples: count,
   operationsPerSample: count,
   operationsPerSecond: z.number().min(0).optional().describe('1 / median'),
@@ -65,6 +75,7 @@ export const microbenchmark = z.strictObject({
     .describe(
       'Counts for this number of operations, such as { messages: 4 }: the same on every machine and in every run of the same code. Absent when the benchmark counts nothing.',
     ),
+  sized: sizedResult.optional().describe("Present for a benchmark of the kind 'sized', which has no `nanoseconds`"),
   instructions: z
     .array(z.number().positive())
     .min(1)
@@ -79,4 +90,9 @@ export type Microbenchmark = z.infer<typeof microbenchmark>;
 /** Whether this is the result of a benchmark of the kind 'count', which has no time. */
 export function isCountOnly({ status, nanoseconds, counts }: Microbenchmark): boolean {
   return status === 'ok' && nanoseconds === undefined && counts !== undefined;
+}
+
+/** Returns the lowest quiet time of the repeats, in nanoseconds. Undefined without a time, and in results of older versions. */
+export function findQuietTime({ quietTimes }: Microbenchmark): number | undefined {
+  return quietTimes && Math.min(...quietTimes);
 }

@@ -25,6 +25,7 @@ export async function measureMicrobenchmarks(
   const { results, skipped, suites } = await measureProject(process.cwd(), {
     patterns: micro.patterns,
     timeBudgetMs: micro.timeBudgetMs,
+    isQuick: micro.isQuick,
     ...(micro.filter !== undefined && { filter: micro.filter }),
     signal,
     onProgress: ({ id, suiteIndex, suiteCount, benchmarkIndex, benchmarkCount, repeatIndex, repeatCount, result }) => {

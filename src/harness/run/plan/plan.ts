@@ -18,6 +18,7 @@ export interface PartContext {
 }
 
 export interface MicroPlan {
+  readonly isQuick?: boolean;
   readonly timeBudgetMs: number;
   readonly filter?: string;
   /** Globs of benchmark files in the working directory. Default: see `suiteFiles`. */

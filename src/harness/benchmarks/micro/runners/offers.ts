@@ -17,6 +17,7 @@ export interface Declared {
 export interface Offer {
   /** See `ListedBenchmark`. */
   readonly counts?: 'only' | 'too' | undefined;
+  readonly isSized?: boolean;
   /** Names of the enclosing groups, and the benchmark's own. */
   readonly path: readonly string[];
   /** Name of the tinybench `Bench` that has this benchmark. It becomes part of the id only if `path` is ambiguous. */

@@ -12,12 +12,13 @@ import { assert, known, unreachable } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../../runtime/random.ts';
 import { batchOf, calibrate, emptySink, MAX_CALLS, primeLoops } from '../../../benchmarks/micro/batch.ts';
+import type { Benchmark } from '../../../benchmarks/micro/benchmark.ts';
 import { countTwice, doubtOf, failed } from '../../../benchmarks/micro/doubts.ts';
+import { watchHelperThreads } from '../../../benchmarks/micro/helper-threads.ts';
 import { listFile, loadBenchmark, type LoadedBenchmark, runFile } from '../../../benchmarks/micro/load.ts';
 import { OwnTime } from '../../../benchmarks/micro/own-time.ts';
 import { getReady, type ReadyBenchmark } from '../../../benchmarks/micro/ready-benchmark.ts';
-import type { BenchmarkReply, BenchmarkCommand, CountOutcome, Injected, Sample } from './benchmark-protocol.ts';
-import { watchHelperThreads } from './helper-threads.ts';
+import type { BenchmarkReply, BenchmarkCommand, BenchmarkOutcome, Injected, Sample } from './benchmark-protocol.ts';
 import { injectedWork, unitsPerBatch } from './injection.ts';
 import { wasPreempted } from './preemption.ts';
 
@@ -193,19 +194,29 @@ async function timeImports(calls: number): Promise<number> {
   return (await overhead.timeImports(batchOf(each, calls), ownTime)) / (calls * each.operationsPerCall);
 }
 
-async function countFile(file: string, names: readonly string[]): Promise<BenchmarkReply> {
-  const outcomes: Record<string, CountOutcome> = {};
+async function visitFile(
+  { file, names }: { readonly file: string; readonly names: readonly string[] },
+  visit: (benchmark: Benchmark) => Promise<BenchmarkOutcome>,
+): Promise<BenchmarkReply> {
+  const outcomes: Record<string, BenchmarkOutcome> = {};
   await runFile({ project: folder, file, forbidden: checkout }, async (key, offer) => {
     if (!names.includes(key)) return;
     const { benchmark, stop } = await offer.start();
-    try {
-      outcomes[key] = { counts: await countTwice(benchmark.kind === 'count' ? benchmark : await getReady(benchmark)) };
-    } catch (error) {
-      outcomes[key] = { error: describeFailure(error) };
-    }
+    outcomes[key] = await visit(benchmark).catch((error: unknown) => ({ error: describeFailure(error) }));
     await stop();
   });
-  return { is: 'counted', outcomes };
+  return { is: 'outcomes', outcomes };
+}
+
+async function count(benchmark: Benchmark): Promise<BenchmarkOutcome> {
+  if (benchmark.kind === 'sized') return {};
+  return { counts: await countTwice(benchmark.kind === 'count' ? benchmark : await getReady(benchmark)) };
+}
+
+async function measureSized(benchmark: Benchmark, timeBudgetMs: number): Promise<BenchmarkOutcome> {
+  if (benchmark.kind !== 'sized') return { error: "it is of the kind 'sized' only in the other commit: give it a new name" };
+  const { measureSizes } = await import('../../../benchmarks/micro/sized/measure-sizes.ts');
+  return { sized: await measureSizes(benchmark, { timeBudgetMs, now: ownTime.now, clock, signal: never }) };
 }
 
 function theBenchmark(): ReadyBenchmark {
@@ -223,7 +234,7 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
     case 'exercise': {
       const { exercise } = await import('../../trees/exercise.ts');
       const place = { project: folder, file: command.file, forbidden: checkout };
-      return { is: 'exercised', ...(await exercise(place, command.names, ownTime)) };
+      return { is: 'exercised', ...(await exercise(place, command, ownTime)) };
     }
     case 'prepare':
       return prepare(command.file, command.name);
@@ -238,7 +249,10 @@ async function carryOut(command: BenchmarkCommand): Promise<BenchmarkReply> {
       return { is: 'checked-work', nanoseconds, isAsync: theBenchmark().kind === 'async', ...(doubt !== undefined && { doubt }) };
     }
     case 'count':
-      return countFile(command.file, command.names);
+      return visitFile(command, count);
+    case 'measure-sizes':
+      primeLoops();
+      return visitFile(command, (benchmark) => measureSized(benchmark, command.timeBudgetMs));
     case 'time-imports':
       return { is: 'timed-imports', nanoseconds: await timeImports(command.calls) };
     case 'calibrate-injection': {

@@ -3,14 +3,23 @@
 import type { Profiler } from 'node:inspector';
 import type { Counts } from '../../../benchmarks/micro/benchmark.ts';
 import type { Listing } from '../../../benchmarks/micro/load.ts';
+import type { SizedResult } from '../../../result/parts/sized-benchmarks.ts';
 import type { Exercised } from '../../trees/exercise.ts';
 import type { Injection } from './injection.ts';
+
+export type FileWork = { readonly do: 'count' } | { readonly do: 'measure-sizes'; readonly timeBudgetMs: number };
 
 export type BenchmarkCommand =
   /** Lists the file's benchmarks. A file is skipped if none of its ids ('suite/name') can contain `filter`. */
   | { readonly do: 'list'; readonly file: string; readonly filter: string }
-  /** Runs these benchmarks of the file without timing them. */
-  | { readonly do: 'exercise'; readonly file: string; readonly names: readonly string[] }
+  /** Runs these benchmarks of the file without timing them, and counts the calls of the functions in `modules`. */
+  | {
+      readonly do: 'exercise';
+      readonly file: string;
+      readonly names: readonly string[];
+      readonly modules: readonly string[];
+      readonly isBrief: boolean;
+    }
   /** Loads a benchmark. The reply is `missing` if the suite does not have it. */
   | { readonly do: 'prepare'; readonly file: string; readonly name: string }
   /** Finds the number of calls in a sample. */
@@ -19,8 +28,8 @@ export type BenchmarkCommand =
   | { readonly do: 'warm'; readonly calls: number; readonly memoryAfter?: number; readonly injected?: Injected }
   /** Checks whether the benchmark does anything at all. */
   | { readonly do: 'check-work'; readonly calls: number }
-  /** Reads the counts of these benchmarks of the file. */
-  | { readonly do: 'count'; readonly file: string; readonly names: readonly string[] }
+  /** Does the work for these benchmarks of the file. */
+  | (FileWork & { readonly file: string; readonly names: readonly string[] })
   /** Finds the time that vitest's wrappers around imports add to an operation. Nothing may be timed afterwards. */
   | { readonly do: 'time-imports'; readonly calls: number }
   /** Finds how much artificial work takes as long as one batch of calls, to size an injected slowdown. */
@@ -33,7 +42,8 @@ export type BenchmarkCommand =
   | { readonly do: 'close' };
 
 /** Empty if the benchmark counts nothing. */
-export interface CountOutcome {
+export interface BenchmarkOutcome {
+  readonly sized?: SizedResult;
   readonly counts?: Counts | undefined;
   readonly error?: string;
 }
@@ -54,7 +64,7 @@ export type BenchmarkReply =
   /** `doubt` says why the benchmark seems to do no work. */
   | { readonly is: 'checked-work'; readonly nanoseconds: number; readonly isAsync: boolean; readonly doubt?: string }
   | { readonly is: 'timed-imports'; readonly nanoseconds: number }
-  | { readonly is: 'counted'; readonly outcomes: Readonly<Record<string, CountOutcome>> }
+  | { readonly is: 'outcomes'; readonly outcomes: Readonly<Record<string, BenchmarkOutcome>> }
   /** `units` of artificial work take as long as one batch of calls. */
   | { readonly is: 'calibrated-injection'; readonly units: number }
   | { readonly is: 'sampled'; readonly sample: Sample }

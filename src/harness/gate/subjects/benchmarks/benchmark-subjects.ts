@@ -3,13 +3,15 @@
 import { formatPercent } from '../../../../runtime/numbers.ts';
 import { serveVitest } from '../../../benchmarks/micro/runners/vitest-servers.ts';
 import type { Gate, GateSubject } from '../../../result/documents/gate.ts';
+import { measureFreeCores } from '../../../run/plan/free-cores.ts';
 import { acceptCount } from '../../lists/accepted.ts';
 import { type GateLists, withListedIds } from '../../lists/listed-ids.ts';
 import { ignoreSmallChanges } from '../../lists/min-change.ts';
 import { leastChangeFor } from '../../lists/thresholds.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
+import { hasFailed } from '../../gate-verdict.ts';
 import { isInShard } from '../../shard.ts';
-import { findUnaffected } from '../../trees/affected.ts';
+import { type ChangeEffects, findEffects, UNKNOWN_EFFECTS } from '../../trees/affected.ts';
 import { measuresAll, type GateContext, type SubjectGroup, type SubjectListing } from '../subject-group.ts';
 import { compareBenchmarkCounts } from './benchmark-counts.ts';
 import { BenchmarkExperiment } from './benchmark-experiment.ts';
@@ -17,7 +19,9 @@ import { type BenchmarkList, listBenchmarks } from './benchmarks.ts';
 import { countSubjects } from './counted-subjects.ts';
 import { shareHeadSuites } from './head-suites.ts';
 import { type BenchmarkPair, SIDES } from './paired-round.ts';
-import { checkTimed, isTimedBy } from './timed-selection.ts';
+import { compareSized } from './sized-subjects.ts';
+import { subjectWithoutRounds } from './subject-without-rounds.ts';
+import { AUTO, checkTimed, chooseTimed, isTimedBy } from './timed-selection.ts';
 
 /**
  * Assumed time of one round of a benchmark, for the default budget. The measured mean was 830 ms on two cores, but some suites
@@ -63,25 +67,42 @@ async function prepareBenchmarks(
     context,
   );
   const counts = counted.counts.map((each) => acceptCount(each, acceptances));
-  const timeable = pairs.filter(({ id, isCountOnly }) => !isCountOnly && !counted.failures.some((each) => each.id === id));
-  // --timed asks for a quick answer, and no time can undo the rise of a count.
-  const isDecided = context.timed !== undefined && hasRisen(counts, context.minChange);
+  const sound = pairs.filter(({ id }) => !counted.failures.some((each) => each.id === id));
+  const timeable = sound.filter(({ isCountOnly }) => !isCountOnly);
+  // --timed asks for a quick answer, and no time can undo the rise of a count, or of a figure at the limit.
+  const isQuick = context.timed !== undefined;
+  const isDecided = isQuick && hasRisen(counts, context.minChange);
   if (isDecided) context.onNote?.('A count has risen, so the benchmarks of --timed are not timed.');
-  const chosen = isDecided ? [] : timeable.filter((each) => isTimedBy(context.timed, each));
-  const untimed = timeable.filter((each) => !chosen.includes(each)).map(({ id }) => id);
+  const candidates = isDecided ? [] : sound.filter((each) => each.isSized ?? isTimedBy(context.timed, each));
   const unread: string[] = [];
   const onUnread = (files: readonly string[]) => files.forEach((file) => unread.push(file));
-  const unaffected = measuresAll(context) ? [] : await findUnaffected(chosen, { ...context, onUnread });
+  const isBrief = context.timed?.includes(AUTO) === true;
+  const effects = measuresAll(context) ? UNKNOWN_EFFECTS : await findEffects(candidates, { ...context, isBrief, onUnread });
+  const { unaffected } = effects;
+  const affected = candidates.filter((each) => !unaffected.includes(each));
+  const fails = (subject: GateSubject): boolean => hasFailed([subject], { acceptances, minChange: context.minChange });
+  const sized = await compareSized(
+    affected.filter(({ isSized }) => isSized),
+    { ...context, projects, thresholds, fails },
+  );
+  const hasWorsened = isQuick && sized.some(fails);
+  if (hasWorsened) context.onNote?.('A sized benchmark fails the gate, so the benchmarks of --timed are not timed.');
+  const wanted = hasWorsened ? [] : affected.filter(({ isSized }) => !isSized);
+  const chosen = await fitToBudget(wanted, effects, context);
+  const untimed = timeable.filter((each) => !chosen.includes(each) && !unaffected.includes(each)).map(({ id }) => id);
+  // A function may belong to a benchmark that the flags leave out.
+  const isWhole = (context.filter ?? context.shard) === undefined && timeable.every((each) => candidates.includes(each));
   context.cleanup.use(serveVitest(context.signal));
-  const experiments = chosen
-    .filter((each) => !unaffected.includes(each))
-    .map((each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }));
+  const experiments = chosen.map(
+    (each) => new BenchmarkExperiment(each, { projects, injection, leastChange: leastChangeFor(each.id, thresholds) }),
+  );
   return {
     experiments,
     unaffected: unaffected.map(({ id }) => subjectWithoutRounds(id, UNAFFECTED)),
     cost: { roundMs: experiments.length * ROUND_MS },
     count: async (budgetMs) => [
       ...counted.failures.map(({ id, reason }) => subjectWithoutRounds(id, { verdict: 'failed', reason })),
+      ...sized,
       ...(valgrind === undefined ? [] : await countSubjects(experiments, { ...context, budgetMs })),
     ],
     annotate(subject) {
@@ -95,9 +116,20 @@ async function prepareBenchmarks(
       ...(valgrind !== undefined && { counting: { valgrind, timed: timed.map(({ id }) => id) } }),
       counts: counts.filter(({ benchmark, verdict }) => verdict !== 'same' || !unaffected.some(({ id }) => id === benchmark)),
       ...(untimed.length > 0 && { untimed }),
+      ...(isWhole && effects.unreached.length > 0 && { unreached: [...effects.unreached] }),
       ...(unread.length > 0 && timed.length === 0 && unaffected.length === pairs.length && { unread }),
     }),
   };
+}
+
+/** A busy machine times fewer benchmarks with `--timed auto`, because a benchmark with few rounds would stay undecided. */
+async function fitToBudget(
+  wanted: BenchmarkList['both'],
+  { reached }: ChangeEffects,
+  { timed, budgetMs }: GateContext,
+): Promise<BenchmarkList['both']> {
+  if (timed?.includes(AUTO) !== true || budgetMs === undefined || wanted.length <= 1) return wanted;
+  return chooseTimed(wanted, reached, timed, budgetMs * (await measureFreeCores()));
 }
 
 function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolean {
@@ -107,20 +139,6 @@ function hasRisen(counts: Gate['counts'], minChange: number | undefined): boolea
 
 /** The verdict is 'same', so that programs that read the verdicts of earlier versions need not know another one. */
 const UNAFFECTED = { verdict: 'same', unaffected: true } as const;
-
-function subjectWithoutRounds(id: string, outcome: Pick<GateSubject, 'verdict' | 'reason' | 'unaffected'>): GateSubject {
-  const first = { rounds: [], judged: 0, pSlower: 1, pFaster: 1 };
-  return {
-    kind: 'microbenchmark',
-    id,
-    measure: 'time',
-    unit: 'ns',
-    better: 'lower',
-    ...outcome,
-    first,
-    seconds: 0,
-  };
-}
 
 /** From this share of vitest's wrappers around imports on, 'same' says too little about the benchmark's own code. */
 const DILUTING_SHARE = 0.2;

@@ -27,6 +27,8 @@ export interface CommonBenchmark extends GatedIds {
   readonly hasCounts?: true;
   /** Whether either side has nothing to time. */
   readonly isCountOnly?: true;
+  /** Whether either side is of the kind 'sized'. */
+  readonly isSized?: true;
 }
 
 export interface BenchmarkList {
@@ -91,6 +93,7 @@ export async function listBenchmarks(
         edited,
         ...((before.counts ?? after.counts) && { hasCounts: true }),
         ...([before.counts, after.counts].includes('only') && { isCountOnly: true }),
+        ...((before.isSized ?? after.isSized) && { isSized: true, isCountOnly: true }),
       });
   }
   // If one commit cannot load a file, the benchmarks that the other commit has in that file are not reported as added or removed.

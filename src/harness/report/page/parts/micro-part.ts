@@ -5,6 +5,7 @@ import type { Microbenchmark, Run } from '../../../result/schema.ts';
 import { type Markup, markup, type Part } from '../html/markup.ts';
 import { blockParts, sectionPart } from '../html/page-renderer.ts';
 import { countSection, listTimed, timeSection } from '../../text/sections/microbenchmarks.ts';
+import { sizedSection } from '../../text/sections/sized-benchmarks.ts';
 
 type Nanoseconds = NonNullable<Microbenchmark['nanoseconds']>;
 
@@ -22,7 +23,7 @@ export function microPart(run: Run): Part {
   return markup`<section id="microbenchmarks" aria-labelledby="micro-title"><h2 id="micro-title">Microbenchmarks</h2>
 ${blockParts(timeSection(timed).blocks, 'Microbenchmarks', { chartColumn })}
 ${timed.length > 0 && markup`<p class="note">A sample is the mean of a batch of operations. In the spread, the line goes from the smallest to the largest sample. The box is the median absolute deviation around the median. The ticks are p75 and p99.</p>`}
-${sectionPart(countSection(run))}</section>`;
+${sectionPart(countSection(run))}${sectionPart(sizedSection(run))}</section>`;
 }
 
 function drawing(id: string, { median, min, max, p75, p99, mad }: Nanoseconds): Markup {

@@ -124,6 +124,11 @@ function unreadFiles({ unread = [] }: Gate): Paragraph[] {
   return [paragraph(phrase`${files}${more}. ${advice}`, { label: 'changed, but not read', tone: 'doubtful' })];
 }
 
+function unreachedPhrase({ unreached = [] }: Gate): Phrase {
+  const more = unreached.length > MAX_UNREAD ? [`and ${unreached.length - MAX_UNREAD} more`] : [];
+  return series([...unreached.slice(0, MAX_UNREAD).map(quote), ...more]);
+}
+
 /** Returns the notes below the rows. A paragraph may be empty. */
 export function gateRemarks(gate: Gate): Paragraph[] {
   const { unused, counting, lapsed = [], skipped = [], scenarios = [], added, removed, broken } = gate;
@@ -134,6 +139,7 @@ export function gateRemarks(gate: Gate): Paragraph[] {
     paragraph(series(unaffectedTexts(gate).map(quote)), { label: 'not affected', tone: 'faint' }),
     ...scenarios.flatMap(routeRemarks),
     ...unreadFiles(gate),
+    remark('changed, but not seen to run', unreachedPhrase(gate)),
     paragraph(packagesPhrase(gate), { label: 'packages' }),
     ...[...new Set(scenarios.flatMap(({ notes = [] }) => notes))].map((note) => remark('note', note)),
     ...unused.map(({ benchmark, commit }) =>

@@ -130,7 +130,7 @@ function describeTime(measurement: Measurement, name: string): Change {
     (verdict !== 'same' && (looksMuchSlower(measurement) || looksDifferent(measurement)));
   return {
     name,
-    figure: row === undefined ? metric.replace(/^median$/, '') : metric.slice(metric.lastIndexOf(' ') + 1),
+    figure: row === undefined ? metric.replace(/^(median|quiet time)$/, '') : metric.slice(metric.lastIndexOf(' ') + 1),
     isTotal: TOTAL.test(label ?? ''),
     base: show(base?.value),
     head: show(head?.value),

@@ -18,7 +18,7 @@ export function quantityText(
     unit,
     id,
     metric = id,
-  }: { readonly unit: Measurement['unit'] | 'bytes' | 'instructions'; readonly id?: string; readonly metric?: string },
+  }: { readonly unit: Measurement['unit'] | 'instructions'; readonly id?: string; readonly metric?: string },
   value: number | undefined,
 ): string {
   if (value === undefined) return '–';
@@ -253,5 +253,5 @@ export function showRowLabel(label: string): string {
 /** Names a time, such as 'shop GET /orders p50'. @param isAlone whether no other scenario or benchmark is compared */
 export function measurementLabel({ name, metric, row, label = row }: Measurement, isAlone: boolean): string {
   if (label !== undefined) return `${isAlone ? '' : `${name} `}${showRowLabel(label)}${metric.slice(metric.lastIndexOf(' '))}`;
-  return metric === 'median' ? name : `${name} ${metric}`;
+  return metric === 'median' || metric === 'quiet time' ? name : `${name} ${metric}`;
 }

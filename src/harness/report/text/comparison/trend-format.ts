@@ -17,6 +17,8 @@ export function trendValueText(unit: TrendUnit, value: number, metric = ''): str
       return /(^| )B\/s( |$)/.test(metric) ? byteRateText(value) : `${formatRate(value)}/s`;
     case 'percent':
       return formatShare(value / 100);
+    case 'factor':
+      return `x${Number(value.toPrecision(3))}`;
     case 'per operation':
       return String(Number(value.toPrecision(6)));
   }

@@ -1,16 +1,45 @@
-// Formats how far the time of a microbenchmark can be trusted.
+// Formats the time of a microbenchmark, and how far it can be trusted. Results of older versions have only a median.
 
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
 import type { Microbenchmark } from '../../../result/schema.ts';
 
 export const UNSETTLED_MARK = '~';
 
+/** A quiet time has not settled if no second repeat comes this close to it. */
+const MAX_SETTLED_SPREAD = 0.25;
+
+export interface ShownTime {
+  readonly nanoseconds: number;
+  /** Share of the time. Undefined for the quiet time of a single repeat. */
+  readonly spread: number | undefined;
+  readonly unsettled: Microbenchmark['unsettled'];
+}
+
+/** Undefined if the benchmark has no time. */
+export function findShownTime({ nanoseconds, quietTimes, unsettled }: Microbenchmark): ShownTime | undefined {
+  if (nanoseconds === undefined) return undefined;
+  const [best, second] = quietTimes?.toSorted((a, b) => a - b) ?? [];
+  if (best === undefined) {
+    const { median, interval95 } = nanoseconds;
+    return { nanoseconds: median, spread: Math.max(interval95[1] - median, median - interval95[0]) / median, unsettled };
+  }
+  if (second === undefined) return { nanoseconds: best, spread: undefined, unsettled };
+  const spread = second / best - 1;
+  if (unsettled === 'warming up') return { nanoseconds: best, spread, unsettled };
+  return { nanoseconds: best, spread, unsettled: spread > MAX_SETTLED_SPREAD ? 'wide spread' : undefined };
+}
+
+export function hasQuietTimes(all: readonly Microbenchmark[]): boolean {
+  return all.some(({ quietTimes }) => quietTimes !== undefined);
+}
+
 /** Returns a text such as '9.20us', or '~9.20us' if the time did not settle. */
-export function formatMedian({ nanoseconds, unsettled }: Microbenchmark): string {
-  return nanoseconds === undefined ? '–' : `${unsettled ? UNSETTLED_MARK : ''}${formatNanoseconds(nanoseconds.median)}`;
+export function formatTime({ nanoseconds, unsettled }: ShownTime): string {
+  return `${unsettled ? UNSETTLED_MARK : ''}${formatNanoseconds(nanoseconds)}`;
 }
 
 export function explainSpread(all: readonly Microbenchmark[]): string {
+  if (hasQuietTimes(all)) return "time: the mean at the machine's full speed, in the best repeat; ± reaches the second best";
   return all.some(({ repeatMedians = [] }) => repeatMedians.length > 1)
     ? '± covers the 95% intervals of the medians of all repeats'
     : '± is the 95% interval of the median';
@@ -18,7 +47,7 @@ export function explainSpread(all: readonly Microbenchmark[]): string {
 
 /** Explains the mark. Empty if all times have settled. */
 export function explainUnsettled(all: readonly Microbenchmark[]): string[] {
-  const reasons = [...Map.groupBy(all, ({ unsettled }) => unsettled)].flatMap(([reason, own]) =>
+  const reasons = [...Map.groupBy(all, (each) => findShownTime(each)?.unsettled)].flatMap(([reason, own]) =>
     reason === undefined ? [] : `${reason}: ${own.length}`,
   );
   if (reasons.length === 0) return [];

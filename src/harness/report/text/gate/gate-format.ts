@@ -67,6 +67,8 @@ export function experimentOf({ id, kind }: Pick<GateSubject, 'id' | 'kind'>): st
 const CHANGE_WORDS: Partial<Record<GateSubject['measure'], readonly [worse: string, better: string]>> = {
   failures: ['more failures', 'fewer failures'],
   cpu: ['more CPU time', 'less CPU time'],
+  growth: ['more growth', 'less growth'],
+  stall: ['longer stall', 'shorter stall'],
   calls: ['more calls', 'fewer calls'],
   traffic: ['more traffic', 'less traffic'],
 };
@@ -172,8 +174,8 @@ export function regressionWords({ subjects }: Pick<Gate, 'subjects'>): string {
   return (words.includes('slower') ? [...ofCounts, 'slower'] : words).join(', ');
 }
 
-function isTimed({ measure, unaffected, counted, withData, singleRequests }: GateSubject): boolean {
-  return measure !== 'instructions' && unaffected !== true && (counted ?? withData ?? singleRequests) === undefined;
+function isTimed({ measure, unaffected, counted, withData, singleRequests, sizes }: GateSubject): boolean {
+  return measure !== 'instructions' && unaffected !== true && (sizes ?? counted ?? withData ?? singleRequests) === undefined;
 }
 
 const MINUTE_SECONDS = 60;
@@ -248,6 +250,9 @@ export function methodText(gate: Gate, isBrief = false): string {
           `Instructions: counted by valgrind ${gate.counting.valgrind}, which ignores caches, the kernel, other threads and waiting. Three counts of each commit must agree on a change.`,
         ]),
     ...(has('microbenchmark') ? [`Benchmarks: a fresh process of each commit in every round, taking turns ${where}.`] : []),
+    ...(gate.subjects.some(({ sizes }) => sizes)
+      ? ['Sized benchmarks: one round, and five if a figure seems to have changed by half.']
+      : []),
     ...(has('command') ? ['Commands: run for either side in turn, and judged by the figures that they report.'] : []),
     ...(gate.scenarios?.map((each, _, all) =>
       scenarioText(each, all.length === 1 && !has('microbenchmark') && !has('command')),
@@ -256,7 +261,7 @@ export function methodText(gate: Gate, isBrief = false): string {
       ? []
       : ['A round measures each commit once. Most verdicts need 10 to 30 rounds, and a rerun must confirm a slowdown.']),
     ...(gate.subjects.some(({ unaffected }) => unaffected)
-      ? ['Not affected: uses no file that differs between the commits. --all measures those too.']
+      ? ['Not affected: runs no code, and reads no file, that differs between the commits. --all measures those too.']
       : []),
     ...(gate.shard === undefined ? [] : [shardText(gate.shard)]),
     ...(isCountsOnly && timed.length === 0 ? [] : [describeBudget(gate)]),

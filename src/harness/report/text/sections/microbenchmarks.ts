@@ -12,7 +12,7 @@ import {
 import { type Microbenchmark, isCountOnly } from '../../../result/parts/microbenchmarks.ts';
 import { perOperation } from '../../../result/documents/comparison.ts';
 import type { Run } from '../../../result/schema.ts';
-import { explainSpread, explainUnsettled, formatMedian } from '../figures/benchmark-spread.ts';
+import { explainSpread, explainUnsettled, findShownTime, formatTime, hasQuietTimes } from '../figures/benchmark-spread.ts';
 import {
   type Block,
   type Column,
@@ -29,6 +29,7 @@ import {
 } from '../layout/block.ts';
 import { RANK } from '../layout/fit-screen.ts';
 import { quote, quoteSentence, series } from '../layout/phrase.ts';
+import { sizedTable, summariseSized } from './sized-benchmarks.ts';
 
 const MAX_KEPT_ROWS = 16;
 
@@ -37,11 +38,11 @@ const MAX_MARKDOWN_BENCHMARKS = 500;
 /** Suites begin with a benchmark of such a name to show the cost without the code under test. */
 const BASELINE = /\/(bare-|promise-all-)|-direct$/;
 
-const BRIEF_HEADS = new Set(['benchmark', 'median', '±', 'ops/s']);
+const BRIEF_HEADS = new Set(['benchmark', 'time', 'median', '±', 'ops/s']);
 const NO_WORK = 'no work: a call takes as long as one that does nothing. Perhaps it was optimised away: return its result.';
 
 export function listTimed({ microbenchmarks }: Run): Microbenchmark[] {
-  return microbenchmarks.filter((each) => !isCountOnly(each));
+  return microbenchmarks.filter((each) => !isCountOnly(each) && each.sized === undefined);
 }
 
 /** Returns a table with one row for each of `timed`, and its notes. */
@@ -61,11 +62,14 @@ export function briefMicrobenchmarks(run: Run): Block[] {
     (suite) => suite.find(({ id }) => !BASELINE.test(id)) ?? suite.slice(0, 1),
   );
   const subtitle = ` ${formatCount(shown.length)} of ${formatCount(measured.length)}, one from each suite`;
+  const sized = summariseSized(run);
   const shortening = { rank: RANK.figure, fixedRows: 1, keep: MAX_KEPT_ROWS, more: () => 'and more on the page' };
   return [
     GAP,
     { ...section('microbenchmarks', [{ ...briefTable(shown), shortening }], { subtitle }), only: 'terminal' },
+    ...(sized === '' ? [] : [paragraph(quoteSentence(sized), { indent: 4, tone: 'faint', only: 'terminal' })]),
     foldForMarkdown('Microbenchmarks', briefTable(timed)),
+    foldForMarkdown('Benchmarks at their limits', sizedTable(run)),
     foldForMarkdown('Counted benchmarks', countTable(run)),
   ];
 }
@@ -84,36 +88,37 @@ function timeTable(timed: readonly Microbenchmark[]): Table {
   const isCounted = timed.some(({ instructions }) => instructions !== undefined);
   const columns: Column[] = [
     textColumn('benchmark'),
-    ...['median', '±'].map(numberColumn),
-    ...['min', 'p75', 'p99', 'max'].map((head): Column => ({ ...numberColumn(head), only: 'page' })),
+    ...[hasQuietTimes(timed) ? 'time' : 'median', '±'].map(numberColumn),
+    ...[...(hasQuietTimes(timed) ? ['median'] : []), 'min', 'p75', 'p99', 'max'].map((head): Column => ({
+      ...numberColumn(head),
+      only: 'page',
+    })),
     ...['ops/s', 'samples', 'heap/op', ...(isCounted ? ['instructions/op'] : [])].map(numberColumn),
   ];
   return { kind: 'table', indent: 4, columns, rows: timed.map((each) => ({ cells: listCells(each).slice(0, columns.length) })) };
 }
 
 function listCells(benchmark: Microbenchmark): Row['cells'] {
-  const { id, status, nanoseconds: times, samples, operationsPerSecond = 0, heapBytesPerOperation, instructions } = benchmark;
+  const { id, status, nanoseconds: times, quietTimes, samples, heapBytesPerOperation, instructions } = benchmark;
+  const shown = findShownTime(benchmark);
   if (status === 'idle') return [quote(id), { text: 'no work', tone: 'faint' }];
-  if (status === 'failed' || times === undefined)
+  if (status === 'failed' || times === undefined || shown === undefined)
     return [
       { text: quote(id), tone: 'bad', mark: { symbol: '✗', tone: 'bad' } },
       { text: 'failed', tone: 'bad' },
     ];
   return [
     quote(id),
-    { text: formatMedian(benchmark), tone: 'strong' },
-    formatShare(spreadOf(times)),
-    ...[times.min, times.p75, times.p99, times.max].map((ns) => (ns === undefined ? '–' : formatNanoseconds(ns))),
-    formatRate(operationsPerSecond),
+    { text: formatTime(shown), tone: 'strong' },
+    shown.spread === undefined ? '–' : formatShare(shown.spread),
+    ...[...(quietTimes ? [times.median] : []), times.min, times.p75, times.p99, times.max].map((ns) =>
+      ns === undefined ? '–' : formatNanoseconds(ns),
+    ),
+    formatRate(1e9 / shown.nanoseconds),
     formatCount(samples),
     heapBytesPerOperation === undefined ? '–' : formatBytes(heapBytesPerOperation),
     instructions === undefined ? '–' : instructionsText(medianOf(instructions)),
   ];
-}
-
-/** Returns the wider half of the median's 95 % interval, as a share of the median. */
-function spreadOf({ median, interval95: [low, high] }: NonNullable<Microbenchmark['nanoseconds']>): number {
-  return Math.max(high - median, median - low) / median;
 }
 
 function listNotes(timed: readonly Microbenchmark[]): Paragraph[] {

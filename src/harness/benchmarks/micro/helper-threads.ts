@@ -3,9 +3,9 @@
 // benchmark's cost, unlike a wait caused by other programs.
 
 import { readFileSync } from 'node:fs';
-import { attempt } from '../../../../runtime/attempt.ts';
-import { sum } from '../../../../runtime/sum.ts';
-import { processTree, threadsOf } from '../cores.ts';
+import { attempt } from '../../../runtime/attempt.ts';
+import { processTree, threadsOf } from '../../../runtime/process-threads.ts';
+import { sum } from '../../../runtime/sum.ts';
 
 /**
  * Finds the current helpers, except V8's background threads, which normally run on other cores.
