@@ -3,6 +3,7 @@
 import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { type ActorRef, ActorSystem, type ReplyTo } from '../src/reference/actor/system.ts';
 import { ACTOR_COUNTS } from './counts/actor.ts';
+import { ACTOR_SIZES } from './sizes/actor.ts';
 
 const MESSAGES = 1_000;
 /** `done` is called when the actor has seen the last message of a call. */
@@ -66,6 +67,7 @@ function prepare(): PreparedSuite {
         },
       },
       ...ACTOR_COUNTS,
+      ...ACTOR_SIZES,
     ],
     close: async () => {
       await system.shutdown({ timeoutMs: 1_000 });

@@ -5,8 +5,9 @@ import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { checkCounts } from '../src/harness/benchmarks/micro/check-counts.ts';
 import { discoverSuites } from '../src/harness/benchmarks/micro/discover.ts';
-import { getReady } from '../src/harness/benchmarks/micro/ready-benchmark.ts';
+import { getReady, isTimed } from '../src/harness/benchmarks/micro/ready-benchmark.ts';
 import { runSuites } from '../src/harness/benchmarks/micro/runner.ts';
+import { checkSizes, startState } from '../src/harness/benchmarks/micro/sized/ready-state.ts';
 import { VirtualClock } from '../src/runtime/virtual-clock.ts';
 
 const FOLDER = import.meta.dirname;
@@ -38,13 +39,19 @@ test('a suite is named after a folder of src, of src/reference, of src/harness o
   expect(suites.map(({ name }) => name).filter((name) => !folders.includes(name))).toEqual([]);
 });
 
-test.each(suites)('every count of $name is valid, and counts something', { timeout: 120_000 }, async (suite) => {
+test.each(suites)('every count of $name counts something, and its sized benchmarks run', { timeout: 120_000 }, async (suite) => {
   const prepared = await suite.prepare();
   try {
     expect(prepared.benchmarks.length).toBeGreaterThan(0);
     // Once is enough here, because `npm run bench` checks that they repeat.
     for (const benchmark of prepared.benchmarks.filter((each) => each.kind === 'count'))
       expect(Math.max(...Object.values(checkCounts(await benchmark.count()).counted)), benchmark.name).toBeGreaterThan(0);
+    // Each of these checks that its calls end in the way that it names. `npm run bench` takes them to their limits.
+    for (const benchmark of prepared.benchmarks.filter((each) => each.kind === 'sized')) {
+      await using cleanup = new AsyncDisposableStack();
+      const { operation } = await startState(benchmark, checkSizes(benchmark)[0], cleanup);
+      expect(await operation(), benchmark.name).toBeDefined();
+    }
   } finally {
     await prepared.close?.();
   }
@@ -56,7 +63,7 @@ const timedSuites = suites
     ...suite,
     async prepare() {
       const prepared = await suite.prepare();
-      return { ...prepared, benchmarks: prepared.benchmarks.filter(({ kind }) => kind !== 'count') };
+      return { ...prepared, benchmarks: prepared.benchmarks.filter(isTimed) };
     },
   }));
 

@@ -4,6 +4,7 @@ import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/bench
 import { assert, known } from '../src/runtime/assert.ts';
 import { CircuitBreaker } from '../src/reference/breaker/circuit-breaker.ts';
 import { BREAKER_COUNTS } from './counts/breaker.ts';
+import { BREAKER_SIZES } from './sizes/breaker.ts';
 
 const CONSECUTIVE = { failureThreshold: 5, resetTimeoutMs: 30_000 };
 const RATE = { failureRate: { threshold: 0.5, windowMs: 10_000, minimumCalls: 20 }, resetTimeoutMs: 30_000 };
@@ -41,6 +42,7 @@ function prepare(): PreparedSuite {
         },
       },
       ...BREAKER_COUNTS,
+      ...BREAKER_SIZES,
     ],
   };
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { Counts, Suite } from '../src/harness/benchmarks/micro/benchmark.ts';
 import { makeTemporaryFolder } from '../src/runtime/temporary-folder.ts';
 import { openLog, type RaftLog } from '../src/reference/node/log.ts';
+import { NODE_SIZES } from './sizes/node.ts';
 
 const DATA = new Uint8Array(256).fill(7);
 
@@ -58,6 +59,7 @@ export default {
       benchmarks: [
         { name: 'log-append-fsync-1', kind: 'async', ...append(1) },
         { name: 'log-append-fsync-64', kind: 'async', ...append(64) },
+        ...NODE_SIZES,
       ],
       async close() {
         await log.close();

@@ -4,6 +4,7 @@ import type { PreparedSuite, Suite } from '../src/harness/benchmarks/micro/bench
 import { fanOut } from '../src/reference/partial/fan-out.ts';
 import { quorumOf } from '../src/reference/partial/partial-result.ts';
 import { PARTIAL_COUNTS } from './counts/partial.ts';
+import { PARTIAL_SIZES } from './sizes/partial.ts';
 
 function prepare(): PreparedSuite {
   const three = ['n1', 'n2', 'n3'];
@@ -35,6 +36,7 @@ function prepare(): PreparedSuite {
         operation: () => fanOut(five, call, { quorum: quorumOf(5), timeoutMs: 5_000, returnEarly: true }),
       },
       ...PARTIAL_COUNTS,
+      ...PARTIAL_SIZES,
     ],
   };
 }

@@ -6,6 +6,7 @@ import { Pool } from '../src/reference/pool/pool.ts';
 import { tcpManager } from '../src/reference/pool/tcp-manager.ts';
 import { listen } from '../src/runtime/listen.ts';
 import { POOL_COUNTS } from './counts/pool.ts';
+import { POOL_SIZES } from './sizes/pool.ts';
 
 const WAITERS = 64;
 
@@ -59,6 +60,7 @@ async function prepare(): Promise<PreparedSuite> {
         },
       },
       ...POOL_COUNTS,
+      ...POOL_SIZES,
     ],
     async close() {
       for (const pool of [fast, checked, single, sockets]) await pool.close();

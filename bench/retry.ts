@@ -7,6 +7,7 @@ import { RetryBudget } from '../src/reference/retry/retry-budget.ts';
 import { RetryPolicy } from '../src/reference/retry/retry-policy.ts';
 import type { Attempt } from '../src/reference/retry/retry-policy.ts';
 import { RETRY_COUNTS } from './counts/retry.ts';
+import { RETRY_SIZES } from './sizes/retry.ts';
 
 const BACKOFF = { baseMs: 10, capMs: 1_000, jitter: 'decorrelated' } as const;
 
@@ -60,6 +61,7 @@ function prepare(): PreparedSuite {
         },
       },
       ...RETRY_COUNTS,
+      ...RETRY_SIZES,
     ],
   };
 }

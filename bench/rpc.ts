@@ -14,9 +14,10 @@ import {
   type WireQueryRequest,
   type WireQueryResponse,
 } from '../src/reference/rpc/contract.ts';
-import { startRpcServer } from '../src/reference/rpc/server.ts';
 import { openSession } from '../src/reference/rpc/session.ts';
 import { readQuery, writeQuery } from '../src/reference/rpc/wire.ts';
+import { startQueryServer } from './sizes/query-server.ts';
+import { RPC_SIZES } from './sizes/rpc.ts';
 
 const CONCURRENT = 64;
 
@@ -55,21 +56,7 @@ async function countFrames(): Promise<Counts> {
 /** Starts a server that gives every query the same answer. */
 function startServer() {
   const answer = { results: [{ columns: ['value'], rows: [[7]], rowsAffected: 0 }], executionTimeMs: 0.1, nodeId: 'n1' };
-  return startRpcServer({
-    address: '127.0.0.1:0',
-    query: { execute: async () => answer, health: () => ({}) },
-    peer: {
-      clusterId: 'bench',
-      nodeId: 'n1',
-      peers: [],
-      secret: undefined,
-      receive: () => {},
-      introduce: () => {},
-      compare: () => {},
-      transfer: () => {},
-    },
-    clock: systemClock,
-  });
+  return startQueryServer({ execute: async () => answer, health: () => ({}) });
 }
 
 export default {
@@ -111,6 +98,7 @@ export default {
         },
         { name: 'client', kind: 'async', operation: execute },
         { name: 'client-64-concurrent', kind: 'async', operation: concurrently(execute), operationsPerCall: CONCURRENT },
+        ...RPC_SIZES,
       ],
       async close() {
         await smart.disconnect();

@@ -18,6 +18,7 @@ import {
   tracedMix,
 } from './counts/cluster.ts';
 import { countedBenchmark } from './counts/counted-benchmark.ts';
+import { SIMULATE_SIZES } from './sizes/simulate.ts';
 
 const PEERS = { 'peer frames': 0.1, 'peer bytes': 0.1 };
 const READS = { 'virtual ms': 0.1, ...PEERS, 'client frames': 0.1, 'client bytes': 0.1, syncs: 0.1, retries: 0, connects: 0 };
@@ -105,4 +106,7 @@ const UNDER_FAULTS = [
   ),
 ];
 
-export default { name: 'simulate', prepare: () => ({ benchmarks: [...UNDER_LOAD, ...UNDER_FAULTS] }) } satisfies Suite;
+export default {
+  name: 'simulate',
+  prepare: () => ({ benchmarks: [...UNDER_LOAD, ...UNDER_FAULTS, ...SIMULATE_SIZES] }),
+} satisfies Suite;

@@ -11,6 +11,7 @@ import type { StatementOutcome } from '../src/reference/store/outcome.ts';
 import { StateMachine } from '../src/reference/store/state-machine.ts';
 import { openStore, type Reader, type Store } from '../src/reference/store/store.ts';
 import { STORE_COUNTS } from './counts/store.ts';
+import { STORE_SIZES } from './sizes/store.ts';
 
 const KEYS = 1_000;
 const UPSERT = 'INSERT INTO kv (k, v) VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET v = excluded.v';
@@ -121,6 +122,7 @@ export default {
             demandOk([await known(reader, 'it was set up').query(POINT_READ, [`key-${key++ % KEYS}`], { timeoutMs: 60_000 })]),
         },
         ...STORE_COUNTS,
+        ...STORE_SIZES,
       ],
       async close() {
         plain.close();

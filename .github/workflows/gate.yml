@@ -13,8 +13,8 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  # Compares all counts, those of the simulated cluster too. Counts cannot see CPU time, so the hot path of each building block
-  # is also timed, if the change affects it. nightly.yml times all benchmarks and real clusters.
+  # Compares all counts, and the sized benchmarks that the change affects. It then times the benchmarks that call the changed
+  # functions most. nightly.yml times all affected benchmarks, and real clusters.
   gate:
     runs-on: ubuntu-latest
     timeout-minutes: 15
@@ -32,8 +32,4 @@ jobs:
           NODE_COMPILE_CACHE: ${{ runner.temp }}/compile-cache
         with:
           arguments: >-
-            --budget 3m
-            --timed reference/traced-write,reference/traced-read,rpc/client-64-concurrent
-            --timed raft/propose-to-applied,node/log-append-fsync-64,store/apply-16,store/point-read
-            --timed actor/tell,actor/ask,pool/with,breaker/execute-closed,partial/complete-three
-            --timed retry/first-attempt-succeeds-deadline-signal,telemetry/extract-headers
+            --timed auto --budget 60s
