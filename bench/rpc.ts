@@ -16,6 +16,7 @@ import {
 } from '../src/reference/rpc/contract.ts';
 import { openSession } from '../src/reference/rpc/session.ts';
 import { readQuery, writeQuery } from '../src/reference/rpc/wire.ts';
+import { PEER_LINK_SIZES } from './sizes/peer-link.ts';
 import { startQueryServer } from './sizes/query-server.ts';
 import { RPC_SIZES } from './sizes/rpc.ts';
 
@@ -99,6 +100,7 @@ export default {
         { name: 'client', kind: 'async', operation: execute },
         { name: 'client-64-concurrent', kind: 'async', operation: concurrently(execute), operationsPerCall: CONCURRENT },
         ...RPC_SIZES,
+        ...PEER_LINK_SIZES,
       ],
       async close() {
         await smart.disconnect();

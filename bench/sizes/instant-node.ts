@@ -1,6 +1,7 @@
 // A cluster of one node: service, actor, consensus, metrics and tracing. Its log and its database respond at once.
 
 import { NodeAddresses } from '../../src/reference/node/addresses.ts';
+import type { TripReader } from '../../src/reference/node/local-reads.ts';
 import { openLogIn } from '../../src/reference/node/log.ts';
 import { openMembershipRecord, type RecordFiles } from '../../src/reference/node/membership-record.ts';
 import { NodeMetrics } from '../../src/reference/node/node-metrics.ts';
@@ -9,6 +10,7 @@ import { sendThrough } from '../../src/reference/node/peer-wiring.ts';
 import { ProgressWatch } from '../../src/reference/node/progress-watch.ts';
 import { RaftTracing } from '../../src/reference/node/raft-tracing.ts';
 import { Replica, type ReplicaOptions } from '../../src/reference/node/replica.ts';
+import { Pool } from '../../src/reference/pool/pool.ts';
 import type { StatementOutcome } from '../../src/reference/store/outcome.ts';
 import { assert, known } from '../../src/runtime/assert.ts';
 import { Random } from '../../src/runtime/random.ts';
@@ -22,10 +24,13 @@ const OUTCOME: StatementOutcome = { ok: true, results: [{ columns: [], rows: [],
 
 export const WRITE = 'UPDATE kv SET v = v + 1 WHERE k = ?';
 export const READ = 'SELECT v FROM kv WHERE k = ?';
+/** A read that needs a reader process, and a write that needs a trial run. */
+export const SCAN = 'SELECT v FROM kv WHERE v = ?';
+export const HEAVY_WRITE = 'UPDATE kv SET v = 0 WHERE v = ?';
 
 export interface InstantNode {
   readonly service: NodeService;
-  /** Lets no append end until the returned function is called. */
+  /** Lets no append, and no read of a reader process, end until the returned function is called. */
   readonly holdDisk: () => () => void;
 }
 
@@ -41,9 +46,9 @@ function makeInstantStore(): ReplicaOptions['store'] & NodeServiceOptions['store
     },
     sync: async () => applied.index,
     digestInBackground: async () => '',
-    lookups: { together: (work) => work(() => OUTCOME) },
-    scales: { weigh: () => 'light', forget: () => {} },
-    rehearse: refuse,
+    lookups: { together: (work) => work((sql) => (sql === SCAN ? undefined : OUTCOME)) },
+    scales: { weigh: (sql) => (sql === HEAVY_WRITE ? 'heavy' : 'light'), forget: () => {} },
+    rehearse: async () => {},
   };
 }
 
@@ -76,6 +81,12 @@ export async function startInstantNode(clock: VirtualClock, tracer: Tracer): Pro
     assert(clock.now() < 60_000, 'the node did not become the leader');
     await clock.advanceAsync(100);
   }
+  const reader: TripReader = {
+    async queryAll(reads, onOutcome) {
+      await synced;
+      for (const _ of reads) onOutcome(OUTCOME);
+    },
+  };
   const service = new NodeService({
     ...shared,
     clusterId: 'bench',
@@ -83,7 +94,7 @@ export async function startInstantNode(clock: VirtualClock, tracer: Tracer): Pro
     canaries: new Set(),
     host: replica.host,
     mailbox: replica.mailbox,
-    readers: { with: refuse },
+    readers: new Pool({ create: async () => reader, recycle() {}, destroy() {} }, { max: 2, clock }),
     metrics: metrics.registry,
     defect: () => undefined,
     progress: new ProgressWatch(),

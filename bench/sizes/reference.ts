@@ -8,7 +8,7 @@ import { settle } from '../../src/runtime/virtual-clock.ts';
 import { toBinary } from '../../src/telemetry/binary-traceparent.ts';
 import { DistributedContext } from '../../src/telemetry/context.ts';
 import { Tracer } from '../../src/telemetry/tracer.ts';
-import { type InstantNode, READ, startInstantNode, WRITE } from './instant-node.ts';
+import { HEAVY_WRITE, type InstantNode, READ, SCAN, startInstantNode, WRITE } from './instant-node.ts';
 import { CANCELLED, expectFailure, FOREVER_MS, keepWaiting, repeat, sized, WaitingClock } from './sized-benchmark.ts';
 
 /** A node refuses more requests in progress. */
@@ -79,6 +79,17 @@ export const REFERENCE_SIZES: readonly SizedBenchmark[] = [
     controller.abort(CANCELLED);
     return Promise.all(failures);
   }),
+  bursting('reads-wait-for-readers', 2_000, ({ send }, statements) => Promise.all(statements.map(() => send(SCAN)))),
+  bursting('reads-end-while-waiting', 2_000, (caller, statements) =>
+    failHeld(
+      caller,
+      () => statements.map(() => expectFailure('deadline-exceeded', caller.send(SCAN, { timeoutMs: 5 }))),
+      () => caller.clock.advance(5),
+    ),
+  ),
+  bursting('writes-wait-for-a-trial-run', 2_000, ({ send }, statements) =>
+    Promise.all(statements.map((_, at) => send(at === 0 ? HEAVY_WRITE : WRITE))),
+  ),
   bursting('requests-end-invalid', 1_000, ({ send }, statements) =>
     Promise.all(statements.map(() => expectFailure('forbidden-sql', send('ATTACH ? AS other')))),
   ),

@@ -155,7 +155,7 @@ export const STORE_SIZES: readonly SizedBenchmark[] = [
     return { operationsPerCall: mebibytes, operation, probe: write, close };
   }),
   sized('digest-beside-writes', [500, 10_000], async (rows) => {
-    const { store, write, close } = await openFilledStore(rows, 100);
+    const { store, write, close } = await openFilledStore(rows, 1_000);
     return { operationsPerCall: rows, operation: () => store.digestInBackground(), probe: write, close };
   }),
 ];
