@@ -31,11 +31,14 @@ const RULES = {
   stall: { measure: 'stall', factor: 2 },
 } as const satisfies Record<SizedFigure['name'], Pick<GateSubject, 'measure'> & { factor: number }>;
 
-/** The first round is short and may understate a change. It asks for another round from this power of the factor on. */
-const SUSPICION = 0.75;
+/**
+ * The first round is short, and may be off in either direction. A rise gets another round from this power of its factor on. A gain
+ * needs the square, because missing one does no harm.
+ */
+const FIRST_ROUND_POWERS = { slower: 0.75, faster: 2 };
 
 /** Most of a leak's noise is the engine warming up, which BASE shares. The gate can therefore resolve this share of it. */
-const FINER_LEAKS = 0.25;
+const FINER_LEAKS = 1 / 8;
 
 interface JudgedFigure extends Pick<SizedFigure, 'name' | 'unit'>, Readonly<Record<Side, number>> {
   /** ln(HEAD / BASE) of each round. */
@@ -48,20 +51,21 @@ interface JudgedFigure extends Pick<SizedFigure, 'name' | 'unit'>, Readonly<Reco
 /** Whether the rounds so far suggest a change that is not confirmed yet. @param rounds at least one */
 export function needsRound(id: string, rounds: readonly SizedRound[], thresholds: readonly Threshold[]): boolean {
   if (rounds.length >= MAX_SIZED_ROUNDS) return false;
-  return judgeFigures(id, rounds, thresholds).some(
-    ({ change, leastChange }) => change > SUSPICION * leastChange || change < -leastChange,
-  );
+  const figures = judgeFigures(id, rounds, thresholds);
+  return figures.some((figure) => {
+    const power = rounds.length > 1 ? 1 : FIRST_ROUND_POWERS[figure.change > 0 ? 'slower' : 'faster'];
+    return chooseVerdict({ ...figure, leastChange: power * figure.leastChange }, figures) !== 'same';
+  });
 }
 
 /** Returns the row of the CPU time, and those of the other figures that have changed. @param rounds at least one */
 export function judgeSized(id: string, rounds: readonly SizedRound[], thresholds: readonly Threshold[]): GateSubject[] {
   const figures = judgeFigures(id, rounds, thresholds);
-  const cpu = known(figures[0], 'the CPU time comes first');
   const { sizes } = known(rounds[0], 'there is a round').head;
   return figures.flatMap((figure): GateSubject | [] => {
     const { name, unit, base, head, change } = figure;
-    const verdict = rounds.length < MAX_SIZED_ROUNDS ? 'same' : chooseVerdict(figure, cpu);
-    if (verdict === 'same' && figure !== cpu) return [];
+    const verdict = rounds.length < MAX_SIZED_ROUNDS ? 'same' : chooseVerdict(figure, figures);
+    if (verdict === 'same' && name !== 'CPU time') return [];
     return {
       kind: 'microbenchmark',
       id: `${id} ${name}`,
@@ -84,8 +88,9 @@ export function judgeSized(id: string, rounds: readonly SizedRound[], thresholds
   });
 }
 
-function chooseVerdict({ name, change, leastChange }: JudgedFigure, cpu: JudgedFigure): 'slower' | 'faster' | 'same' {
+function chooseVerdict({ name, change, leastChange }: JudgedFigure, all: readonly JudgedFigure[]): 'slower' | 'faster' | 'same' {
   if (Math.abs(change) <= leastChange) return 'same';
+  const cpu = known(all[0], 'the CPU time comes first');
   // The growth also rises if only the small size got faster, which is no regression.
   if (name === 'growth' && Math.sign(change) * cpu.change < leastChange / 2) return 'same';
   return change > 0 ? 'slower' : 'faster';
