@@ -8,14 +8,14 @@ import { inLanes } from '../../../runtime/lanes.ts';
 import { sourcePath } from '../../../runtime/package-files.ts';
 import { describeEnd, startProgram } from '../../../runtime/program.ts';
 import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, raisedTimeoutMs, stepTimeoutMs } from '../../../runtime/step-timeout.ts';
-import type { Microbenchmark } from '../../result/schema.ts';
+import { findQuietSpread, MAX_SETTLED_SPREAD, type Microbenchmark } from '../../result/parts/microbenchmarks.ts';
 import { benchmarkFiles, type Skipped } from './discover.ts';
 import type { FileJob, FileNews, FoundSuites, RepeatPlan } from './file-program.ts';
 import { type Listing, NODE_FLAGS } from './load.ts';
 import { failed } from './doubts.ts';
 import { canContain, isExcludedBy, matchesFilter } from './filter.ts';
 import { kindOf } from './file-kind.ts';
-import { countRepeats, doRepeatsAgree, joinRepeats } from './repeats.ts';
+import { countRepeats, joinRepeats } from './repeats.ts';
 import { chooseTimeLimitMs, type MicroProgress } from './runner.ts';
 import { serveVitest } from './runners/vitest-servers.ts';
 
@@ -149,8 +149,11 @@ async function repeatSuites(steps: readonly SuiteStep[], options: ProjectOptions
     };
     results.push(...(await step.run({ plan: { ...common, again }, onProgress, onUntimed: (id) => untimed.push(id) })));
   };
-  const needsRepeat = (each: Microbenchmark): boolean =>
-    each.nanoseconds !== undefined && !(options.isQuick === true && doRepeatsAgree(each));
+  const needsRepeat = (each: Microbenchmark): boolean => {
+    if (each.nanoseconds === undefined) return false;
+    const spread = findQuietSpread(each);
+    return options.isQuick !== true || spread === undefined || spread > MAX_SETTLED_SPREAD;
+  };
   for (let repeatIndex = 0; repeatIndex < repeatCount; repeatIndex++)
     for (const suite of suites) {
       const again =

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { failed } from './doubts.ts';
-import { doRepeatsAgree, joinRepeats } from './repeats.ts';
+import { joinRepeats } from './repeats.ts';
 import { summarise } from './statistics.ts';
 
 const repeat = (ns: number, more = {}) =>
@@ -33,14 +33,4 @@ test('the counts of the first repeat stay, even if its time is left out', () => 
 
 test('a failure in a later repeat fails the benchmark', () => {
   expect(joinRepeats([repeat(100), failed('a/b', 'broken')])).toMatchObject({ status: 'failed', error: 'broken' });
-});
-
-test.each([
-  [[100], undefined, false],
-  [[100, 109], undefined, true],
-  [[100, 112], undefined, false],
-  [[100, 101], 'warming up', false],
-] as const)('the quiet times %j (%s) agree: %s', (quietTimes, unsettled, expected) => {
-  const joined = { id: 'a/b', status: 'ok', samples: 1, operationsPerSample: 1, unsettled } as const;
-  expect(doRepeatsAgree({ ...joined, quietTimes: [...quietTimes] })).toBe(expected);
 });

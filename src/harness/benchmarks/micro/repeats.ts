@@ -11,15 +11,6 @@ const MIN_REPEAT_MS = 50;
 /** A figure has not settled if the ends of its spread differ by more than this factor. */
 const MAX_SETTLED_RATIO = 1.5;
 
-/** Two quiet times agree within this factor. */
-const AGREEING_RATIO = 1.1;
-
-/** Whether the repeats so far were warm, and two of them agree with the best quiet time. */
-export function doRepeatsAgree({ quietTimes = [], unsettled }: Microbenchmark): boolean {
-  const agreeing = quietTimes.filter((time) => time <= AGREEING_RATIO * Math.min(...quietTimes));
-  return agreeing.length >= 2 && unsettled !== 'warming up';
-}
-
 export function countRepeats(timeBudgetMs: number): number {
   return timeBudgetMs >= REPEATS * MIN_REPEAT_MS ? REPEATS : 1;
 }

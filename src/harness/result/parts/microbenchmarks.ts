@@ -96,3 +96,12 @@ export function isCountOnly({ status, nanoseconds, counts }: Microbenchmark): bo
 export function findQuietTime({ quietTimes }: Microbenchmark): number | undefined {
   return quietTimes && Math.min(...quietTimes);
 }
+
+/** A quiet time has not settled if no second repeat comes within this share of it. */
+export const MAX_SETTLED_SPREAD = 0.25;
+
+/** Returns by which share the second lowest quiet time exceeds the lowest. Undefined without two of them. */
+export function findQuietSpread({ quietTimes = [] }: Microbenchmark): number | undefined {
+  const [best, second] = quietTimes.toSorted((a, b) => a - b);
+  return best === undefined || second === undefined ? undefined : second / best - 1;
+}

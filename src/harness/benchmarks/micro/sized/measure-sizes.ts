@@ -5,10 +5,9 @@
 
 import type { Clock } from '../../../../runtime/clock.ts';
 import { medianOf } from '../../../../runtime/median.ts';
-import { sum } from '../../../../runtime/sum.ts';
 import { yieldToEventLoop } from '../../../../runtime/yield-to-event-loop.ts';
 import type { SizedResult } from '../../../result/parts/sized-benchmarks.ts';
-import { batchOf } from '../batch.ts';
+import { type Batch, batchOf } from '../batch.ts';
 import type { SizedBenchmark } from '../benchmark.ts';
 import { watchHelperThreads } from '../helper-threads.ts';
 import { measureLiveBytes } from './live-bytes.ts';
@@ -26,7 +25,7 @@ const BATCH_SHARE = 0.035;
 const STALL_SHARE = 0.12;
 
 /** Type feedback and the engine's own tables grow by up to this much in a pass of code that keeps nothing. */
-const NOISE_BYTES = 192 * 1_024;
+const NOISE_BYTES = 384 * 1_024;
 
 export interface SizesOptions {
   /** Time for all calls, without `start` and garbage collections. Slow calls take longer, because each pass needs some. */
@@ -38,7 +37,8 @@ export interface SizesOptions {
 }
 
 interface WarmState extends ReadyState {
-  readonly callMs: number;
+  /** The latest estimate. A first call may be far slower than the later ones. */
+  callMs: number;
 }
 
 /** CPU time of one operation at both sizes, in nanoseconds. */
@@ -99,31 +99,42 @@ async function warmUp(state: ReadyState, { timeBudgetMs, now, signal }: SizesOpt
 async function playPass(small: WarmState, limit: WarmState, options: SizesOptions): Promise<Omit<Pass, 'leakBytes'>> {
   const { timeBudgetMs, now, signal } = options;
   const batchMs = BATCH_SHARE * timeBudgetMs;
-  const countCalls = ({ callMs }: WarmState): number => Math.max(1, Math.round(batchMs / callMs));
-  const readCpuMs = watchCpuTime();
+  const timeCpu = watchCpuTime();
+  let operations = 0;
   const timeBatch = async (state: WarmState): Promise<number> => {
     await yieldToEventLoop(signal);
-    const calls = countCalls(state);
-    const startMs = readCpuMs();
-    await batchOf(state, calls)();
-    return Math.max(1, 1e6 * (readCpuMs() - startMs)) / (calls * state.operationsPerCall);
+    const calls = Math.max(1, Math.round(batchMs / state.callMs));
+    const startMs = now();
+    const cpuMs = await timeCpu(batchOf(state, calls));
+    // A batch of microseconds predicts a longer one badly, so the next has at most ten times the calls.
+    state.callMs = Math.max(now() - startMs, batchMs / 10) / calls;
+    operations += calls * state.operationsPerCall;
+    return Math.max(1, 1e6 * cpuMs) / (calls * state.operationsPerCall);
   };
   const endMs = now() + 2 * MAX_PAIRS * batchMs;
   const pairs: CpuPair[] = [];
   do pairs.push({ small: await timeBatch(small), limit: await timeBatch(limit) });
   while (pairs.length < MAX_PAIRS && now() < endMs);
   const stall = await findLongestStall(limit, STALL_SHARE * timeBudgetMs, options);
-  const timed = pairs.length * sum([small, limit], (state) => countCalls(state) * state.operationsPerCall);
-  return { pairs, stallMs: stall.longestMs, operations: timed + stall.calls * limit.operationsPerCall };
+  return { pairs, stallMs: stall.longestMs, operations: operations + stall.calls * limit.operationsPerCall };
 }
 
-/** Returns a function that reads the CPU time of this thread, and of the threads and child processes that exist now, in ms. */
-function watchCpuTime(): () => number {
+/** Returns a function that measures CPU milliseconds: of this thread, and of the threads and child processes that exist now. */
+function watchCpuTime(): (work: Batch) => Promise<number> {
   const readHelpersMs = watchHelperThreads();
-  return () => {
-    // Linux updates a running thread's account only at a timer tick, or when it is asked about the whole process.
-    process.cpuUsage();
-    const { user, system } = process.threadCpuUsage();
-    return (user + system) / 1_000 + readHelpersMs();
+  return async (work) => {
+    // Reading the helpers takes long, so it stays outside this thread's readings.
+    const helpersBeforeMs = readHelpersMs();
+    const ownBeforeMs = readThreadMs();
+    await work();
+    const ownMs = readThreadMs() - ownBeforeMs;
+    return ownMs + Math.max(0, readHelpersMs() - helpersBeforeMs);
   };
+}
+
+function readThreadMs(): number {
+  // Linux updates a running thread's account only at a timer tick, or when it is asked about the whole process.
+  process.cpuUsage();
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
 }

@@ -1,12 +1,14 @@
 // Formats the time of a microbenchmark, and how far it can be trusted. Results of older versions have only a median.
 
 import { formatNanoseconds } from '../../../../runtime/numbers.ts';
-import type { Microbenchmark } from '../../../result/schema.ts';
+import {
+  findQuietSpread,
+  findQuietTime,
+  MAX_SETTLED_SPREAD,
+  type Microbenchmark,
+} from '../../../result/parts/microbenchmarks.ts';
 
 export const UNSETTLED_MARK = '~';
-
-/** A quiet time has not settled if no second repeat comes this close to it. */
-const MAX_SETTLED_SPREAD = 0.25;
 
 export interface ShownTime {
   readonly nanoseconds: number;
@@ -16,16 +18,16 @@ export interface ShownTime {
 }
 
 /** Undefined if the benchmark has no time. */
-export function findShownTime({ nanoseconds, quietTimes, unsettled }: Microbenchmark): ShownTime | undefined {
+export function findShownTime(benchmark: Microbenchmark): ShownTime | undefined {
+  const { nanoseconds, unsettled } = benchmark;
   if (nanoseconds === undefined) return undefined;
-  const [best, second] = quietTimes?.toSorted((a, b) => a - b) ?? [];
+  const best = findQuietTime(benchmark);
   if (best === undefined) {
     const { median, interval95 } = nanoseconds;
     return { nanoseconds: median, spread: Math.max(interval95[1] - median, median - interval95[0]) / median, unsettled };
   }
-  if (second === undefined) return { nanoseconds: best, spread: undefined, unsettled };
-  const spread = second / best - 1;
-  if (unsettled === 'warming up') return { nanoseconds: best, spread, unsettled };
+  const spread = findQuietSpread(benchmark);
+  if (spread === undefined || unsettled === 'warming up') return { nanoseconds: best, spread, unsettled };
   return { nanoseconds: best, spread, unsettled: spread > MAX_SETTLED_SPREAD ? 'wide spread' : undefined };
 }
 
