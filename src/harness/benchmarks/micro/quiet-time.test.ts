@@ -21,6 +21,10 @@ test('a slow call that is rarer than the best stretch still counts', () => {
   expect(quietMs((at) => (at === 60 ? 242 : 2))).toBeCloseTo(0.9 * 4);
 });
 
+test('such a call also counts if the machine was slow just then', () => {
+  expect(quietMs((at) => (at === 7 ? 242 : 2), mostlySlow)).toBeGreaterThan(3.5);
+});
+
 test('a little noise that the fixed work has not met is left out', () => {
   expect(quietMs((at) => (at === 60 ? 20 : 2))).toBe(2);
 });

@@ -6,10 +6,17 @@
 
 import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import { medianOf } from '../../../runtime/median.ts';
 import { meanOf } from '../../../runtime/sum.ts';
 
 /** The fixed work counts as undisturbed up to this multiple of its usual best time. A busy neighbour makes it 1.25 to 1.7. */
 const FULL_SPEED = 1.1;
+
+/**
+ * No neighbour makes a sample this many times as long as the median. Such samples always count: there are so few that dropping
+ * some by chance would drop them all in one repeat, which would then be the best.
+ */
+const RARE_MULTIPLE = 4;
 
 /** Other noise is left out by taking the best stretch of this length. It holds several minor garbage collections. */
 const STRETCH_MS = 25;
@@ -63,7 +70,12 @@ export function findQuietMs(samples: readonly CheckedSample[]): number {
   const checks = samples.map(({ checkMs }) => checkMs).sort((a, b) => a - b);
   const usualBestMs = known(checks[Math.floor(checks.length / 10)], 'there is a sample');
   const quiet = samples.filter(({ checkMs }) => checkMs <= FULL_SPEED * usualBestMs).map(({ ms }) => ms);
-  const meanMs = meanOf(quiet);
+  const all = samples.map(({ ms }) => ms);
+  const medianMs = medianOf(all);
+  const isRare = (ms: number): boolean => ms > RARE_MULTIPLE * medianMs;
+  const usual = quiet.filter((ms) => !isRare(ms));
+  const usualMs = usual.length > 0 ? meanOf(usual) : medianMs;
+  const meanMs = meanOf(all.map((ms) => (isRare(ms) ? ms : usualMs)));
   return Math.max(Math.min(meanMs, findBestStretch(quiet)), MIN_SHARE_OF_MEAN * meanMs);
 }
 
