@@ -66,3 +66,16 @@ test.each([[[100, 1]], [[1]], [[1, 10, 100]], [[1, 2.5]], ['1,100']])('the sizes
 test('a start that returns the operation itself is told what to return', async () => {
   await expect(measure(() => (() => 1) as never)).rejects.toThrow('start(1) must return an object with a function operation()');
 });
+
+test('on a busy machine, time in which no thread computes is no stall', async () => {
+  const clock = new VirtualClock();
+  const hourMs = 3_600_000;
+  const benchmark: SizedBenchmark = {
+    name: 'a',
+    kind: 'sized',
+    sizes: [1, 2],
+    start: () => ({ operation: () => clock.advance(2 * hourMs) }),
+  };
+  const options = { timeBudgetMs: 200, now: () => clock.now() / 2, clock, signal: new AbortController().signal };
+  expect((await measureSizes(benchmark, options)).stallMs).toBeLessThan(hourMs);
+});

@@ -7,9 +7,9 @@ import type { Clock } from '../../../../runtime/clock.ts';
 import { medianOf } from '../../../../runtime/median.ts';
 import { yieldToEventLoop } from '../../../../runtime/yield-to-event-loop.ts';
 import type { SizedResult } from '../../../result/parts/sized-benchmarks.ts';
-import { type Batch, batchOf } from '../batch.ts';
+import { batchOf } from '../batch.ts';
 import type { SizedBenchmark } from '../benchmark.ts';
-import { watchHelperThreads } from '../helper-threads.ts';
+import { watchCpuTime } from './cpu-time.ts';
 import { measureLiveBytes } from './live-bytes.ts';
 import { findLongestStall } from './longest-stall.ts';
 import { checkSizes, type ReadyState, startState } from './ready-state.ts';
@@ -117,24 +117,4 @@ async function playPass(small: WarmState, limit: WarmState, options: SizesOption
   while (pairs.length < MAX_PAIRS && now() < endMs);
   const stall = await findLongestStall(limit, STALL_SHARE * timeBudgetMs, options);
   return { pairs, stallMs: stall.longestMs, operations: operations + stall.calls * limit.operationsPerCall };
-}
-
-/** Returns a function that measures CPU milliseconds: of this thread, and of the threads and child processes that exist now. */
-function watchCpuTime(): (work: Batch) => Promise<number> {
-  const readHelpersMs = watchHelperThreads();
-  return async (work) => {
-    // Reading the helpers takes long, so it stays outside this thread's readings.
-    const helpersBeforeMs = readHelpersMs();
-    const ownBeforeMs = readThreadMs();
-    await work();
-    const ownMs = readThreadMs() - ownBeforeMs;
-    return ownMs + Math.max(0, readHelpersMs() - helpersBeforeMs);
-  };
-}
-
-function readThreadMs(): number {
-  // Linux updates a running thread's account only at a timer tick, or when it is asked about the whole process.
-  process.cpuUsage();
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
 }
