@@ -32,6 +32,7 @@ export function joinRepeats(repeats: readonly Microbenchmark[]): Microbenchmark 
   const ends = times.flatMap(({ interval95 }) => interval95);
   const repeatMedians = times.map(({ median }) => median);
   const unsettled = judgeSettling(used.length, warm.length, ends);
+  const quietTimes = repeats.flatMap((each) => each.quietTimes ?? []);
   const counts = repeats[0]?.counts;
   return {
     ...middle,
@@ -43,6 +44,7 @@ export function joinRepeats(repeats: readonly Microbenchmark[]): Microbenchmark 
     },
     samples: sum(used, ({ samples }) => samples),
     repeatMedians,
+    ...(quietTimes.length > 0 && { quietTimes }),
     ...(unsettled && { unsettled }),
     ...(counts && { counts }),
   };

@@ -18,7 +18,7 @@ export function quantityText(
     unit,
     id,
     metric = id,
-  }: { readonly unit: Measurement['unit'] | 'bytes' | 'instructions'; readonly id?: string; readonly metric?: string },
+  }: { readonly unit: Measurement['unit'] | 'instructions'; readonly id?: string; readonly metric?: string },
   value: number | undefined,
 ): string {
   if (value === undefined) return '–';
