@@ -32,7 +32,7 @@ const runTable = table({
     { label: 'scenario', width: 170 },
     { label: 'commit', width: 85 },
     { label: 'verdict', width: 215, tones: VERDICT_TONES },
-    { label: 'reason', head: 'first reason' },
+    { label: 'reason', head: 'first reason', wraps: true },
     { head: 'rate', unit: 'reqps', expr: RATE, width: 100 },
     { head: 'errors', unit: 'percentunit', expr: ERRORS, width: 75 },
     { head: 'p50', unit: 's', expr: time('p50'), width: 80 },
@@ -97,7 +97,7 @@ export const runs = board({
   rows: [
     { title: 'Runs', panels: [runTable] },
     {
-      title: 'Trend, with a point for each run',
+      title: 'Trend, with a point for each run. Drag over a chart to spread them out',
       panels: [
         trend({ title: 'p99', description: 'Response time of successes at the 99th percentile.', unit: 's' }, time('p99')),
         trend({ title: 'Rate', description: 'Requests that ended a second.', unit: 'reqps' }, RATE),

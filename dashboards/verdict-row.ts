@@ -32,7 +32,7 @@ const RESULT_TONES: Tones = {
 
 const RANGE_TONES: Tones = {
   values: {
-    0: { text: 'show the run', color: 'transparent' },
+    0: { text: 'fit this run', color: 'transparent' },
     1: { text: 'do not cover the run: click it', color: 'orange' },
     2: { text: 'average the run away: click it', color: 'orange' },
   },
@@ -140,7 +140,7 @@ const traceTable = resultTable(
       width: 280,
       links: [{ title: 'This trace in Jaeger', url: `\${jaeger:raw}/trace/${cell('trace_id')}`, targetBlank: true }],
     },
-    { label: 'page', head: "always in the run's page", width: 370 },
+    { label: 'page', head: 'always in the HTML report', width: 370 },
     { label: 'trace_id', isHidden: true },
   ],
   {
@@ -173,7 +173,7 @@ export const verdictRow: Row = {
           "The scenario's thresholds, the checkers' verdicts and the named checks. Those that did not hold come first.",
         whyEmpty: `No thresholds and no checks, ${OR_RUNNING}`,
         width: 12,
-        height: 8,
+        height: 9,
       },
     ),
     resultTable(
@@ -187,7 +187,7 @@ export const verdictRow: Row = {
         description: "The most important causes of slowness and errors. The run's HTML page has their evidence.",
         whyEmpty: `No findings, ${OR_RUNNING}`,
         width: 12,
-        height: 8,
+        height: 9,
       },
     ),
   ],
