@@ -115,9 +115,9 @@ function groupFaults(faults: readonly ValidFault[]): FaultGroup[] {
 }
 
 function isRepeatable(fault: ValidFault): boolean {
-  const { needs, excuses } = faultKind(fault.kind);
-  const mayEndMember = (excuses?.(fault) ?? []).length > 0;
-  return !harmsSyncedData(fault) && !needs.includes('membership') && !mayEndMember;
+  const kind = faultKind(fault.kind);
+  const mayEndMember = (kind.excuses?.(fault) ?? []).length > 0;
+  return !harmsSyncedData(fault) && !kind.needs.includes('membership') && !mayEndMember;
 }
 
 function distinct(groups: readonly FaultGroup[]): FaultGroup[] {
