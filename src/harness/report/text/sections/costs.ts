@@ -105,7 +105,7 @@ export function describeFaultCosts({ costs }: ScenarioResult): string[] {
     const elections = figures.elections?.value;
     const unavailable = figures.unavailableMs?.value ? formatFigure(figures, 'unavailableMs') : undefined;
     const gap = formatFigure(figures, 'longestGapMs');
-    const catchUp = formatFigure(figures, 'catchUpBytes');
+    const catchUp = figures.catchUpBytes?.value ? formatFigure(figures, 'catchUpBytes') : undefined;
     const facts = [
       unavailable && `${unavailable} without service`,
       gap === unavailable ? undefined : `longest gap ${gap}`,
