@@ -28,7 +28,8 @@ export const RUNS_UID = 'windtunnel-runs';
 
 const NO_RUN = 'No run has this metric in the time range. Choose a run in Runs.';
 const NO_NODES = 'No node of the reference cluster has this metric in the time range. For another system, open Cluster.';
-export const NO_LINKS = 'No traffic went through links in this time range. A run has links only in a system that it starts.';
+export const NO_LINKS =
+  'No traffic went through links in this time range. A run may connect directly, and always does to a system that it did not start.';
 
 export interface Row {
   readonly title: string;

@@ -1,7 +1,7 @@
 // Dashboard of the clients: retries, breakers and pools.
 
 import { board } from './board.ts';
-import { current, EVERYBODY, graph, HARNESS, quantile, rate, states } from './dashboard.ts';
+import { current, EVERYBODY, graph, HARNESS, quantile, rate, states, withoutIdleNames } from './dashboard.ts';
 
 const POOL = ['instance', 'pool'];
 const pool = '{{instance}} {{pool}}';
@@ -36,15 +36,20 @@ export const clients = board({
             3: { text: 'open', color: 'red' },
           },
         ),
-        graph({
-          title: 'Transitions',
-          description: 'Changes of state a second, by the new state.',
-          unit: 'ops',
-          width: 6,
-          queries: [
-            { expr: rate('distributed_breaker_transitions_total', HARNESS, ['breaker', 'to']), legend: '{{breaker}} to {{to}}' },
-          ],
-        }),
+        withoutIdleNames(
+          graph({
+            title: 'Transitions',
+            description: 'Changes of state a second, by the new state.',
+            unit: 'ops',
+            width: 6,
+            queries: [
+              {
+                expr: rate('distributed_breaker_transitions_total', HARNESS, ['breaker', 'to']),
+                legend: '{{breaker}} to {{to}}',
+              },
+            ],
+          }),
+        ),
         graph({
           title: 'Rejected calls',
           description: 'Calls a second that a breaker did not let through. Another node is asked instead, if one is left.',
@@ -114,27 +119,31 @@ export const clients = board({
           unit: 's',
           queries: [{ expr: quantile(0.99, 'distributed_pool_wait_seconds', EVERYBODY, POOL), legend: pool }],
         }),
-        graph({
-          title: 'Made and destroyed',
-          description: 'Resources a second. A crash destroys sessions, and each is made again when it is needed.',
-          unit: 'ops',
-          queries: [
-            { expr: rate('distributed_pool_created_total', EVERYBODY, ['instance']), legend: '{{instance}} made' },
-            {
-              expr: rate('distributed_pool_destroyed_total', EVERYBODY, ['instance', 'reason']),
-              legend: '{{instance}} destroyed: {{reason}}',
-            },
-          ],
-        }),
-        graph({
-          title: 'Failures',
-          description: 'Resources that could not be made, and callers that got none in time, a second.',
-          unit: 'ops',
-          queries: [
-            { expr: rate('distributed_pool_create_failures_total', EVERYBODY, POOL), legend: `${pool} not made` },
-            { expr: rate('distributed_pool_timeouts_total', EVERYBODY, POOL), legend: `${pool} not in time` },
-          ],
-        }),
+        withoutIdleNames(
+          graph({
+            title: 'Made and destroyed',
+            description: 'Resources a second. A crash destroys sessions, and each is made again when it is needed.',
+            unit: 'ops',
+            queries: [
+              { expr: rate('distributed_pool_created_total', EVERYBODY, ['instance']), legend: '{{instance}} made' },
+              {
+                expr: rate('distributed_pool_destroyed_total', EVERYBODY, ['instance', 'reason']),
+                legend: '{{instance}} destroyed: {{reason}}',
+              },
+            ],
+          }),
+        ),
+        withoutIdleNames(
+          graph({
+            title: 'Failures',
+            description: 'Resources that could not be made, and callers that got none in time, a second.',
+            unit: 'ops',
+            queries: [
+              { expr: rate('distributed_pool_create_failures_total', EVERYBODY, POOL), legend: `${pool} not made` },
+              { expr: rate('distributed_pool_timeouts_total', EVERYBODY, POOL), legend: `${pool} not in time` },
+            ],
+          }),
+        ),
       ],
     },
   ],

@@ -9,6 +9,7 @@ import {
   graph,
   HARNESS,
   MEMBERS,
+  outcomeGraph,
   quantile,
   type Query,
   rate,
@@ -126,7 +127,7 @@ export const cluster = board({
     {
       title: 'What the load saw',
       panels: [
-        graph({
+        outcomeGraph({
           title: 'Requests by outcome',
           description: 'Requests that ended a second. ok: succeeded; fail: definitely not applied; info: maybe applied.',
           unit: 'reqps',

@@ -5,7 +5,7 @@ import { type QueryVariableBuilder, VariableHide } from '@grafana/grafana-founda
 import { board, queryVariable } from './board.ts';
 import { graph, type PanelOptions, stat } from './dashboard.ts';
 import { type LastValue, REQUEST_TIME, REQUESTS, runFigures, type RunFigures } from './run-figures.ts';
-import { KEPT, START, verdictsOf } from './run-queries.ts';
+import { KEPT, NO_EXIT_CODE, START, verdictsOf } from './run-queries.ts';
 import { verdictTile } from './verdict-row.ts';
 
 const RESPONSE = `${REQUEST_TIME}_bucket`;
@@ -35,15 +35,24 @@ const totals = (words: Words, expr: (figures: RunFigures) => string) =>
     width: 6,
     queries: SIDES.map((side) => ({ expr: expr(figures(side)), legend: side, instant: true })),
   }).textMode(BigValueTextMode.ValueAndName);
+/** A tile that shows names stays blank without data, so a series takes the place of the missing run. */
+const missingRun = (why: string): string =>
+  `label_replace(label_replace(vector(${NO_EXIT_CODE}), "run", "None", "", ""), "verdict", "${why}", "", "")`;
 const verdict = (side: Side, whyEmpty: string) =>
   verdictTile({
     title: `Verdict of the ${side}`,
     whyEmpty,
     width: 12,
-    queries: [{ expr: verdictsOf(lastOf(side)), legend: '{{run}}: {{verdict}}', instant: true }],
+    queries: [
+      { expr: `${verdictsOf(lastOf(side))} or on () ${missingRun(whyEmpty)}`, legend: '{{run}}: {{verdict}}', instant: true },
+    ],
   }).height(3);
 const courses = (words: Words, expr: (side: Side) => string, legend = '') =>
-  graph({ ...words, width: 12, queries: SIDES.map((side) => ({ expr: expr(side), legend: `${side} ${legend}`.trim() })) });
+  graph({ ...words, width: 12, queries: SIDES.map((side) => ({ expr: expr(side), legend: `${side} ${legend}`.trim() })) })
+    .overrideByRegexp('/^base/', [{ id: 'custom.lineStyle', value: { fill: 'dash', dash: [10, 10] } }])
+    // The first line would be green, which reads as the run that passed.
+    .overrideByName('base', [{ id: 'color', value: { mode: 'fixed', fixedColor: 'purple' } }])
+    .overrideByName('head', [{ id: 'color', value: { mode: 'fixed', fixedColor: 'blue' } }]);
 
 const startOf = (matchers: string): string => `last_over_time(${START}{job="windtunnel-harness",${matchers}}${KEPT})`;
 
@@ -97,7 +106,7 @@ export const compare = board({
       ],
     },
     {
-      title: 'Over time',
+      title: 'Over time. The base is dashed',
       panels: [
         ...[50, 99].map((p) =>
           courses(

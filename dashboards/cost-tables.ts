@@ -37,13 +37,13 @@ export const costRow: Row = {
       description:
         "What all members together spent on one operation, or in an idle second. A fault's row is for one operation under that fault. A dash means that the run did not see the figure, and its page says why.",
       whyEmpty: 'No costs: the run did not start this system, or the scenario has not ended.',
-      height: 8,
+      height: 10,
     }),
     costTable(FAULT_FIGURES, {
       title: 'Cost of a fault',
       description: 'What each kind of fault cost until the system had recovered. For a repeated fault, this is the median.',
       whyEmpty: 'No fault had a proven effect, or the scenario has not ended.',
-      height: 5,
+      height: 6,
     }),
   ],
 };

@@ -87,7 +87,35 @@ export function graph({ max, ...options }: PanelOptions & { readonly max?: numbe
     .height(8)
     .span(options.width ?? 8)
     .targets(targetsOf(options));
+  // If all values are 0, Grafana ends the scale at 100, which as a share is 10,000 %.
+  if (options.unit === 'percentunit') panel.axisSoftMax(0.001);
   return max === undefined ? panel : panel.max(max);
+}
+
+const OUTCOME_COLOURS = { ok: 'green', fail: 'red', info: 'orange' };
+
+/**
+ * Shows lines whose names end with an outcome, each in that outcome's colour. Grafana would draw the first one green, even 'fail'.
+ * @param colours by the last word of a line's name
+ */
+export function outcomeGraph(
+  options: PanelOptions,
+  colours: Readonly<Record<string, string>> = OUTCOME_COLOURS,
+): TimeSeriesBuilder {
+  const panel = graph(options);
+  for (const [outcome, fixedColor] of Object.entries(colours))
+    panel.overrideByRegexp(`/(^| )${outcome}$/`, [{ id: 'color', value: { mode: 'fixed', fixedColor } }]);
+  return panel;
+}
+
+/** Leaves lines that are always 0 out of the legend. Counters begin with every combination of their labels, which would not fit. */
+export function withoutIdleNames(panel: TimeSeriesBuilder): TimeSeriesBuilder {
+  // Grafana ignores the comparison for a reducer that gives true or false, but requires one.
+  const matcher = { id: 'byValue', options: { reducer: 'allIsZero', op: 'gte', value: 0 } };
+  return panel.withOverride({
+    matcher,
+    properties: [{ id: 'custom.hideFrom', value: { legend: true, tooltip: true, viz: false } }],
+  });
 }
 
 /** The first colour, which a tile without data has too, and others with the values from which they apply, ascending. */

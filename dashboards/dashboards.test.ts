@@ -119,6 +119,19 @@ describe.each(dashboards.map((dashboard) => [dashboard.title ?? '', dashboard] a
     }
   });
 
+  test('draws each outcome in its own colour', () => {
+    for (const { title, targets = [], fieldConfig } of panelsOf(dashboard)) {
+      if (!targets.some((target) => 'legendFormat' in target && String(target.legendFormat).endsWith('{{outcome}}'))) continue;
+      const colourOf = (name: string): unknown =>
+        fieldConfig?.overrides.find(
+          ({ matcher }) => matcher.id === 'byRegexp' && new RegExp(String(matcher.options).slice(1, -1)).test(name),
+        )?.properties[0]?.value;
+      expect(['ok', 'GET /ok fail', 'info'].map(colourOf), title).toMatchObject(
+        ['green', 'red', 'orange'].map((fixedColor) => ({ fixedColor })),
+      );
+    }
+  });
+
   test('gives each panel an id of its own', () => {
     const ids = (dashboard.panels ?? []).map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);

@@ -1,6 +1,6 @@
 // The harness dashboard's row for user flows. It is empty in runs without any.
 
-import { graph, HARNESS, percentiles, rate } from './dashboard.ts';
+import { graph, HARNESS, outcomeGraph, percentiles, rate, withoutIdleNames } from './dashboard.ts';
 
 const BY_NAME = ['name'];
 const legend = '{{name}}';
@@ -13,13 +13,17 @@ export const flowRow = {
   title: 'User flows',
   whyEmpty: 'No flow or k6 script recorded this in the time range.',
   panels: [
-    graph({
-      title: 'Requests of flows',
-      description: 'Requests that ended a second, by their name and outcome.',
-      unit: 'reqps',
-      width: 8,
-      queries: [{ expr: rate('distributed_flow_requests_total', HARNESS, ['name', 'outcome']), legend: '{{name}} {{outcome}}' }],
-    }),
+    withoutIdleNames(
+      outcomeGraph({
+        title: 'Requests of flows',
+        description: 'Requests that ended a second, by their name and outcome.',
+        unit: 'reqps',
+        width: 8,
+        queries: [
+          { expr: rate('distributed_flow_requests_total', HARNESS, ['name', 'outcome']), legend: '{{name}} {{outcome}}' },
+        ],
+      }),
+    ),
     graph({
       title: 'Time of requests',
       description: 'From the send to the end of the answer, of requests that succeeded.',

@@ -8,6 +8,7 @@ import {
   graph,
   HARNESS,
   heatmap,
+  outcomeGraph,
   percentiles,
   phaseStates,
   quantile,
@@ -28,6 +29,12 @@ const direction = '{{from}} to {{to}}';
 const total = (metric: string, own = ''): string => `sum by (scenario, run) (${lastOfRun(metric, own)})`;
 const ofRun = (expr: string): Query => ({ expr: ofShownRuns(expr), legend: '{{scenario}}', instant: true });
 
+/** A line for each generator, and one for the main thread, whose series lack that label. */
+function byThread(gauge: string): Query {
+  const generators = `label_replace(max by (generator) (${gauge}), "thread", "generator", "generator", ".+")`;
+  return { expr: `label_replace(${generators}, "thread", "main thread", "generator", "")`, legend: '{{thread}} {{generator}}' };
+}
+
 export const harness = board({
   uid: 'windtunnel-harness',
   title: 'Harness',
@@ -35,7 +42,7 @@ export const harness = board({
   of: 'harness',
   rows: [
     {
-      title: 'The latest run of each scenario',
+      title: 'The latest run of each scenario: counts of whole operations, and the p99 of successful requests',
       panels: [
         stat({
           title: 'Succeeded',
@@ -78,18 +85,21 @@ export const harness = board({
     {
       title: 'Load',
       panels: [
-        graph({
-          title: 'Offered and achieved',
-          description:
-            'Operations a second: due by the schedule, begun, and ended ok. A gap between the first two is the generator, between the last two the system.',
-          unit: 'ops',
-          width: 12,
-          queries: [
-            { expr: rate('distributed_load_offered_total', HARNESS, []), legend: 'offered' },
-            { expr: rate('distributed_load_started_total', HARNESS, []), legend: 'started' },
-            { expr: rate(OPERATIONS, `${HARNESS},outcome="ok"`, []), legend: 'achieved' },
-          ],
-        }),
+        outcomeGraph(
+          {
+            title: 'Offered and achieved',
+            description:
+              'Operations a second: due by the schedule, begun, and ended ok. A gap between the first two is the generator, between the last two the system.',
+            unit: 'ops',
+            width: 12,
+            queries: [
+              { expr: rate('distributed_load_offered_total', HARNESS, []), legend: 'offered' },
+              { expr: rate('distributed_load_started_total', HARNESS, []), legend: 'started' },
+              { expr: rate(OPERATIONS, `${HARNESS},outcome="ok"`, []), legend: 'achieved' },
+            ],
+          },
+          { offered: 'blue', started: 'purple', achieved: 'green' },
+        ),
         graph({
           title: 'Under way and dropped',
           description:
@@ -101,7 +111,7 @@ export const harness = board({
             { expr: rate('distributed_load_dropped_total', HARNESS, ['load']), legend: '{{load}} dropped' },
           ],
         }),
-        graph({
+        outcomeGraph({
           title: 'Outcomes',
           description:
             'Operations that ended a second. ok: answered, also a compare-and-set that found another value; fail: definitely not applied; info: maybe applied.',
@@ -176,23 +186,13 @@ export const harness = board({
           title: 'Event loop delay',
           description: 'Of the generators, and of the thread that counts and carries out faults, at the 99th percentile.',
           unit: 's',
-          queries: [
-            {
-              expr: `max by (generator) (${current('distributed_event_loop_delay_seconds', HARNESS, 'statistic="p99"')})`,
-              legend: 'generator {{generator}}',
-            },
-          ],
+          queries: [byThread(current('distributed_event_loop_delay_seconds', HARNESS, 'statistic="p99"'))],
         }),
         graph({
           title: 'Event loop utilisation',
           description: 'Share of time in which each event loop was busy.',
           unit: 'percentunit',
-          queries: [
-            {
-              expr: `max by (generator) (${current('distributed_event_loop_utilization_ratio', HARNESS)})`,
-              legend: 'generator {{generator}}',
-            },
-          ],
+          queries: [byThread(current('distributed_event_loop_utilization_ratio', HARNESS))],
           max: 1,
         }),
       ],
@@ -207,13 +207,13 @@ export const harness = board({
             'Bytes a second that each direction carried. Through a partition nothing passes. Nodes of docker compose have no links.',
           unit: 'Bps',
           queries: [{ expr: rate('distributed_link_bytes_total', HARNESS, DIRECTION), legend: direction }],
-        }),
+        }).height(10),
         graph({
           title: 'Held',
           description: 'Bytes that wait in a link that is slow, narrow or held. They are delivered when it is free again.',
           unit: 'bytes',
           queries: [{ expr: `sum by (from, to) (${current('distributed_link_held_bytes', HARNESS)})`, legend: direction }],
-        }),
+        }).height(10),
         graph({
           title: 'Connections',
           description: 'Open through each direction, and those that faults cut, reset or refused, a second.',
@@ -223,7 +223,7 @@ export const harness = board({
             { expr: rate('distributed_link_resets_total', HARNESS, []), legend: 'reset' },
             { expr: rate('distributed_link_refused_total', HARNESS, []), legend: 'refused' },
           ],
-        }),
+        }).height(10),
       ],
     },
   ],

@@ -9,6 +9,7 @@ import {
   heatmap,
   lines,
   MEMBERS,
+  outcomeGraph,
   type PanelOptions,
   phaseStates,
   quantile,
@@ -50,7 +51,7 @@ export const home = board({
   rows: [
     verdictRow,
     {
-      title: 'Figures',
+      title: 'Figures. Response times are of successful requests only',
       firstId: 1,
       whyEmpty: 'No request ended, or none succeeded.',
       panels: [
@@ -74,18 +75,21 @@ export const home = board({
           width: 12,
           queries: [lines('sum', ['load'], current('distributed_load_users', HARNESS))],
         }),
-        graph({
-          title: 'Load',
-          description:
-            'Iterations or operations a second that were due, that succeeded, and that were dropped because no user was free.',
-          unit: 'ops',
-          width: 12,
-          queries: [
-            { expr: rate('distributed_load_offered_total', HARNESS, []), legend: 'offered' },
-            { expr: rate(OPERATIONS, SUCCEEDED, []), legend: 'succeeded' },
-            { expr: rate('distributed_load_dropped_total', HARNESS, []), legend: 'dropped' },
-          ],
-        }),
+        outcomeGraph(
+          {
+            title: 'Load',
+            description:
+              'Iterations or operations a second that were due, that succeeded, and that were dropped because no user was free.',
+            unit: 'ops',
+            width: 12,
+            queries: [
+              { expr: rate('distributed_load_offered_total', HARNESS, []), legend: 'offered' },
+              { expr: rate(OPERATIONS, SUCCEEDED, []), legend: 'succeeded' },
+              { expr: rate('distributed_load_dropped_total', HARNESS, []), legend: 'dropped' },
+            ],
+          },
+          { offered: 'blue', succeeded: 'green', dropped: 'red' },
+        ),
         graph({
           title: 'Successes by request',
           description: 'Requests that succeed a second.',

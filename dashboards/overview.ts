@@ -1,7 +1,22 @@
 // The reference cluster at a glance: rate, errors and duration of the nodes' answers.
 
 import { board } from './board.ts';
-import { CLUSTER, current, graph, heatmap, lines, NODES, once, quantile, rate, stat, states, TARGET } from './dashboard.ts';
+import {
+  CLUSTER,
+  current,
+  graph,
+  heatmap,
+  lines,
+  NODES,
+  once,
+  outcomeGraph,
+  quantile,
+  rate,
+  stat,
+  states,
+  TARGET,
+  withoutIdleNames,
+} from './dashboard.ts';
 
 const DURATION = 'distributed_request_duration_seconds';
 const TERMS_OF_LEADERS = `${current('distributed_raft_term', CLUSTER)} and on (${TARGET}) distributed_raft_role{${CLUSTER},role="leader"} == 1`;
@@ -15,7 +30,7 @@ export const overview = board({
   description: 'Rate, errors and duration of the requests to the nodes, with the faults shaded.',
   rows: [
     {
-      title: 'At a glance',
+      title: 'At a glance, as the nodes saw it. Each retry of a client counts as a request',
       whyEmpty: 'No node is in view.',
       panels: [
         stat({
@@ -86,13 +101,17 @@ export const overview = board({
           width: 12,
           queries: [{ expr: rate('distributed_requests_total', NODES, ['instance']), legend: '{{instance}}' }],
         }),
-        graph({
-          title: 'Requests by method and outcome',
-          description: 'ok; fail: definitely not applied; info: maybe applied.',
-          unit: 'reqps',
-          width: 12,
-          queries: [{ expr: rate('distributed_requests_total', NODES, ['method', 'outcome']), legend: '{{method}} {{outcome}}' }],
-        }),
+        withoutIdleNames(
+          outcomeGraph({
+            title: 'Requests by method and outcome',
+            description: 'ok; fail: definitely not applied; info: maybe applied.',
+            unit: 'reqps',
+            width: 12,
+            queries: [
+              { expr: rate('distributed_requests_total', NODES, ['method', 'outcome']), legend: '{{method}} {{outcome}}' },
+            ],
+          }),
+        ),
       ],
     },
     {

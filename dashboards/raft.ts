@@ -1,7 +1,7 @@
 // Dashboard of consensus: leaders, logs and disks.
 
 import { board } from './board.ts';
-import { current, graph, lines, mean, NODES, percentiles, rate, states } from './dashboard.ts';
+import { current, graph, lines, mean, NODES, outcomeGraph, percentiles, rate, states } from './dashboard.ts';
 
 const role = (name: string) => `(max by (instance) (${current('distributed_raft_role', NODES, `role="${name}"`)}) == 1)`;
 
@@ -56,29 +56,36 @@ export const raft = board({
     {
       title: 'Proposals',
       panels: [
-        graph({
-          title: 'Proposals by result',
-          description:
-            'applied; refused: definitely not applied, another node leads; lost: maybe applied, leadership ended before the commit.',
-          unit: 'ops',
-          queries: [{ expr: rate('distributed_raft_proposals_total', NODES, ['result']), legend: '{{result}}' }],
-        }),
+        outcomeGraph(
+          {
+            title: 'Proposals by result',
+            description:
+              'applied; refused: definitely not applied, another node leads; lost: maybe applied, leadership ended before the commit.',
+            unit: 'ops',
+            width: 6,
+            queries: [{ expr: rate('distributed_raft_proposals_total', NODES, ['result']), legend: '{{result}}' }],
+          },
+          { applied: 'green', refused: 'red', lost: 'orange' },
+        ),
         graph({
           title: 'Messages by kind',
           description: 'Raft messages between the nodes. An append has entries. A heartbeat has none, and also confirms reads.',
           unit: 'ops',
+          width: 6,
           queries: [{ expr: rate('distributed_raft_messages_total', NODES, ['kind']), legend: '{{kind}}' }],
         }),
         graph({
           title: 'In flight',
           description: 'Proposals of the leader that are not applied yet. They grow when disk or network cannot keep up.',
           unit: 'short',
+          width: 6,
           queries: [lines('max', ['instance'], current('distributed_raft_in_flight_proposals', NODES))],
         }),
         graph({
           title: 'Reads that wait',
           description: 'For a read index that a quorum confirms, or until it is applied here.',
           unit: 'short',
+          width: 6,
           queries: [lines('max', ['instance'], current('distributed_raft_pending_reads', NODES))],
         }),
       ],
@@ -112,12 +119,14 @@ export const raft = board({
           title: 'Commit lag',
           description: 'Entries of the log that are not known to be committed. A leader without a majority lets them grow.',
           unit: 'short',
+          width: 12,
           queries: [lines('max', ['instance'], current('distributed_raft_commit_lag_entries', NODES))],
         }),
         graph({
           title: 'Apply lag',
           description: 'Committed entries that are not applied yet. The store is slower than the log when they grow.',
           unit: 'short',
+          width: 12,
           queries: [lines('max', ['instance'], current('distributed_raft_apply_lag_entries', NODES))],
         }),
       ],
@@ -129,24 +138,28 @@ export const raft = board({
           title: 'fdatasync',
           description: 'Time of one fdatasync of the log. No write is acknowledged before one, so it is a floor of every write.',
           unit: 's',
+          width: 12,
           queries: percentiles('distributed_raft_fsync_seconds', NODES, 'instance'),
         }),
         graph({
           title: 'Append',
           description: 'Time to append one batch of entries and make it durable, the wait for the batch before it not included.',
           unit: 's',
+          width: 12,
           queries: percentiles('distributed_raft_append_seconds', NODES, 'instance'),
         }),
         graph({
           title: 'Entries per append',
           description: 'Mean. Batches grow with the load, and share one fdatasync.',
           unit: 'short',
+          width: 12,
           queries: [{ expr: mean('distributed_raft_append_batch_entries', NODES, ['instance']), legend: '{{instance}}' }],
         }),
         graph({
           title: 'Damaged databases',
           description: 'Nodes compare their databases at one applied index. One that differs, or is damaged, is made again.',
           unit: 'short',
+          width: 12,
           queries: [
             lines('max', ['instance'], current('distributed_store_differences_total', NODES), 'differed'),
             lines('max', ['instance'], current('distributed_store_rebuilds_total', NODES), 'made again'),

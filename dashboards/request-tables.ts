@@ -33,17 +33,17 @@ const RUN: readonly Column[] = [
 export const requestTable = table({
   title: 'Requests',
   description:
-    'The figures of each request, as in the report. Until the run has pushed its result, they are estimates. A name leads to its traces.',
+    'The figures of each request, as in the report. The times are of successes only. Until the run has pushed its result, they are estimates. A name leads to its traces.',
   height: 8,
   columns: [
     ...RUN,
     { label: 'load', width: 120, links: [search('Traces of this load', 'windtunnel.load', 'load')] },
     { label: 'name', links: [search('Traces with this request', 'windtunnel.operation', 'name')] },
-    ...Object.entries(UNITS).map(([head, unit]) => ({
-      head,
+    ...Object.entries(UNITS).map(([figure, unit]) => ({
+      head: unit === 's' ? `${figure} (ok)` : figure,
       unit,
       width: 100,
-      expr: ofShownRuns(FIGURES[head as keyof typeof UNITS]),
+      expr: ofShownRuns(FIGURES[figure as keyof typeof UNITS]),
     })),
   ],
 });
@@ -52,7 +52,7 @@ export const errorTable = table({
   title: 'Errors by code',
   description: 'Failed requests of the run. A code leads to its traces.',
   whyEmpty: 'No request failed.',
-  height: 5,
+  height: 7,
   sortBy: { field: 'count', desc: true },
   columns: [
     ...RUN,

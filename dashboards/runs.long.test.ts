@@ -191,7 +191,9 @@ describe.skipIf(skipped !== undefined)('four runs of yesterday', { timeout: 60_0
     expect(shownRows(home, panels, 'Thresholds and checks')).toMatchObject(known(FAILED.judgements, 'judgements'));
     expect(shownRows(home, panels, 'Findings')).toMatchObject([{ finding: 'an N+1 query' }]);
     expect(shownRows(home, panels, 'Faults of the run')).toMatchObject([{ fault: 'crash of api' }]);
-    expect(shownRows(home, panels, 'Slowest traces')).toMatchObject([{ 'response time': 0.03, page: 'results/r1/report.html' }]);
+    expect(shownRows(home, panels, 'Slowest traces of whole operations: up to 3 successes and 3 failures')).toMatchObject([
+      { 'response time': 0.03, page: 'results/r1/report.html' },
+    ]);
   });
 
   test('without a choice, the dashboard of a run shows the latest one, which was killed and is no pass', async () => {
@@ -227,7 +229,7 @@ describe.skipIf(skipped !== undefined)('four runs of yesterday', { timeout: 60_0
   ])("a run's figures are the same in a time range %s, and the page says whether the charts show it", async (_, shown, fit) => {
     const panels = await shownPanels(home, prometheus, shown);
     expect(shownTiles(home, panels)).toEqual({ Verdict: [99], Rate: [0.85], Errors: [10 / 17], p50: [0.002], p99: [2] });
-    expect(shownRows(home, panels, 'Requests')).toMatchObject([{ name: 'GET /report', count: 17, p99: 2 }]);
+    expect(shownRows(home, panels, 'Requests')).toMatchObject([{ name: 'GET /report', count: 17, 'p99 (ok)': 2 }]);
     expect(shownRows(home, panels, 'Errors by code')).toMatchObject([{ code: 'HTTP_503', count: 10 }]);
     expect(shownRows(home, panels, 'Run')).toMatchObject([{ run: 'r1', 'the charts': fit }]);
   });

@@ -171,7 +171,7 @@ describe.skipIf(missing.length > 0)('a stack', { timeout: 600_000 }, () => {
     });
     // The scenario has had no other run, so there is no base.
     expect(shownTiles(compare, await open(compare, /http\S+var-head\S+/))).toEqual({
-      'Verdict of the base': [],
+      'Verdict of the base': [-1],
       'Verdict of the head': [0],
       Succeeded: [count - failed],
       ...common,

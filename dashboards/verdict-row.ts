@@ -71,13 +71,13 @@ function resultTable(
 export function verdictPanels(uid: string): Builder<Panel>[] {
   const links = [linkToRun('Show this run at its own time range', uid)];
   const columns: Column[] = [
-    { label: 'run', links, width: 225 },
+    { label: 'run', links, width: 255 },
     { label: 'scenario' },
     { label: 'commit', width: 85 },
     { label: 'verdict', width: 215, tones: VERDICT_TONES },
     { head: 'exit code', expr: verdictsOf(lastKept), isHidden: true },
     startColumn(lastKept),
-    { head: 'the charts', expr: rangeFit(), tones: RANGE_TONES, width: 220 },
+    { head: 'the charts', expr: rangeFit(), tones: RANGE_TONES, links, width: 220 },
     ...rangeColumns(lastKept),
   ];
   // Several verdicts would not fit the tile. It shows one that is no pass, if there is any, and the table has them all.
@@ -105,7 +105,7 @@ export function verdictPanels(uid: string): Builder<Panel>[] {
         title: 'Reasons',
         description: 'Why the scenario did not pass, the most serious first, and its warnings.',
         whyEmpty: `No reasons and no warnings, ${OR_RUNNING}`,
-        height: 5,
+        height: 7,
       },
     ),
   ];
@@ -123,7 +123,7 @@ export function faultTable(): Builder<Panel> {
       title: 'Faults of the run',
       description: 'Each fault with its members, its time from the start of the scenario, and what happened to the operations.',
       whyEmpty: `No faults, ${OR_RUNNING}`,
-      height: 5,
+      height: 7,
     },
   );
 }
@@ -144,9 +144,9 @@ const traceTable = resultTable(
     { label: 'trace_id', isHidden: true },
   ],
   {
-    title: 'Slowest traces',
+    title: 'Slowest traces of whole operations: up to 3 successes and 3 failures',
     description:
-      "The slowest successes and failures. Jaeger forgets its traces when it restarts, and the run's HTML page keeps them.",
+      "An operation, or an iteration of a flow, may send several requests, so it can take longer than any row of Requests. Jaeger forgets its traces when it restarts, and the run's HTML page keeps them.",
     whyEmpty: `No kept traces, ${OR_RUNNING}`,
     sortBy: { field: 'response time', desc: true },
     height: 8,
@@ -173,7 +173,7 @@ export const verdictRow: Row = {
           "The scenario's thresholds, the checkers' verdicts and the named checks. Those that did not hold come first.",
         whyEmpty: `No thresholds and no checks, ${OR_RUNNING}`,
         width: 12,
-        height: 9,
+        height: 11,
       },
     ),
     resultTable(
@@ -187,7 +187,7 @@ export const verdictRow: Row = {
         description: "The most important causes of slowness and errors. The run's HTML page has their evidence.",
         whyEmpty: `No findings, ${OR_RUNNING}`,
         width: 12,
-        height: 9,
+        height: 11,
       },
     ),
   ],
