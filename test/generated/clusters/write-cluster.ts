@@ -29,8 +29,8 @@ export default defineScenario({
     client: ({ http, addresses }) => {
       let leader;
       const choose = ${choose};
-      const send = async (query) => (await http.get(\`http://\${addresses.db[await choose()]}/kv?\${query}\`, { name: 'kv' })).json();
-      return { read: (key) => send(\`key=\${key}\`), write: (key, value) => send(\`key=\${key}&value=\${value}\`) };
+      const send = async (method, query) => (await http[method](\`http://\${addresses.db[await choose()]}/kv?\${query}\`, { name: 'kv' })).json();
+      return { read: (key) => send('get', \`key=\${key}\`), write: (key, value) => send('post', \`key=\${key}&value=\${value}\`) };
     } } } },
 });
 `,
