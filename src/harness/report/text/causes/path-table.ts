@@ -114,7 +114,8 @@ function phaseBlock(columns: readonly Column[], parts: readonly PathPart[], styl
 }
 
 function destinationLines(traces: ScenarioTraces, style: Style, width: number): string[] {
-  const [places, link] = [tracePlaces(traces), slowestLink({ ...traces, page: tracePageOf(traces) })];
+  const places = tracePlaces(traces);
+  const link = slowestLink({ ...traces, page: tracePageOf(traces) });
   if (places.length === 0) return [];
   const [first = '', ...rest] = hang('  traces ', places, width);
   // Do not wrap the link, because it could then not be clicked.
