@@ -34,6 +34,8 @@ const APPS = 'test/apps/**';
 const PACKAGES = '**/node_modules/**';
 /** Share a process, in which no other test has responses in flight. */
 const GENERATED = 'test/generated/*.test.ts';
+/** Generated applications in virtual time. .ci/run plays them beside the other long tests, at a low priority. */
+const SEEDS = 'test/generated/seeds.long.test.ts';
 /** Need registries to which no other test has added kinds of its own, or a thread without other responses in flight. */
 const ALONE = [
   'test/repository/kinds.test.ts',
@@ -115,11 +117,15 @@ export default defineConfig({
           name: 'long',
           include: [LONG],
           globalSetup: [INSTALL],
-          exclude: [...QUIET, MACHINES, CLUSTER, APPS, OUTAGES],
+          exclude: [...QUIET, SEEDS, MACHINES, CLUSTER, APPS, OUTAGES],
           retry,
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },
+      },
+      {
+        extends: true,
+        test: { ...quick, name: 'long-seeds', include: [SEEDS], testTimeout: 1_800_000, sequence: { groupOrder: 1 } },
       },
       { extends: true, test: { name: 'long-quiet', include: QUIET, globalSetup: [INSTALL], retry, sequence: { groupOrder: 2 } } },
       {
