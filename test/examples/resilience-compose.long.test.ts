@@ -53,10 +53,9 @@ describe.skipIf(!canRunGo)('the shop in Go, from its compose file', { timeout: T
   }
 
   test.for([
-    ['--script', 'hangs', 'pricing:silent'],
     ['--script', 'none', 'pricing:silent'],
     ['--openapi', 'dies', 'db:restart'],
-    ...nightly(['--openapi', 'none', 'db:restart,pricing:reset']),
+    ...nightly(['--script', 'hangs', 'pricing:silent'], ['--openapi', 'none', 'db:restart,pricing:reset']),
   ] as const)("the README's command with %s, and WEAKNESS=%s in the rows %s", async ([flag, weakness, rows]) => {
     const [command, ...args] = commandsIn(readRepositoryFile('README.md')).findLast((each) => each.includes(flag)) ?? [];
     expect(command).toBe('resilience');

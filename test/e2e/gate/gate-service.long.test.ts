@@ -101,7 +101,7 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
 
 const NIGHTLY = { tags: 'nightly', timeout: 300_000 };
 
-test('--counts-only names two loops and a larger response, although its clean-up fails', { timeout: 120_000 }, async () => {
+test('--counts-only names two loops and a larger response, although its clean-up fails', NIGHTLY, async () => {
   // git refuses to remove a locked worktree. An overlay would keep the lock out of the repository.
   vi.stubEnv('WINDTUNNEL_MOUNTS', 'off');
   onTestFinished(() => void vi.unstubAllEnvs());

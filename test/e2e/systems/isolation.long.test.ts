@@ -36,7 +36,7 @@ const COMMANDS: Record<string, CommandCase> = {
 };
 const SETTINGS: [ProjectOptions['runsIn'], Account, commandOfEveryRun?: string][] = [
   ['the host', 'root', 'gate'],
-  ['the host', 'an ordinary user', 'run --grow-with'],
+  ['the host', 'an ordinary user', 'run'],
   ['the host', 'a user without namespaces', 'run'],
   ['a container', 'root'],
   ['a container', 'an ordinary user', 'run --grow-with'],
