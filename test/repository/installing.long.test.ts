@@ -25,7 +25,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a global installation serves a project that has no packages', { tags: 'nightly', timeout: 900_000 }, async () => {
+test('a global installation serves a project that has no packages', { timeout: 900_000 }, async () => {
   const [prefix, cwd] = [join(folder, 'global'), mkdtempSync(join(folder, 'python-'))];
   await npm(cwd, 'install', '--global', '--prefix', prefix, installed().tarball);
   const windtunnel = (...args: string[]) => finish(start(args, { cwd, program: join(prefix, 'bin', 'windtunnel') }));
