@@ -85,6 +85,23 @@ const JOBS: readonly Job[] = [
     runJob('2b7adcc8', './drained.ts', 'passes/drained.json'),
     { ...runJob('2b7adcc8', './orders.ts --grow --grow-for 10s', 'passes/grown.json'), flawFile: 'unlimited' },
     runJob('cbbcb1d5c', './articles.ts', 'routes/articles.json'),
+    runJob('c125532ff', './notes.ts', 'sqlite/notes.json'),
+    runJob('c125532ff', './replicas.ts', 'costs/replicas.json'),
+    {
+      release: 'c125532ff',
+      command: 'gate ./notes.ts --base HEAD --counts-only',
+      flawFile: 'unindexed',
+      lists: ['accepted.json', 'renamed.json', 'thresholds.json'],
+      exitCode: 94,
+      files: { '*/gate.json': 'c125532ff/results/*-dirty-gate/gate.json' },
+    },
+    {
+      release: 'c125532ff',
+      command: 'gate ./replicas.ts --base HEAD --counts-only',
+      flawFile: 'padded',
+      exitCode: 94,
+      files: { '*/gate.json': 'c125532ff/costs/gate.json' },
+    },
     ...['steady', 'leader-crash'].flatMap((name) => [
       shippedJob(name, '', 'cbbcb1d5c'),
       // The remedy that `compare` and `history` print for the results of this release.
@@ -120,7 +137,7 @@ const JOBS: readonly Job[] = [
       files: Object.fromEntries(
         ['resilience.json', '*/run-1/run.json', '*/run-1/*/details.json'].map((file) => [
           `resilience/2*/${file}`,
-          `{f7d9c935,2b7adcc8,cbbcb1d5c}/results/resilience/*/${file}`,
+          `{f7d9c935,2b7adcc8,cbbcb1d5c,c125532ff}/results/resilience/*/${file}`,
         ]),
       ),
     },
@@ -128,7 +145,7 @@ const JOBS: readonly Job[] = [
       release: '2b7adcc8',
       command: 'hunt ./catalogue.ts --faults crash --seed 7 --budget 20s',
       exitCode: 0,
-      files: { '*/hunt.json': '{f7d9c935,2b7adcc8,cbbcb1d5c}/results/*/hunt.json' },
+      files: { '*/hunt.json': '{f7d9c935,2b7adcc8,cbbcb1d5c,c125532ff}/results/*/hunt.json' },
     },
   ),
 ];

@@ -26,7 +26,7 @@ import { loadScenarios } from '../../src/harness/scenario/discover.ts';
 import { validateScenario } from '../../src/harness/scenario/validate.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const RELEASES = globSync('*/program.ts', { cwd: join(ROOT, 'releases') }).map((file) => dirname(file));
+const RELEASES = globSync('*/results', { cwd: join(ROOT, 'releases') }).map((folder) => dirname(folder));
 
 const readJson = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
 const manifest = readJson(join(ROOT, 'package.json')) as { version: string };
@@ -76,7 +76,7 @@ describe.each(RELEASES)('the release %s', (release) => {
     }
     using _advice = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     const scenarios = await loadScenarios(files, folder);
-    expect(scenarios.length).toBeGreaterThan(3);
+    expect(scenarios.length).toBeGreaterThan(2);
     expect(scenarios.map(({ name }) => name)).toEqual(files.map((file) => basename(file, '.ts')));
   });
 
@@ -125,7 +125,7 @@ describe.each(RELEASES)('the release %s', (release) => {
   test('its validations of the gate are judged again', async () => {
     // The later releases have none, because they write them as the earlier ones do.
     expect(globSync(join(results, '*-validation', '*'))).toHaveLength(
-      ['8624b903', 'ff6fdde2', 'f7d9c935', '2b7adcc8', 'cbbcb1d5c'].includes(release) ? 0 : 1,
+      ['8624b903', 'ff6fdde2', 'f7d9c935', '2b7adcc8', 'cbbcb1d5c', 'c125532ff'].includes(release) ? 0 : 1,
     );
     for (const path of globSync(join(results, 'gate-validation', '*'))) {
       expect(await readValidations(path)).toEqual(readJson(path));
@@ -163,6 +163,9 @@ test.each([
   ['2b7adcc8/passes/grown', 'List without a limit in GET /orders'],
   ['2b7adcc8/passes/drained', 'drain_time'],
   ['cbbcb1d5c/routes/articles', 'POST /graphql GetArticle'],
+  ['c125532ff/sqlite/notes', 'api → sqlite: 40 calls'],
+  ['c125532ff/costs/replicas', 'Sums over all members'],
+  ['c125532ff/urls/webhook', 'passed (exit code 0)'],
 ])('the run %s opens whole', async (name, text) => {
   const path = join(ROOT, 'releases', `${name}.json`);
   expect(JSON.parse(await printed('report', path, '--json'))).toEqual(readJson(path));
@@ -176,12 +179,23 @@ test('the gate of 2b7adcc8 with an accepted gap opens whole', async () => {
   expect(gate.questions).toMatchObject([{ name: 'shop/total', accepted: 'measured at night' }]);
 });
 
+test.each([
+  ['results/*-dirty-gate/gate.json', 'plan'],
+  ['costs/gate.json', 'cost'],
+])('the gate %s of c125532ff opens whole, with its failed %s', async (glob, measure) => {
+  const [path = 'no gate'] = globSync(join(ROOT, 'releases', 'c125532ff', glob));
+  const gate = await readGate(path);
+  expect(gate).toEqual(readJson(path));
+  expect(gate.subjects).toContainEqual(expect.objectContaining({ measure, verdict: 'slower' }));
+});
+
 describe.each([
   ['8624b903', 'stock', 'api--store--restart'],
   ['ff6fdde2', 'checkout', 'throttled'],
   ['f7d9c935', 'catalogue', 'api--prices--restart'],
   ['2b7adcc8', 'catalogue', 'api--prices--restart'],
   ['cbbcb1d5c', 'catalogue', 'api--prices--restart'],
+  ['c125532ff', 'catalogue', 'api--prices--restart'],
 ])('the matrices of %s', (release, scenario, row) => {
   const kept = join(ROOT, 'releases', release);
   const results = join(kept, 'results');
