@@ -28,6 +28,8 @@ const DEFINITIONS = [
   /^CREATE VIEW /,
 ];
 const OWN_COLLATION = /\bCOLLATE\s+(?!["'`]?(?:BINARY|NOCASE|RTRIM)\b)(?:"[^"]+"|'[^']+'|`[^`]+`|\w+)/gi;
+/** The query of such a table may make rows from nothing. */
+const FILLED_TABLE = /^(CREATE\s+TABLE\s[^(]+?\sAS)\s([^]+)/i;
 /** A statement with more functions of the application than this is left unread. */
 const MAX_STUBS = 50;
 
@@ -47,6 +49,18 @@ export class SchemaCopy {
         if (!isMade && /^CREATE (UNIQUE )?INDEX /.test(sql)) this.failedIndexes.push(sql);
         if (sql.startsWith('CREATE VIEW ')) this.views.push(sql);
       }
+  }
+
+  /** Runs a statement that creates, alters or drops a table, an index or a view. */
+  change(sql: string): void {
+    const isMade = attempt(() => this.#query(sql.replace(FILLED_TABLE, '$1 SELECT * FROM ($2\n) LIMIT 0'))) !== undefined;
+    if (!isMade && /^CREATE\s+(UNIQUE\s+)?INDEX\s/i.test(sql)) this.failedIndexes.push(sql);
+  }
+
+  /** Returns the definitions from which another copy can be made. */
+  listDefinitions(): string[] {
+    const made = this.#query('SELECT sql FROM sqlite_master WHERE sql IS NOT NULL').map(({ sql }) => String(sql));
+    return [...made, ...this.failedIndexes];
   }
 
   /** Runs nothing of the statement, and leaves its parameters unbound. @throws Error of SQLite */

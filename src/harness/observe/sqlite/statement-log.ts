@@ -5,11 +5,14 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { attempt } from '../../../runtime/attempt.ts';
 import { formatBytes } from '../../../runtime/numbers.ts';
 import { safeLine } from '../../../runtime/plain-text.ts';
+import { FollowedSchemas } from './followed-schemas.ts';
 
 type Flag = 0 | 1;
 
 type LogLine =
-  /** The definitions of a database's tables, indexes and views, and its setting for foreign keys. */
+  /** A new connection: see `FollowedSchemas.open`. */
+  | readonly [kind: 'connection', id: number, memoryName: string | null, hasForeignKeys: Flag]
+  /** The definitions of the tables, indexes and views in a database's file. */
   | readonly [kind: 'schema', id: number, definitions: readonly string[]]
   | readonly [kind: 'text', id: number, sql: string, schema: number | null]
   /** `isOpen` says that lines of the kind 'rows' may follow. */
@@ -34,6 +37,7 @@ type LogLine =
 
 /** The types of the fields of each kind of line. The tested system writes the file, so nothing in it is trusted. */
 const FIELD_TYPES: Readonly<Record<LogLine[0], RegExp>> = {
+  connection: /^number (string|null) number$/,
   schema: /^number array$/,
   text: /^number string (number|null)$/,
   run: /^(number ){6}(string|null) ((number|null) ){2}number$/,
@@ -58,7 +62,7 @@ export interface StatementText {
   /** As the application wrote it, so it may have values. */
   readonly sql: string;
   /** The definitions in its database when it first ran, if they could be read. */
-  readonly schema: readonly string[] | undefined;
+  schema: readonly string[] | undefined;
 }
 
 export interface LoggedStatement {
@@ -82,6 +86,9 @@ export class StatementLog {
   readonly #path: string;
   readonly #schemas = new Map<number, readonly string[]>();
   readonly #texts = new Map<number, StatementText>();
+  /** The texts that have not run yet. Their `schema` is still that of the file. */
+  readonly #newTexts = new WeakSet<StatementText>();
+  readonly #followed = new FollowedSchemas();
   readonly #open = new Map<number, LoggedStatement>();
   #offset = 0;
   #grownMs = -Infinity;
@@ -108,16 +115,22 @@ export class StatementLog {
 
   #apply(line: LogLine, ended: LoggedStatement[]): void {
     switch (line[0]) {
+      case 'connection':
+        return this.#followed.open(line[1], line[2], line[3] === 1);
       case 'schema':
         return remember(this.#schemas, line[1], line[2].map(String), MAX_SCHEMAS);
       case 'text': {
         const [, id, sql, schema] = line;
-        return remember(this.#texts, id, { sql, schema: schema === null ? undefined : this.#schemas.get(schema) }, MAX_TEXTS);
+        const text = { sql, schema: schema === null ? undefined : this.#schemas.get(schema) };
+        this.#newTexts.add(text);
+        return remember(this.#texts, id, text, MAX_TEXTS);
       }
       case 'run': {
         const [, id, textId, connection, startMs, ms, isInTransaction, error, rows, affectedRows, isOpen] = line;
         const text = this.#texts.get(textId);
         if (text === undefined) return void (this.problem ??= DAMAGED);
+        if (this.#newTexts.delete(text)) text.schema &&= this.#followed.find(connection, text.schema);
+        this.#followed.follow(connection, { sql: text.sql, hasFailed: error !== null, isInTransaction: isInTransaction === 1 });
         const statement = {
           text,
           connection,

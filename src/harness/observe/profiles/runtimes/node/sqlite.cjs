@@ -1,23 +1,23 @@
 // Logs the statements of node:sqlite and better-sqlite3 by wrapping their methods: see ../../../sqlite/statement-log.ts. Like
-// preload.cjs, it must never throw, and keeps to the syntax of Node 10.
+// preload.cjs, it must never throw, and keeps to the syntax of Node 10. It runs no statement on a connection of the application.
 
 'use strict';
 
-const { fchmodSync, openSync, writeSync } = require('fs');
+const { existsSync, fchmodSync, openSync, realpathSync, writeSync } = require('fs');
 const { dirname, join } = require('path');
 const { performance } = require('perf_hooks');
+const { fileURLToPath, pathToFileURL } = require('url');
 
 const MAX_TEXTS = 2000;
 const MAX_TEXT_CHARACTERS = 100000;
 const MAX_LOG_BYTES = 256 << 20;
 const SCHEMA_QUERY = "SELECT sql FROM sqlite_master WHERE sql IS NOT NULL AND type <> 'trigger'";
 const CHANGES_SCHEMA = /(^|[\s;])(create|drop|alter)\s/i;
-/** Such a statement has taken a lock already, so reading the schema changes nothing in its transaction. */
 const USES_TABLE = /\b(from|into|update)\b(?!\W+sqlite_master)/i;
 const OTHER_DRIVER = /node_modules\/((?:@[^/]+\/)?[^/]*(?:sqlite|libsql|sqlcipher)[^/]*|@libsql)\//;
 
 /**
- * @typedef {{ id: number, query: (sql: string) => object[], isInTransaction: () => boolean, version?: string, schema?: number }} Connection
+ * @typedef {{ id: number, readSchema: () => string[], isInTransaction: () => boolean }} Connection
  * @typedef {{ connection: Connection, text: string }} Statement
  */
 
@@ -44,8 +44,7 @@ const statements = new WeakMap();
 let file;
 let loggedBytes = 0;
 let lastId = 0;
-let lastSchema = { text: '', id: 0 };
-let isReadingSchema = false;
+let lastSchema = { text: undefined, id: 0 };
 
 /** Writes at once, because tests kill their servers. @type {(...fields: unknown[]) => void} */
 function log(...fields) {
@@ -62,23 +61,32 @@ function log(...fields) {
 
 /** @type {(connection: Connection) => number} */
 function findSchema(connection) {
-  const readColumn = (sql) => connection.query(sql).map((row) => String(Object.values(row)[0]));
-  isReadingSchema = true;
-  try {
-    // With foreign keys, a DELETE also looks for the rows that refer to its own.
-    const setting = `PRAGMA foreign_keys = ${readColumn('PRAGMA foreign_keys')[0]}`;
-    const version = `${readColumn('PRAGMA schema_version')[0]} ${setting}`;
-    if (version === connection.version) return connection.schema;
-    const definitions = [setting, ...readColumn(SCHEMA_QUERY)];
-    if (definitions.join() !== lastSchema.text) {
-      lastSchema = { text: definitions.join(), id: ++lastId };
-      log('schema', lastSchema.id, definitions);
-    }
-    Object.assign(connection, { version, schema: lastSchema.id });
-    return lastSchema.id;
-  } finally {
-    isReadingSchema = false;
+  const definitions = connection.readSchema();
+  if (definitions.join() !== lastSchema.text) {
+    lastSchema = { text: definitions.join(), id: ++lastId };
+    log('schema', lastSchema.id, definitions);
   }
+  return lastSchema.id;
+}
+
+/**
+ * Reads a file's schema on a connection of our own. With a write-ahead log, a reader blocks nobody. Without one, its lock could
+ * fail a writer's commit, so it takes none if the driver accepts a URI.
+ * @type {(path: string, query: (location: string) => object[]) => string[]}
+ */
+function readStoredSchema(path, query) {
+  const unlocked = existsSync(`${path}-wal`) ? undefined : attempt(() => query(`${pathToFileURL(path).href}?immutable=1`));
+  return (unlocked || query(path)).map(({ sql }) => String(sql));
+}
+
+/** Source: "Uniform Resource Identifiers" in SQLite's manual. @type {(location: unknown) => { path?: string, memoryName: string | null }} */
+function locate(location) {
+  const text = String(location);
+  const [, name = text, options = ''] = /^file:([^?#]*)\??([^#]*)/.exec(text) || [];
+  if (name === '' || name === ':memory:' || /\b(mode=memory|vfs=memdb)\b/.test(options))
+    return { memoryName: /\b(cache=shared|vfs=memdb)\b/.test(options) ? name : '' };
+  const path = name === text ? text : name.startsWith('/') ? fileURLToPath(`file:${name}`) : decodeURIComponent(name);
+  return { path: attempt(() => realpathSync(path)), memoryName: null };
 }
 
 /** @type {(statement: Statement, hasFailed: boolean) => number} */
@@ -147,8 +155,9 @@ function watchMethod(prototype, method, describe) {
   const original = prototype[method];
   if (typeof original !== 'function') return;
   prototype[method] = function watched(...args) {
-    const statement = isReadingSchema ? undefined : attempt(() => describe(this, args));
-    if (statement === undefined || typeof statement.text !== 'string') return original.apply(this, args);
+    const statement = attempt(() => describe(this, args));
+    if (statement === undefined || statement.connection === undefined || typeof statement.text !== 'string')
+      return original.apply(this, args);
     const startMs = now();
     let result;
     try {
@@ -167,23 +176,47 @@ function watchMethod(prototype, method, describe) {
   };
 }
 
-/** Returns a function that gives the connection of a database. @type {(Database: Function, Statement: Function) => (database: object) => Connection} */
-function watchDriver(Database, Statement) {
+/**
+ * Replaces the class of a driver's connections. Returns a function that gives the connection of a database.
+ * @param {Record<string, any>} driver
+ * @param {{ database: string, statement: string }} classes the names of its exports
+ * @param {(args: any[]) => boolean} hasForeignKeys gets the arguments of the constructor
+ * @param {(Database: any, location: string) => object} openForReading
+ */
+function watchDriver(driver, classes, hasForeignKeys, openForReading) {
+  const Database = driver[classes.database];
+  const { prototype } = driver[classes.statement];
   const connections = new WeakMap();
-  const { prepare } = Database.prototype;
-  const findConnection = (database) => {
-    if (!connections.has(database))
-      connections.set(database, {
-        id: ++lastId,
-        // The further arguments are those of better-sqlite3: its wrapper of the database, and the modes for PRAGMA and EXPLAIN.
-        query: (sql) => prepare.call(database, sql, ...('inTransaction' in database ? [{}, false, false] : [])).all(),
-        isInTransaction: () => database.isTransaction === true || database.inTransaction === true,
-      });
-    return connections.get(database);
+  const query = (location) => {
+    const own = openForReading(Database, location);
+    try {
+      // The further arguments are those of better-sqlite3: its wrapper of the database, and the modes for PRAGMA and EXPLAIN.
+      return own.prepare(SCHEMA_QUERY, ...('inTransaction' in own ? [{}, false, false] : [])).all();
+    } finally {
+      own.close();
+    }
   };
+  const addConnection = (database, args) => {
+    const { path, memoryName } = locate(args[0]);
+    const connection = {
+      id: ++lastId,
+      readSchema: () => (memoryName === null ? readStoredSchema(path || locate(args[0]).path, query) : []),
+      isInTransaction: () => database.isTransaction === true || database.inTransaction === true,
+    };
+    connections.set(database, connection);
+    log('connection', connection.id, memoryName, Number(hasForeignKeys(args)));
+  };
+  driver[classes.database] = new Proxy(Database, {
+    construct(target, args, newTarget) {
+      const database = Reflect.construct(target, args, newTarget);
+      attempt(() => addConnection(database, args));
+      return database;
+    },
+  });
+  const findConnection = (database) => connections.get(database);
   for (const method of ['prepare', 'exec'])
     watchMethod(Database.prototype, method, (database, [text]) => ({ connection: findConnection(database), text }));
-  for (const method of STATEMENT_METHODS) watchMethod(Statement.prototype, method, (statement) => statements.get(statement));
+  for (const method of STATEMENT_METHODS) watchMethod(prototype, method, (statement) => statements.get(statement));
   return findConnection;
 }
 
@@ -196,7 +229,13 @@ function watchBuiltIn() {
   const sqlite = attempt(() => require('node:sqlite'));
   process.emitWarning = emitWarning;
   if (sqlite === undefined) return;
-  const findConnection = watchDriver(sqlite.DatabaseSync, sqlite.StatementSync);
+  const findConnection = watchDriver(
+    sqlite,
+    { database: 'DatabaseSync', statement: 'StatementSync' },
+    ([, options]) => !options || options.enableForeignKeyConstraints !== false,
+    (Database, location) => new Database(location, { readOnly: true }),
+  );
+  require('module').syncBuiltinESMExports();
   const { prototype } = sqlite.DatabaseSync;
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its object
   const { createTagStore } = prototype;
@@ -212,10 +251,13 @@ function watchBuiltIn() {
 
 /** @type {(addon: Record<string, any>) => void} */
 function watchBetterSqlite(addon) {
-  watchDriver(addon.Database, addon.Statement);
-  // The only function among the arguments is the application's logger of statements, which must not get ours.
-  const mute = (arg) => (typeof arg === 'function' ? (sql) => (isReadingSchema ? undefined : arg(sql)) : arg);
-  addon.Database = new Proxy(addon.Database, { construct: (Database, args) => new Database(...args.map(mute)) });
+  watchDriver(
+    addon,
+    { database: 'Database', statement: 'Statement' },
+    () => true,
+    // The arguments after the names: not in memory, read-only, must exist, no timeout, and four options that are left out.
+    (Database, location) => new Database(location, location, false, true, true, 0, null, null, null, null),
+  );
 }
 
 function watchAddons() {

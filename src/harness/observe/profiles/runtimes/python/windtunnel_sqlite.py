@@ -1,7 +1,7 @@
 """Logs the statements of the module sqlite3: see ../../../sqlite/statement-log.ts.
 
 The module's connections and cursors are replaced by subclasses. SQLite's own trace is not used: a connection has only one, which
-belongs to the application, and it tells no rows.
+belongs to the application, and it tells no rows. No statement runs on a connection of the application.
 """
 
 from __future__ import annotations
@@ -83,7 +83,6 @@ class Log:
         changes_schema = any(word in words for word in ("create", "drop", "alter"))
         if changes_schema or len(self.texts) >= MAX_TEXTS:
             self.texts = {}
-        # Such a statement has taken a lock already, so reading the schema changes nothing in its transaction.
         uses_table = any(word in words for word in ("from", "into", "update")) and "sqlite_master" not in words
         schema = read_schema() if read_schema is not None and uses_table and not changes_schema else None
         number = self.next_id()
@@ -102,6 +101,19 @@ class Log:
 
 
 log = Log()
+
+
+def locate(database) -> tuple[str | None, str | None]:
+    """Returns the path of a file, or the name of a database in memory. Source: "Uniform Resource Identifiers" in SQLite's manual."""
+    name, options = os.fsdecode(database), ""
+    if name.startswith("file:"):
+        from urllib.parse import unquote, urlsplit
+
+        parts = urlsplit(name)
+        name, options = unquote(parts.path), parts.query
+    if name in ("", ":memory:") or "mode=memory" in options or "vfs=memdb" in options:
+        return None, name if "cache=shared" in options or "vfs=memdb" in options else ""
+    return os.path.realpath(name), None
 
 
 class OpenRows:
@@ -127,28 +139,32 @@ def replace_classes(driver) -> None:
     BaseConnection, BaseCursor, base_connect = driver.Connection, driver.Cursor, driver.connect
 
     def read_schema(connection) -> int | None:
-        trace = connection._windtunnel_trace
+        """With a write-ahead log, a reader blocks nobody. Without one, its lock could fail a writer's commit, so it takes none."""
+        path, _ = connection._windtunnel_place
+        if path is None:
+            return log.find_schema([])
+        escaped = path.replace("%", "%25").replace("?", "%3f").replace("#", "%23")
+        option = "mode=ro" if os.path.exists(path + "-wal") else "mode=ro&immutable=1"
         try:
-            if trace is not None:
-                BaseConnection.set_trace_callback(connection, None)
+            own = base_connect("file:%s?%s" % (escaped, option), timeout=0, uri=True)
             try:
-                cursor = BaseCursor(connection)
-                # With foreign keys, a DELETE also looks for the rows that refer to its own.
-                setting = "PRAGMA foreign_keys = %d" % cursor.execute("PRAGMA foreign_keys").fetchall()[0]
-                version = (log.path, setting, cursor.execute("PRAGMA schema_version").fetchall())
-                if connection._windtunnel_schema[0] != version:
-                    definitions = [sql.decode(errors="replace") for (sql,) in cursor.execute(SCHEMA_QUERY).fetchall()]
-                    connection._windtunnel_schema = (version, log.find_schema([setting, *definitions]))
-                return connection._windtunnel_schema[1]
+                return log.find_schema([sql.decode(errors="replace") for (sql,) in own.execute(SCHEMA_QUERY).fetchall()])
             finally:
-                if trace is not None:
-                    BaseConnection.set_trace_callback(connection, trace)
+                own.close()
         except driver.Error:
             return None
+
+    def announce(connection) -> None:
+        """A process that was forked has a log of its own, which must learn of the connections that it has inherited."""
+        if connection._windtunnel_log != log.path:
+            connection._windtunnel_log = log.path
+            _, memory_name = connection._windtunnel_place
+            log.add('["connection",%d,%s,0]' % (id(connection), "null" if memory_name is None else quote(memory_name)))
 
     def record(connection, text: str, start_ms: float, error: BaseException | None, cursor=None) -> OpenRows | None:
         ms = now_ms() - start_ms
         try:
+            announce(connection)
             has_rows = error is None and cursor is not None and cursor.description is not None
             changed = cursor.rowcount if error is None and cursor is not None and not has_rows else -1
             code = "null" if error is None else quote(getattr(error, "sqlite_errorname", None) or type(error).__name__)
@@ -259,8 +275,15 @@ def replace_classes(driver) -> None:
         return connection.cursor() if sys.version_info < (3, 11) else BaseConnection.cursor(connection, Cursor)
 
     class Connection(BaseConnection):
-        _windtunnel_trace = None
-        _windtunnel_schema = (None, None)
+        _windtunnel_log = None
+        _windtunnel_place = (None, "")
+
+        def __init__(self, *args, **keywords):
+            BaseConnection.__init__(self, *args, **keywords)
+            try:
+                self._windtunnel_place = locate(args[0] if args else keywords["database"])
+            except (OSError, ValueError):
+                pass
 
         def cursor(self, factory=Cursor):
             return BaseConnection.cursor(self, factory)
@@ -283,10 +306,6 @@ def replace_classes(driver) -> None:
         def __exit__(self, kind, *rest):
             text = "COMMIT" if kind is None else "ROLLBACK"
             return end_transaction(self, text, lambda: BaseConnection.__exit__(self, kind, *rest))
-
-        def set_trace_callback(self, trace_callback):
-            BaseConnection.set_trace_callback(self, trace_callback)
-            self._windtunnel_trace = trace_callback
 
     class Connect:
         """Like a built-in function, an instance does not become a method if a class stores it."""
