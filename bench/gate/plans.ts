@@ -52,6 +52,8 @@ export async function measurePlans(): Promise<string> {
     table.takeReport({ plans });
     const startMs = systemClock.now();
     await send(link, QUERIES);
+    // psql does not wait for the end of its connection, on which the plans are read.
+    await poll(systemClock, { intervalMs: 5, timeoutMs: GOAL_MS }, () => table.counters()[0]?.connectionsOpen === 0);
     return systemClock.now() - startMs;
   };
   const plainMs = await time(undefined);

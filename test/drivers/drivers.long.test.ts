@@ -134,6 +134,7 @@ test.runIf(canRun).each(DRIVERS.filter(([, , protocol]) => protocol !== 'redis')
       const { table, address } = await openLab(port);
       table.takeReport({ plans });
       await promisify(execFile)(program, [...args, driver, address.split(':')[1]], { cwd: import.meta.dirname });
+      await until(() => expect(table.counters()[0]?.connectionsOpen).toBe(0));
       const report = table.takeReport();
       return { ...report, counts: report.totals.map(({ name, calls, errors, rows }) => ({ name, calls, errors, rows })) };
     };
@@ -141,7 +142,7 @@ test.runIf(canRun).each(DRIVERS.filter(([, , protocol]) => protocol !== 'redis')
     expect(counts.filter(({ name }) => /case_/.test(name))).toEqual(
       (await observe()).counts.filter(({ name }) => /case_/.test(name)),
     );
-    const findReads = (word: string) => plans.find(({ name }) => name.includes(word))?.reading.plan?.reads;
+    const findReads = (word: string) => plans.findLast(({ name }) => name.includes(word))?.reading.plan?.reads;
     expect(findReads('case_one')).toMatchObject([{ table: 'items', isWhole: protocol === 'postgresql' }]);
     expect(findReads('case_all')).toMatchObject([{ table: 'items', isWhole: true }]);
     expect(JSON.stringify(plans)).not.toContain('secret');

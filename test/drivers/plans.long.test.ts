@@ -1,13 +1,16 @@
 // Reads plans through links, from real databases and drivers. Each change must get the same answer with any data and statistics.
 
+import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { findIndexLoss } from '../../src/harness/compare/plans/compare-plans.ts';
+import { finishPlans } from '../../src/harness/links/plans/finish-plans.ts';
 import { readSqlShape } from '../../src/harness/links/protocols/sql-shape.ts';
-import { openLab } from '../../src/harness/links/testing/lab.ts';
+import { createCallSource } from '../../src/harness/links/recorder/tap/call-source.ts';
+import { openLab, until } from '../../src/harness/links/testing/lab.ts';
 import { adviseOnIndex } from '../../src/harness/observe/findings/index-advice.ts';
-import { planKey, type PlannedStatement } from '../../src/harness/result/plans/statement-plan.ts';
+import { addPlans, planKey, type PlannedStatement } from '../../src/harness/result/plans/statement-plan.ts';
 import { launchSystem } from '../../src/harness/systems/kinds/processes/launch.ts';
 import { processes, processesSchema, type Service } from '../../src/harness/systems/kinds/processes/options.ts';
 import { findProgram, widened } from '../../src/harness/systems/members/find-program.ts';
@@ -69,15 +72,33 @@ function findPort(database: Database): number {
 /** Connects a driver through a link that reads all plans. */
 async function connect(database: Database, port = findPort(database)) {
   const { table, address } = await openLab(port);
-  const place = { host: '127.0.0.1', port: Number(address.split(':')[1]) };
-  const take = () => table.takeReport({ plans: 'all' });
+  const source = createCallSource(systemClock, [(order) => Promise.resolve(table.takeReport(order))]);
+  const book = new Map<string, PlannedStatement>();
+  const take = () => {
+    const report = table.takeReport({ plans: 'all' });
+    addPlans(book, report.plans);
+    return { ...report, plans: [...book.values()] };
+  };
+  /** Ends the application's work, and resolves with all plans. */
+  const finish = async () => {
+    await finishPlans(source, { clock: systemClock, signal: new AbortController().signal }, (plans) => addPlans(book, plans));
+    return [...book.values()];
+  };
   take();
+  const dial = () => openClient(database, Number(address.split(':')[1]));
+  return { ...(await dial()), dial, take, finish };
+}
+
+/** `end` resolves when the link has closed the connection. */
+async function openClient(database: Database, port: number) {
+  const place = { host: '127.0.0.1', port };
   if (database === 'mysql') {
     const { createConnection } = await import('mysql2/promise');
     const client = await createConnection({ ...place, user: 'root', database: 'shop', multipleStatements: true });
     onTestFinished(() => client.destroy());
     const run = async (sql, values?) => (await (values ? client.execute(sql, values) : client.query(sql)))[0];
-    return { run, take, client };
+    const socket = client.connection.stream;
+    return { run, client, socket, end: () => Promise.all([once(socket, 'close'), client.end()]) };
   }
   const { Client } = await import('pg');
   const client = new Client({ ...place, user: 'postgres' }).on('error', () => {});
@@ -85,8 +106,12 @@ async function connect(database: Database, port = findPort(database)) {
   onTestFinished(() => client.end());
   let count = 0;
   const number = (sql: string): string => ((count = 0), sql.replaceAll('?', () => `$${++count}`));
-  return { run: async (sql, values?) => (await client.query(number(sql), values)).rows, take, client };
+  const run = async (sql, values?) => (await client.query(number(sql), values)).rows;
+  return { run, client, socket: client.connection.stream, end: () => client.end() };
 }
+
+const listWholeReads = (plans: readonly PlannedStatement[]) =>
+  plans.map(({ reading }) => reading.plan?.reads.map(({ isWhole }) => isWhole) ?? reading.reason);
 
 const INDEXES = {
   by_email: 'users (email)',
@@ -115,15 +140,19 @@ function writeSchema(database: Database, rows: number, isAnalysed: boolean): str
   ];
 }
 
-/** Returns a function that gives the plan of a statement, whose values are all 'secret'. */
+/** Returns a function that gives the plan of a statement, whose values are all 'secret'. Each gets a connection of its own. */
 async function createPlanner(database: Database, statements: readonly string[], isPrepared: boolean) {
-  const { run, take } = await connect(database);
+  const { run, end, dial, take } = await connect(database);
   for (const sql of statements) await run(sql);
+  await end();
   const plans = new Map<string, PlannedStatement>();
   return async (sql: string): Promise<PlannedStatement> => {
     const values = Array.from(sql.matchAll(/\?/g), () => 'secret');
-    await (isPrepared ? run(sql, values) : run(sql.replaceAll('?', "'secret'")));
-    for (const each of take().plans ?? []) plans.set(sql, each);
+    const before = take().plans.length;
+    const own = await dial();
+    await (isPrepared ? own.run(sql, values) : own.run(sql.replaceAll('?', "'secret'")));
+    await own.end();
+    for (const each of take().plans.slice(before)) plans.set(sql, each);
     expect(JSON.stringify(plans.get(sql))).not.toContain('secret');
     return plans.get(sql);
   };
@@ -162,6 +191,7 @@ const CHANGES: readonly (readonly [string, string, string | undefined])[] = [
   [`${HAS_ORDER} email = ?`, 'by_user', 'reads whole table orders by_user'],
   [`${HAS_ORDER} email = ?`, `${HAS_ORDER} name = ? AND email = ?`, undefined],
   [BY_EMAIL, 'by_time', undefined],
+  [BY_EMAIL, 'SELECT id FROM users WHERE CAST(? AS char) IS NULL OR email = ?', undefined],
   [BY_EMAIL, 'SELECT id, name FROM users WHERE email = ? AND name = ?', undefined],
   [BY_EMAIL, 'SELECT id FROM users WHERE email = ? OR token = ?', undefined],
   [`${BY_EMAIL} ORDER BY id LIMIT 1`, 'SELECT id FROM users WHERE token = ? ORDER BY id LIMIT 1', undefined],
@@ -222,37 +252,93 @@ describe.skipIf(!canRun).each<Database>(['postgresql', 'mysql'])('%s', (database
   test('a second link, as behind a connection pooler, counts none of the questions', async () => {
     const inner = await openLab(findPort(database));
     inner.table.takeReport({ plans: 'all' });
-    const { run, take } = await connect(database, Number(inner.address.split(':')[1]));
+    const { run, end, take } = await connect(database, Number(inner.address.split(':')[1]));
     await run('SELECT note FROM items WHERE id = ?', [1]);
+    await end();
     for (const { totals, plans } of [take(), inner.table.takeReport()]) {
       expect(totals.filter(({ role }) => role !== 'control')).toMatchObject([{ calls: 1 }]);
-      expect(plans).toMatchObject([{ reading: { kind: 'read' } }]);
+      expect(plans.at(-1)).toMatchObject({ reading: { kind: 'read' } });
     }
   });
 
-  test('sees the tables of an open transaction, executes nothing twice, and leaves the session as it was', async () => {
-    const { run, take } = await connect(database);
-    await run('BEGIN');
+  test('sees temporary tables, and executes nothing', async () => {
+    const { run, end, dial, take } = await connect(database);
+    await run('CREATE TABLE sold (id int PRIMARY KEY, n int); INSERT INTO sold VALUES (1, 0), (2, 0)');
     await run('CREATE TEMPORARY TABLE stock (id int PRIMARY KEY, n int)');
-    await run('INSERT INTO stock VALUES (1, 0), (2, 0)');
-    await run('UPDATE stock SET n = n + 1 WHERE id = ?', [1]);
-    await run("UPDATE stock SET n = n + 10 WHERE id = 2 AND ';' <> ''; UPDATE stock SET n = n + 100 WHERE n = 1");
-    // A plan that fails must not abort the transaction. The statement's own error does.
-    await run('SAVEPOINT own');
+    await run('UPDATE sold SET n = n + 1 WHERE id = ?', [1]);
+    await run("UPDATE sold SET n = n + 10 WHERE id = 2 AND ';' <> ''; UPDATE sold SET n = n + 100 WHERE n = 1");
     await expect(run('SELECT nothing_ FROM stock')).rejects.toThrow('nothing_');
-    await run('ROLLBACK TO SAVEPOINT own');
-    expect(await run('SELECT n FROM stock ORDER BY id FOR UPDATE')).toEqual([{ n: 101 }, { n: 10 }]);
+    await run('SELECT n FROM stock ORDER BY n FOR UPDATE');
+    await end();
     const { plans, totals } = take();
-    expect(plans.map(({ reading }) => reading.plan?.reads.map(({ isWhole }) => isWhole) ?? reading.reason)).toEqual([
-      [false],
-      [false, true],
-      expect.stringMatching(/refused EXPLAIN with the error (42703|1054)$/),
-      [true],
-    ]);
-    expect(totals.filter(({ name }) => /explain|windtunnel|index/i.test(name))).toEqual([]);
-    if (database === 'postgresql') expect(await run('SHOW enable_seqscan')).toEqual([{ enable_seqscan: 'on' }]);
-    await run('ROLLBACK');
+    const refused = expect.stringMatching(/refused EXPLAIN with the error (42703|1054)$/);
+    expect(listWholeReads(plans)).toEqual([[false], [false, true], refused, [true]]);
+    expect(totals.filter(({ name }) => /explain|windtunnel|index|rollback/i.test(name))).toEqual([]);
+    expect(await (await dial()).run('SELECT n FROM sold ORDER BY id')).toEqual([{ n: 101 }, { n: 10 }]);
   });
+
+  test.for(['says goodbye', 'is killed', 'has no more work'])(
+    'an open transaction is rolled back if its caller %s',
+    async (how) => {
+      const { run, end, socket, take, finish } = await connect(database);
+      const other = await openClient(database, findPort(database));
+      const lock = database === 'mysql' ? "SELECT GET_LOCK('job', 0) = 1 AS n" : 'SELECT pg_try_advisory_lock(7)::int AS n';
+      await run('DROP TABLE IF EXISTS debts; CREATE TABLE debts (id int PRIMARY KEY, n int); INSERT INTO debts VALUES (1, 0)');
+      await run(lock);
+      await run(database === 'mysql' ? 'SET autocommit = 0; LOCK TABLES debts WRITE' : 'BEGIN; LOCK TABLE debts');
+      await run('UPDATE debts SET n = 5 WHERE id = ?', [1]);
+      if (how === 'says goodbye') await end();
+      if (how === 'is killed') socket.on('error', () => {}).end();
+      if (how === 'has no more work') await finish();
+      await until(() => expect(listWholeReads(take().plans)).toEqual([[false]]));
+      expect([await other.run('SELECT n FROM debts FOR UPDATE NOWAIT'), await other.run(lock)]).toEqual([[{ n: 0 }], [{ n: 1 }]]);
+      await other.end();
+    },
+  );
+
+  test("plans a query in the schema in which it ran, and takes none of another session's rows", async () => {
+    const { run, end, dial, take } = await connect(database);
+    const choose = database === 'mysql' ? 'USE' : 'SET search_path TO';
+    for (const [schema, key] of Object.entries({ north: 'PRIMARY KEY', south: '' }))
+      await run(`CREATE SCHEMA ${schema}; CREATE TABLE ${schema}.seats (id int ${key}); INSERT INTO ${schema}.seats VALUES (1)`);
+    await run(`${choose} north`);
+    await run('SELECT id AS northern FROM seats WHERE id = 1 FOR UPDATE');
+    await run(`${choose} south`);
+    await run('SELECT id AS southern FROM seats WHERE id = 1');
+    const other = await dial();
+    await other.run('BEGIN; INSERT INTO north.seats VALUES (2)');
+    await other.run('UPDATE north.seats SET id = 3');
+    await end();
+    expect(listWholeReads(take().plans.slice(0, 2))).toEqual([[false], [true]]);
+  });
+
+  test('a table that another connection drops at once still gets its plans', async () => {
+    const { run, end, dial, take } = await connect(database);
+    const other = await dial();
+    await run('CREATE TABLE fleeting (id int PRIMARY KEY)');
+    for (let at = 0; at < 30; at++) await run(`SELECT id AS c${at} FROM fleeting WHERE id = 1`);
+    const ended = end();
+    await until(() => expect(take().plans[0].reading.kind).toBe('read'));
+    await Promise.all([other.run('DROP TABLE fleeting'), ended]);
+    expect(listWholeReads(take().plans)).toEqual(Array(30).fill([false]));
+  });
+
+  test('plans with the values that have the fewest NULLs', async () => {
+    const { run, end, take } = await connect(database);
+    await run('CREATE TABLE owned (owner int PRIMARY KEY); INSERT INTO owned VALUES (7)');
+    for (const owner of [null, 7, null])
+      await run('SELECT * FROM owned WHERE CAST(? AS char) IS NULL OR owner = ?', [owner, owner]);
+    await end();
+    expect(listWholeReads(take().plans)).toEqual([[false]]);
+  });
+});
+
+test.skipIf(!canRun)('a partial index serves the value that the application sends', async () => {
+  const partial = "CREATE INDEX when_secret ON tags (order_id) WHERE note = 'secret'";
+  const plan = await createPlanner('postgresql', [...writeSchema('postgresql', 3, false), 'DROP INDEX by_pair', partial], true);
+  expect((await plan('SELECT label FROM tags WHERE order_id = 1 AND note = ?')).reading.plan.reads).toEqual([
+    { table: 'tags', isWhole: false, index: 'when_secret' },
+  ]);
 });
 
 test.skipIf(!canRun).each([
@@ -285,36 +371,40 @@ test.skipIf(!canRun)('two indexes of PostgreSQL that differ only in a string do 
   expect(loss).toMatchObject({ problem: 'reads whole table', index: { name: 'by_a' }, isDropped: true });
 });
 
-test.skipIf(!canRun)('leaves a cursor, notifications and the snapshot of a PostgreSQL session alone', async () => {
-  const { run, take, client } = await connect('postgresql');
+test.skipIf(!canRun)("reads the plans of PostgreSQL's cursors, and lets a stable function use up no sequence", async () => {
+  const { run, end, dial, take, client } = await connect('postgresql');
   const { default: Cursor } = await import('pg-cursor');
+  await run("CREATE SEQUENCE tickets; CREATE FUNCTION ticket() RETURNS int STABLE LANGUAGE sql AS $$SELECT nextval('tickets')$$");
   await run('BEGIN');
-  await run('SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SELECT id FROM items WHERE id = 1');
   await run('DECLARE own CURSOR FOR SELECT id FROM items WHERE id < 3');
   const cursor = client.query(new Cursor('SELECT id FROM items WHERE id > $1', [5]));
   expect([await cursor.read(1), await cursor.read(1)]).toEqual([[{ id: 6 }], [{ id: 7 }]]);
   await cursor.close();
-  expect(await run('FETCH 1 FROM own')).toEqual([{ id: 1 }]);
-  expect(await run('SELECT name FROM pg_prepared_statements')).toEqual([]);
+  await run('SELECT id FROM items WHERE id <= ticket() LIMIT 1');
   await run('COMMIT');
-  expect(take().plans.map(({ reading }) => reading.kind)).toEqual(['read', 'read']);
+  const before = await run("SELECT currval('tickets') AS last_value");
+  await end();
+  expect(take().plans.map(({ reading }) => reading.kind)).toEqual(['read', 'read', 'unread']);
+  expect(await (await dial()).run('SELECT last_value FROM tickets')).toEqual(before);
 });
 
-test.skipIf(!canRun)("keeps MySQL's FOUND_ROWS(), and lets the planner run no stored function", async () => {
-  const { run, take } = await connect('mysql');
+test.skipIf(!canRun)("lets MySQL's planner run no stored function", async () => {
+  const { run, end, dial, take } = await connect('mysql');
   await run(
     'CREATE TABLE visits (n int); CREATE FUNCTION visit() RETURNS int DETERMINISTIC BEGIN INSERT INTO visits VALUES (1); RETURN 1; END',
   );
   await run('SELECT SQL_CALC_FOUND_ROWS id FROM items WHERE id < 8 LIMIT 2');
   expect(await run('SELECT FOUND_ROWS() AS n FROM items WHERE id = 1')).toEqual([{ n: 7 }]);
   await run('SELECT note FROM items WHERE id = visit()');
-  const [{ n: once }] = await run('SELECT count(*) AS n FROM visits');
+  await run("SELECT note FROM items WHERE id = GET_LOCK('visit', 0)");
+  const before = await run('SELECT count(*) AS n FROM visits');
+  await end();
   expect(take().plans.map(({ reading }) => reading.reason)).toEqual([
     undefined,
-    'EXPLAIN could run a function that uses the session',
+    undefined,
     'EXPLAIN could run a stored function',
+    'EXPLAIN could run a function that has an effect',
     undefined,
   ]);
-  SERVERS.mysql.ask(String(findPort('mysql')), 'SELECT note FROM items WHERE id = visit()');
-  expect(await run('SELECT count(*) AS n FROM visits')).toEqual([{ n: 2 * once }]);
+  expect(await (await dial()).run('SELECT count(*) AS n FROM visits')).toEqual(before);
 });

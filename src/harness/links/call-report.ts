@@ -141,6 +141,8 @@ export interface CallReport {
   readonly unreadTraffic?: readonly UnreadTraffic[];
   /** The plans that were read. `to` names a member. */
   readonly plans?: readonly PlannedStatement[];
+  /** The edges with statements whose plans are still to be read. */
+  readonly waitingPlans?: readonly Edge[];
   /** If a limit was reached: calls that ended from this time until the report are only in `totals`. */
   readonly truncatedFromMs?: number | undefined;
   /** The largest share of the time since the previous report in which one of the links' processes used the CPU, from 0 to 1. */
@@ -149,8 +151,12 @@ export interface CallReport {
 
 /** Orders for the links, which hold from one report until the next. */
 export interface ReportOrder {
-  /** Default: no plans are read. Reading one delays its statement once, by some milliseconds. */
+  /** The statements to keep, whose plans are read when the caller closes a connection. Default: no plans are read. */
   readonly plans?: PlanOrder | undefined;
+  /** A database whose callers have no more work. They lose a connection for good, on which the waiting plans are read. */
+  readonly finishedServer?: string | undefined;
+  /** Whether the callers lose all their connections to databases as soon as each statement of `plans` was sent. */
+  readonly cutsShort?: boolean | undefined;
 }
 
 /** The calls that the members of a system make to each other. */

@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 import type { Clock } from '../../runtime/clock.ts';
 import type { ConnectionTap } from './recorder/tap/call-observer.ts';
 import type { DirectionState, MutableCounters, MutableDeadCounters, Resettable } from './direction-state.ts';
-import { BorrowedSession } from './plans/borrowed-session.ts';
+import { CallerSession } from './plans/caller-session.ts';
 import { Pipe, type PipeSink, type PipeSource } from './pipe.ts';
 import { type Inlet, InterceptedConnection } from './faults/intercepted-connection.ts';
 
@@ -50,7 +50,7 @@ export class Connection implements Resettable {
   readonly #backward: Pipe;
   readonly #intercepted: InterceptedConnection | undefined;
   /** Present if the connection's calls are read. */
-  readonly #session: BorrowedSession | undefined;
+  readonly #session: CallerSession | undefined;
   #upstream: Socket | undefined;
   /** Set while the connection is dead. It receives what the client sends. */
   #deadEnd: Inlet | undefined;
@@ -147,7 +147,7 @@ export class Connection implements Resettable {
     return this.#intercepted?.fromMember ?? this.#backward;
   }
 
-  #createSession(tap: ConnectionTap): BorrowedSession {
+  #createSession(tap: ConnectionTap): CallerSession {
     const fromCaller: Inlet = {
       // The tap must get a request before a fault can respond to it.
       push: (bytes) => {
@@ -157,9 +157,8 @@ export class Connection implements Resettable {
       end: () => this.#fromCaller.end(),
       abort: () => this.#fromCaller.abort(),
     };
-    return new BorrowedSession({
-      // Our questions would overtake the bytes that a fault delays.
-      borrow: (bytes) => (this.#deadEnd === undefined && this.#forward.heldBytes === 0 ? tap.borrow?.(bytes) : undefined),
+    return new CallerSession(tap.plans, {
+      isClear: () => this.#deadEnd === undefined && this.#forward.heldBytes + this.#backward.heldBytes === 0,
       send: (bytes) => void this.#upstream?.write(bytes),
       fromCaller,
       fromMember: this.#fromMember,

@@ -6,7 +6,7 @@ import { type SampleSet, selectSamples } from '../load/statistics/thresholds/thr
 import type { AnyThreshold } from '../load/statistics/thresholds/threshold-verdicts.ts';
 import { type GoMember, GoRequestProfiler } from '../observe/profiles/go-requests.ts';
 import { pprofOrigins } from '../observe/profiles/pprof-origins.ts';
-import { addPlans, type PlanBook, type PlannedStatement } from '../result/plans/statement-plan.ts';
+import type { PlanBook } from '../result/plans/statement-plan.ts';
 import type { ScenarioResult } from '../result/schema.ts';
 import { lasting, type ValidScenario } from '../scenario/valid-scenario.ts';
 import { rememberScenarioSecrets } from '../scenario/variables.ts';
@@ -39,7 +39,7 @@ export interface PlayedTurn {
 }
 
 export interface CountingPass extends Pick<Survey, 'playRound' | 'endProfiles' | 'routeNames'> {
-  /** `plans` has those of earlier passes too. */
+  /** `plans` gets those that still wait when the system is stopped. */
   read(): Promise<SurveyReading & { readonly plans?: PlanBook }>;
   /** Undefined after the first turn, because a turn may leave a backlog. */
   readonly jobs?: JobSurvey | undefined;
@@ -50,10 +50,14 @@ export interface PassSettings {
   readonly isProfiled?: boolean;
   /** See `SurveyOptions`. Default true. */
   readonly keepsThinkTime?: boolean;
+  /** Default false. */
+  readonly readsPlans?: boolean | undefined;
 }
 
 export interface Turns extends AsyncDisposable {
   readonly system: Pick<RunningSystem, 'network' | 'runCommand'>;
+  /** Whether the latest pass has statements whose plans are read only when the system is stopped. */
+  readonly hasWaitingPlans: () => boolean;
   /** Repeats the load's writes, and resolves with the number of rounds. @throws if they add nothing */
   repeatWrites(rounds: number, limitMs: number): Promise<number>;
   /** Waits until no service uses much CPU time, or the time is up. */
@@ -85,6 +89,9 @@ export async function startTurns(scenario: ValidScenario, given: RunScenarioOpti
   const { members: planned } = factsOf(scenario.system);
   const serviceOf = (member: string): string => planned.find(({ id }) => id === member)?.service || member;
   const startCpuMeter = meterServices({ system, options }, serviceOf, stopped.signal);
+  /** The links of the latest pass that reads plans, until a turn or another pass follows. */
+  let planning: RunCalls | undefined;
+  starting.defer(() => planning?.finishPlans(options.signal));
   const settings: ObserverSettings = options.traces ? { generatorTracing: { ...options.traces, sentContext: 'as sampled' } } : {};
   const generators = await startGenerators({ ...scenario, countCalls: true }, folder, options, launched, [], settings);
   starting.defer(() => generators.terminate());
@@ -102,9 +109,6 @@ export async function startTurns(scenario: ValidScenario, given: RunScenarioOpti
   await generators.prepareUsers(options.signal, () => {});
   const cleanup = starting.move();
   let hasPlayed = false;
-  const plans = new Map<string, PlannedStatement>();
-  /** The links of the latest pass, until a turn follows. */
-  let planning: RunCalls | undefined;
 
   async function play(slices?: Slices): Promise<PlayedTurn> {
     hasPlayed = true;
@@ -141,11 +145,14 @@ export async function startTurns(scenario: ValidScenario, given: RunScenarioOpti
     if (planning === undefined) return;
     planning.wantedPlans = 'none';
     await planning.read();
-    addPlans(plans, planning.plans.values());
     planning = undefined;
   }
 
-  async function beginPass({ isProfiled = false, keepsThinkTime = true }: PassSettings = {}): Promise<CountingPass> {
+  async function beginPass({
+    isProfiled = false,
+    keepsThinkTime = true,
+    readsPlans = false,
+  }: PassSettings = {}): Promise<CountingPass> {
     const work = hasPlayed || isProfiled || drainTimeout === 0 ? undefined : firstWork;
     await work?.begin(false);
     const profiler = isProfiled ? launched.profiler : undefined;
@@ -154,7 +161,7 @@ export async function startTurns(scenario: ValidScenario, given: RunScenarioOpti
     // Both sides must play the same rounds, so neither may find out by itself whether its flows need their think time.
     const survey = createSurvey(surveyed, { links, keepsThinkTime, startCpuMeter, profiler, goProfiler });
     await stopPlanning();
-    if (!isProfiled) {
+    if (readsPlans) {
       planning = links;
       links.wantedPlans = 'all';
       await links.read();
@@ -162,11 +169,7 @@ export async function startTurns(scenario: ValidScenario, given: RunScenarioOpti
     await survey.warmUp();
     const readSurvey = survey.read.bind(survey);
     return Object.assign(survey, {
-      async read() {
-        const reading = await readSurvey();
-        addPlans(plans, links.plans.values());
-        return { ...reading, plans };
-      },
+      read: async () => ({ ...(await readSurvey()), plans: links.plans }),
       jobs: work && new JobSurvey({ watch: work, links, sender: createSender(surveyed), limitMs: drainTimeout }),
     });
   }
@@ -193,5 +196,14 @@ export async function startTurns(scenario: ValidScenario, given: RunScenarioOpti
     });
   }
 
-  return { system, repeatWrites, awaitIdle, play, beginPass, [Symbol.asyncDispose]: () => cleanup.disposeAsync() };
+  const hasWaitingPlans = (): boolean => planning?.hasWaitingPlans === true;
+  return {
+    system,
+    hasWaitingPlans,
+    repeatWrites,
+    awaitIdle,
+    play,
+    beginPass,
+    [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
+  };
 }

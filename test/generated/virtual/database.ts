@@ -40,11 +40,11 @@ export class VirtualDatabase {
       if (request !== '') connection.pass('caller', toBytes(request));
       connection.pass('member', toBytes(response));
     }
+    if (this.#planner !== undefined) connection.answerQuestions(this.#planner);
     return async (text, statement) => {
       const { response } = statement;
       const request = this.#requests.get(text) ?? toBytes(this.#dialect.request(text));
       this.#requests.set(text, request);
-      if (this.#planner !== undefined) connection.explain(request, this.#planner);
       await connection.exchange(request, () =>
         response ? this.#read(statement, response) : this.#change(text, statement, session),
       );

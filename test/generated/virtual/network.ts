@@ -4,7 +4,7 @@ import type { CallSource } from '../../../src/harness/links/call-report.ts';
 import { DirectionState } from '../../../src/harness/links/direction-state.ts';
 import { CallFaults } from '../../../src/harness/links/faults/call-faults.ts';
 import { InterceptedConnection } from '../../../src/harness/links/faults/intercepted-connection.ts';
-import { BorrowedSession } from '../../../src/harness/links/plans/borrowed-session.ts';
+import { CallerSession } from '../../../src/harness/links/plans/caller-session.ts';
 import type { Sender } from '../../../src/harness/links/protocols/wire-protocol.ts';
 import { CallLog } from '../../../src/harness/links/recorder/call-log.ts';
 import { CallRecorder } from '../../../src/harness/links/recorder/call-recorder.ts';
@@ -27,8 +27,8 @@ import type { Planner } from './planner.ts';
 export interface Connection {
   /** Passes bytes without taking any time. */
   pass(sender: Sender, bytes: Buffer): void;
-  /** Lets the link ask a database for the plan of this request, if it wants to. That takes no time. */
-  explain(request: Buffer, planner: Planner): void;
+  /** Lets the link keep the statements from now on, and ask for their plans when the application has no more work. */
+  answerQuestions(planner: Planner): void;
   /** Sends a request, and resolves when its response has arrived. Never resolves if the connection closes first. */
   exchange(request: Buffer, respond: () => Promise<Buffer> | Buffer): Promise<void>;
   isOpen(): boolean;
@@ -79,7 +79,8 @@ export class VirtualNetwork implements NetworkControl, CallWitness {
       counters.connectionsTotal++;
       counters.connectionsOpen++;
     }
-    const pass = (sender: Sender, bytes: Buffer): void => {
+    let session: CallerSession | undefined;
+    const carry = (sender: Sender, bytes: Buffer): void => {
       const { counters, idle } = states[sender];
       counters.bytesIn += bytes.length;
       counters.bytesForwarded += bytes.length;
@@ -87,18 +88,18 @@ export class VirtualNetwork implements NetworkControl, CallWitness {
       tap?.add(sender, bytes);
       intercepted?.[sender === 'caller' ? 'fromCaller' : 'fromMember'].push(bytes);
     };
+    const pass = (sender: Sender, bytes: Buffer): void =>
+      session === undefined ? carry(sender, bytes) : session[sender === 'caller' ? 'fromCaller' : 'fromMember'].push(bytes);
     return {
       pass,
-      explain(request, planner) {
-        const session: BorrowedSession = new BorrowedSession({
-          borrow: (bytes) => tap?.borrow?.(bytes),
-          send: (bytes) => questions.push(bytes),
-          fromCaller: NOWHERE,
-          fromMember: NOWHERE,
+      answerQuestions(planner) {
+        if (tap === undefined) return;
+        session = new CallerSession(tap.plans, {
+          fromCaller: { ...NOWHERE, push: (bytes) => carry('caller', bytes) },
+          fromMember: { ...NOWHERE, push: (bytes) => carry('member', bytes) },
+          send: (question) => queueMicrotask(() => pass('member', toBytes(planner(question.toString('latin1'))))),
+          isClear: () => true,
         });
-        const questions: Buffer[] = [];
-        session.fromCaller.push(request);
-        for (const question of questions) session.fromMember.push(toBytes(planner(question.toString('latin1'))));
       },
       isOpen: () => isOpen,
       async exchange(request, respond) {
@@ -113,6 +114,7 @@ export class VirtualNetwork implements NetworkControl, CallWitness {
         isOpen = false;
         for (const { counters } of Object.values(states)) counters.connectionsOpen--;
         tap?.close();
+        session?.fromMember.end();
         intercepted?.close();
       },
     };

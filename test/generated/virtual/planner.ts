@@ -19,7 +19,6 @@ function createPostgresPlanner(application: Application): Planner {
   const toRow = (value: object): string => pg.rows(1, JSON.stringify(value));
   const answer = (type: string, body: string): string => {
     if (type === 'S') return pg.ready();
-    if (type === 'D') return pg.message('t', '\0\0');
     if (type !== 'P') return '';
     if (CONDITION.test(body)) [, table = '', condition = ''] = CONDITION.exec(body) ?? [];
     const filter = `(${condition.replace(/id|label/, (column) => `${table}.${column}`)} 1)`;

@@ -1,4 +1,5 @@
-// The interface by which a protocol asks a database for plans, on a connection of the application. It has no socket and no clock.
+// The interface by which a protocol asks a database for plans, on a connection that the application no longer needs. It has no
+// socket and no clock.
 
 import type { PlanReading } from '../../result/plans/statement-plan.ts';
 
@@ -8,23 +9,47 @@ export type Dialogue<Result> = Generator<Buffer | undefined, Result, Buffer>;
 /** Begins each question. Behind a connection pooler, a second link sees the questions, and must not count them as queries. */
 export const PLAN_COMMENT = '/* windtunnel plan */ ';
 
-/** A statement that the caller is about to send. */
+/** A statement that the caller has sent. Its values stay in the memory of this process. */
 export interface PlanRequest {
   /** The name of its calls. */
   readonly name: string;
-  /** Asks for its plan, and leaves the session as it was. */
+  /** The number of its parameters that are NULL. The planner drops a condition on such a value, and so shows no index for it. */
+  readonly nulls: number;
+  /** Asks for its plan, on any released session with the same `login`. */
   ask(): Dialogue<PlanReading>;
 }
 
+/** One session of a database, as far as its decoder has read. */
 export interface PlanSource {
-  /** Returns the statements in the caller's next bytes, which the decoder has not got yet. Empty unless the session is idle. */
-  listRequests(bytes: Buffer): PlanRequest[];
+  /** While this is set, it gets each statement that the decoder reads. */
+  onRequest: ((request: PlanRequest) => void) | undefined;
+  /** Equal for two sessions of a server that can answer each other's questions. */
+  readonly login: string;
+  /** Whether the session is logged in, and waits for its next request. */
+  readonly isIdle: boolean;
+  /** The message with which a caller ends its session. */
+  readonly goodbye: Buffer;
   /** Returns the size of the server's message at the start of the bytes, or undefined if its header is not complete. */
   measure(bytes: Buffer): number | undefined;
-  /** Whether a message of the server is no reply, and must reach the caller. */
-  isForCaller(message: Buffer): boolean;
+  /** Rolls back and frees the session's locks, as its end would. @throws if that fails */
+  release(): Dialogue<void>;
 }
+
+/** The reading of a statement whose table another session has locked. A later session asks again. */
+export const LOCKED: PlanReading = { kind: 'unread', reason: 'another connection had locked its table' };
 
 export function leaveUnread(reason: string): PlanReading {
   return { kind: 'unread', reason };
+}
+
+/** Stands for a statement of which the decoder has kept only a part. Any whole one of the same name replaces it. */
+export function createCutRequest(name: string): PlanRequest {
+  return {
+    name,
+    nulls: Infinity,
+    // oxlint-disable-next-line require-yield -- there is nothing to ask
+    *ask() {
+      return leaveUnread('it is longer than 64 KiB with its values');
+    },
+  };
 }

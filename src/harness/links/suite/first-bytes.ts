@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import type { Inlet } from '../faults/intercepted-connection.ts';
-import { BorrowedSession } from '../plans/borrowed-session.ts';
+import { CallerSession } from '../plans/caller-session.ts';
 import type { ConnectionTap } from '../recorder/tap/call-observer.ts';
 
 export interface FirstBytes {
@@ -48,12 +48,9 @@ export function joinSockets(client: Duplex, server: Duplex, first: FirstBytes, t
       abort: () => void to.end(() => to.destroy()),
     };
   };
-  const session = new BorrowedSession({
-    borrow: (bytes) => tap?.borrow?.(bytes),
-    send: (bytes) => void server.write(bytes),
-    fromCaller: createInlet(client, server, 'caller'),
-    fromMember: createInlet(server, client, 'member'),
-  });
+  const ends = { fromCaller: createInlet(client, server, 'caller'), fromMember: createInlet(server, client, 'member') };
+  const send = (bytes: Buffer): void => void server.write(bytes);
+  const session = tap === undefined ? ends : new CallerSession(tap.plans, { ...ends, send, isClear: () => !server.isPaused() });
   const forward = (from: Duplex, inlet: Inlet): void => {
     from.on('data', (bytes: Buffer) => inlet.push(bytes)).on('close', () => inlet.abort());
     from.resume();

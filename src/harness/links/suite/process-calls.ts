@@ -1,6 +1,7 @@
 // Reads the calls of each process apart. A server opens its pool before it listens, so only a later report can tell whether a
 // connection is the application's, or one with which the tests seed the database.
 
+import { known } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { sum } from '../../../runtime/sum.ts';
 import type { CallReport, CallSource, ReportOrder } from '../call-report.ts';
@@ -41,23 +42,22 @@ export class ProcessCalls implements CallSource {
   /** @param pid undefined for a process that only serves */
   tap(to: string, pid: number | undefined, isApplication: () => boolean): ConnectionTap {
     const reader = pid === undefined ? this.#findReader('application', () => true) : this.#findReader(pid, isApplication);
-    const tap = reader.observer.tap({ from: this.#member, to });
+    const tap = known(reader.observer.tap({ from: this.#member, to }), 'the application is the only service');
     const isServing = (): boolean => pid === undefined || (isApplication() && !this.#isTesting(pid, this.#clock.wallTime()));
     reader.open++;
     return {
-      add: (sender, bytes) => tap?.add(sender, bytes),
+      add: (sender, bytes) => tap.add(sender, bytes),
       // The plans of the tests' own statements are of no interest.
-      borrow: (bytes) => (isServing() ? tap?.borrow?.(bytes) : undefined),
+      plans: { ...tap.plans, isWanted: isServing },
       close() {
-        tap?.close();
+        tap.close();
         reader.open--;
       },
     };
   }
 
   async take(order: ReportOrder = {}): Promise<CallReport> {
-    this.#plans.order = order.plans;
-    const plans = this.#plans.take();
+    const planning = this.#plans.take(order);
     const reports = [...this.#readers].map(async ([key, { source, isApplication, firstConnection, open }]) => {
       if (open === 0 && key !== 'application') this.#readers.delete(key);
       const report = await source.take(order);
@@ -68,7 +68,7 @@ export class ProcessCalls implements CallSource {
       return [];
     });
     // This process does more than carry the calls, so its CPU time says nothing about them.
-    return { ...mergeReports((await Promise.all(reports)).flat()), plans, busyShare: 0 };
+    return { ...mergeReports((await Promise.all(reports)).flat()), ...planning, busyShare: 0 };
   }
 
   #withoutTests(report: CallReport, pid: number): CallReport {

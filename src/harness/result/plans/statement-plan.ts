@@ -57,8 +57,8 @@ export interface StatementPlan {
 
 export type PlanReading =
   | { readonly kind: 'read'; readonly plan: StatementPlan }
-  /** `reason` can follow 'because'. It has no message of the database, which may quote a value. */
-  | { readonly kind: 'unread'; readonly reason: string };
+  /** `reason` can follow 'because'. It has no message of the database, which may quote a value. `isLate` says that its table or its connection was gone. */
+  | { readonly kind: 'unread'; readonly reason: string; readonly isLate?: boolean };
 
 export interface PlannedStatement {
   /** The database: `to` of the statement's calls. */
@@ -83,11 +83,11 @@ export function planKey({ to, name }: Pick<PlannedStatement, 'to' | 'name'>): st
   return `${to}\n${name}`;
 }
 
-/** Keeps the first plan that could be read for each statement. */
+/** Keeps the latest plan that could be read for each statement. */
 export function addPlans(book: Map<string, PlannedStatement>, statements: Iterable<PlannedStatement>): void {
   for (const statement of statements) {
     const key = planKey(statement);
-    if (book.get(key)?.reading.kind !== 'read') book.set(key, statement);
+    if (statement.reading.kind === 'read' || book.get(key)?.reading.kind !== 'read') book.set(key, statement);
   }
 }
 

@@ -28,6 +28,8 @@ export interface Observer {
   collect?(run: MeasuredRun): Promise<void>;
   /** The data has been read back and verified, so an observer may send requests. `teardown` follows. */
   probe?(run: MeasuredRun): Promise<void>;
+  /** `teardown` has run, so the system has no more work, and an observer may disturb it. It is stopped next. */
+  beforeStop?(run: MeasuredRun): Promise<void>;
   /** The system has stopped. @param earlier the evidence of the observers before this one */
   finish?(run: StoppedRun, earlier: ObservedEvidence): Promise<Observation> | Observation;
 }

@@ -71,15 +71,18 @@ async function playOnce(scenario: ValidScenario, given: PlayOptions): Promise<Pl
     onProgress,
     maxWaitMs: factsOf(scenario.system).testSettings?.maxWaitMs ?? given.maxWaitMs,
   });
+  const deaths = findDeaths(system.events);
+  const durationMs = clock.wallTime() - startedWallMs;
+  await links.finishPlans(options.signal);
   onStep('stopping the system', 'stopping');
   return {
     ...surveyed,
     problems: options.signal.aborted ? [] : listSuiteProblems(surveyed),
-    deaths: findDeaths(system.events),
+    deaths,
     notes: [...surveyed.notes, ...links.notes, ...(system.notes ?? [])],
     links,
     members: system.members.map(({ id }) => id),
     startedWallMs,
-    durationMs: clock.wallTime() - startedWallMs,
+    durationMs,
   };
 }

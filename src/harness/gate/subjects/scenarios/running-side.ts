@@ -9,7 +9,7 @@ import type { Slices } from '../../../workloads/executors/slices.ts';
 import { CallCounter } from './figures/call-counter.ts';
 import type { SideRound } from './figures/figure.ts';
 
-export interface RunningSide extends AsyncDisposable, Pick<Turns, 'beginPass'> {
+export interface RunningSide extends AsyncDisposable, Pick<Turns, 'beginPass'>, Partial<Pick<Turns, 'hasWaitingPlans'>> {
   /** Plays one turn of load. */
   play(slices?: Slices): Promise<SideRound>;
 }
@@ -24,6 +24,7 @@ export async function startSide(turn: ValidScenario, options: RunScenarioOptions
   let last: ScenarioResult | undefined;
   return {
     beginPass: turns.beginPass,
+    hasWaitingPlans: turns.hasWaitingPlans,
     async play(slices) {
       const previous = last;
       const { result: whole, selectSamples } = await turns.play(slices);

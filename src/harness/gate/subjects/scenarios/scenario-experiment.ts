@@ -216,7 +216,7 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   }
 
   /**
-   * Starts both systems, and compares their single requests. Systems that take turns keep running.
+   * Starts both systems, and compares their single requests. Systems that take turns may keep running.
    * @returns undefined if the scenario has nothing to count
    * @throws ExperimentError; the signal's reason
    */
@@ -286,11 +286,10 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
   ): Promise<readonly GateSubject[]> {
     if (this.#counts === undefined) return counted;
     const timed = this.#metrics.listTimedRoutes(Object.keys(toCountable(this.#scenario)?.loads ?? {}));
-    const playElsewhere = this.queries.sqlite?.isCounted
-      ? (plan: PassPlan) => this.#sessions.playPassWithAgents(plan, surroundings)
-      : undefined;
-    const counting = { scenario: this.id, sides: this.#sessions.running, playElsewhere, judge: this.#judgeCounts, budgetMs };
     const shown = withProgress(surroundings, `${this.id}, counting rare routes`, this.#options.onStep);
+    const play = (plan: PassPlan): Promise<PassReadings> =>
+      this.queries.sqlite?.isCounted ? this.#sessions.playPassWithAgents(plan, shown) : this.#sessions.playPass(plan, shown);
+    const counting = { scenario: this.id, play: this.#sessions.running && play, judge: this.#judgeCounts, budgetMs };
     const { changes, questions } = await completeCounts({ ...this.#counts, changes: counted }, timed, counting, shown);
     this.#counts = { ...this.#counts, questions };
     return changes;
@@ -360,18 +359,18 @@ export class ScenarioExperiment implements Experiment, AsyncDisposable {
    * if a route's CPU time has grown. Rejects like `play`.
    */
   async profileRoutes(isSlower: (route: CountedRoute) => boolean, surroundings: Surroundings): Promise<readonly CountedRoute[]> {
-    const { running } = this.#sessions;
+    const hadTurns = this.#hasTurns && this.hasRounds;
     if (this.#plainCounts === undefined) return [];
     const earlier = this.#latestRoutes ?? this.#plainCounts.routes;
     const gains = compareRouteCpu(earlier).filter(({ record }) => record.grew);
-    if (running === undefined && gains.length === 0) return [];
+    if (!hadTurns && gains.length === 0) return [];
     if (areProfilesOff(this.#options)) return earlier;
     const smallest = (gains.findLast(({ route }) => isSlower(route)) ?? gains[0])?.record;
     await this[Symbol.asyncDispose]();
     const start = async (side: Side, cleanup: AsyncDisposableStack): Promise<RunningSide> => {
       const started = await this.startProfiled(side, surroundings, cleanup);
       // The slowdown may show only with the load's data.
-      if (running !== undefined) await started.play();
+      if (hadTurns) await started.play();
       return started;
     };
     const { readings, notes } = await playProfiledPass(

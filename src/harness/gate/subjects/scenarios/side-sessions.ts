@@ -83,11 +83,15 @@ export class SideSessions {
       );
   }
 
+  /** Stops the systems if plans need that: a connection is free for our questions only when the application has no more work. */
   async playPass(plan: PassPlan, surroundings: Surroundings): Promise<PassReadings> {
     await this.start(surroundings);
-    return this.running === undefined
-      ? playPassApart((side, cleanup) => this.startSide(side, surroundings, cleanup), surroundings)
-      : playPassTogether(this.running, plan, surroundings);
+    const { running } = this;
+    if (running === undefined)
+      return playPassApart((side, cleanup) => this.startSide(side, surroundings, cleanup), surroundings, plan);
+    const readings = await playPassTogether(running, plan, surroundings);
+    if ([...running.values()].some((side) => side.hasWaitingPlans?.())) await this.stop();
+    return readings;
   }
 
   /** Yields each side's result as early as the caller may stop. */

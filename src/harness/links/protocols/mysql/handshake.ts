@@ -5,6 +5,7 @@ import type { Packet } from './packets.ts';
 
 const FLAG = {
   mysql: 1,
+  database: 8,
   zlib: 0x20,
   protocol41: 0x200,
   tls: 0x800,
@@ -51,4 +52,19 @@ export function readHandshakeResponse(packet: Packet, offer: ServerOffer): Mysql
     hasQueryAttributes: has(FLAG.queryAttributes),
     mayOmitColumns: has(FLAG.optionalMetadata) || (mariadbFlags & MARIADB_CACHE_METADATA) !== 0,
   };
+}
+
+/** Texts have one character for each byte. */
+export interface MysqlLogin {
+  readonly user: string;
+  readonly database: string | undefined;
+}
+
+/** The names follow 32 bytes of fixed fields. Between them stands the response to the challenge, after its length. */
+export function readLogin(response: Packet): MysqlLogin {
+  const hasDatabase = (response.integer(4) & FLAG.database) !== 0;
+  const fields = response.skip(28).rest();
+  const [user = ''] = fields.split('\0', 1);
+  const [database] = fields.slice(user.length + 2 + fields.charCodeAt(user.length + 1)).split('\0', 1);
+  return { user, database: hasDatabase && database !== '' ? database : undefined };
 }

@@ -15,10 +15,10 @@ import {
   type PendingCall,
   StopReading,
 } from '../wire-protocol.ts';
-import { type MysqlCapabilities, readGreeting, readHandshakeResponse, type ServerOffer } from './handshake.ts';
+import { type MysqlCapabilities, readGreeting, readHandshakeResponse, readLogin, type ServerOffer } from './handshake.ts';
 import { MysqlInterceptor } from './interceptor.ts';
 import { COMMAND, createPacketFramer, LAST_PREPARED, MARKER, type Packet, readQueryAttributes, STATUS } from './packets.ts';
-import { type IdleSession, MysqlPlanSource } from './plan-source.ts';
+import { MysqlPlanSource } from './plan-source.ts';
 import { MysqlResponse, type ResponsePhase } from './response.ts';
 
 const LABELS = new SqlLabels('mysql');
@@ -26,7 +26,7 @@ const LOGIN = LABELS.control('CONNECT');
 
 /** The commands that run no statement, each with the start of its response. */
 const CONTROL_COMMANDS: Readonly<Record<number, readonly [name: string, phase: ResponsePhase]>> = {
-  0x02: ['USE ?', 'single'],
+  [COMMAND.use]: ['USE ?', 'single'],
   0x04: ['FIELD LIST', 'rows'],
   0x07: ['REFRESH', 'single'],
   0x09: ['STATISTICS', 'single'],
@@ -50,13 +50,14 @@ export const mysql: DatabaseProtocol = {
 };
 
 class MysqlDecoder implements CallDecoder {
-  readonly plans: MysqlPlanSource = new MysqlPlanSource(LABELS, () => this.#findIdle());
+  readonly plans: MysqlPlanSource = new MysqlPlanSource(
+    () => this.#pending.length === 0 && this.#requests.isBetweenMessages && this.#responses.isBetweenMessages,
+  );
   readonly #sink: CallSink;
   readonly #pending = new RingQueue<MysqlResponse>();
   readonly #statements = new Map<number, CallLabel>();
   #offer: ServerOffer | undefined;
   #capabilities: MysqlCapabilities | undefined;
-  #hasBackslashEscapes = true;
   #lastPreparedId = LAST_PREPARED;
   /** Whether the caller sends a file for LOAD DATA LOCAL. An empty packet ends it. */
   #isUploading = false;
@@ -89,16 +90,12 @@ class MysqlDecoder implements CallDecoder {
     return [...this.#pending].map(({ call }) => call);
   }
 
-  #findIdle(): IdleSession | undefined {
-    const isBusy = this.#pending.length > 0 || !this.#requests.isBetweenMessages || !this.#responses.isBetweenMessages;
-    if (isBusy || this.#capabilities === undefined) return undefined;
-    return { capabilities: this.#capabilities, hasBackslashEscapes: this.#hasBackslashEscapes };
-  }
-
   #onRequest(packet: Packet): void {
     expectReadable(this.#offer !== undefined);
     if (this.#capabilities === undefined) {
+      const login = packet.copy();
       this.#capabilities = readHandshakeResponse(packet, this.#offer);
+      this.plans.noteLogin(readLogin(login), this.#capabilities);
       this.#begin(LOGIN, 'login', packet);
     } else if (this.#isUploading || packet.sequence !== 0) {
       this.#isUploading &&= packet.marker !== undefined;
@@ -113,11 +110,13 @@ class MysqlDecoder implements CallDecoder {
     switch (command) {
       case COMMAND.query: {
         const trace = this.#capabilities?.hasQueryAttributes === true ? parseTrace(readQueryAttributes(packet)) : undefined;
-        const label = LABELS.statement(packet.text(), this.#hasBackslashEscapes);
+        const label = LABELS.statement(packet.copy().text(), this.plans.hasBackslashEscapes);
+        this.plans.noteQuery(label, packet);
         return this.#begin(trace === undefined ? label : { ...label, trace }, 'result', packet);
       }
       case COMMAND.prepare: {
-        const label = LABELS.statement(packet.text(), this.#hasBackslashEscapes);
+        const label = LABELS.statement(packet.copy().text(), this.plans.hasBackslashEscapes);
+        this.plans.notePrepare(label, packet);
         this.#statements.set(LAST_PREPARED, label);
         return this.#begin(label, 'prepared', packet);
       }
@@ -185,14 +184,14 @@ class MysqlDecoder implements CallDecoder {
     if (response.phase === 'done') this.#complete(response);
   }
 
-  #complete({ call, status, statementId, cursorId }: MysqlResponse): void {
+  #complete({ call, status, statementId, parameterCount, cursorId }: MysqlResponse): void {
     this.#pending.shift();
-    if (status !== undefined) this.#hasBackslashEscapes = (status & STATUS.noBackslashEscapes) === 0;
+    if (status !== undefined) this.plans.hasBackslashEscapes = (status & STATUS.noBackslashEscapes) === 0;
     if (call.label === LOGIN && call.error === undefined) return this.#sink.ready('now');
     if (statementId !== undefined) {
       rememberPrepared(this.#statements, statementId, call.label);
       this.#lastPreparedId = statementId;
-      if (this.#statements.get(LAST_PREPARED) === call.label) this.plans.notePrepared(statementId);
+      if (this.#statements.get(LAST_PREPARED) === call.label) this.plans.notePrepared(statementId, parameterCount);
       call.label = LABELS.preparation(call.label);
     }
     this.#sink.endTurn(call);

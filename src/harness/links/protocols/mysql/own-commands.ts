@@ -1,4 +1,4 @@
-// Sends commands of our own on a borrowed session, and reads their rows. Sources: "Client/Server Protocol" of MySQL and of MariaDB.
+// Sends commands of our own on a released session, and reads their rows. Sources: "Client/Server Protocol" of MySQL and of MariaDB.
 
 import { type Dialogue, PLAN_COMMENT } from '../../plans/dialogue.ts';
 import { type CallLabel, createPendingCall } from '../wire-protocol.ts';
@@ -27,8 +27,6 @@ interface Reply {
 const LABEL: CallLabel = { protocol: 'mysql', kind: 'statement', name: 'EXPLAIN', role: 'control' };
 const TYPE_FROM_END = 6;
 const NULL_VALUE = 0xfb;
-/** The server has rolled the whole transaction back. */
-const DEADLOCK = '1213';
 
 /** @param sql has one character for each byte */
 export function* query(sql: string, capabilities: MysqlCapabilities): Dialogue<Rows> {
@@ -64,7 +62,6 @@ function* exchange(commands: string, phase: ResponsePhase, capabilities: MysqlCa
     const packet = new Packet(bytes, 0, bytes.length, bytes.length);
     const before = response.phase;
     response.read(packet.copy());
-    if (response.call.error === DEADLOCK) throw new Error("the application's transaction is lost");
     if (before === 'columns' || before === 'definitions') columns.push(packet);
     if (before === 'rows' && response.phase === 'rows') rows.push(packet);
     if (response.phase === 'done') return { response, columns, rows };

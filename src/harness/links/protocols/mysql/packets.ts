@@ -10,6 +10,7 @@ export const FULL_PACKET_BYTES: number = HEADER_BYTES + 0xff_ffff;
 /** The first byte of a command's packet. */
 export const COMMAND = {
   quit: 0x01,
+  use: 0x02,
   query: 0x03,
   changeUser: 0x11,
   binlog: 0x12,

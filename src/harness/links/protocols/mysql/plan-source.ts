@@ -1,116 +1,137 @@
-// Finds the statements that a caller of MySQL or MariaDB is about to send, and knows whether its session can be borrowed.
+// Follows the statements of a session of MySQL or MariaDB with their values, and the database in which they run.
 
-import type { PlanRequest, PlanSource } from '../../plans/dialogue.ts';
+import { known } from '../../../../runtime/assert.ts';
+import { createCutRequest, type Dialogue, type PlanRequest, type PlanSource } from '../../plans/dialogue.ts';
 import { MAX_STATEMENT_BYTES } from '../message-framer.ts';
 import { splitStatements } from '../split-statements.ts';
-import { rememberPrepared, type SqlLabels } from '../sql-labels.ts';
-import { askForPlan } from './ask-plan.ts';
-import type { MysqlCapabilities } from './handshake.ts';
-import { COMMAND, HEADER_BYTES, LAST_PREPARED, Packet, readQueryAttributes } from './packets.ts';
+import { rememberPrepared } from '../sql-labels.ts';
+import type { CallLabel } from '../wire-protocol.ts';
+import { askForPlan, releaseSession } from './ask-plan.ts';
+import type { MysqlCapabilities, MysqlLogin } from './handshake.ts';
+import { COMMAND, HEADER_BYTES, LAST_PREPARED, type Packet } from './packets.ts';
 
-/** The state of a session that waits for its next command. */
-export interface IdleSession {
-  readonly capabilities: MysqlCapabilities;
-  readonly hasBackslashEscapes: boolean;
-}
-
-/** Texts and values have one character for each byte, and stay in this process. */
-interface PreparedStatement {
+/** Texts and values have one character for each byte. */
+interface SentStatement {
+  readonly name: string;
   readonly text: string;
-  /** The end of its first COM_STMT_EXECUTE. Later ones may lack the types of the parameters. */
-  parameters?: string | undefined;
   /** Whether a part is missing, such as a value that came in a packet of its own. */
-  isIncomplete?: boolean;
+  isIncomplete: boolean;
+  /** Known once the server has prepared it. */
+  parameterCount?: number;
+  /** The end of a COM_STMT_EXECUTE that has the types of the parameters. A driver may send those only once. */
+  parameters?: string;
 }
 
 /** The ID, the flags and the count of iterations come before the parameters. */
 const EXECUTE_HEADER_BYTES = 9;
+const USE = /^use [^;]+;?$/i;
 
 export class MysqlPlanSource implements PlanSource {
-  readonly #labels: SqlLabels;
-  readonly #findIdle: () => IdleSession | undefined;
-  readonly #prepared = new Map<number, PreparedStatement>();
+  onRequest: PlanSource['onRequest'];
+  login = '';
+  hasBackslashEscapes = true;
+  readonly goodbye: Buffer = Buffer.of(1, 0, 0, 0, COMMAND.quit);
+  readonly #isBetweenCommands: () => boolean;
+  readonly #prepared = new Map<number, SentStatement>();
+  #capabilities: MysqlCapabilities | undefined;
+  /** The statement that chooses the session's current database. */
+  #use: string | undefined;
 
-  constructor(labels: SqlLabels, findIdle: () => IdleSession | undefined) {
-    this.#labels = labels;
-    this.#findIdle = findIdle;
+  constructor(isBetweenCommands: () => boolean) {
+    this.#isBetweenCommands = isBetweenCommands;
+  }
+
+  get isIdle(): boolean {
+    return this.#capabilities !== undefined && this.#isBetweenCommands();
+  }
+
+  noteLogin({ user, database }: MysqlLogin, capabilities: MysqlCapabilities): void {
+    this.login = JSON.stringify([user, database, capabilities]);
+    this.#capabilities = capabilities;
+    this.#use = database && writeUse(database);
   }
 
   /** Call this with each command, before anything reads it. */
   noteCommand(packet: Packet): void {
     const { marker } = packet;
-    // The decoder keeps only the start of a very long packet.
-    const isWhole = packet.size <= MAX_STATEMENT_BYTES;
-    if (marker === COMMAND.prepare)
-      return void this.#prepared.set(LAST_PREPARED, { text: packet.copy().skip(1).rest(), isIncomplete: !isWhole });
+    if (marker === COMMAND.use) this.#use = writeUse(packet.copy().skip(1).rest());
     if (marker !== COMMAND.execute && marker !== COMMAND.longData && marker !== COMMAND.close) return;
     const id = packet.copy().skip(1).integer(4);
     const statement = this.#prepared.get(id);
     if (statement === undefined) return;
     if (marker === COMMAND.close) this.#prepared.delete(id);
-    else if (marker === COMMAND.longData || !isWhole) statement.isIncomplete = true;
-    else statement.parameters ??= readParameters(packet);
+    else if (marker === COMMAND.longData) statement.isIncomplete = true;
+    else this.#noteExecute(statement, packet);
+  }
+
+  /** @param packet stands at the text */
+  noteQuery(label: CallLabel, packet: Packet): void {
+    if (label.role === 'control' && USE.test(label.name)) this.#use = packet.rest();
+    this.onRequest?.(this.#createRequest(readStatement(label, packet)));
+  }
+
+  /** @param packet stands at the text */
+  notePrepare(label: CallLabel, packet: Packet): void {
+    this.#prepared.set(LAST_PREPARED, readStatement(label, packet));
   }
 
   /** Call this when the server has prepared the latest statement. */
-  notePrepared(id: number): void {
+  notePrepared(id: number, parameterCount: number): void {
     const statement = this.#prepared.get(LAST_PREPARED);
-    if (statement !== undefined) rememberPrepared(this.#prepared, id, statement);
-  }
-
-  listRequests(bytes: Buffer): PlanRequest[] {
-    const session = this.#findIdle();
-    if (session === undefined) return [];
-    const requests: PlanRequest[] = [];
-    let justPrepared: PreparedStatement | undefined;
-    for (const packet of this.#splitCommands(bytes)) {
-      if (packet.marker === COMMAND.prepare) justPrepared = { text: packet.skip(1).rest() };
-      if (packet.marker === COMMAND.longData) return requests;
-      if (packet.marker === COMMAND.query) {
-        packet.skip(1);
-        if (session.capabilities.hasQueryAttributes) readQueryAttributes(packet);
-        requests.push(this.#createRequest(packet.rest(), undefined, session));
-      }
-      if (packet.marker !== COMMAND.execute) continue;
-      const id = packet.copy().skip(1).integer(4);
-      // Our own statement would become the last prepared one.
-      if (id === LAST_PREPARED && justPrepared === undefined) return [];
-      const statement = id === LAST_PREPARED ? justPrepared : this.#prepared.get(id);
-      if (statement === undefined || statement.isIncomplete === true) continue;
-      requests.push(this.#createRequest(statement.text, statement.parameters ?? readParameters(packet), session));
-    }
-    return requests;
+    if (statement !== undefined) rememberPrepared(this.#prepared, id, Object.assign(statement, { parameterCount }));
   }
 
   measure(bytes: Buffer): number | undefined {
     return bytes.length < HEADER_BYTES ? undefined : HEADER_BYTES + bytes.readUIntLE(0, 3);
   }
 
-  isForCaller(): boolean {
-    return false;
+  release(): Dialogue<void> {
+    return releaseSession(known(this.#capabilities, 'an idle session is logged in'));
   }
 
-  *#splitCommands(bytes: Buffer): Generator<Packet> {
-    for (let rest = bytes; ;) {
-      const size = this.measure(rest);
-      if (size === undefined || size > rest.length || rest[3] !== 0) return;
-      yield new Packet(rest, 0, size, size);
-      rest = rest.subarray(size);
-    }
+  #noteExecute(statement: SentStatement, packet: Packet): void {
+    if (this.onRequest === undefined && statement.parameters !== undefined) return;
+    if (isCut(packet)) return this.onRequest?.(createCutRequest(statement.name));
+    const parameters = packet
+      .copy()
+      .skip(1 + EXECUTE_HEADER_BYTES)
+      .rest();
+    const hasTypes = statement.parameters === undefined || this.#readNulls(statement, parameters).hasTypes;
+    if (hasTypes) statement.parameters = parameters;
+    this.onRequest?.(this.#createRequest(statement));
   }
 
-  #createRequest(text: string, parameters: string | undefined, { capabilities, hasBackslashEscapes }: IdleSession): PlanRequest {
-    const { name } = this.#labels.statement(Buffer.from(text, 'latin1').toString(), hasBackslashEscapes);
+  /** A bitmap of the NULLs comes first, and then a flag that says whether types follow. Query attributes put a count before them. */
+  #readNulls({ parameterCount = 0 }: SentStatement, parameters: string): { readonly nulls: number; readonly hasTypes: boolean } {
+    const countBytes = this.#capabilities?.hasQueryAttributes === true ? (parameterCount < 251 ? 1 : 3) : 0;
+    const bitmap = Buffer.from(parameters.slice(countBytes, countBytes + Math.ceil(parameterCount / 8)), 'latin1');
+    const bits = Array.from(bitmap, (byte) => byte.toString(2)).join('');
+    return { nulls: bits.replaceAll('0', '').length, hasTypes: parameters[countBytes + bitmap.length] === '\x01' };
+  }
+
+  #createRequest(statement: SentStatement): PlanRequest {
+    const { name, text, parameters, isIncomplete } = statement;
+    if (isIncomplete) return createCutRequest(name);
+    const capabilities = known(this.#capabilities, 'commands follow the login');
+    const dialect = { isMysql: true, hasBackslashEscapes: this.hasBackslashEscapes };
+    const use = this.#use;
     return {
       name,
-      ask: () => askForPlan(splitStatements(text, { isMysql: true, hasBackslashEscapes }), parameters, capabilities),
+      nulls: this.#readNulls(statement, parameters ?? '').nulls,
+      ask: () => askForPlan({ parts: splitStatements(text, dialect), parameters, use }, capabilities),
     };
   }
 }
 
-function readParameters(packet: Packet): string {
-  return packet
-    .copy()
-    .skip(1 + EXECUTE_HEADER_BYTES)
-    .rest();
+/** The decoder keeps only the start of a very long packet. */
+function isCut({ size }: Packet): boolean {
+  return size > MAX_STATEMENT_BYTES;
+}
+
+function readStatement({ name }: CallLabel, packet: Packet): SentStatement {
+  return { name, text: packet.rest(), isIncomplete: isCut(packet) };
+}
+
+function writeUse(database: string): string {
+  return `USE \`${database.replaceAll('`', '``')}\``;
 }

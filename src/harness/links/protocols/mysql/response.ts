@@ -27,6 +27,7 @@ export class MysqlResponse {
   status: number | undefined;
   /** Set if the command has prepared a statement. */
   statementId: number | undefined;
+  parameterCount = 0;
   /** The prepared statement whose cursor the command opens or fetches from. */
   cursorId: number | undefined;
   readonly #capabilities: MysqlCapabilities;
@@ -106,6 +107,7 @@ export class MysqlResponse {
     expectReadable(packet.marker === MARKER.ok);
     this.statementId = packet.skip(1).integer(4);
     const [columns, parameters] = [packet.integer(2), packet.integer(2)];
+    this.parameterCount = parameters;
     const eofPackets = this.#capabilities.hasEofPackets ? Math.sign(columns) + Math.sign(parameters) : 0;
     this.#missingPackets = columns + parameters + eofPackets;
     return this.#missingPackets > 0 ? 'definitions' : 'done';

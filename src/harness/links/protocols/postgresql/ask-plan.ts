@@ -1,21 +1,23 @@
-// Asks PostgreSQL for the plan of a statement, without executing it. Sources: EXPLAIN, PREPARE and "Query Planning" in its manual.
+// Asks PostgreSQL for the plan of a statement with its values, without executing it. Sources: EXPLAIN and "Query Planning" in its manual.
 //
-// All of it happens in a transaction or a savepoint that is rolled back, which undoes the settings and any error. It uses only
-// statements and portals with names, because a simple query would destroy the application's unnamed ones.
+// Behind a connection pooler, the server's session outlives our connection. So each question is a transaction that is rolled back.
 
 import { attempt } from '../../../../runtime/attempt.ts';
 import { joinPlans, type PlanReading } from '../../../result/plans/statement-plan.ts';
-import { type Dialogue, leaveUnread, PLAN_COMMENT } from '../../plans/dialogue.ts';
+import { type Dialogue, leaveUnread, LOCKED, PLAN_COMMENT } from '../../plans/dialogue.ts';
 import type { StatementPart } from '../split-statements.ts';
 import { HEADER_BYTES, readErrorCode, readType } from './messages.ts';
 import { INDEX_QUERY, listRelations, type PlanNode, readPlan } from './read-plan.ts';
 
-export interface SentStatement {
-  /** The text as the decoder reads it. */
-  readonly whole: string;
-  readonly listParts: () => StatementPart[];
-  /** The end of the Parse message, with one character for each byte. */
-  readonly parameterTypes: string;
+/** Texts have one character for each byte. */
+export interface PostgresStatement {
+  readonly parts: readonly StatementPart[];
+  /** The end of the Parse message. */
+  readonly types: string;
+  /** The formats and the values of the Bind message. */
+  readonly values: string;
+  /** The statements that give the session the search path and the role that it had. */
+  readonly settings: readonly string[];
 }
 
 interface Replies {
@@ -23,24 +25,25 @@ interface Replies {
   readonly values: string[];
   /** The SQLSTATE of the first error. */
   readonly error: string | undefined;
-  /** The number of parameters of the statement that was described last. */
-  readonly parameters: number;
 }
 
-const STEP = 'windtunnel_step';
-const PLANNED = 'windtunnel_plan';
-/** A rollback leaves prepared statements, and an error skips their Close messages. */
-const CLOSE_ALL = close('S', PLANNED) + close('S', STEP) + close('P', STEP);
+export const NO_VALUES = '\0\0\0\0';
 const DECLARE = /^\s*declare\s+(?:"[^"]+"|\S+)[\sa-z]{0,60}?\bcursor\s+(?:with(?:out)?\s+hold\s+)?for\b/i;
+/** The planner runs stable functions. They can then write nothing, not even to a sequence. */
+const BEGIN = run('BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY') + run('SAVEPOINT question');
+/** Those functions would keep the plans that they got under our settings. */
+const UNDO = run('ROLLBACK TO question') + run('DISCARD PLANS') + run('ROLLBACK');
+/** The errors for a table and for a schema that does not exist. */
+const GONE = new Set(['42P01', '3F000']);
+const LOCK_NOT_AVAILABLE = '55P03';
 
-/** A lock would delay the application's statement anyway. But its timeout or its cancel request must not meet our question. */
 const COMMON = {
-  lock_timeout: '500ms',
-  statement_timeout: '5s',
-  plan_cache_mode: 'force_generic_plan',
+  // A question that waited for a lock would block the statements behind it, and could be a part of their deadlock.
+  lock_timeout: '1ms',
+  statement_timeout: '3s',
   jit: 'off',
   max_parallel_workers_per_gather: '0',
-  // Parameters of NULL would prune all partitions.
+  // Otherwise the values would decide which tables the plan names.
   enable_partition_pruning: 'off',
   enable_seqscan: 'off',
   enable_indexonlyscan: 'off',
@@ -52,31 +55,28 @@ const FOR_LOOKUPS = { ...COMMON, enable_indexscan: 'off', enable_bitmapscan: 'on
 /** With sorts off, it takes the order from an index if one has it. */
 const FOR_ORDER = { enable_indexscan: 'on', enable_sort: 'off' };
 
-export function* askForPlan({ listParts, parameterTypes }: SentStatement, isInTransaction: boolean): Dialogue<PlanReading> {
+export function* releaseSession(): Dialogue<void> {
+  const { error } = yield* exchange(run('ROLLBACK') + run('SELECT pg_catalog.pg_advisory_unlock_all()'));
+  if (error !== undefined) throw new Error('the session keeps its locks');
+}
+
+export function* askForPlan(statement: PostgresStatement): Dialogue<PlanReading> {
   const readings: PlanReading[] = [];
-  for (const part of listParts()) {
-    const opened = yield* exchange(CLOSE_ALL + run(isInTransaction ? `SAVEPOINT ${STEP}` : 'BEGIN'));
-    if (opened.error !== undefined) return describeRefusal(opened.error);
-    readings.push(yield* explain(part, parameterTypes));
-    const undo = isInTransaction ? run(`ROLLBACK TO ${STEP}`) + run(`RELEASE ${STEP}`) : run('ROLLBACK');
-    const undone = yield* exchange(CLOSE_ALL + undo);
-    if (undone.error !== undefined) throw new Error('the session keeps our settings');
+  for (const part of statement.parts) {
+    readings.push(yield* explain(part, statement));
+    if ((yield* exchange(UNDO)).error !== undefined) throw new Error('the session keeps our settings');
   }
   return joinPlans(readings);
 }
 
-function* explain({ text, name, limit }: StatementPart, parameterTypes: string): Dialogue<PlanReading> {
-  const parse = frame('P', `${PLANNED}\0${PLAN_COMMENT}${text.replace(DECLARE, '')}\0${parameterTypes}`);
-  const described = yield* exchange(configure(FOR_LOOKUPS) + parse + frame('D', `S${PLANNED}\0`));
-  if (described.error !== undefined) return describeRefusal(described.error);
-  const nulls = described.parameters === 0 ? '' : `(${Array(described.parameters).fill('NULL').join()})`;
-  const ask = run(`EXPLAIN (VERBOSE, COSTS OFF, FORMAT JSON) EXECUTE ${PLANNED}${nulls}`);
-  // A cached plan ignores later settings, so the statement is parsed again.
-  const explained = yield* exchange(ask + close('S', PLANNED) + configure(FOR_ORDER) + parse + ask);
+function* explain({ text, name, limit }: StatementPart, { types, values, settings }: PostgresStatement): Dialogue<PlanReading> {
+  const ask = run(`EXPLAIN (VERBOSE, COSTS OFF, FORMAT JSON) ${text.replace(DECLARE, '')}`, values, types);
+  const restore = settings.map((each) => run(each)).join('');
+  const explained = yield* exchange(BEGIN + restore + configure(FOR_LOOKUPS) + ask + configure(FOR_ORDER) + ask);
   if (explained.error !== undefined) return describeRefusal(explained.error);
   const [forLookups, forOrder] = explained.values.flatMap(parseRoot);
   if (forLookups === undefined || forOrder === undefined) return leaveUnread('the reply to EXPLAIN has an unknown form');
-  const listed = yield* exchange(run(INDEX_QUERY, JSON.stringify(listRelations(forLookups))));
+  const listed = yield* exchange(run(INDEX_QUERY, encodeValue(JSON.stringify(listRelations(forLookups)))));
   if (listed.error !== undefined) return describeRefusal(listed.error);
   const plan = attempt(() => readPlan({ name, forLookups, forOrder, indexRows: listed.values }));
   return plan === undefined
@@ -91,18 +91,17 @@ function parseRoot(value: string): PlanNode[] {
 }
 
 function describeRefusal(code: string): PlanReading {
-  return leaveUnread(`PostgreSQL refused EXPLAIN with the error ${code}`);
+  if (code === LOCK_NOT_AVAILABLE) return LOCKED;
+  return { kind: 'unread', reason: `PostgreSQL refused EXPLAIN with the error ${code}`, isLate: GONE.has(code) };
 }
 
 function* exchange(messages: string): Dialogue<Replies> {
   const values: string[] = [];
   let error: string | undefined;
-  let parameters = 0;
   for (let reply = yield Buffer.from(messages + frame('S', ''), 'latin1'); ; reply = yield) {
     const type = readType(reply, 0);
-    if (type === 'Z') return { values, error, parameters };
+    if (type === 'Z') return { values, error };
     if (type === 'E') error ??= readErrorCode(reply, HEADER_BYTES, reply.length);
-    if (type === 't') parameters = reply.readUInt16BE(HEADER_BYTES);
     // The number of values and the length of the first come before it.
     if (type === 'D')
       values.push(reply.toString('utf8', HEADER_BYTES + 6, HEADER_BYTES + 6 + reply.readInt32BE(HEADER_BYTES + 2)));
@@ -114,21 +113,15 @@ function configure(settings: Readonly<Record<string, string>>): string {
   return run(`SELECT ${calls.join(', ')}`);
 }
 
-/** Returns the messages that run one statement of our own, with at most one parameter. */
-function run(sql: string, parameter?: string): string {
-  const value = parameter === undefined ? undefined : Buffer.from(parameter).toString('latin1');
-  const values = value === undefined ? '\0\0' : `\0\x01${encodeLength(value.length)}${value}`;
-  return [
-    frame('P', `${STEP}\0${PLAN_COMMENT}${sql}\0\0\0`),
-    frame('B', `${STEP}\0${STEP}\0\0\0${values}\0\0`),
-    frame('E', `${STEP}\0\0\0\0\0`),
-    close('P', STEP),
-    close('S', STEP),
-  ].join('');
+/** Returns the messages that run one statement. Unlike a simple query, they cannot run a second one that its text may hide. */
+function run(sql: string, values = NO_VALUES, types = '\0\0'): string {
+  return frame('P', `\0${PLAN_COMMENT}${sql}\0${types}`) + frame('B', `\0\0${values}\0\0`) + frame('E', '\0\0\0\0\0');
 }
 
-function close(kind: 'S' | 'P', name: string): string {
-  return frame('C', `${kind}${name}\0`);
+/** Returns the formats and the values of a Bind message with one text. */
+function encodeValue(text: string): string {
+  const value = Buffer.from(text).toString('latin1');
+  return `\0\0\0\x01${encodeLength(value.length)}${value}`;
 }
 
 function frame(type: string, body: string): string {

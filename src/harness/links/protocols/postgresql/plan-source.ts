@@ -1,93 +1,113 @@
-// Finds the statements that a caller of PostgreSQL is about to send, and knows whether its session can be borrowed.
+// Follows the statements of a PostgreSQL session with their values, and the settings that decide which tables they mean.
 
-import type { PlanRequest, PlanSource } from '../../plans/dialogue.ts';
+import { createCutRequest, type Dialogue, type PlanRequest, type PlanSource } from '../../plans/dialogue.ts';
 import { splitStatements } from '../split-statements.ts';
 import { rememberPrepared } from '../sql-labels.ts';
-import { askForPlan, type SentStatement } from './ask-plan.ts';
-import { HEADER_BYTES, readName, readType } from './messages.ts';
-import { LABELS } from './session.ts';
+import type { CallLabel } from '../wire-protocol.ts';
+import { askForPlan, NO_VALUES, releaseSession } from './ask-plan.ts';
+import { HEADER_BYTES } from './messages.ts';
 
-/** The first version with `plan_cache_mode`, which gives a plan without values. */
-const MIN_VERSION = 12;
-/** These must come before the first query of a transaction, which fixes its snapshot. */
-const BEFORE_SNAPSHOT = /^(?:set|lock|begin|start)\b/i;
+interface SentStatement {
+  readonly name: string;
+  /** The text, a zero, and in a Parse message the types of the parameters. It has one character for each byte. Undefined if it was cut. */
+  readonly body: string | undefined;
+}
+
+const SETTING =
+  /(?:^|;|\*\/)\s*(?<text>(?:set\s+(?:(?<local>local)\s+|session\s+)?|reset\s+)(?<name>search_path|schema|role)\b[^;\0]*)/gi;
+const MAY_SET = /\b(?:search_path|schema|role)\b/i;
 
 export class PostgresPlanSource implements PlanSource {
+  onRequest: PlanSource['onRequest'];
+  /** The startup message, which has the user, the database and the first settings. */
+  login = '';
   hasBackslashEscapes = false;
-  /** The major version of the server. */
-  version = 0;
-  /** The status of the latest ReadyForQuery. */
-  status = '';
+  readonly goodbye: Buffer = Buffer.from('X\0\0\0\x04', 'latin1');
   readonly #isIdle: () => boolean;
-  /** The bodies of Parse messages, from the text on. They stay in this process. */
-  readonly #prepared = new Map<string, string>();
+  readonly #prepared = new Map<string, SentStatement>();
+  /** The statements that have changed those settings, for the session and for its transaction. */
+  readonly #settings = { session: new Map<string, string>(), local: new Map<string, string>() };
 
   constructor(isIdle: () => boolean) {
     this.#isIdle = isIdle;
   }
 
-  /** An unnamed statement needs no memory, because its plan is read when it is parsed. */
-  addPrepared(name: string, bytes: Buffer, start: number, end: number): void {
-    if (name !== '') rememberPrepared(this.#prepared, name, bytes.toString('latin1', start, end));
+  get isIdle(): boolean {
+    return this.#isIdle();
+  }
+
+  /** In this method and the next two, the bytes from `start` on are the message after its names. */
+  noteQuery(label: CallLabel, bytes: Buffer, start: number, end: number, isWhole: boolean): void {
+    this.#noteSettings(label, bytes, start, end);
+    this.onRequest?.(this.#createRequest(label.name, isWhole ? bytes.toString('latin1', start, end) : undefined, undefined));
+  }
+
+  noteParse(name: string, label: CallLabel, bytes: Buffer, start: number, end: number, isWhole: boolean): void {
+    this.#noteSettings(label, bytes, start, end);
+    // An unnamed statement lives only until the next one, so it is not worth a copy while nobody listens.
+    if (name === '' && this.onRequest === undefined) return this.removePrepared(name);
+    rememberPrepared(this.#prepared, name, {
+      name: label.name,
+      body: isWhole ? bytes.toString('latin1', start, end) : undefined,
+    });
+  }
+
+  noteBind(name: string, bytes: Buffer, start: number, end: number, isWhole: boolean): void {
+    const statement = this.onRequest && this.#prepared.get(name);
+    if (statement === undefined) return;
+    this.onRequest?.(this.#createRequest(statement.name, isWhole ? statement.body : undefined, bytes.subarray(start, end)));
   }
 
   removePrepared(name: string): void {
     this.#prepared.delete(name);
   }
 
-  listRequests(bytes: Buffer): PlanRequest[] {
-    if (!(this.version >= MIN_VERSION) || this.status === 'E' || !this.#isIdle()) return [];
-    const isInTransaction = this.status === 'T';
-    const requests = this.#listStatements(bytes).map((statement): PlanRequest => {
-      const { name } = LABELS.statement(statement.whole, this.hasBackslashEscapes);
-      return { name, ask: () => askForPlan(statement, isInTransaction) };
-    });
-    return isInTransaction && BEFORE_SNAPSHOT.test(requests[0]?.name ?? '') ? [] : requests;
+  endTransaction(): void {
+    if (this.#settings.local.size > 0) this.#settings.local.clear();
   }
 
   measure(bytes: Buffer): number | undefined {
     return bytes.length < HEADER_BYTES ? undefined : 1 + Math.max(4, bytes.readInt32BE(1));
   }
 
-  /** A notification, a changed setting, or the error with which the server ends the session. */
-  isForCaller(message: Buffer): boolean {
-    const type = readType(message, 0);
-    return type === 'A' || type === 'S' || (type === 'E' && message.includes('\0VFATAL\0'));
+  release(): Dialogue<void> {
+    return releaseSession();
   }
 
-  #listStatements(bytes: Buffer): SentStatement[] {
-    const statements: SentStatement[] = [];
-    const parsed = new Set<string>();
-    for (let rest = bytes; ;) {
-      const size = this.measure(rest);
-      if (size === undefined || size > rest.length) return statements;
-      const type = readType(rest, 0);
-      const first = 'PB'.includes(type) ? readName(rest, HEADER_BYTES, size) : '';
-      const afterFirst = HEADER_BYTES + first.length + 1;
-      if (type === 'Q') statements.push(this.#readStatement(rest.toString('latin1', HEADER_BYTES, size)));
-      if (type === 'P') {
-        parsed.add(first);
-        statements.push(this.#readStatement(rest.toString('latin1', afterFirst, size)));
-      }
-      if (type === 'B') {
-        const name = readName(rest, afterFirst, size);
-        const body = parsed.has(name) ? undefined : this.#prepared.get(name);
-        // The body of a very long statement was cut.
-        if (body?.includes('\0') === true) statements.push(this.#readStatement(body));
-      }
-      rest = rest.subarray(size);
+  #noteSettings({ role, name }: CallLabel, bytes: Buffer, start: number, end: number): void {
+    if (role !== 'control' || !MAY_SET.test(name)) return;
+    for (const { groups = {} } of bytes.toString('latin1', start, end).matchAll(SETTING)) {
+      const setting = groups['name']?.toLowerCase() === 'role' ? 'role' : 'path';
+      this.#settings[groups['local'] === undefined ? 'session' : 'local'].set(setting, groups['text'] ?? '');
     }
   }
 
-  /** @param body the text, a zero, and for a Parse message the types of the parameters */
-  #readStatement(body: string): SentStatement {
-    const end = body.indexOf('\0');
-    const text = body.slice(0, end);
+  /** @param bind the end of the Bind message. Undefined for a simple query */
+  #createRequest(name: string, body: string | undefined, bind: Buffer | undefined): PlanRequest {
+    if (body === undefined) return createCutRequest(name);
+    const textEnd = body.indexOf('\0');
+    const { values, nulls } = bind === undefined ? { values: NO_VALUES, nulls: 0 } : readValues(bind);
     const dialect = { isMysql: false, hasBackslashEscapes: this.hasBackslashEscapes };
+    const settings = [...this.#settings.session.values(), ...this.#settings.local.values()];
+    const types = body.slice(textEnd + 1) || '\0\0';
     return {
-      whole: Buffer.from(text, 'latin1').toString(),
-      listParts: () => splitStatements(text, dialect),
-      parameterTypes: body.slice(end + 1) || '\0\0',
+      name,
+      nulls,
+      ask: () => askForPlan({ parts: splitStatements(body.slice(0, textEnd), dialect), types, values, settings }),
     };
   }
+}
+
+/** The formats of the values come first, and then each value after its length. The formats of the result are left out. */
+function readValues(bind: Buffer): { readonly values: string; readonly nulls: number } {
+  let at = 2 + 2 * bind.readUInt16BE(0);
+  let nulls = 0;
+  const count = bind.readUInt16BE(at);
+  at += 2;
+  for (let read = 0; read < count; read++) {
+    const length = bind.readInt32BE(at);
+    if (length < 0) nulls++;
+    at += 4 + Math.max(0, length);
+  }
+  return { values: bind.toString('latin1', 0, at), nulls };
 }

@@ -51,9 +51,9 @@ class PostgresDecoder implements CallDecoder {
     maxReadBytes: MAX_STATEMENT_BYTES,
     measure: (bytes, start) => measureMessage(bytes, start, this.#phase === 'started' ? 1 : 0),
     onMessage: (bytes, start, end, size) => {
-      if (this.#phase !== 'started') return this.#onStartup(bytes.subarray(start, end).readInt32BE(4));
+      if (this.#phase !== 'started') return this.#onStartup(bytes.subarray(start, end));
       this.#session.requestBytes += size;
-      this.#onRequest(readType(bytes, start), bytes, start + HEADER_BYTES, end);
+      this.#onRequest(readType(bytes, start), bytes, start + HEADER_BYTES, end, end - start === size);
     },
   });
   readonly #responses = new MessageFramer({
@@ -89,25 +89,33 @@ class PostgresDecoder implements CallDecoder {
     return this.#session.close();
   }
 
-  #onStartup(code: number): void {
+  #onStartup(message: Buffer): void {
+    const code = message.readInt32BE(4);
+    this.plans.login = message.toString('latin1');
     if (code === STARTUP_CODE.cancel) throw new StopReading('no-calls');
     this.#phase = code === STARTUP_CODE.tls || code === STARTUP_CODE.gss ? 'negotiating' : 'started';
   }
 
-  #onRequest(type: string, bytes: Buffer, start: number, end: number): void {
+  #onRequest(type: string, bytes: Buffer, start: number, end: number, isWhole: boolean): void {
     const session = this.#session;
     if ('QSPBEDC'.includes(type)) this.#isSynced = type === 'Q' || type === 'S';
     switch (type) {
-      case 'Q':
-        return session.query(this.#readStatement(bytes, start, end));
+      case 'Q': {
+        const label = this.#readStatement(bytes, start, end);
+        this.plans.noteQuery(label, bytes, start, end, isWhole);
+        return session.query(label);
+      }
       case 'P': {
         const name = readName(bytes, start, end);
-        this.plans.addPrepared(name, bytes, start + name.length + 1, end);
-        return session.parse(name, this.#readStatement(bytes, start + name.length + 1, end));
+        const label = this.#readStatement(bytes, start + name.length + 1, end);
+        this.plans.noteParse(name, label, bytes, start + name.length + 1, end, isWhole);
+        return session.parse(name, label);
       }
       case 'B': {
         const portal = readName(bytes, start, end);
-        return session.bind(portal, readName(bytes, start + portal.length + 1, end));
+        const name = readName(bytes, start + portal.length + 1, end);
+        this.plans.noteBind(name, bytes, start + portal.length + name.length + 2, end, isWhole);
+        return session.bind(portal, name);
       }
       case 'E':
         return session.execute(readName(bytes, start, end));
@@ -144,9 +152,11 @@ class PostgresDecoder implements CallDecoder {
         return session.onPortalSuspended();
       case 'E':
         return session.onError(readErrorCode(bytes, start, end));
-      case 'Z':
-        this.plans.status = readType(bytes, start);
-        return session.onReadyForQuery(this.plans.status !== 'I');
+      case 'Z': {
+        const isInTransaction = readType(bytes, start) !== 'I';
+        if (!isInTransaction) this.plans.endTransaction();
+        return session.onReadyForQuery(isInTransaction);
+      }
       case 'G':
         return session.onCopyIn();
       case 'H':
@@ -156,7 +166,6 @@ class PostgresDecoder implements CallDecoder {
       case 'S': {
         const [name, value = ''] = bytes.toString('latin1', start, end).split('\0');
         if (name === 'standard_conforming_strings') this.plans.hasBackslashEscapes = value === 'off';
-        if (name === 'server_version') this.plans.version = Number.parseInt(value);
         return;
       }
       default:

@@ -1,10 +1,9 @@
 // Reads the calls between members beside their traffic. A link only notes each chunk with its time, and forwards it. The chunks
 // are decoded later, some dozens at a time, which costs less than decoding each one with cold CPU caches.
 
-import { attempt } from '../../../../runtime/attempt.ts';
 import type { Clock } from '../../../../runtime/clock.ts';
 import type { Edge, ReportOrder } from '../../call-report.ts';
-import type { SessionLoan } from '../../plans/borrowed-session.ts';
+import type { PlanTap } from '../../plans/caller-session.ts';
 import { PlanCollector } from '../../plans/plan-collector.ts';
 import type { Sender } from '../../protocols/wire-protocol.ts';
 import { directionKey } from '../../rule.ts';
@@ -22,8 +21,7 @@ export interface ObservationPlan {
 /** Gets one connection's traffic as its caller sees it, and so with the delays and responses of faults. */
 export interface ConnectionTap {
   add(sender: Sender, bytes: Buffer): void;
-  /** Returns the questions for plans that must precede these bytes of the caller. Call it before `add` gets them. */
-  borrow?(bytes: Buffer): SessionLoan | undefined;
+  readonly plans: PlanTap;
   /** Call this when the caller's connection is over. Later calls are ignored. */
   close(): void;
 }
@@ -60,11 +58,22 @@ export class CallObserver {
     if (from === undefined || from === to) return undefined;
     const connection = new ConnectionCalls(this.#tally, this.#tally.open(edge, this.#clock.wallTime()));
     let isOpen = true;
+    const add = (sender: Sender, bytes: Buffer): void => {
+      if (connection.isReading) this.#enqueue(connection, sender, bytes);
+    };
     return {
-      add: (sender, bytes) => {
-        if (connection.isReading) this.#enqueue(connection, sender, bytes);
+      add,
+      plans: {
+        edge,
+        collector: this.#plans,
+        clock: this.#clock,
+        findSource: () => {
+          this.#decode();
+          return connection.plans;
+        },
+        isWanted: () => true,
+        addResponse: (bytes) => add('member', bytes),
       },
-      borrow: (bytes) => (this.#plans.order === undefined ? undefined : this.#borrow(connection, edge.to, bytes)),
       close: () => {
         if (isOpen) this.#enqueue(connection, 'caller', undefined);
         isOpen = false;
@@ -77,8 +86,7 @@ export class CallObserver {
     this.#refusals.set(directionKey(edge), isStillClosed);
   }
 
-  take({ plans }: ReportOrder = {}): PackedReport {
-    this.#plans.order = plans;
+  take(order: ReportOrder = {}): PackedReport {
     const last = this.#lastReport;
     const { atMs, cpuMs } = (this.#lastReport = { atMs: this.#clock.wallTime(), cpuMs: readCpuMs() });
     this.#decode();
@@ -86,14 +94,7 @@ export class CallObserver {
     for (const [key, isStillClosed] of this.#refusals) if (!isStillClosed()) this.#refusals.delete(key);
     const tallied = this.#tally.take();
     const edges = tallied.edges.map((edge) => (this.#refusals.has(directionKey(edge)) ? { ...edge, isRefused: true } : edge));
-    return { ...tallied, edges, plans: this.#plans.take(), nowMs: atMs, busyShare };
-  }
-
-  #borrow(connection: ConnectionCalls, to: string, bytes: Buffer): SessionLoan | undefined {
-    // Only a decoder that has seen all earlier traffic knows whether the session is idle.
-    this.#decode();
-    const source = connection.plans;
-    return source && attempt(() => this.#plans.borrow(source, to, bytes));
+    return { ...tallied, edges, ...this.#plans.take(order), nowMs: atMs, busyShare };
   }
 
   #enqueue(connection: ConnectionCalls, sender: Sender, bytes: Buffer | undefined): void {

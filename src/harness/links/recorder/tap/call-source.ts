@@ -37,6 +37,7 @@ export function mergeReports(reports: readonly CallReport[]): CallReport {
     connections: reports.flatMap(({ connections }) => connections),
     unreadTraffic: reports.flatMap(({ unreadTraffic = [] }) => unreadTraffic),
     plans: reports.flatMap(({ plans = [] }) => plans),
+    waitingPlans: reports.flatMap(({ waitingPlans = [] }) => waitingPlans),
     busyShare: Math.max(0, ...reports.map(({ busyShare }) => busyShare)),
     ...(truncations.length > 0 && { truncatedFromMs: Math.min(...truncations) }),
   };

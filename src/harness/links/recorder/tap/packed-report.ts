@@ -83,7 +83,7 @@ export class CallPacker {
 
 /** @param offsetMs is added to all instants */
 export function unpackReport(packed: PackedReport, offsetMs: number): CallReport {
-  const { totals, edges, plans = [], busyShare, truncatedFromMs } = packed;
+  const { totals, edges, plans = [], waitingPlans = [], busyShare, truncatedFromMs } = packed;
   const rows = new Float64Array(new Uint8Array(Buffer.from(packed.calls.rows, 'base64')).buffer);
   const calls = Array.from({ length: rows.length / COLUMNS }, (_, row): ObservedCall => {
     const read = (column: number): number => rows[row * COLUMNS + column] as number;
@@ -128,6 +128,7 @@ export function unpackReport(packed: PackedReport, offsetMs: number): CallReport
     calls,
     connections,
     plans,
+    waitingPlans,
     unreadTraffic: packed.unreadTraffic.flatMap((each) => unpackUnreadTraffic(each, offsetMs)),
     busyShare,
     ...(truncatedFromMs !== undefined && { truncatedFromMs: truncatedFromMs + offsetMs }),

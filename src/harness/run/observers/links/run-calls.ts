@@ -13,12 +13,13 @@ import { routeKey, type SentRequest, shiftTraffic, type Traffic } from '../../..
 import { TrafficLog } from '../../../observe/calls/traffic-log.ts';
 import { isRareRoute, LiveRoutes, nameTraffic } from '../../../observe/calls/call-names.ts';
 import { RouteNames } from '../../../links/route-names.ts';
+import { finishPlans } from '../../../links/plans/finish-plans.ts';
 import { readSqlShape } from '../../../links/protocols/sql-shape.ts';
 import { NEGLIGIBLE_MS } from '../../../observe/findings/thresholds.ts';
-import { addPlans, type PlannedStatement, type PlanOrder } from '../../../result/plans/statement-plan.ts';
+import { addPlans, type PlannedStatement } from '../../../result/plans/statement-plan.ts';
 import type { CallFigures } from '../../../result/parts/calls.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
-import type { CallReport, CallSource, LinkGap } from '../../../links/call-report.ts';
+import type { CallReport, CallSource, LinkGap, ReportOrder } from '../../../links/call-report.ts';
 import type { SurveyLinks } from '../../../survey/survey-links.ts';
 import type { SystemFacts } from '../../../systems/system-kind.ts';
 import type { WorkWatch } from '../../../survey/effects/work-watch.ts';
@@ -40,8 +41,8 @@ const MIN_BUSY_REPORTS = 2;
 const SLOW = { ms: NEGLIGIBLE_MS, maxStatements: 100 };
 const NO_CALLS: CallReport = { totals: [], edges: [], calls: [], connections: [], busyShare: 0 };
 
-/** The statements whose plans the links read. */
-export type WantedPlans = 'all' | 'slow' | 'none';
+/** The statements whose plans the links read. For `cutShortAfter`, see `ReportOrder.cutsShort`. */
+export type WantedPlans = 'all' | 'slow' | 'none' | { readonly cutShortAfter: readonly string[] };
 
 export class RunCalls implements Listener, SurveyLinks {
   readonly routeNames: RouteNames;
@@ -54,6 +55,8 @@ export class RunCalls implements Listener, SurveyLinks {
   wantedPlans: WantedPlans = 'none';
   /** The plans so far. `to` names a service. */
   readonly plans: Map<string, PlannedStatement> = new Map();
+  /** Whether the latest report had statements whose plans need `finishPlans`. */
+  hasWaitingPlans = false;
   readonly #slowStatements = new Set<string>();
   readonly #liveRoutes: LiveRoutes;
   readonly #source: CallSource | undefined;
@@ -120,10 +123,18 @@ export class RunCalls implements Listener, SurveyLinks {
   }
 
   async #take(): Promise<CallReport> {
-    const order = { plans: this.#orderPlans() };
+    const order = this.#orderPlans();
     const ofLinks = (await this.#source?.take(order)) ?? NO_CALLS;
     const ofSqlite = await this.#sqlite?.take(order, this.wantedPlans === 'none');
     return ofSqlite === undefined || ofSqlite.edges.length === 0 ? ofLinks : mergeReports([ofLinks, ofSqlite]);
+  }
+
+  /** Reads the plans that still wait. The application loses connections, so call this only just before its system stops. Never rejects. */
+  async finishPlans(signal: AbortSignal): Promise<void> {
+    await this.#lastRead;
+    if (this.#source === undefined || !this.hasWaitingPlans) return;
+    // The plans that are missing after an error have their reason already.
+    await finishPlans(this.#source, { clock: this.#clock, signal }, (plans) => this.#addPlans(plans)).catch(() => {});
   }
 
   /** Call `read` first, so that the calls of the set-up are not counted. */
@@ -285,19 +296,26 @@ export class RunCalls implements Listener, SurveyLinks {
     this.listener?.addRequest(request, this.#originWallMs, () => this.#findService(ended));
   }
 
-  #orderPlans(): PlanOrder | undefined {
-    if (this.wantedPlans === 'all') return 'all';
-    if (this.wantedPlans === 'none') return undefined;
-    const planned = new Set([...this.plans.values()].map(({ name }) => name));
+  #orderPlans(): ReportOrder {
+    const wanted = this.wantedPlans;
+    if (wanted === 'all') return { plans: 'all' };
+    if (wanted === 'none') return {};
+    if (wanted !== 'slow') return { plans: wanted.cutShortAfter, cutsShort: true };
+    const planned = new Set([...this.plans.values()].filter(({ reading }) => reading.kind === 'read').map(({ name }) => name));
     const open = [...this.#slowStatements].filter((name) => !planned.has(name));
-    return open.length === 0 ? undefined : open;
+    return open.length === 0 ? {} : { plans: open };
   }
 
-  #keepPlans({ plans = [], totals }: CallReport): void {
+  #addPlans(plans: readonly PlannedStatement[]): void {
     addPlans(
       this.plans,
       plans.map((each) => ({ ...each, to: this.serviceOf(each.to) })),
     );
+  }
+
+  #keepPlans({ plans = [], waitingPlans = [], totals }: CallReport): void {
+    this.#addPlans(plans);
+    this.hasWaitingPlans = waitingPlans.length > 0;
     for (const { kind, role, name, calls, totalMs } of totals) {
       const isSlow = kind === 'statement' && role === undefined && totalMs / calls >= SLOW.ms;
       if (isSlow && this.#slowStatements.size < SLOW.maxStatements && readSqlShape(name).findsRows)

@@ -97,6 +97,10 @@ export class RunLinks implements Observer {
     this.#surveyed = { survey, record: await surveyRareRoutes(survey, record, listSurveyOptions(run, this.#calls), load) };
   }
 
+  async beforeStop({ options: { signal } }: MeasuredRun): Promise<void> {
+    await this.#calls?.finishPlans(signal);
+  }
+
   finish({ scenario, system, options }: LaunchedRun): Observation {
     const slugs = Object.values(options.routeTable?.learned.slugs ?? {});
     const record = this.#surveyed && { ...this.#surveyed.record, ...(slugs.length > 0 && { slugs }) };

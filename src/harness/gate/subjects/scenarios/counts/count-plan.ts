@@ -22,6 +22,7 @@ const WANTED = [
 export function planCounting(judge: (readings: PassReadings) => JudgedCounts, needsTimes: boolean): PassPlan {
   return {
     first: needsTimes ? FULL_PASS : SHORT_PASS,
+    readsPlans: true,
     measuresCpu: needsTimes,
     planMore(readings, progress) {
       const { open, fewestRequests } = judge(readings).needs;

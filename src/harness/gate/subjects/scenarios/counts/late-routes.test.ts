@@ -4,6 +4,7 @@ import { fakeSystem } from '../../../../survey/testing/fakes.ts';
 import { ASKED, failingWith, readingOf, withQueries } from '../testing/counted.ts';
 import { judgeCounts } from './judge-counts.ts';
 import { completeCounts, listUnreached } from './late-routes.ts';
+import { playPassTogether } from './play-pass.ts';
 
 const judge = (readings) => judgeCounts('shop', readings, []);
 const late = { name: ASKED.name, route: ASKED.route, share: 0.2 };
@@ -27,11 +28,12 @@ async function complete({ base = [], head = base, later = () => makeRequests(3),
       read: async () => read(later(clock.now(), queries), queries),
     }),
   });
+  const play = (plan) => playPassTogether(mapOf({ base: side(1), head: side(9) }), plan, { clock, signal });
   const first = judge({ base: read(base, 1), head: read(head, 9) });
   const { changes, questions } = await completeCounts(
     first,
     timed,
-    { scenario: 'shop', sides: mapOf({ base: side(1), head: side(9) }), judge, budgetMs: 999, ...counting },
+    { scenario: 'shop', play, judge, budgetMs: 999, ...counting },
     { clock, signal },
   );
   expect([changes[0], questions[0]]).toEqual([first.changes[0], first.questions[0]]);
@@ -47,8 +49,8 @@ test.for([
   ['failed rarely', { base: failingWith(2) }, [5, [], HELD]],
   ['is in doubt', doubted, [5, [], HELD]],
   ['is in doubt without time', { ...doubted, budgetMs: 0 }, [0, ['undecided'], HELD]],
-  ['is in doubt without systems', { ...doubted, sides: undefined }, [0, ['undecided'], HELD]],
-  ['is new without systems', { sides: undefined }, [0, [], UNCOUNTED]],
+  ['is in doubt without systems', { ...doubted, play: undefined }, [0, ['undecided'], HELD]],
+  ['is new without systems', { play: undefined }, [0, [], UNCOUNTED]],
   ['is new without time', { budgetMs: 0 }, [0, [], UNCOUNTED]],
   ['does not come in time', { later: () => [], budgetMs: 30 }, [33, [], UNCOUNTED]],
   [

@@ -6,13 +6,11 @@ import type { PlannedQuestion, Question } from '../../../../result/parts/questio
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { isRoute } from '../../../../links/route-names.ts';
 import { ExperimentError, type Surroundings } from '../../../../compare/rounds/experiment.ts';
-import type { Side } from '../../benchmarks/paired-round.ts';
-import type { RunningSide } from '../running-side.ts';
 import { nameRoute } from './count-questions.ts';
 import { isCompared, type PassReadings } from './counted-routes.ts';
 import type { JudgedCounts } from './judge-counts.ts';
 import { planForOpenRoutes, SHORT_PASS } from './count-plan.ts';
-import { type PassBatch, type PassPlan, playPassTogether } from './play-pass.ts';
+import type { PassBatch, PassPlan } from './play-pass.ts';
 import type { RoundProgress } from '../../../../survey/round-plan.ts';
 import { makeId } from '../../../lists/listed-ids.ts';
 
@@ -27,9 +25,7 @@ export interface LateRoute {
 export interface LateCounting {
   readonly scenario: string;
   /** Undefined if the systems do not keep running. */
-  readonly sides: ReadonlyMap<Side, RunningSide> | undefined;
-  /** Plays the pass on other systems than `sides`. */
-  readonly playElsewhere?: ((plan: PassPlan) => Promise<PassReadings>) | undefined;
+  readonly play: ((plan: PassPlan) => Promise<PassReadings>) | undefined;
   readonly judge: (readings: PassReadings) => JudgedCounts;
   readonly budgetMs: number;
 }
@@ -56,9 +52,9 @@ export async function completeCounts(
   };
 }
 
-function lacksCounts({ name }: LateRoute, first: JudgedCounts, { scenario, sides, budgetMs }: LateCounting): boolean {
+function lacksCounts({ name }: LateRoute, first: JudgedCounts, { scenario, play, budgetMs }: LateCounting): boolean {
   if (!first.questions.some((each) => each.name === name)) return true;
-  if (sides === undefined || budgetMs <= 0) return false;
+  if (play === undefined || budgetMs <= 0) return false;
   const route = first.routes.find((each) => nameRoute(scenario, each) === name);
   const wasRare = route === undefined || Math.min(route.base.sent, route.head.sent) < MIN_REQUESTS;
   return wasRare && !isSettled(name, scenario, first);
@@ -71,13 +67,13 @@ function isSettled(name: string, scenario: string, { routes, changes }: JudgedCo
   );
 }
 
-/** Rejects like `playPassTogether`. */
+/** Rejects like `play`. */
 async function countLateRoutes(
   late: readonly LateRoute[],
-  { scenario, sides, playElsewhere, judge, budgetMs }: LateCounting,
+  { scenario, play, judge, budgetMs }: LateCounting,
   surroundings: Surroundings,
 ): Promise<CountAnswers> {
-  if (late.length === 0 || sides === undefined || budgetMs <= 0) return { changes: [], questions: late.map(leaveUncounted) };
+  if (late.length === 0 || play === undefined || budgetMs <= 0) return { changes: [], questions: late.map(leaveUncounted) };
   const endMs = surroundings.clock.now() + budgetMs;
   let rounds = 0;
   const isOverdue = ({ share }: LateRoute): boolean => share * rounds >= MIN_MISSED_REQUESTS;
@@ -91,8 +87,7 @@ async function countLateRoutes(
     // The timed rounds have shown how rare each route is, so there is no need to guess when to give up.
     return awaited.length > 0 || wait === undefined ? batch : { ...batch, wait };
   };
-  const plan = { first: SHORT_PASS, planMore };
-  const readings = await (playElsewhere?.(plan) ?? playPassTogether(sides, plan, surroundings));
+  const readings = await play({ first: SHORT_PASS, planMore, readsPlans: true });
   const { changes, questions } = judge(readings);
   const answer = (route: LateRoute): Question => {
     const found = questions.find(({ name, answer }) => name === route.name && answer !== 'outside the scope');

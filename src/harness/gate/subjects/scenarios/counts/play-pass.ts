@@ -36,6 +36,8 @@ export interface PassBatch extends RoundBatch {
 export interface PassPlan {
   readonly first: PassBatch;
   readonly planMore?: (readings: PassReadings, progress: RoundProgress) => PassBatch | undefined;
+  /** Default false. */
+  readonly readsPlans?: boolean;
   /** Whether requests without pauses need a CPU time. */
   readonly measuresCpu?: boolean;
   /** Returns undefined if no more single jobs are needed, and otherwise the `evidence` of a `Wait`. Default: workers are not counted. */
@@ -63,7 +65,7 @@ export async function playPassTogether(
   plan: PassPlan,
   surroundings: PassSurroundings,
 ): Promise<PassReadings> {
-  const passes = await onBothSides(sides, surroundings, (running) => running.beginPass());
+  const passes = await onBothSides(sides, surroundings, (running) => running.beginPass({ readsPlans: plan.readsPlans }));
   let readings: PassReadings | undefined;
   const planMore = async (progress: RoundProgress): Promise<PassBatch | undefined> => {
     const read = await onBothSides(passes, surroundings, (pass) => pass.read());
@@ -183,11 +185,12 @@ export async function playProfiledPass(
 export async function playPassApart(
   start: (side: Side, cleanup: AsyncDisposableStack) => Promise<RunningSide>,
   surroundings: PassSurroundings,
+  { readsPlans }: Pick<PassPlan, 'readsPlans'> = {},
 ): Promise<PassReadings> {
   const play = async (side: Side, limit: RoundBatch) => {
     await using cleanup = createCleanup();
     const running = await start(side, cleanup);
-    const pass = await blaming(side, surroundings, running.beginPass());
+    const pass = await blaming(side, surroundings, running.beginPass({ readsPlans }));
     const rounds = await blaming(
       side,
       surroundings,

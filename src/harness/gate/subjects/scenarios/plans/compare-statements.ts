@@ -29,8 +29,7 @@ export interface ComparedStatement {
   readonly newLists: readonly string[];
 }
 
-const NOT_ASKED =
-  'the database could not be asked. That needs PostgreSQL 12 or later, MySQL or MariaDB, and a connection that is idle before the query';
+const NOT_ASKED = 'the database was not asked. Only the plans of the first 5,000 different queries are read';
 
 /** Returns an entry for each statement of each route of HEAD. */
 export function compareStatements(base: StatementsByRoute, head: StatementsByRoute): ComparedStatement[] {

@@ -76,8 +76,9 @@ function isBlurred({ rushed, totals }: SuiteRun): boolean {
   return rushed > 1 && totals.overlapped > 0;
 }
 
-/** Returns the first run of each commit, with its plans. */
-export function pairPlannedRuns({ base: [base], head: [head] }: ChosenTests): PassReadings {
+/** Resolves with the first run of each commit, with its plans. Rejects like `SuiteRuns.play`. */
+export async function pairPlannedRuns(runs: SuiteRuns, { base: [base], head: [head] }: ChosenTests): Promise<PassReadings> {
+  for (const run of [base, head]) await runs.addLatePlans(run);
   const readings = pairRuns([base], [head]);
   return { base: { ...readings.base, plans: base.links.plans }, head: { ...readings.head, plans: head.links.plans } };
 }

@@ -120,7 +120,7 @@ async function judgeCommits(
   const chosen = await avoidOverlap(runs, await chooseTests(runs, ofHead, [...files.certain, ...files.assumed]), context);
   if (chosen.files.length > 0) notes.add(describeChoice(chosen));
   const counts = await compareSuiteRuns(name, runs, chosen, context);
-  const plans = judgePlans(name, pairPlannedRuns(chosen), counts);
+  const plans = judgePlans(name, await pairPlannedRuns(runs, chosen), counts);
   for (const note of plans.notes) notes.add(note);
   const rows = [...counts, ...plans.subjects];
   const ofRoutes = answerComparison(name, chosen, ofHead, context);
@@ -132,7 +132,7 @@ async function judgeCommits(
   );
   const withCertain = await chooseTests(runs, ofHead, files.certain);
   const unmovedCounts = await compareSuiteRuns(name, runs, withCertain, context);
-  const unmovedPlans = judgePlans(name, pairPlannedRuns(withCertain), unmovedCounts).subjects;
+  const unmovedPlans = judgePlans(name, await pairPlannedRuns(runs, withCertain), unmovedCounts).subjects;
   const unmoved = [...unmovedCounts, ...unmovedPlans.filter(({ id }) => !rows.some((each) => each.id === id))];
   const ofBase = chosen.base.some(hasPassed) ? answerBase(name, withCertain, ofHead) : [];
   return {

@@ -3,6 +3,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type PlayedSuite, playSuite } from '../../../../run/suite/play-suite.ts';
+import { playForPlans } from '../../../../run/suite/play-for-plans.ts';
+import { addPlans } from '../../../../result/plans/statement-plan.ts';
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { findSuiteTimeout } from '../../../../survey/suite/suite-timeouts.ts';
 import { SUITE_FILES, SUITE_LOG } from '../../../../systems/suite/test-suite.ts';
@@ -19,6 +21,8 @@ import { coversPath, selectTestFiles, type TestFiles } from './test-files.ts';
 
 export interface SuiteRun extends PlayedSuite {
   readonly side: Side;
+  /** The files that it took from the other commit. */
+  readonly replacedFiles: ReadonlyMap<string, string | undefined>;
   /** The path of the command's output, beside gate.json. */
   readonly log: string;
 }
@@ -91,12 +95,27 @@ export class SuiteRuns {
       const played = isProfiled ? await playWith(this.maxWaitMs) : await this.#avoidTimeouts(playWith);
       signal.throwIfAborted();
       const kept = join(name, `${this.all.length + 1}-${side}`);
-      const run = { ...played, side, log: join(kept, SUITE_LOG) };
+      const run = { ...played, side, replacedFiles, log: join(kept, SUITE_LOG) };
       if (isProfiled) return run;
       this.#keepFiles(join(options.folder, name), kept);
       this.all.push(run);
       return run;
     });
+  }
+
+  /** Adds to a run the plans for which it came too late. Rejects like `play`. */
+  async addLatePlans({ side, replacedFiles, links }: SuiteRun): Promise<void> {
+    // A query may also have asked for a table that did not exist yet.
+    const failed = new Set(links.byName().flatMap(({ name, calls, errors }) => (errors === calls ? name : [])));
+    const late = [...links.plans.values()].filter(({ reading }) => reading.kind === 'unread' && reading.isLate === true);
+    const names = [...new Set(late.map(({ name }) => name))].filter((name) => !failed.has(name));
+    if (names.length === 0) return;
+    const { sides, onNote } = this.#context;
+    onNote?.('The tests remove their tables or their database, so they run again until the query plans can be read.');
+    const plans = await this.#launcher.withSide(side, makeSurroundings(this.#context, 'plans'), (options) =>
+      playForPlans({ ...this.#scenario, system: sides[side].system }, names, { ...options, replacedFiles }),
+    );
+    addPlans(links.plans, plans.values());
   }
 
   /** Resolves with a further run of HEAD if that has SQLite's statements, and otherwise with the first. @throws the signal's reason */
