@@ -307,7 +307,7 @@ describe.skipIf(!canRun).each<Database>(['postgresql', 'mysql'])('%s', (database
     await run('SELECT id AS southern FROM seats WHERE id = 1');
     const other = await dial();
     await other.run('BEGIN; INSERT INTO north.seats VALUES (2)');
-    await other.run('UPDATE north.seats SET id = 3');
+    await other.run('UPDATE north.seats SET id = id + 2');
     await end();
     expect(listWholeReads(take().plans.slice(0, 2))).toEqual([[false], [true]]);
   });
@@ -334,10 +334,10 @@ describe.skipIf(!canRun).each<Database>(['postgresql', 'mysql'])('%s', (database
 });
 
 test.skipIf(!canRun)('a partial index serves the value that the application sends', async () => {
-  const partial = "CREATE INDEX when_secret ON tags (order_id) WHERE note = 'secret'";
+  const partial = "CREATE INDEX when_noted ON tags (order_id) WHERE note = 'secret'";
   const plan = await createPlanner('postgresql', [...writeSchema('postgresql', 3, false), 'DROP INDEX by_pair', partial], true);
   expect((await plan('SELECT label FROM tags WHERE order_id = 1 AND note = ?')).reading.plan.reads).toEqual([
-    { table: 'tags', isWhole: false, index: 'when_secret' },
+    { table: 'tags', isWhole: false, index: 'when_noted' },
   ]);
 });
 
