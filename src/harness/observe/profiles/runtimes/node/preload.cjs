@@ -148,17 +148,19 @@ function describeScripts(session, urls) {
 }
 
 let stoppedMs = 0;
+const ownSessions = new WeakSet();
 
 /** Starts sampling. Returns a function that ends it, and saves the profile. @type {(withWaits: boolean) => () => void} */
 function record(withWaits) {
   const session = new (require('inspector').Session)();
+  ownSessions.add(session);
   session.connect();
   session.post('Profiler.enable');
   session.post('Profiler.setSamplingInterval', { interval: SAMPLE_EVERY_US });
   const now = createClock();
   session.post('Profiler.start');
   // V8 charges a loop that was optimised before the start to its caller. Switching coverage on discards all optimised code.
-  if (!process.env.NODE_V8_COVERAGE && Date.now() - stoppedMs > MAX_BREAK_MS) {
+  if (Date.now() - stoppedMs > MAX_BREAK_MS) {
     session.post('Profiler.startPreciseCoverage');
     session.post('Profiler.stopPreciseCoverage');
   }
@@ -186,6 +188,21 @@ function isListed() {
   return !fs.existsSync(path) || fs.readFileSync(path, 'utf8').split(' ').includes(String(process.pid));
 }
 
+/**
+ * V8 has one mode of coverage for a whole thread, which any session of a profiler resets when it ends.
+ * @type {(beforeStart: () => void) => void}
+ */
+function watchCoverage(beforeStart) {
+  if (process.env.NODE_V8_COVERAGE) return beforeStart();
+  const { prototype } = require('inspector').Session;
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its object
+  const { post } = prototype;
+  prototype.post = function watched(...args) {
+    if (args[0] === 'Profiler.startPreciseCoverage' && !ownSessions.has(this)) beforeStart();
+    return post.apply(this, args);
+  };
+}
+
 function serve() {
   const request = join(FOLDER, 'record');
   let [finish, polls] = [undefined, 0];
@@ -200,13 +217,18 @@ function serve() {
     }
     if (hasChanged || polls++ % POLLS_PER_HEARTBEAT === 0) save('state', finish ? 'recording' : 'idle');
   };
+  const giveUp = (reason) => {
+    const running = finish;
+    finish = undefined;
+    clearInterval(timer);
+    attempt(running);
+    attempt(() => save('state', `failed: ${reason}`));
+  };
   const timer = setInterval(() => {
     try {
       poll();
     } catch (error) {
-      clearInterval(timer);
-      attempt(finish);
-      attempt(() => save('state', `failed: ${error.message}`));
+      giveUp(error.message);
     }
   }, POLL_MS);
   timer.unref();
@@ -215,6 +237,7 @@ function serve() {
     attempt(finish);
     attempt(() => fs.unlinkSync(join(FOLDER, `${ID}.state`)));
   });
+  watchCoverage(() => giveUp('the process collects code coverage, which a profile would erase'));
 }
 
 /** Node takes NODE_OPTIONS from --env-file only if the variable is unset. No reading from outside the process can show that. */
