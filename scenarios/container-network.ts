@@ -4,8 +4,7 @@
 // Look for longer gaps than in partition-leader, for p99 while packets are lost, and for the
 // verdict `valid`.
 //
-// Needs a Docker engine. If containers cannot use iptables, its two faults are skipped, with the
-// reason.
+// Needs a Docker engine.
 
 import { defineScenario, reference } from '../src/harness/scenario/scenario.ts';
 

@@ -37,7 +37,7 @@ export const SYSTEM_OPTIONS = {
       description: "memory limit for each node container: '512MiB'",
       defaultText: 'no limit',
     },
-    'net-admin': { description: 'grant NET_ADMIN to the containers of nodes, which the fault drop-packets needs' },
+    'net-admin': { description: 'allow the fault drop-packets, whose helper container gets NET_ADMIN' },
   }),
   ...grouped('With --target external', {
     endpoint: {

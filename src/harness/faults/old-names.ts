@@ -45,7 +45,7 @@ export interface OldNames extends ProcessControl, PauseControl, Required<DataCon
 
 /** Returns the system's parts, plus the property names of earlier releases. An old method rejects if its part is missing. */
 export function withOldNames(system: FaultSurroundings['system']): Parts & OldNames {
-  const { members, roles, network, disconnecting, packetFilter, packetDelay, unavailable } = system;
+  const { members, roles, network, disconnecting, packetFilter, packetDelay } = system;
   const need = <P extends Part>(part: P): NonNullable<Parts[P]> => {
     const found: Parts[P] = system[part];
     if (found) return found;
@@ -58,7 +58,7 @@ export function withOldNames(system: FaultSurroundings['system']): Parts & OldNa
     links: network,
     containers: disconnecting && {
       ...disconnecting,
-      cannotDropPackets: unavailable?.packetFilter ?? (packetFilter ? undefined : `it needs ${PARTS.packetFilter}`),
+      cannotDropPackets: packetFilter ? undefined : `it needs ${PARTS.packetFilter}`,
       dropPackets: async (member, probability) => need('packetFilter')(member, probability),
       delayPackets: packetDelay,
     },

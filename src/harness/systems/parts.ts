@@ -53,7 +53,7 @@ export const PARTS: Readonly<Record<Part, string>> = {
   simulatedDisks: 'a simulated disk, which services of processes({...}) can have',
   files: 'the data folder of a service of processes({...})',
   disconnecting: "services in containers, which containers({...}) makes, or processes({...}, { network: 'private' })",
-  packetFilter: 'Windtunnel nodes in containers (--target docker), which have iptables',
+  packetFilter: 'Windtunnel nodes in containers (--target docker)',
   packetDelay: 'pods and Chaos Mesh: kubernetes({ chaosMesh: true })',
 };
 

@@ -4,7 +4,7 @@ import { ExpectedError } from '../../runtime/exit-code.ts';
 import type { TraceCounts } from '../../telemetry/tracing.ts';
 import type { CallSource, LinkGap } from '../links/call-report.ts';
 import type { SeenMember } from './members/seen-member.ts';
-import type { Part, Parts } from './parts.ts';
+import type { Parts } from './parts.ts';
 import type { LinkTimes } from '../links/link-times.ts';
 import type { SystemExtent } from './outside/extent.ts';
 import type { Obstacle } from './sandbox/obstacles.ts';
@@ -97,8 +97,6 @@ export interface RunningSystem extends Parts {
   onEvent(listener: (event: SystemEvent) => void): () => void;
   /** Stops what the run has started, and leaves the rest running. Never rejects. */
   stop(): Promise<void>;
-  /** Parts that this kind of system offers but that do not work here, with the reason. Faults that need them are skipped. */
-  readonly unavailable?: Readonly<Partial<Record<Part, string>>> | undefined;
   /** The members whose processes, containers or logs the run can see. */
   readonly seen?: readonly SeenMember[] | undefined;
   /** The processes and containers that the run has started. */

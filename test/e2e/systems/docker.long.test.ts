@@ -51,7 +51,7 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
     folder.start(['run', path, '--target', 'docker', '--results', results(), ...args]);
 
   test(
-    'faults of containers and of links are proven, what cannot be had is skipped with its reason, and nothing is left',
+    'faults of containers and of links are proven, and nothing is left',
     async () => {
       const path = folder.write({
         duration: '28s',
@@ -78,11 +78,7 @@ describe.skipIf(engine === undefined)('containers as a target', () => {
         expect.arrayContaining(['linearizability valid', 'acknowledged-writes valid', 'raft-invariants valid']),
       );
       const proofs = Object.fromEntries(result?.faults.map(({ kind, proof }) => [kind, proof.proven]) ?? []);
-      const skipped = result?.skippedFaults ?? [];
-      expect(proofs, run.out()).toMatchObject({ disconnect: true, partition: true });
-      // An image may lack iptables.
-      if (proofs['drop-packets'] === undefined) expect(skipped).toMatchObject([{ kind: 'drop-packets', reason: /iptables/ }]);
-      else expect({ skipped, proven: proofs['drop-packets'] }, run.out()).toEqual({ skipped: [], proven: true });
+      expect(proofs, run.out()).toEqual({ disconnect: true, partition: true, 'drop-packets': true });
       expect(await remains(folder.scenario)).toEqual([]);
     },
     TIMEOUT_MS,

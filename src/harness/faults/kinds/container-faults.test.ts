@@ -58,7 +58,7 @@ describe('drop-packets', () => {
       proven: true,
       observations: [
         '10 operations had succeeded before',
-        '1,234 packets to and from n1 dropped by iptables',
+        '1,234 packets to and from n1 dropped by the kernel',
         'a new leader in term 4, after term 3',
       ],
     });

@@ -48,7 +48,7 @@ export const loss = defineNetworkFault({
 
 export const dropPackets = defineAlias(loss, {
   kind: 'drop-packets',
-  summary: "for the reference cluster's containers: iptables drops some or all packets inside the container",
+  summary: "for the reference cluster's containers: the kernel drops some or all packets of a container",
   provenBy: "the kernel's count of dropped packets",
   needs: ['packetFilter'],
   options: deferred(() => ({
@@ -64,7 +64,7 @@ export const dropPackets = defineAlias(loss, {
     );
     const evidenceFor = (member: string): Evidence => {
       const packets = dropped.get(member) ?? 0;
-      return { holds: packets > 0, text: `${plural(packets, 'packet')} to and from ${member} dropped by iptables` };
+      return { holds: packets > 0, text: `${plural(packets, 'packet')} to and from ${member} dropped by the kernel` };
     };
     return {
       end,

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import type { Random } from '../../../runtime/random.ts';
 import type { Parts } from '../../systems/parts.ts';
-import type { Member, RunningMember, RunningSystem } from '../../systems/running-system.ts';
+import type { Member, RunningMember } from '../../systems/running-system.ts';
 
 /** Observations that the run makes during a fault. */
 interface FaultWitness {
@@ -11,10 +11,9 @@ interface FaultWitness {
 }
 
 export interface FaultSurroundings {
-  readonly system: Parts &
-    Pick<RunningSystem, 'unavailable'> & {
-      readonly members: readonly Pick<RunningMember, 'id' | 'directHttpEndpoint' | 'furtherEndpoints'>[];
-    };
+  readonly system: Parts & {
+    readonly members: readonly Pick<RunningMember, 'id' | 'directHttpEndpoint' | 'furtherEndpoints'>[];
+  };
   readonly everybody: readonly Member[];
   readonly witness: FaultWitness;
   readonly clock: Clock;

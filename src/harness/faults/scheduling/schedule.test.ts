@@ -34,7 +34,6 @@ function schedule(
         members: [],
         roles: rolesOf(() => state.leader),
         network: { ...links, apply: (rules) => sleep(clock, state.applyMs).then(() => links.apply(rules)) },
-        unavailable: { packetFilter: 'no iptables here' },
         processes: {
           crash: async (node) => {
             seen.push(`crash ${node}@${clock.now()}`);
@@ -228,12 +227,6 @@ describe('a fault of the nemesis is skipped, with the reason, and nothing else i
     expect(skipped()).toEqual([]);
     expect(records()?.[0]?.proof).toMatchObject({ proven: false });
   });
-});
-
-test('a fault is skipped if its part turns out not to work', async () => {
-  const { clock, skipped } = schedule([{ kind: 'drop-packets', target: 'n1', probability: 1, atMs: 10, durationMs: 10 }]);
-  await clock.advanceAsync(100);
-  expect(skipped()).toMatchObject([{ kind: 'drop-packets', reason: 'no iptables here' }]);
 });
 
 describe('an optional fault', () => {

@@ -91,7 +91,6 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
       const fallen = options.fallen?.() ?? [];
       const reason =
         options.impossible(fault) ??
-        withoutMeans(fault, own) ??
         (by === 'nemesis' || fault.optional === true
           ? (inTheWay({ fault, by }, victims, lasting) ?? reasonToSkip(fault, own, fallen))
           : goneAlready(fault, victims, fallen));
@@ -106,13 +105,6 @@ export async function runFaults(options: FaultScheduleOptions): Promise<FaultsOu
     }),
   );
   return { faults: records.filter((record) => record !== undefined), skipped };
-}
-
-/** Returns the reason if the running system lacks a part that the fault needs. */
-function withoutMeans({ kind }: ValidFault, { system }: FaultSurroundings): string | undefined {
-  return faultKind(kind)
-    .needs.map((part) => system.unavailable?.[part])
-    .find((reason) => reason !== undefined);
 }
 
 /** Returns the members that a fault acts on. Returns none for a fault on traffic, or if the target matches no member now. */

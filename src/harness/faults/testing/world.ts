@@ -24,7 +24,7 @@ export interface WorldOptions {
   readonly staysOff?: boolean;
   /** Whether a delay of packets is over before the fault is. */
   readonly passesEarly?: boolean;
-  /** Packets that iptables drops. */
+  /** Packets that the kernel drops. */
   readonly drops?: number;
   /** Nodes that refuse everything. */
   readonly refuses?: readonly string[];

@@ -31,8 +31,6 @@ export interface ContainerPlan {
   /** Name of the volume to mount on /data. */
   readonly volume?: string;
   readonly limits: ContainerLimits;
-  /** Whether the container gets the capabilities that dropping packets needs. */
-  readonly netAdmin: boolean;
   /** The address of `HOST_ALIAS` in the container: an IP address, or 'host-gateway'. */
   readonly hostAddress: string;
   /** Parent cgroup of the container. Undefined leaves the choice to the engine. See `controlGroupOf`. */
@@ -334,7 +332,6 @@ class OwnContainer extends GenericContainer {
       .withExtraHosts([{ host: HOST_ALIAS, ipAddress: plan.hostAddress }])
       .withTmpFs({ '/tmp': 'rw,mode=1777' })
       .withWaitStrategy(READY_BY_ITS_OUTPUT);
-    if (plan.netAdmin) this.withAddedCapabilities('NET_ADMIN', 'NET_RAW');
     const { cpus, memory } = plan.limits;
     Object.assign(this.createOpts, {
       // The engine closes the container's stdin when the harness disconnects for any reason. The server then exits.

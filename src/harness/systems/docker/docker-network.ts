@@ -3,19 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import type { ContainerRuntimeClient } from 'testcontainers';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { sum } from '../../../runtime/sum.ts';
-import type { DisconnectControl, PacketFilter } from '../parts.ts';
+import type { DisconnectControl } from '../parts.ts';
 import { LaunchError } from '../running-system.ts';
 import { RESCHEDULE_FAULT } from '../remedies.ts';
 import { removeNetwork } from './engine-place.ts';
 
 type Engine = ContainerRuntimeClient;
-
-/** The iptables chains and filters that match all traffic except a member's own loopback. */
-const CHAINS = [
-  { chain: 'INPUT', others: ['!', '-i', 'lo'] },
-  { chain: 'OUTPUT', others: ['!', '-o', 'lo'] },
-] as const;
 
 /**
  * Returns a network name, which also prefixes container names. The name does not depend on the run's seed, because two runs with
@@ -46,11 +39,6 @@ export class ContainerNetwork {
   private constructor(engine: Engine, name: string) {
     this.#engine = engine;
     this.name = name;
-  }
-
-  /** Resolves with the reason if packets cannot be dropped in a container. */
-  whyNoPacketFilter(container: string): Promise<string | undefined> {
-    return this.#iptables(container, ['-L', 'INPUT', '-n']).then(() => undefined, errorMessage);
   }
 
   /**
@@ -91,35 +79,5 @@ export class ContainerNetwork {
     } catch (error) {
       return `the network ${this.name} could not be removed: ${errorMessage(error)}`;
     }
-  }
-
-  async dropPackets(container: string, share: number): Promise<PacketFilter> {
-    const atRandom = share < 1 ? ['-m', 'statistic', '--mode', 'random', '--probability', String(share)] : [];
-    const rules = CHAINS.map(({ chain, others }) => ({ chain, args: [...others, ...atRandom, '-j', 'DROP'] }));
-    const lift = async () => {
-      for (const { chain, args } of rules) await this.#iptables(container, ['-D', chain, ...args]);
-    };
-    for (const { chain, args } of rules) await this.#iptables(container, ['-I', chain, ...args]);
-    return {
-      dropped: async () => {
-        const counts = await Promise.all(CHAINS.map(({ chain }) => this.#iptables(container, ['-nvxL', chain, '1'])));
-        // The rule's line begins with its packet count.
-        return sum(counts, (line) => Number(/^\s*(\d+)/.exec(line)?.[1] ?? 0));
-      },
-      lift,
-    };
-  }
-
-  /** Runs iptables in a container, and returns its output. @throws LaunchError with the output of iptables */
-  async #iptables(container: string, args: readonly string[]): Promise<string> {
-    const { exitCode, output } = await this.#engine.container.exec(
-      this.#engine.container.getById(container),
-      ['iptables', '-w', ...args],
-      { user: 'root' },
-    );
-    if (exitCode === 0) return output;
-    throw new LaunchError(
-      `iptables ${args.join(' ')} failed in the container: ${output.trim()}. Check that the image has iptables, and that the run has --net-admin`,
-    );
   }
 }

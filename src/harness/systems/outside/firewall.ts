@@ -31,7 +31,7 @@ export interface FirewallImage {
 }
 
 /** The cleanup for `owner` removes the image. @throws if there is no `nft` that the engine could run. */
-export async function makeFirewallImage({ engine, owner }: ContainersInEngine): Promise<FirewallImage> {
+export async function makeFirewallImage({ engine, owner }: Omit<ContainersInEngine, 'members'>): Promise<FirewallImage> {
   const given = process.env['WINDTUNNEL_SWITCH_IMAGE'];
   if (given) return { name: given, files: [] };
   const files = await toolFiles((await engine.container.dockerode.version()).Arch, ['nft']);
@@ -105,7 +105,7 @@ export class Firewall {
   }
 }
 
-class FirewallContainer extends MountingContainer {
+export class FirewallContainer extends MountingContainer {
   constructor({ name, files, mounts }: FirewallImage, controlGroup: string | undefined) {
     super(name);
     this.withUser('0')

@@ -9,7 +9,7 @@ import { errorMessage } from '../../../../runtime/error-message.ts';
 import type { LinkPlan } from '../../../links/link-table.ts';
 import { CLIENT } from '../../../links/rule.ts';
 import type { Parts } from '../../parts.ts';
-import { LaunchError, type RunningSystem } from '../../running-system.ts';
+import { LaunchError } from '../../running-system.ts';
 import type { MemberTracing } from '../../system-kind.ts';
 import {
   type ContainerHandle,
@@ -17,6 +17,7 @@ import {
   type ContainerPlan,
   startOwnContainer,
 } from '../../docker/container-handle.ts';
+import { removeMadeFor } from '../../docker/docker-cleanup.ts';
 import { controlGroupOf, dockerEngine, labelsOf } from '../../docker/docker-engine.ts';
 import { IMAGE_PORTS, imageOfCheckout } from './image.ts';
 import { ContainerNetwork, uniqueName } from '../../docker/docker-network.ts';
@@ -24,16 +25,17 @@ import { type EnginePlace, enginePlace, HOST_ALIAS, wayBack } from '../../docker
 import { launchOnFreePorts, startedOrStopped } from '../../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
+import { preparePacketDrops } from './packet-drops.ts';
 import type { ProcessHandle } from '../../members/process-handle.ts';
 
 export interface DockerClusterOptions extends NodeClusterOptions {
   /** Image of the nodes. Default: the image of this Windtunnel, which is built if it is missing. */
   readonly image?: string | undefined;
   readonly limits: ContainerLimits;
-  /** Whether faults may drop packets, which needs the capability NET_ADMIN. */
+  /** Whether faults may drop packets, for which helper containers get the capability NET_ADMIN. */
   readonly netAdmin: boolean;
   readonly onStep?: ((step: string) => void) | undefined;
-  /** Ends the build of the image. */
+  /** Ends the build of an image. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -77,7 +79,6 @@ interface Means {
 export class DockerCluster extends NodeCluster {
   disconnecting: Parts['disconnecting'];
   packetFilter: Parts['packetFilter'];
-  unavailable: RunningSystem['unavailable'];
   readonly #options: DockerClusterOptions;
   readonly #means: Means;
   readonly #name: string;
@@ -104,7 +105,7 @@ export class DockerCluster extends NodeCluster {
   }
 
   async start(): Promise<void> {
-    const { systemId, tracing, netAdmin } = this.#options;
+    const { systemId, tracing, netAdmin, signal = new AbortController().signal } = this.#options;
     const { engine, place } = this.#means;
     const network = await ContainerNetwork.create(engine, this.#name, labelsOf(systemId));
     this.#network = network;
@@ -114,13 +115,13 @@ export class DockerCluster extends NodeCluster {
     const container = (node: string) => known(this.#handles.get(node), `no such node: ${node}`).id;
     this.disconnecting = network.disconnecting(container);
     if (!netAdmin) return;
-    this.packetFilter = (node, probability) => network.dropPackets(container(node), probability);
-    const reason = await network.whyNoPacketFilter(container('n1'));
-    if (reason !== undefined) this.unavailable = { packetFilter: `packets cannot be dropped: ${reason}` };
+    const dropPackets = await preparePacketDrops({ engine, owner: this.#name }, container('n1'), signal);
+    this.packetFilter = (node, probability) => dropPackets(container(node), probability);
   }
 
   override async stop(): Promise<void> {
     await super.stop();
+    if (this.#options.netAdmin) await removeMadeFor(this.#means.engine, this.#name);
     const problems = [
       ...(await Promise.all(this.#volumes.map((name) => this.#deleteVolume(name)))),
       await this.#network?.remove(),
@@ -151,7 +152,6 @@ export class DockerCluster extends NodeCluster {
       ports: this.#linkPorts,
       // No limits: the links are part of the harness, not of the system under test.
       limits: {},
-      netAdmin: false,
     });
   }
 
@@ -162,7 +162,7 @@ export class DockerCluster extends NodeCluster {
 
   protected home(id: string): NodeHome {
     const { engine, ports } = this.#means;
-    const { limits, netAdmin, environment } = this.#options;
+    const { limits, environment } = this.#options;
     const volume = `${this.#name}-${id}`;
     const first = 2 * (Number(id.slice(1)) - 1);
     return {
@@ -178,7 +178,6 @@ export class DockerCluster extends NodeCluster {
           ],
           volume,
           limits,
-          netAdmin,
         });
         this.#handles.set(id, handle);
         return handle;

@@ -59,7 +59,7 @@ export interface ContainerOptions {
   readonly cpus?: number;
   /** Memory per node: '512MiB', or bytes, at least 16 MiB. Default: no limit. */
   readonly memory?: number | string;
-  /** Grants the capability NET_ADMIN, which the fault drop-packets needs. Default false. */
+  /** Allows the fault drop-packets, whose helper container gets the capability NET_ADMIN. Default false. */
   readonly netAdmin?: boolean;
 }
 
