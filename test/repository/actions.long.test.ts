@@ -51,6 +51,11 @@ function write(path: string, content: string) {
   writeFileSync(resolve(folder, path), content);
 }
 
+function writeProgram(name: string, script: string) {
+  write(`bin/${name}`, `#!/bin/sh\n${script}`);
+  chmodSync(join(folder, 'bin', name), 0o755);
+}
+
 const read = (path: string) => readFileSync(join(folder, path), 'utf8');
 
 function commit(files: Record<string, string>): string {
@@ -111,6 +116,13 @@ test.skipIf(lacks('actionlint'))('actionlint accepts every workflow, and how it 
   expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
 });
 
+test('a step of CI gets NIGHTLY and the PATH through a sudo that keeps no variable', async () => {
+  writeProgram('sudo', 'case $1 in --preserve-env) shift ;; esac; exec env -i "$@"');
+  write('work/.ci/run', 'echo "$1 $NIGHTLY ${PATH%%:*}"');
+  const step = stepOf('.github/actions/ci-step/action.yml', 'run the step');
+  expect(await bash(step, { STEP: 'long', NIGHTLY: '1' })).toEqual({ code: 0, out: `long 1 ${join(folder, 'bin')}\n` });
+});
+
 describe('the action', () => {
   test.each([
     ['package-lock.json', 'npm', '11.0.0', 'ci'],
@@ -119,10 +131,22 @@ describe('the action', () => {
     ['yarn.lock', 'yarn', '4.9.0', 'install --immutable'],
   ])('installs beside %s above the project, with %s %s', async (lockFile, manager, version, args) => {
     commit({ [lockFile]: '', 'packages/a/package.json': '{}' });
-    write(`bin/${manager}`, `#!/bin/sh\nif [ "$1" = --version ]; then echo ${version}; else echo "$*" "$(ls)"; fi`);
-    chmodSync(join(folder, 'bin', manager), 0o755);
+    writeProgram(manager, `if [ "$1" = --version ]; then echo ${version}; else echo "$*" "$(ls)"; fi`);
     const { out } = await bash(`cd packages/a; ${ofAction('install the packages')}`);
     expect(out).toMatch(new RegExp(`^${args} [^]*${lockFile}`));
+  });
+
+  test.each([
+    ['github-hosted', 'echo 1', 'exec "$@"', /^changed kernel.apparmor_restrict_unprivileged_userns=0\n$/],
+    ['github-hosted', 'echo 0', 'exec "$@"', /^$/],
+    ['github-hosted', 'echo unknown key >&2; exit 1', 'exec "$@"', /^$/],
+    ['github-hosted', 'echo 1', 'exit 1', /^::warning::.*no sandbox/],
+    ['self-hosted', 'echo 1', 'exec "$@"', /^::warning::.*no sandbox.*\n$/],
+  ])('allows the sandbox on a %s runner if it must and can: sysctl does %j, sudo %j', async (runner, reading, sudo, out) => {
+    writeProgram('sysctl', `if [ "$1" = -w ]; then echo "changed $2"; else ${reading}; fi`);
+    writeProgram('sudo', `shift; ${sudo}`);
+    const ended = await bash(ofAction('allow the sandbox'), { RUNNER_ENVIRONMENT: runner });
+    expect(ended).toEqual({ code: 0, out: expect.stringMatching(out) });
   });
 
   test('gates a project without package.json, and keeps the text and the exit code', async () => {

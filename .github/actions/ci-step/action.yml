@@ -19,11 +19,13 @@ runs:
     - name: allow user namespaces, and trust Debian's archive for the base image
       shell: bash
       run: |
-        sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+        bash .github/actions/gate/allow-namespaces.sh
         sudo apt-get update
         sudo apt-get install -y debian-archive-keyring
-    # Containers, simulated disks and Kubernetes need root. sudo would replace the PATH.
-    - shell: bash
+    # Containers, simulated disks and Kubernetes need root. The variables are passed by name, because sudo replaces the PATH, and
+    # sudo-rs ignores a bare --preserve-env.
+    - name: run the step
+      shell: bash
       env:
         STEP: ${{ inputs.step }}
-      run: sudo --preserve-env env "PATH=$PATH" bash .ci/run "$STEP"
+      run: sudo env "PATH=$PATH" "NIGHTLY=${NIGHTLY:-}" bash .ci/run "$STEP"

@@ -28,6 +28,11 @@ outputs:
 runs:
   using: composite
   steps:
+    - name: allow the sandbox
+      if: github.event_name != 'workflow_run' && runner.os == 'Linux'
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/allow-namespaces.sh"
+
     # These steps run the code of the pull request. None of them gets a token.
     - name: install the packages
       if: github.event_name != 'workflow_run' && inputs.install == 'true'

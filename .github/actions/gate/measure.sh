@@ -24,7 +24,7 @@ if [ -n "$folder" ]; then
   program=("$folder/node_modules/.bin/windtunnel")
 else
   own=$(cd "$GITHUB_ACTION_PATH/../../.." && pwd)
-  [ -d "$own/node_modules" ] || (cd "$own" && npm ci)
+  [ -d "$own/node_modules" ] || (cd "$own" && npm ci --ignore-scripts)
   program=(node "$own/bin/windtunnel.js")
 fi
 
