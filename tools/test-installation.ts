@@ -29,8 +29,9 @@ export default function setup(project: TestProject): () => void {
 
 function install({ tarball, project, root, examples, commandLog }: Installation): void {
   mkdirSync(project, { recursive: true });
-  const [{ filename }] = JSON.parse(npm(PACKAGE_ROOT, 'pack', '--json', '--pack-destination', project)) as [{ filename: string }];
-  renameSync(join(project, filename), tarball);
+  // The last line names the file. The output of --json differs between versions of npm.
+  const filename = npm(PACKAGE_ROOT, 'pack', '--pack-destination', project).trim().split('\n').at(-1);
+  renameSync(join(project, known(filename, 'a text has a last line')), tarball);
   // Scenarios in the checkout would import the build in place of the sources.
   rmSync(join(PACKAGE_ROOT, 'dist'), { recursive: true });
 

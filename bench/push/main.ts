@@ -1,5 +1,5 @@
 // Compares the CPU time that pushing metrics costs a run, in this checkout and in another one.
-// Usage: npx node bench/push/main.ts OTHER_CHECKOUT. Ends with 1 if this checkout needs more than a tenth more.
+// Usage: npx --no-install node bench/push/main.ts OTHER_CHECKOUT. Ends with 1 if this checkout needs more than a tenth more.
 
 import { createServer } from 'node:http';
 import { join, resolve } from 'node:path';
@@ -13,7 +13,7 @@ const MEMBER_COUNTS = [0, 3];
 
 const [other] = process.argv.slice(2);
 if (other === undefined) {
-  process.stderr.write('name the checkout to compare with: npx node bench/push/main.ts OTHER_CHECKOUT\n');
+  process.stderr.write('name the checkout to compare with: npx --no-install node bench/push/main.ts OTHER_CHECKOUT\n');
   process.exit(2);
 }
 

@@ -181,15 +181,18 @@ describe('commands', () => {
 
 /** No registry has the package, so these commands fail or fetch a stranger's. */
 const FETCHES = [
+  // Without the pinned Node, this would download the registry's package of that name.
+  /\bnpx +node\b/,
   /\b(npx|npm exec|pnpx|bunx|dlx) +(?!--no-install )(-\S* +)*@?windtunnel/,
   /\b(npm|pnpm|yarn|bun) +(install|i|add) +(-\S* +)*(windtunnel|@windtunnel\/harness)(?![\w@-])/,
 ];
 
-test('no page, workflow or message gives a command that asks a registry for Windtunnel', () => {
+test('no page, workflow or message gives a command that asks a registry for Windtunnel or Node', () => {
   const patterns = [
     '{src,bench,scenarios,dashboards,bin,tools}/**/*.{ts,js,json,txt}',
     '{docs/guides,.github/workflows}/*.yml',
     'examples/*/*.ts',
+    '.ci/*',
   ];
   const lines = [...PAGES, ...globSync(patterns, { cwd: ROOT })].flatMap((file) =>
     readRepositoryFile(file)
@@ -197,7 +200,7 @@ test('no page, workflow or message gives a command that asks a registry for Wind
       .filter((line) => FETCHES.some((pattern) => pattern.test(line)))
       .map((line) => `${file}: ${line}`),
   );
-  expect(lines, 'write npx --no-install windtunnel, and see docs/guides/installing.md').toEqual([]);
+  expect(lines, 'write npx --no-install, and see docs/guides/installing.md').toEqual([]);
 });
 
 describe('the page of the containers', () => {
