@@ -1,4 +1,4 @@
-// Installs the package in the other ways that docs/guides/installing.md offers.
+// Installs the package in the other ways that docs/guides/installing.md offers, and a clone with the npm of each Node.
 
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,10 +8,12 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { finish, installed, start } from '../../src/cli/testing/windtunnel.ts';
+import { known } from '../../src/runtime/assert.ts';
+import { nightly } from '../../src/runtime/testing/nightly.ts';
 import { npm } from './testing/npm.ts';
-import { ROOT } from './testing/pages.ts';
+import { blocksOf, ROOT } from './testing/pages.ts';
 
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'windtunnel-installing-'));
@@ -43,25 +45,78 @@ test('a global installation serves a project that has no packages', { timeout: 9
   expect([code, out]).toEqual([1, expect.stringMatching(/npm\s+install\s+--global\s+testcontainers/)]);
 });
 
-test('an install from a git URL has the same files as the tarball, and runs', { timeout: 900_000 }, async () => {
-  // A commit of the working tree, so that uncommitted changes count.
-  const repository = join(folder, 'repository.git');
+/** Commits the working tree to a new repository, so that uncommitted changes count. Returns its path. */
+function commitWorkingTree(): string {
+  const repository = mkdtempSync(join(folder, 'repository-'));
   execFileSync('git', ['init', '--quiet', '--bare', repository]);
   const ofRoot = (...args: string[]) =>
     execFileSync('git', ['--git-dir', repository, '--work-tree', ROOT, ...args], { cwd: ROOT });
   ofRoot('add', '--all', '.');
   ofRoot('-c', 'user.name=t', '-c', 'user.email=t@t', 'commit', '--quiet', '--no-gpg-sign', '-m', 'all');
-  const other = join(folder, 'other');
-  mkdirSync(other);
-  writeFileSync(join(other, 'package.json'), '{}');
-  await npm(other, 'install', '--save-dev', `git+file://${repository}`);
-  const filesIn = (cwd: string) => globSync('**', { cwd, exclude: ['node_modules'] }).sort();
-  const files = filesIn(join(other, 'node_modules/@windtunnel/harness'));
-  expect(files).toEqual(filesIn(installed().root));
-  expect(files).toContain('CHANGELOG.md');
-  const { stdout } = await run('npx', ['--no-install', 'windtunnel', 'init', '--example', 'redis'], { cwd: other });
-  expect(stdout).toContain('wrote examples/redis');
-});
+  return repository;
+}
+
+/** Installs a Node and an npm. Returns a function that runs a shell script with them, and with no variable of an outer npm. */
+async function installMachine(node: string, npmVersion: string) {
+  const tools = mkdtempSync(join(folder, 'machine-'));
+  await npm(tools, 'install', '--prefix', tools, `node-linux-${process.arch}@${node}`, `npm@${npmVersion}`);
+  const own = Object.entries(process.env).filter(
+    ([name]) => !/^(npm_(?!config_(registry|cache|userconfig))|NODE$|INIT_CWD$|VITEST|CI_SUMMARY$)/.test(name),
+  );
+  const env = {
+    ...Object.fromEntries(own),
+    PATH: `${tools}/node_modules/.bin:/usr/bin:/bin`,
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+  };
+  return async (cwd: string, script: string) => (await run('sh', ['-ec', script], { cwd, env })).stdout;
+}
+
+test.each([['26.10.0', '12.2.3'], ...nightly(['22.24.0', '10.9.11'], ['24.16.0', '11.13.0'])])(
+  "the README's installation from git has the same files as the tarball, and runs, with Node %s and npm %s",
+  { timeout: 900_000 },
+  async (node, npmVersion) => {
+    const shell = await installMachine(node, npmVersion);
+    const other = mkdtempSync(join(folder, 'project-'));
+    writeFileSync(join(other, 'package.json'), '{}');
+    const block = known(
+      blocksOf('README.md').find(({ text }) => text.includes('git+file:')),
+      'the README installs from git',
+    );
+    const script = block.text.replace('/PATH/TO/THIS/CHECKOUT', commitWorkingTree());
+    expect(await shell(other, `${script}\nwindtunnel init --example redis`)).toContain('wrote examples/redis');
+    const filesIn = (cwd: string) => globSync('**', { cwd, exclude: ['node_modules'] }).sort();
+    const files = filesIn(join(other, 'node_modules/@windtunnel/harness'));
+    expect(files).toEqual(filesIn(installed().root));
+    expect(files).toContain('CHANGELOG.md');
+    // The project's later installs must be allowed to fetch from git too.
+    expect(await shell(other, 'npm config get allow-git')).not.toContain('none');
+  },
+);
+
+// Each Node with the npm that it ships, and npm 12. Node 22.11 is older than some optional packages ask for.
+test.each([
+  ['20.20.2', '10.8.2'],
+  ['22.11.0', '10.9.0'],
+  ['22.24.0', '10.9.11'],
+  ['24.16.0', '11.13.0'],
+  ['26.10.0', '11.19.1'],
+  ['26.10.0', '12.2.3'],
+])(
+  'a clone tests, measures and packs with Node %s and npm %s',
+  { tags: 'nightly', timeout: 900_000 },
+  async (node, npmVersion) => {
+    const shell = await installMachine(node, npmVersion);
+    const clone = mkdtempSync(join(folder, 'clone-'));
+    onTestFinished(() => rmSync(clone, { recursive: true, force: true }));
+    await run('git', ['clone', '--quiet', commitWorkingTree(), clone]);
+    expect(await shell(clone, 'npm ci && npm test -- src/runtime/text-search.test.ts')).toMatch(/[1-9]\d* passed, 0 failed/);
+    expect(await shell(clone, 'npm run windtunnel -- micro breaker/permit-closed')).toContain('permit-closed');
+    expect(await shell(clone, 'npm pack && tar -tf windtunnel-harness-*.tgz')).toContain('package/dist/src/cli/main.js');
+    const version = await shell(clone, 'npm install --ignore-scripts >&2 && npx --no-install node --version');
+    expect(version.trim()).toBe(process.version);
+  },
+);
 
 /** The program of each package manager, and the line of the guide that installs a tarball with it. */
 const MANAGERS = [
