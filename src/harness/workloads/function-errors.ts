@@ -64,6 +64,9 @@ export class StackTraces {
 const OURS = [SOURCE_FOLDER, SOURCE_URL];
 const INTERNAL = ['node:', '/node_modules/@opentelemetry/', '(<anonymous>)', '(index '];
 
+/** The path or URL in a frame. A path may have spaces and parentheses. */
+const FRAME_FILE = /(?<=^at (?:async )?|\()(?:file:\/\/)?\/.+?(?=:\d+:\d+)/;
+
 /** Whether a frame belongs to Node or the harness. The harness's tests and test helpers count as users' code. */
 function isInternal(frame: string): boolean {
   const [ours] = OURS.flatMap((folder) => frame.split(folder).slice(1));
@@ -74,9 +77,7 @@ function isInternal(frame: string): boolean {
 export function stackOf({ stack = '' }: Error): string | undefined {
   const frames = stack.split('\n').filter((line) => /^\s+at /.test(line));
   const own = frames.filter((frame) => !isInternal(frame));
-  const shown = own
-    .slice(0, MAX_FRAMES)
-    .map((frame) => cut(frame.trim(), 'message').replace(/(file:\/\/)?\/[^\s)]+?(?=:\d+:\d+)/, shortPlace));
+  const shown = own.slice(0, MAX_FRAMES).map((frame) => cut(frame.trim(), 'message').replace(FRAME_FILE, shortPlace));
   return shown.length === 0 ? undefined : shown.join('\n');
 }
 
