@@ -1,5 +1,6 @@
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { isPidInUse, isRunning, parseStart, startTimeOf } from './process-identity.ts';
 import { startProgram } from './program.ts';
 
@@ -13,7 +14,12 @@ test.for([
   expect(parseStart(line)).toBe(start);
 });
 
+/** The code for macOS runs `ps`, which a small Linux may lack. */
+const hasPs = spawnSync('ps').error === undefined;
+
 describe.for([...new Set([process.platform, 'darwin'] as const)])('on %s', (platform) => {
+  beforeEach(({ skip }) => skip(platform === 'darwin' && !hasPs, 'there is no ps on the PATH'));
+
   test('a process is known by its start time, in any time zone', () => {
     using _platform = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform);
     const startTime = startTimeOf(process.pid) ?? expect.unreachable();

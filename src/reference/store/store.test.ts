@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AssertionError } from '../../runtime/assert.ts';
 import { sleep, systemClock } from '../../runtime/clock.ts';
+import { isRunning } from '../../runtime/process-identity.ts';
 import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { encodeCommand } from './command.ts';
 import { StoreFailedError } from './connection.ts';
@@ -362,13 +363,5 @@ test('when a node is killed its readers end too, also one that is busy', { tags:
   expect(readers.length).toBe(2);
   node.kill('SIGKILL');
   await once(node, 'exit');
-  const running = (id: number) => {
-    try {
-      // A zombie has ended, but its parent may be slow to collect it.
-      return !/^\s*Z/.test(execFileSync('ps', ['-o', 'stat=', '-p', String(id)]).toString());
-    } catch {
-      return false;
-    }
-  };
-  await until(() => !readers.some(running));
+  await until(() => !readers.some((id) => isRunning(id, 0)));
 });

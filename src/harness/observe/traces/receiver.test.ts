@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace-otlp-http';
@@ -14,7 +15,7 @@ import type { ReceiverLimits } from './body-reader.ts';
 import { startTraceReceiver, type TraceReceiver } from './receiver.ts';
 import { addWrite, TraceBuilder } from '../../../../bench/traces/trace-builder.ts';
 
-const definitions = loadSync(new URL('../otlp/otlp.proto', import.meta.url).pathname, { longs: String });
+const definitions = loadSync(join(import.meta.dirname, '../otlp/otlp.proto'), { longs: String });
 const message = (name: string) =>
   definitions[`windtunnel.otlp.${name}`] as unknown as MessageTypeDefinition<object, Record<string, unknown>>;
 

@@ -33,7 +33,9 @@ afterEach(() => {
 });
 
 /** Writes its process id to a file and becomes the service. */
-const start = () => ['sh', '-c', `echo $$ >${pidFile}; PORT=${port} DATA=${folder} exec ${process.execPath} ${PROGRAM}`];
+function start(): string[] {
+  return ['sh', '-c', `echo $$ >"$0"; PORT=${port} DATA="$1" exec "$2" "$3"`, pidFile, folder, process.execPath, PROGRAM];
+}
 
 async function startService(): Promise<number> {
   const [program, ...args] = start() as [string, ...string[]];
