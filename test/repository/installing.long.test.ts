@@ -2,7 +2,7 @@
 
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -169,4 +169,16 @@ test('an install in a checkout builds nothing', async () => {
   await npm(checkout, 'install');
   await npm(folder, 'ci', '--prefix', checkout);
   expect(existsSync(join(checkout, 'dist'))).toBe(false);
+});
+
+test("npx installs no missing program in a checkout, even in CI and without the user's settings", async () => {
+  const checkout = mkdtempSync(join(folder, 'bare-'));
+  cpSync(join(ROOT, '.npmrc'), join(checkout, '.npmrc'));
+  writeFileSync(join(checkout, 'package.json'), '{}');
+  const stranger = mkdtempSync(join(folder, 'stranger-'));
+  writeFileSync(join(stranger, 'package.json'), '{ "name": "stranger", "version": "1.0.0" }');
+  const env = { PATH: process.env['PATH'], HOME: stranger, CI: 'true' };
+  await expect(run('npx', ['--offline', '--package', stranger, 'true'], { cwd: checkout, env })).rejects.toThrow(
+    /canceled due to missing packages/,
+  );
 });
