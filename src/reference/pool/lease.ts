@@ -1,4 +1,5 @@
 import { assert } from '../../runtime/assert.ts';
+import type { ReleaseCheck } from './manager.ts';
 
 /**
  * Detects leaks. The pool holds an entry's token only while the entry is not leased, so the garbage
@@ -15,6 +16,8 @@ export interface Entry<T> {
   idleSinceMs: number;
   /** Undefined while leased. */
   token: LeaseToken | undefined;
+  /** From the manager's `watch`, for the current lease. */
+  checkRelease: ReleaseCheck | undefined;
 }
 
 export interface LeaseOwner<T> {
@@ -29,12 +32,14 @@ export interface LeaseOwner<T> {
  */
 export class Lease<T> implements Disposable {
   readonly #owner: LeaseOwner<T>;
+  readonly #signal: AbortSignal | undefined;
   #entry: Entry<T> | undefined;
   #token: LeaseToken | undefined;
   #suspect = false;
 
-  constructor(owner: LeaseOwner<T>, entry: Entry<T>) {
+  constructor(owner: LeaseOwner<T>, entry: Entry<T>, signal?: AbortSignal) {
     this.#owner = owner;
+    this.#signal = signal;
     this.#entry = entry;
     this.#token = entry.token;
     entry.token = undefined;
@@ -50,15 +55,15 @@ export class Lease<T> implements Disposable {
     return this.#entry !== undefined;
   }
 
-  /** Asks for a check before the next use. Call it if the resource may have caused an error. */
+  /** Asks for a check before the next use. A socket of `tcpManager` always fails it. After a timeout, call `discard` instead. */
   suspect(): void {
     this.#suspect = true;
   }
 
-  /** Returns the resource to the pool. Does nothing after the lease ended. */
+  /** Returns the resource to the pool, as suspect if the signal of `acquire` was aborted. Does nothing after the lease ended. */
   release(): void {
     const entry = this.#end();
-    if (entry !== undefined) this.#owner.giveBack(entry, this.#suspect);
+    if (entry !== undefined) this.#owner.giveBack(entry, this.#suspect || this.#signal?.aborted === true);
   }
 
   /** Tells the pool to destroy a broken resource. `reason` goes to the pool's event. */

@@ -77,14 +77,29 @@ describe('leasing', () => {
     expect(pool.statistics).toMatchObject({ created: 2, destroying: 0, destroyFailures: 0 });
   });
 
-  test('with() gives back, and has a resource checked after a failure even when it is fresh', async () => {
+  test('with() gives back, and destroys a resource after a failure or an abort', async () => {
     const { pool, manager } = setUp({ max: 1, recycleAfterIdleMs: 1_000 });
     expect(await pool.with((thing) => thing.id + 10)).toBe(10);
     await pool.with(async (thing) => thing.id);
     expect(manager.recycled).toBe(0);
     await expect(pool.with(() => Promise.reject(new Error('reset')))).rejects.toThrow('reset');
-    await pool.with(() => undefined);
-    expect(manager.recycled).toBe(1);
+    const controller = new AbortController();
+    await pool.with(() => controller.abort(), { signal: controller.signal });
+    expect(await pool.with((thing) => thing.id)).toBe(2);
+    expect(manager.destroyed).toHaveLength(2);
+  });
+
+  test('a suspect resource is checked even when it is fresh, and so is one whose signal was aborted', async () => {
+    const { pool, manager } = setUp({ max: 1, recycleAfterIdleMs: 1_000 });
+    const controller = new AbortController();
+    const aborted = await pool.acquire({ signal: controller.signal });
+    controller.abort();
+    aborted.release();
+    const suspect = await pool.acquire();
+    suspect.suspect();
+    suspect.release();
+    expect((await pool.acquire()).value.id).toBe(0);
+    expect(manager.recycled).toBe(2);
   });
 });
 

@@ -10,13 +10,13 @@ import { Stock } from './stock.ts';
 import { type Waiter, WaitingLine } from './waiting-line.ts';
 
 export type { Lease } from './lease.ts';
-export type { Manager } from './manager.ts';
+export type { Manager, ReleaseCheck } from './manager.ts';
 export * from './pool-errors.ts';
 export { type PoolOptions, PoolOptionError } from './pool-options.ts';
 export type { CloseReport, DestroyReason, PoolEvent, PoolStatistics } from './pool-statistics.ts';
 
 export interface AcquireOptions {
-  /** Aborting it makes `acquire` reject with the signal's reason. */
+  /** Aborting it makes `acquire` reject with the signal's reason. A later abort marks the lease as suspect. */
   readonly signal?: AbortSignal;
   /** Overrides `acquireTimeoutMs`. With 0, `acquire` succeeds only if it gets a resource in this turn of the event loop. */
   readonly timeoutMs?: number;
@@ -68,9 +68,7 @@ export class Pool<T> {
    */
   tryAcquire(): Lease<T> | undefined {
     if (this.#closing) throw this.#closedError();
-    if (this.#line.size > 0) return undefined;
-    const entry = this.#stock.take();
-    return entry === undefined ? undefined : this.#lend(entry, 0);
+    return this.#lendIdle(undefined);
   }
 
   /**
@@ -82,7 +80,7 @@ export class Pool<T> {
     const signal = options?.signal;
     if (signal?.aborted) return Promise.reject(signal.reason);
     if (this.#closing) return Promise.reject(this.#closedError());
-    const lease = this.tryAcquire();
+    const lease = this.#lendIdle(signal);
     if (lease !== undefined) return Promise.resolve(lease);
     return new Promise((resolve, reject) => {
       const timeoutMs = checkDurationMs('timeoutMs', options?.timeoutMs ?? this.#options.acquireTimeoutMs);
@@ -99,17 +97,19 @@ export class Pool<T> {
   }
 
   /**
-   * Calls `use` with a resource and takes it back. If `use` throws, the resource is checked before its next use. Rejects like
-   * `acquire` if there is no resource; `use` is then not called. Otherwise rejects with what `use` throws.
+   * Calls `use` with a resource and takes it back. If `use` throws, or the signal is aborted while it runs, the resource is
+   * destroyed, because a response may still arrive on it. Rejects like `acquire` if there is no resource; `use` is then not
+   * called. Otherwise rejects with what `use` throws.
    */
   async with<R>(use: (resource: T) => Promise<R> | R, options?: AcquireOptions): Promise<R> {
     const lease = await this.acquire(options);
     try {
       return await use(lease.value);
     } catch (error) {
-      lease.suspect();
+      lease.discard(error);
       throw error;
     } finally {
+      if (options?.signal?.aborted) lease.discard(options.signal.reason);
       lease.release();
     }
   }
@@ -159,6 +159,7 @@ export class Pool<T> {
     });
     const waiter: Waiter<T> = {
       joinedAtMs: this.#options.clock.now(),
+      signal,
       resolve,
       reject,
       stopWatching: () => {
@@ -188,12 +189,18 @@ export class Pool<T> {
   #deliver(entry: Entry<T>, now: number): void {
     const waiter = known(this.#line.takeFirst(), 'a resource was delivered although nobody waits');
     waiter.stopWatching();
-    waiter.resolve(this.#lend(entry, now - waiter.joinedAtMs));
+    waiter.resolve(this.#lend(entry, now - waiter.joinedAtMs, waiter.signal));
   }
 
-  #lend(entry: Entry<T>, waitedMs: number): Lease<T> {
-    this.#stock.lent();
-    const lease = new Lease(this.#owner, entry);
+  #lendIdle(signal: AbortSignal | undefined): Lease<T> | undefined {
+    if (this.#line.size > 0) return undefined;
+    const entry = this.#stock.take();
+    return entry === undefined ? undefined : this.#lend(entry, 0, signal);
+  }
+
+  #lend(entry: Entry<T>, waitedMs: number, signal: AbortSignal | undefined): Lease<T> {
+    this.#stock.lent(entry);
+    const lease = new Lease(this.#owner, entry, signal);
     this.#ledger.acquired(waitedMs);
     return lease;
   }

@@ -93,13 +93,19 @@ export class Stock<T> {
   }
 
   /** Must be called for each resource that is lent. */
-  lent(): void {
+  lent(entry: Entry<T>): void {
     this.#leased++;
+    entry.checkRelease = this.#manager.watch?.(entry.value);
   }
 
   /** Takes a lease's resource back. If `suspect`, it is checked before its next use. */
   giveBack(entry: Entry<T>, suspect: boolean): void {
     this.#leased--;
+    try {
+      entry.checkRelease?.(suspect);
+    } catch (error) {
+      return this.#recycleFailed(entry, error);
+    }
     const now = this.#options.clock.now();
     entry.usableAtMs = suspect ? Number.NEGATIVE_INFINITY : now;
     if (this.#closed) this.#destroy(entry, 'closed');
@@ -189,7 +195,7 @@ export class Stock<T> {
     const now = clock.now();
     const expiresAtMs = now + maxLifetimeMs * (1 - 0.1 * random.float());
     const token: LeaseToken = {};
-    const entry: Entry<T> = { value, expiresAtMs, usableAtMs: now, idleSinceMs: now, token };
+    const entry: Entry<T> = { value, expiresAtMs, usableAtMs: now, idleSinceMs: now, token, checkRelease: undefined };
     this.#leaks.register(token, entry, token);
     this.#creates.delete(job);
     this.#demand.line.withdraw(job);

@@ -134,8 +134,8 @@ describe('tcp manager', () => {
     const old = lease.value;
     old.write('late answer');
     await vi.waitUntil(() => old.readableLength === 11);
-    lease.release();
     expect(() => tcpManager({ endpoints: [echo.endpoint] }).recycle(old)).toThrow(/127\.0\.0\.1:\d+ holds 11 bytes/);
+    lease.release();
     expect(await pool.with((socket) => exchange(socket, 'mine'))).toBe('mine');
   });
 

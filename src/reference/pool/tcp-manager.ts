@@ -1,7 +1,8 @@
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { type Clock, systemClock } from '../../runtime/clock.ts';
-import type { Manager } from './manager.ts';
+import type { Manager, ReleaseCheck } from './manager.ts';
 import { checkDurationMs, PoolOptionError } from './pool-options.ts';
+import { WatchedSocket } from './watched-socket.ts';
 
 export { PoolOptionError } from './pool-options.ts';
 
@@ -10,6 +11,11 @@ export interface TcpManagerOptions {
   readonly endpoints: readonly string[];
   /** Time limit in milliseconds for each endpoint, default 3,000. Creating a connection tries each endpoint once. */
   readonly connectTimeoutMs?: number;
+  /**
+   * Set it to false if a caller's last write gets no response, as with log lines. By default, a socket is not lent again after such
+   * a write. Default true.
+   */
+  readonly expectsResponses?: boolean;
   readonly clock?: Clock;
 }
 
@@ -27,14 +33,17 @@ interface Endpoint {
 }
 
 const KEEP_ALIVE_AFTER_MS = 30_000;
+/** A released socket that cannot send its last writes for this long is closed without them. Equals the pool's `destroyTimeoutMs`. */
+const MAX_STALL_MS = 10_000;
 
 /**
  * TCP connections for a pool. Each create begins with the next endpoint and then tries the others.
  * If none answers, it rejects with an AggregateError of TcpConnectionErrors. Sockets have
  * TCP_NODELAY, and keep-alive probes after 30 s of silence.
  *
- * A socket with unread bytes is not used again, because they would be taken for the next caller's
- * answer. So whoever reads with 'data' must `pause()` the socket before the lease ends.
+ * A socket whose exchange may not have ended is not lent again, because the next caller would get the rest of it. That is so if
+ * it has unread bytes, if nothing arrived after the caller's last write or wait for data, if the caller has left a listener for
+ * data, or if the lease is suspect. Whoever reads with 'data' must `pause()` the socket before the lease ends.
  *
  * Throws PoolOptionError for a bad endpoint or timeout.
  * @example
@@ -44,7 +53,8 @@ const KEEP_ALIVE_AFTER_MS = 30_000;
  * const sockets = new Pool(tcpManager({ endpoints: ['127.0.0.1:6379'] }));
  * ```
  */
-export function tcpManager({ endpoints, connectTimeoutMs = 3_000, clock = systemClock }: TcpManagerOptions): Manager<Socket> {
+export function tcpManager(options: TcpManagerOptions): Manager<Socket> {
+  const { endpoints, connectTimeoutMs = 3_000, expectsResponses = true, clock = systemClock } = options;
   if (endpoints.length === 0) throw new PoolOptionError('endpoints is empty, but must list at least one host:port');
   const parsed = endpoints.map(parseEndpoint);
   checkDurationMs('connectTimeoutMs', connectTimeoutMs);
@@ -57,7 +67,7 @@ export function tcpManager({ endpoints, connectTimeoutMs = 3_000, clock = system
       for (const endpoint of [...parsed.slice(start), ...parsed.slice(0, start)]) {
         signal.throwIfAborted();
         try {
-          return await open(endpoint, connectTimeoutMs, clock, signal);
+          return await open(new WatchedSocket(expectsResponses), endpoint, connectTimeoutMs, clock, signal);
         } catch (error) {
           errors.push(error);
         }
@@ -68,22 +78,48 @@ export function tcpManager({ endpoints, connectTimeoutMs = 3_000, clock = system
 
     recycle(socket) {
       const defect = defectOf(socket);
-      if (defect !== undefined) throw new TcpConnectionError(`a pooled connection to ${peerOf(socket)} ${defect}`);
+      if (defect !== undefined) refuse(socket, defect);
     },
+
+    watch: watchExchange,
 
     destroy(socket) {
       if (socket.closed) return undefined;
       return new Promise((resolve) => {
         socket.once('close', () => resolve());
-        socket.destroy();
+        if (socket.writableLength === 0 || !released.has(socket)) return void socket.destroy();
+        socket.setTimeout(MAX_STALL_MS, () => socket.destroy());
+        socket.destroySoon();
       });
     },
   };
 }
 
-function open(endpoint: Endpoint, timeoutMs: number, clock: Clock, signal: AbortSignal): Promise<Socket> {
+/** Sockets whose last caller has released them without a sign of failure, and so relies on its writes being sent. */
+const released = new WeakSet<Socket>();
+
+function watchExchange(socket: Socket): ReleaseCheck {
+  released.delete(socket);
+  // A manager that extends this one may lend another socket, such as one with TLS.
+  const watched = socket instanceof WatchedSocket ? socket : undefined;
+  const readersBefore = watched?.readerCount ?? 0;
+  watched?.expectNothing();
+  return (isSuspect) => {
+    if (isSuspect) refuse(socket, 'was released as suspect, so a response may still arrive');
+    released.add(socket);
+    const defect = defectOf(socket);
+    if (defect !== undefined) refuse(socket, defect);
+    if (watched !== undefined && watched.readerCount > readersBefore) refuse(socket, 'still has a listener of its last caller');
+  };
+}
+
+function refuse(socket: Socket, defect: string): never {
+  throw new TcpConnectionError(`a pooled connection to ${peerOf(socket)} ${defect}`);
+}
+
+function open(socket: Socket, endpoint: Endpoint, timeoutMs: number, clock: Clock, signal: AbortSignal): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: endpoint.host, port: endpoint.port });
+    socket.connect({ host: endpoint.host, port: endpoint.port });
     const fail = (message: string, cause?: unknown) => {
       settle();
       socket.destroy();
@@ -128,6 +164,7 @@ function defectOf(socket: Socket): string | undefined {
   if (socket.readableEnded) return 'was ended by the other side';
   if (socket.writableEnded) return 'was ended by this side';
   if (socket.readableLength > 0) return `holds ${socket.readableLength} bytes that were never read`;
+  if (socket instanceof WatchedSocket && socket.awaitsResponse) return 'still awaits a response';
   return undefined;
 }
 

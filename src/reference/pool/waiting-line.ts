@@ -9,6 +9,7 @@ export interface Supply<T> {
 /** A caller inside `acquire`. WaitingLine owns the last five fields. */
 export interface Waiter<T> {
   readonly joinedAtMs: number;
+  readonly signal: AbortSignal | undefined;
   readonly resolve: (lease: Lease<T>) => void;
   readonly reject: (error: unknown) => void;
   /** Cancels the timer and removes the signal's listener. */
