@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { VirtualClock } from '../../runtime/virtual-clock.ts';
 import { Pool, type PoolOptions } from './pool.ts';
 import { tcpManager, type TcpManagerOptions } from './tcp-manager.ts';
 
@@ -90,7 +91,7 @@ const UNFINISHED: Readonly<Record<string, (pool: Pool<Socket>) => Promise<unknow
   "gives up at the socket's own timeout": (pool) =>
     pool.with(async (socket) => {
       await ask(socket, 'ali|ce');
-      await once(socket.setTimeout(1), 'timeout');
+      socket.emit('timeout');
     }),
   'is aborted, and returns': (pool) => {
     const controller = new AbortController();
@@ -173,4 +174,19 @@ test.each([
   const countReceived = () => accepted.reduce((total, { bytesRead }) => total + bytesRead, 0);
   await vi.waitUntil(() => countReceived() === 2 * message.length, { timeout: 30_000, interval: 5 });
   expect(accepted).toHaveLength(sockets);
+});
+
+test('a released socket is closed without its last writes if the server never reads them', async () => {
+  const clock = new VirtualClock();
+  const { manager, accepted } = await setUp({}, { clock });
+  const socket = await manager.create(new AbortController().signal);
+  (await vi.waitUntil(() => accepted[0], { interval: 1 })).pause();
+  const checkRelease = manager.watch?.(socket);
+  socket.write(Buffer.alloc(64 << 20));
+  expect(() => checkRelease?.(false)).toThrow('still awaits a response');
+  const closed = manager.destroy(socket);
+  expect(socket.destroyed).toBe(false);
+  clock.advance(10_000);
+  await closed;
+  expect(socket.destroyed).toBe(true);
 });

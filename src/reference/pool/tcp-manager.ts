@@ -33,8 +33,8 @@ interface Endpoint {
 }
 
 const KEEP_ALIVE_AFTER_MS = 30_000;
-/** A released socket that cannot send its last writes for this long is closed without them. Equals the pool's `destroyTimeoutMs`. */
-const MAX_STALL_MS = 10_000;
+/** Time that a released socket gets to send its last writes. Equals the default of the pool's `destroyTimeoutMs`. */
+const MAX_FLUSH_MS = 10_000;
 
 /**
  * TCP connections for a pool. Each create begins with the next endpoint and then tries the others.
@@ -88,7 +88,8 @@ export function tcpManager(options: TcpManagerOptions): Manager<Socket> {
       return new Promise((resolve) => {
         socket.once('close', () => resolve());
         if (socket.writableLength === 0 || !released.has(socket)) return void socket.destroy();
-        socket.setTimeout(MAX_STALL_MS, () => socket.destroy());
+        const cancel = clock.schedule(MAX_FLUSH_MS, () => socket.destroy());
+        socket.once('close', () => cancel());
         socket.destroySoon();
       });
     },
