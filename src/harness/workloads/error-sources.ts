@@ -1,6 +1,7 @@
 // Remembers which request or step threw an error. If the error then fails its operation, the verdict can distinguish that error
 // from errors that the user's code has caught.
 
+import { peek } from '../../runtime/peek.ts';
 import type { Measures, UncaughtKind } from './measures.ts';
 
 interface Source {
@@ -34,5 +35,5 @@ export function reportUncaught(error: unknown, load: string, measures: Measures 
 
 function findSources(error: unknown, depth = 0): readonly Source[] {
   if (typeof error !== 'object' || error === null || depth > MAX_CAUSES) return [];
-  return [...(sources.get(error) ?? []), ...findSources((error as Error).cause, depth + 1)];
+  return [...(sources.get(error) ?? []), ...findSources(peek(error, 'cause'), depth + 1)];
 }

@@ -1,5 +1,7 @@
 // Tags that users give to loads, requests, checks and their own metrics, so that thresholds can select them.
 
+import { peek } from '../../runtime/peek.ts';
+
 /** Tags such as `{ type: 'api' }`, which a threshold selects with `http_req_duration{type:api}`. Values are compared as text. */
 export type Tags = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -16,5 +18,5 @@ export function findTagsProblem(tags: unknown): string | undefined {
 
 /** Returns the name that a request's options give it. As in k6, the tag `name` does so too. */
 export function nameIn({ name, tags }: { readonly name?: string; readonly tags?: Tags }): string | undefined {
-  return name ?? tags?.['name']?.toString();
+  return name ?? (peek(tags, 'name') as Tags[string])?.toString();
 }

@@ -1,6 +1,7 @@
 // Limits the time of the user's own code.
 
 import type { Clock } from '../../runtime/clock.ts';
+import { peek } from '../../runtime/peek.ts';
 import { CANCELLED, DEADLINE_EXCEEDED } from './http/answer.ts';
 
 export interface TimeLimit {
@@ -21,7 +22,7 @@ export class OutOfTime extends Error {
   constructor(code: string, cause?: unknown) {
     super('the operation timed out or was cancelled', { cause });
     this.code = code;
-    this.maybeApplied = (cause as { readonly maybeApplied?: unknown } | undefined)?.maybeApplied !== false;
+    this.maybeApplied = peek(cause, 'maybeApplied') !== false;
   }
 }
 

@@ -1,6 +1,7 @@
 // Finds what a request asks for where one path serves many things: a GraphQL operation, a JSON-RPC method, or a page.
 
 import { attempt } from '../../../runtime/attempt.ts';
+import { peek } from '../../../runtime/peek.ts';
 import { isPathValue } from '../../../telemetry/path-values.ts';
 import { looksRandom } from '../../../telemetry/random-text.ts';
 
@@ -55,10 +56,11 @@ function findCalledOperation(body: unknown): string | undefined {
  */
 export function findOperationName(request: unknown): string | undefined {
   if (Array.isArray(request)) return request.flatMap((each) => findOperationName(each) ?? []).join('+') || undefined;
-  const { query, operationName, extensions } = (request ?? {}) as Readonly<Record<string, unknown>>;
+  const query = peek(request, 'query');
   const [, name, field] = (typeof query === 'string' && GRAPHQL_OPERATION.exec(query.replaceAll(/#.*/g, ''))) || [];
   // A persisted query has a hash in `extensions`, and no text.
-  if ((name ?? field ?? extensions) === undefined) return undefined;
+  if ((name ?? field ?? peek(request, 'extensions')) === undefined) return undefined;
+  const operationName = peek(request, 'operationName');
   return typeof operationName === 'string' && /^\w+$/.test(operationName) ? operationName : (name ?? field);
 }
 
@@ -82,9 +84,9 @@ function parseBody(body: unknown): unknown {
 
 function nameCall(call: unknown): string | undefined {
   if (typeof call !== 'object' || call === null || Array.isArray(call)) return undefined;
-  const { jsonrpc, method, query } = call as Readonly<Record<string, unknown>>;
+  const query = peek(call, 'query');
   if (typeof query === 'string' && !GRAPHQL_SELECTION.test(query)) return undefined;
-  const name = jsonrpc === undefined ? findOperationName(call) : method;
+  const name = peek(call, 'jsonrpc') === undefined ? findOperationName(call) : peek(call, 'method');
   return typeof name === 'string' && isName(name) ? name : undefined;
 }
 

@@ -1,5 +1,6 @@
 // Recognizes arguments of `check` and `rate` that cannot fail, or that are ambiguous.
 
+import { peek } from '../../../runtime/peek.ts';
 import { isThenable } from '../http/check.ts';
 import { isResponse } from './fetched-answer.ts';
 
@@ -24,7 +25,7 @@ function describeProblem(kind: Kind, value: unknown): string | undefined {
   const isArray = Array.isArray(value);
   // Inspect only arrays and plain objects. The fields of a Date or a Buffer, for example, say nothing about what the user meant.
   if (!isArray && !isPlain(value)) return undefined;
-  const values: readonly unknown[] = isArray ? value : Object.values(value);
+  const values: readonly unknown[] = isArray ? value : Object.keys(value).map((key) => peek(value, key));
   if (values.length === 0)
     return isArray
       ? 'an empty array, which counts as true: write list.length > 0'

@@ -1,6 +1,7 @@
 // Waits for the body of a `fetch` Response that a step or a function returned, and checks its status. `fetch` itself resolves as
 // soon as the headers arrive, with any status, but a real user waits for the body and needs a successful status.
 
+import { peek } from '../../../runtime/peek.ts';
 import { AnswerRoom } from '../http/answer-limits.ts';
 import { CANCELLED } from '../http/answer.ts';
 import { closeUnread } from './open-streams.ts';
@@ -38,7 +39,7 @@ export function finishResponses(result: unknown, limits: BodyLimits): Promise<un
 
 /** Checks the tag instead of using instanceof, because the package undici has its own Response class. */
 export function isResponse(value: unknown): value is Response {
-  return typeof value === 'object' && value !== null && Symbol.toStringTag in value && value[Symbol.toStringTag] === 'Response';
+  return peek(value, Symbol.toStringTag) === 'Response';
 }
 
 function refuseErrorStatus({ ok, status, statusText }: Response): void {

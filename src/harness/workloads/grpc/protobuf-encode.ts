@@ -17,6 +17,7 @@ import { reflect, type ReflectMessage } from '@bufbuild/protobuf/reflect';
 import { anyPack, FeatureSet_FieldPresence, hasCustomJsonRepresentation, isWrapperDesc } from '@bufbuild/protobuf/wkt';
 import { known } from '../../../runtime/assert.ts';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
+import { peek } from '../../../runtime/peek.ts';
 import type { MessageType } from './protobuf-schema.ts';
 
 export interface Encoded {
@@ -71,7 +72,7 @@ class Builder {
       this.#field(message, each, field, `${path}.${key}`);
     }
     for (const { name, jsonName, presence } of type.fields)
-      if (presence === FeatureSet_FieldPresence.LEGACY_REQUIRED && (value[name] ?? value[jsonName]) === undefined)
+      if (presence === FeatureSet_FieldPresence.LEGACY_REQUIRED && (peek(value, name) ?? peek(value, jsonName)) === undefined)
         this.problems.push(`${path}.${name} is missing: ${type.typeName} requires it`);
     return message;
   }

@@ -2,6 +2,7 @@
 
 import { inspect } from 'node:util';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { peek } from '../../../runtime/peek.ts';
 import type { Answer } from '../operation.ts';
 import { CHECK_FAILED } from '../../result/evidence.ts';
 import type { HttpWorkload } from './inputs.ts';
@@ -68,7 +69,9 @@ export function findCheckProblem(verdict: unknown): string | undefined {
  */
 function judgeConditions(verdict: unknown): string | undefined {
   const isCollection = Array.isArray(verdict) || Object.getPrototypeOf(verdict) === Object.prototype;
-  const conditions: [string, unknown][] = isCollection ? Object.entries(verdict as object) : [];
+  const conditions: [string, unknown][] = isCollection
+    ? Object.keys(verdict as object).map((name) => [name, peek(verdict, name)])
+    : [];
   const isUnevaluated = ([, each]: [string, unknown]): boolean => typeof each === 'function' || isThenable(each);
   // Treat the value as conditions only if all its fields look like conditions. Assertion libraries return objects that mix
   // functions with other fields, and those objects are not a mistake.
@@ -80,5 +83,5 @@ function judgeConditions(verdict: unknown): string | undefined {
 }
 
 export function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof value === 'object' && value !== null && 'then' in value && typeof value.then === 'function';
+  return typeof peek(value, 'then') === 'function';
 }

@@ -141,7 +141,8 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
     throw new TypeError(`request() must return an object such as { path: '/items/5' }, not ${String(made)}`);
   const unknown = Object.keys(made).find((key) => !(PARTS as readonly string[]).includes(key));
   if (unknown !== undefined) throw new TypeError(`request() returned '${unknown}', but a request has only ${PARTS.join(', ')}`);
-  const { path, headers, body: given, ...rest } = made as HttpRequest;
+  // Copy the value, because a row of a CSV file throws for the parts that it lacks.
+  const { path, headers, body: given, ...rest }: HttpRequest = { ...made };
   const body = given === undefined ? undefined : httpBodyOf(given);
   if (given !== undefined && body === undefined)
     throw new TypeError('the body that request() returned is neither text, bytes, a stream, a form nor JSON');

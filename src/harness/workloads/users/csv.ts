@@ -1,6 +1,7 @@
 // Reads CSV as spreadsheets and people save it. `csv-records.ts` has the syntax. This file finds the delimiter and the header,
 // and refuses what could be read in two ways. Messages quote no row, because rows hold passwords.
 
+import { getCallSites } from 'node:util';
 import { didYouMean } from '../../../runtime/did-you-mean.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { numberOf } from './csv-number.ts';
@@ -259,6 +260,8 @@ function refusingUnknownColumns(file: string, names: readonly string[]): object 
       const column = columnOf(key, names);
       if (column !== undefined) return Object.getOwnPropertyDescriptor(row, column)?.value as unknown;
       if (PROBES.test(key)) return undefined;
+      // Node probes names that could be columns too. For example, `console.log` and `assert` read `href`.
+      if (getCallSites(2)[1]?.scriptName.startsWith('node:') === true) return undefined;
       throw Object.assign(new TypeError(`${file}: ${noColumn(key, names)}`), { code: 'NO_COLUMN' });
     },
   });

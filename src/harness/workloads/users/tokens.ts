@@ -3,6 +3,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { parseDuration } from '../../../runtime/duration.ts';
 import { rememberValue } from '../../../runtime/hidden-values.ts';
+import { peek } from '../../../runtime/peek.ts';
 import type { Token, TokenOptions } from './inputs.ts';
 
 /** Share of a token's lifetime after which it is renewed, so that no request carries an expired token. */
@@ -53,5 +54,6 @@ function checked(token: Token | undefined): { readonly value: string; readonly l
     throw new TypeError(
       "the function that renews a token must return the token as `value`, such as { value: 'abc', expiresIn: '5m' }",
     );
-  return { value: token.value, lifeMs: token.expiresIn === undefined ? Infinity : parseDuration(token.expiresIn) };
+  const expiresIn = peek(token, 'expiresIn') as Token['expiresIn'];
+  return { value: token.value, lifeMs: expiresIn === undefined ? Infinity : parseDuration(expiresIn) };
 }

@@ -219,8 +219,10 @@ function validRequest(made: unknown): WebSocketRequest {
   const unknown = Object.keys(made).find((key) => !REQUEST_PARTS.includes(key));
   if (unknown !== undefined)
     throw new TypeError(`request() returned '${unknown}', but a request has only ${REQUEST_PARTS.join(', ')}`);
-  const { path = '/' } = made as WebSocketRequest;
+  // Copy the value, because a row of a CSV file throws for the parts that it lacks.
+  const request: WebSocketRequest = { ...made };
+  const { path = '/' } = request;
   if (typeof path !== 'string' || !path.startsWith('/'))
     throw new TypeError("the path that request() returned must begin with '/'");
-  return made;
+  return request;
 }

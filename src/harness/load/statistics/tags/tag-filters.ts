@@ -1,6 +1,7 @@
 // Matches users' tags against those that thresholds select. Only the numbers of the matching filters leave a generator, so memory
 // depends on the thresholds, and not on how many different tags there are.
 
+import { peek } from '../../../../runtime/peek.ts';
 import type { ValidScenario } from '../../../scenario/valid-scenario.ts';
 import type { Tags } from '../../../workloads/tags.ts';
 
@@ -41,7 +42,7 @@ export class TagFilters {
   match(load: string, tags: Tags): number[] {
     const ofLoad = this.#loads[load]?.userTags;
     const has = ([key, wanted]: readonly [string, string]): boolean => {
-      const value = tags[key] ?? ofLoad?.[key];
+      const value = (peek(tags, key) as Tags[string]) ?? ofLoad?.[key];
       return value !== undefined && String(value) === wanted;
     };
     const numbers: number[] = [];

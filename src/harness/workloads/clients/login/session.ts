@@ -72,10 +72,11 @@ export class LoginSession {
     const carried = (where: string) =>
       place === where && token !== undefined ? { [this.#name]: scheme ? `${scheme} ${token}` : token } : {};
     const cookies = Object.entries({ ...carried('cookie'), ...grant.cookies }).map((pair) => pair.join('='));
-    const cookie = cookies.concat(options.headers?.['cookie'] ?? []).join('; ');
+    const headers = { ...options.headers };
+    const cookie = cookies.concat(headers['cookie'] ?? []).join('; ');
     return {
       ...options,
-      headers: { ...grant.headers, ...carried('header'), ...options.headers, ...(cookie !== '' && { cookie }) },
+      headers: { ...grant.headers, ...carried('header'), ...headers, ...(cookie !== '' && { cookie }) },
       ...(place === 'query' && { query: { ...carried('query'), ...options.query } }),
     };
   }
