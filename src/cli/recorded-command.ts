@@ -24,6 +24,9 @@ type HidingRule = (value: string, onSecret: OnSecret) => string;
 const hideInUrls: HidingRule = (text, onSecret) =>
   text.replaceAll(/\b[a-z][a-z\d+.-]{0,30}:\/\/.*/gis, (url) => shownUrl(url, onSecret));
 
+/** Matches an argument such as localhost:3000/items, which names a running system. */
+const HOST_AND_PATH = /^([\w.-]+|\[[\da-f:]+\]):\d+\//i;
+
 const hidePassword: HidingRule = (value, onSecret) => shownData(value, onSecret, 'password') as string;
 
 const hideHeader: HidingRule = (line, onSecret) => {
@@ -114,7 +117,7 @@ export function recordCommand({ line }: { readonly line?: CommandLine }): string
   };
   const args = [...line.args];
   for (const { at, value, option } of line.values) {
-    const ruleOfArguments = line.command === 'http' ? shownUrl : hideInUrls;
+    const ruleOfArguments = line.command === 'http' || HOST_AND_PATH.test(value) ? shownUrl : hideInUrls;
     const rule = option === undefined ? ruleOfArguments : (findHidingRule(option.name, option.spec) ?? hidePassword);
     if (value !== '') args[at] = (args[at] ?? '').slice(0, -value.length) + rule(value, collect);
     // The parser has added '=' to a flag whose value was left out.

@@ -3,6 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { attempt } from './attempt.ts';
+import { hidePathTokens } from './path-tokens.ts';
 import { HIDDEN, rememberLoadSecret } from './secrets.ts';
 import { isSecretName } from './secret-names.ts';
 
@@ -28,6 +29,8 @@ const COMMON_WORD = /^(admin|changeme|default|example|guest|mysql|pass|password|
  */
 const LARGE = 4_096;
 const MIN_COOKIE_PART = 16;
+/** A shorter secret of the environment may be a word of a path by chance, and hiding it would rename the scenario. */
+const MIN_PATH_SECRET_LENGTH = 12;
 /**
  * Matches the names of fields that hold ids and names. Such values help to explain errors, so they are not hidden when `setup`
  * returns them.
@@ -59,8 +62,33 @@ export function shownUser(user: string, onSecret: OnSecret = ignore): string {
   return HIDDEN;
 }
 
-/** Hides the user, and values of query and fragment. `url` may lack its scheme, or be a path. */
+/** Hides the user, tokens in the path, and values of query and fragment. `url` may lack its scheme, or be a path. */
 export function shownUrl(url: string, onSecret: OnSecret = ignore): string {
+  const rest = hideUserAndQuery(url, onSecret);
+  // The path of any other URL names a file or a database.
+  const isWeb = /^(http|ws)s?:\/\//i.test(rest) || !/^[a-z][a-z\d+.:-]*:\/\//i.test(rest);
+  if (!isWeb) return rest;
+  // Without a scheme, the host would count as a part of the path.
+  const start = /^(\/|[a-z]+:\/\/)/i.test(rest) ? '' : 'http://';
+  const report = (token: string): void => {
+    onSecret(token, '');
+    if (token.includes('%')) onSecret(decoded(token.replaceAll('+', '%2B')), '');
+  };
+  return hidePathTokens(start + rest, report).slice(start.length);
+}
+
+/**
+ * Hides the tokens and the secrets of the environment in a URL's path, for names and files that no exit cleans.
+ * @param url a whole URL or a path, without a query
+ */
+export function hidePathSecrets(url: string): string {
+  const secrets = secretsOfEnvironment(process.env).filter(({ length }) => length >= MIN_PATH_SECRET_LENGTH);
+  const [, origin = '', path = ''] = /^(\w+:\/\/[^/]*)?(.*)$/s.exec(hidePathTokens(url)) ?? [];
+  return origin + secrets.reduce((rest, secret) => rest.replaceAll(secret, HIDDEN), path);
+}
+
+/** Like `shownUrl`, for a URL whose path may have ids that messages or tags need. */
+export function hideUserAndQuery(url: string, onSecret: OnSecret = ignore): string {
   return url
     .replace(/^([a-z][a-z\d+.-]*:\/\/|(?=[^/?#@\s]*:))([^/?#\s]+)@/i, (_, scheme: string, user: string) => {
       return `${scheme}${shownUser(decoded(user.replaceAll('+', '%2B')), onSecret)}@`;
@@ -139,7 +167,7 @@ export function secretsOfEnvironment(
     if (typeof value !== 'string') continue;
     if (/^OTEL_.*HEADERS$/.test(name)) shownQuery(value.replaceAll(',', '&'), onSecret);
     else if (/^[a-z][a-z\d+.:-]*:\/\//i.test(value)) {
-      shownUrl(value.replace(/^jdbc:/, ''), onSecret);
+      hideUserAndQuery(value.replace(/^jdbc:/, ''), onSecret);
       // The path of a webhook URL is its secret.
       if (isSecretName(name) || /hook/i.test(name)) for (const part of value.split('/').slice(3)) hide('', part, onSecret);
     } else if (isSecretName(name) || (used.includes(name) && !/^([a-z]+|[\d.]+[a-z]{0,2}|([\w.-]+:\d+,?)+)$/.test(value))) {
@@ -177,7 +205,7 @@ export function rememberSecretsOfRow(row: unknown): void {
 /** Remembers the result of `setup`: values under a secret name, and others that may be tokens. */
 export function rememberSecretsOfSetup(result: unknown): void {
   forEachValue(result, '', new Set(), (name, value) => {
-    if (/^[a-z][a-z\d+.-]*:\/\//i.test(value)) shownUrl(value, rememberLoadSecret);
+    if (/^[a-z][a-z\d+.-]*:\/\//i.test(value)) hideUserAndQuery(value, rememberLoadSecret);
     const [, credentials] = /^(?:Bearer|Basic|Token) (\S+)$/i.exec(value) ?? [];
     if (credentials !== undefined) rememberValue(name, credentials);
     else if (/cookie/i.test(name) && value.includes('=')) shownHeader(name, value, rememberLoadSecret);
@@ -200,7 +228,7 @@ function forEachValue(data: unknown, name: string, seen: Set<object>, visit: (na
 export function secretsOfRequest(url: string, headers: Readonly<Record<string, unknown>>, body?: string): string[] {
   const found: string[] = [];
   const onSecret: OnSecret = (secret) => void found.push(secret);
-  shownUrl(url, onSecret);
+  hideUserAndQuery(url, onSecret);
   for (const [name, value] of Object.entries(headers)) shownHeader(name, String(value), onSecret);
   if (body !== undefined) shownBody(body, onSecret);
   return found;

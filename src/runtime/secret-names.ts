@@ -28,6 +28,8 @@ export const CREDENTIAL = String.raw`(?:passw(?:or)?d|passphrase|\bpwd|secret|(?
 export const UNQUOTED_CREDENTIAL = '(?:passw(?:or)?d|secret|token|signature|(?:api|access|private|secret)[-_]?key)';
 /** Matches the text before a short number that is a secret. */
 export const BEFORE_PIN = /(?:pin|otp|cv[cv]|pass(?:word|code)?|pwd|secret|token)\W{1,4}$/i;
+/** Matches the start of a URL whose path goes on with a token: that of a webhook, or one that ends with a name such as /token/. */
+export const BEFORE_PATH_TOKEN = /(?:\b|web)hook(?:s|b2)?[./]|(?:token|secret|passw(?:or)?d|api[-_]?key)s?[/=]$/i;
 export const SECRET_OPTION = /(password|passphrase|secret|token|api_?key)$/i;
 export const SECRET_FLAG = /(pass(word|wd|phrase)?|secret|token|api.?key)$/i;
 export const SECRET_K6_VARIABLE = /TOKEN|PASSWORD|SECRET|KEY|HEADERS/;

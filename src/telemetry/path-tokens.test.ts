@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest';
 import { forgetSecrets, hideSecrets } from '../runtime/secrets.ts';
 import { pathWithoutLiterals } from './literals.ts';
-import { hidePathTokens, rememberPathTokens } from './path-tokens.ts';
+import { hidePathTokens, rememberPathTokens } from '../runtime/path-tokens.ts';
 import { attributesWithoutSecrets } from './span-secrets.ts';
 
 afterEach(forgetSecrets);
@@ -50,11 +50,6 @@ test.each(['3f2b8c1e-9d4a-4e7b-a1c5-6f0e2d9b7a38', '507f1f77bcf86cd799439011', '
 
 test('a span keeps its route when its token is hidden', () => {
   expect(pathWithoutLiterals(hidePathTokens(`/reset/${TOKEN}`))).toBe('/reset/{id}');
-});
-
-test('a redirect does not hide the path that names a load', () => {
-  rememberPathTokens(`/items/${TOKEN}/`, `/items/${TOKEN}`);
-  expect(hideSecrets(`GET /items/${TOKEN} p50`)).toContain(TOKEN);
 });
 
 test.each(['url.full', 'url.path', 'http.url', 'http.target'])("a service's span loses the token in %s", (name) => {

@@ -1,7 +1,7 @@
 // Decides by its form whether a segment of a path is a value. All names of requests and calls rest on this one scale.
 
-import { findPathTokens } from './path-tokens.ts';
-import { looksRandom, looksUnusual } from './random-text.ts';
+import { findPathTokens } from '../runtime/path-tokens.ts';
+import { looksRandom, looksUnusual } from '../runtime/random-text.ts';
 
 /**
  * How sure it is that a segment is a value. A reader chooses the level by what a mistake would cost. The load's routes lose only

@@ -2,7 +2,6 @@
 
 import { shownHeader, shownQuery, shownUrl } from '../runtime/hidden-values.ts';
 import { hideSecrets } from '../runtime/secrets.ts';
-import { hidePathTokens } from './path-tokens.ts';
 import type { Span } from './span.ts';
 
 /** OpenTelemetry's attributes for URLs and headers, the current and the older ones. */
@@ -35,7 +34,7 @@ export function attributesWithoutSecrets(attributes: Span['attributes']): Span['
 }
 
 function shown(name: string, value: string): string {
-  if (URL.test(name)) return hidePathTokens(hideSecrets(shownUrl(value)));
+  if (URL.test(name)) return hideSecrets(shownUrl(value));
   if (name === 'url.query') return hideSecrets(shownQuery(value));
   const header = HEADER.exec(name)?.[1];
   return hideSecrets(header === undefined ? value : shownHeader(header.replaceAll('_', '-'), value));

@@ -4,13 +4,14 @@
 
 import { cpSync, globSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { installed, windtunnelIn } from '../../src/cli/testing/windtunnel.ts';
 import { GatedRepository } from '../../src/harness/gate/testing/gated-repository.ts';
 import { readGate } from '../../src/harness/gate/gate-files.ts';
 import type { Gate } from '../../src/harness/result/documents/gate.ts';
 import { type Hunt, huntSchema } from '../../src/harness/result/documents/hunt.ts';
 import { type Run, runSchema } from '../../src/harness/result/schema.ts';
+import { httpServer } from '../../src/harness/workloads/testing/servers.ts';
 import { known } from '../../src/runtime/assert.ts';
 import { nightly } from '../../src/runtime/testing/nightly.ts';
 import { findLostFields, SMALL } from './testing/stored-results.ts';
@@ -212,7 +213,7 @@ function expectSameMetrics(storedPath: string, todayPath: string, { mayLack = []
   expect.soft(omit(lost, [...TIMING_DEPENDENT_METRICS, ...replaced, ...mayLack]), stored).toEqual([]);
 }
 
-function expectComparableRuns(storedPath: string, todayPath: string, { mayLack = [] }: Job): void {
+function expectComparableRuns(storedPath: string, todayPath: string, { mayLack = [] }: Pick<Job, 'mayLack'>): void {
   const stored = readStoredRun(storedPath);
   const today = readStoredRun(todayPath);
   expect.soft(omit(findUncompared(stored, today), mayLack), storedPath).toEqual([]);
@@ -279,6 +280,27 @@ function writeProject(folder: string, { release, shipped, lists = [] }: Job): vo
   const basedOn = join(installed().root, 'dist', 'scenarios', `${shipped}.js`);
   writeScenario(`${shipped}.variant.ts`, { basedOn, name: shipped, thresholds: LIMITED.thresholds });
 }
+
+test('a run of c125532ff with a token in its name is paired with a new run, which has the token nowhere', async () => {
+  using repository = new GatedRepository();
+  const { folder } = repository;
+  const server = await httpServer(({ url }, response) => response.end(url));
+  onTestFinished(() => server.close());
+  const stored = readStoredText(join(RELEASES, 'c125532ff', 'urls', 'webhook.json'));
+  const storedPath = join(folder, 'stored.json');
+  // Only the port of the server differs. It is a part of the name.
+  writeFileSync(storedPath, stored.replaceAll(/(?<=1[:-])38917/g, server.address.replace(/.*:/, '')));
+  const { code, out, err } = await windtunnelIn(folder, readStoredRun(storedPath).command);
+  expect(code, out + err).toBe(0);
+
+  const files = globSync(join(folder, 'results', '**', '*.*'));
+  const [todayPath = 'no run'] = files.filter((file) => basename(file) === 'run.json');
+  const compared = await windtunnelIn(folder, ['compare', storedPath, todayPath, '--format', 'json']);
+  const history = await windtunnelIn(folder, ['history', storedPath, todayPath, '--format', 'json']);
+  const texts = [out, err, compared.out, history.out, ...files, ...files.map(readStoredText)];
+  expect(texts.filter((text) => /xq7mt2vl/i.test(text))).toEqual([]);
+  expectComparableRuns(storedPath, todayPath, {});
+});
 
 test.each(JOBS)('$command keeps its fields, figures and metrics', { timeout: 300_000 }, async (job) => {
   using repository = new GatedRepository();

@@ -2,6 +2,7 @@
 
 import { buffer } from 'node:stream/consumers';
 import { errorMessage } from '../../runtime/error-message.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
 import { decodeSavedText, readSavedText } from '../../runtime/saved-text.ts';
 import { byteSize } from '../../harness/options/options.ts';
 import { external } from '../../harness/systems/kinds/external/options.ts';
@@ -10,7 +11,7 @@ import { type CommandDefinition, flag, grouped, groupsFirst, type Invocation, li
 import { UsageError } from '../../runtime/exit-code.ts';
 import { CONNECTION_OPTIONS, connectionsOf, tlsOf } from '../options/connection-options.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../../harness/inputs/source/scenario-file.ts';
+import { nameRequestScenario } from '../../harness/result/routes/scenario-names.ts';
 
 const OPTIONS = groupsFirst(REQUEST_GROUPS, {
   ...grouped('Request', {
@@ -91,17 +92,20 @@ Examples:
       throw new UsageError(
         'grpc takes an address and a method: npx --no-install windtunnel grpc localhost:50051 package.Service/Method',
       );
-    if (more.length > 0) throw new UsageError(`grpc takes one address and one method, not also '${more.join("', '")}'`);
+    if (more.length > 0)
+      throw new UsageError(`grpc takes one address and one method, not also '${more.map((arg) => shownUrl(arg)).join("', '")}'`);
     return runRequests(await grpcRequest(address, method, invocation), invocation);
   },
 };
 
 /** @throws UsageError */
 export async function grpcRequest(address: string, method: string, invocation: GrpcInvocation): Promise<Request> {
-  if (!/^[^/\s]+:\d+$/.test(address)) throw new UsageError(`grpc takes an address such as localhost:50051, not '${address}'`);
+  if (!/^[^/@\s]+:\d+$/.test(address))
+    throw new UsageError(`grpc takes an address such as localhost:50051, not '${shownUrl(address)}'`);
   // grpcurl also accepts a dot before the method.
   const path = method.includes('/') ? method : method.replace(/\.(\w+)$/, '/$1');
-  if (!/^[\w.]+\/\w+$/.test(path)) throw new UsageError(`grpc takes a method such as package.Service/Method, not '${method}'`);
+  if (!/^[\w.]+\/\w+$/.test(path))
+    throw new UsageError(`grpc takes a method such as package.Service/Method, not '${shownUrl(method)}'`);
   const proto = text(invocation, 'proto');
   const request = await dataOf(list(invocation, 'data'));
   const metadata = metadataOf(invocation);
@@ -120,7 +124,7 @@ export async function grpcRequest(address: string, method: string, invocation: G
     ...(tls !== undefined && { tls }),
   };
   return {
-    name: asScenarioName(`grpc-${address}-${path}`).slice(0, 60).replace(/-+$/, ''),
+    name: nameRequestScenario('grpc', `${address}-${path}`),
     title: `${path} on ${address}`,
     system: external({ endpoints: [address] }),
     workload,

@@ -1,7 +1,6 @@
 // `windtunnel http URL`: loads an HTTP service without a scenario file.
 
-import { secretsOfEnvironment, shownUrl } from '../../runtime/hidden-values.ts';
-import { hidePathTokens } from '../../telemetry/path-tokens.ts';
+import { hidePathSecrets, shownUrl } from '../../runtime/hidden-values.ts';
 import { external } from '../../harness/systems/kinds/external/options.ts';
 import { isMethod } from '../../harness/workloads/http/options.ts';
 import type { HttpWorkload } from '../../harness/scenario/scenario.ts';
@@ -12,7 +11,7 @@ import { CURL_OPTIONS, EXPECT_STATUS_OPTION, hostsOf, proxyOf, ROUTE_OPTIONS } f
 import { refuseAmbiguousFlags } from '../options/http-ambiguous-flags.ts';
 import { contentOf } from '../options/http-content.ts';
 import { LOAD_OPTIONS, LOAD_OPTIONS_ELSEWHERE, type Request, REQUEST_GROUPS, runRequests } from '../request-scenario.ts';
-import { asScenarioName } from '../../harness/inputs/source/scenario-file.ts';
+import { nameRequestScenario } from '../../harness/result/routes/scenario-names.ts';
 
 const OPTIONS = groupsFirst(REQUEST_GROUPS, {
   ...CURL_OPTIONS,
@@ -125,9 +124,10 @@ export async function httpRequest(word: string, invocation: HttpInvocation): Pro
     ...(socketPath !== undefined && { socketPath }),
     ...(tls && { tls }),
   };
-  const path = showPath(url.pathname);
+  // The path names the scenario and its folder, where no exit could hide a secret.
+  const path = hidePathSecrets(url.origin + url.pathname).slice(url.origin.length);
   return {
-    name: `${method.toLowerCase()}-${asScenarioName(url.host + path)}`.slice(0, 60).replace(/-+$/, ''),
+    name: nameRequestScenario(method, url.host + path),
     title: `${method} ${url.origin}${path}`,
     system: external(),
     workload,
@@ -140,12 +140,6 @@ function urlOf(word: string): URL {
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(`http takes a URL such as http://localhost:3000/, not '${shownUrl(word)}'`);
   return url;
-}
-
-/** A path names its scenario, so its tokens stay unless the environment has one as a secret. No exit could hide them in that name. */
-function showPath(path: string): string {
-  const hidden = hidePathTokens(path);
-  return secretsOfEnvironment(process.env).some((secret) => path.includes(secret) && !hidden.includes(secret)) ? hidden : path;
 }
 
 /** Removes 'name:password@' from a URL and returns it, because these credentials are sent in a header. */

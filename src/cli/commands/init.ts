@@ -1,6 +1,7 @@
 // `windtunnel init`: writes a scenario to start from, with comments on its options.
 
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
+import { shownUrl } from '../../runtime/hidden-values.ts';
 import { type CommandDefinition, firstGiven, flag, list, optionNames, parseInvocation, text } from '../command.ts';
 import { grpc, grpcRequest } from './grpc.ts';
 import { http, httpRequest } from './http.ts';
@@ -109,7 +110,7 @@ async function requestOf(invocation: InitInvocation): Promise<Requested | undefi
   const method = invocation.positionals.find((word) => /^[\w.]+[/.]\w+$/.test(word) && !/\.[cm]?[jt]s$/.test(word));
   if (method === undefined)
     throw new UsageError(
-      `--grpc takes a method as well: npx --no-install windtunnel init --grpc ${address} package.Service/Method`,
+      `--grpc takes a method as well: npx --no-install windtunnel init --grpc ${shownUrl(address)} package.Service/Method`,
     );
   const args = proto === undefined ? [] : [`--proto=${proto}`];
   return { ...of(await grpcRequest(address, method, parseInvocation(grpc, args))), method };

@@ -5,7 +5,8 @@ import { longRunning, outlineOf } from '../../harness/systems/kinds/compose/outl
 import { readProject, unusedOverride } from '../../harness/systems/kinds/compose/read-model.ts';
 import { EXIT, UsageError } from '../../runtime/exit-code.ts';
 import { list } from '../command.ts';
-import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
+import { asArgument, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
+import { asScenarioName } from '../../harness/result/routes/scenario-names.ts';
 import { composeSource } from '../../harness/inputs/compose/compose-source.ts';
 import { describeMissingApp } from '../../harness/inputs/compose/missing-app.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';

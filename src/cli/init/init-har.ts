@@ -2,7 +2,8 @@
 
 import { basename } from 'node:path';
 import { EXIT } from '../../runtime/exit-code.ts';
-import { asArgument, asScenarioName, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
+import { asArgument, chooseNewFile, createFile } from '../../harness/inputs/source/scenario-file.ts';
+import { asScenarioName } from '../../harness/result/routes/scenario-names.ts';
 import { flowSource } from '../../harness/inputs/har/flow-source.ts';
 import { readHarFile } from '../../harness/inputs/har/har-file.ts';
 import { type InitInvocation, refuseOtherFlags } from './init-options.ts';

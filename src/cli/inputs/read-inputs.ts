@@ -66,7 +66,7 @@ export async function readInputs(invocation: InputInvocation & SizeInvocation): 
       ? 'If it was meant for the flag before it, that flag takes no value: see --help'
       : 'A scenario has its own system, so name only one of the two';
     throw new UsageError(
-      `${shownUrl(system)} cannot be combined with ${scenario}, which is not a k6 script, OpenAPI document or HAR file. ${hint}`,
+      `${files[0] ?? shownUrl(system)} cannot be combined with ${scenario}, which is not a k6 script, OpenAPI document or HAR file. ${hint}`,
     );
   }
   if (scenario !== undefined) {
@@ -236,7 +236,7 @@ async function readRunning(invocation: InputInvocation, given: string | undefine
   const baseUrl = url.origin + url.pathname.replace(/\/+$/, '');
   if (load.kind === 'script' && baseUrl !== `http://${url.host}`)
     throw new UsageError(
-      `a script chooses its own scheme and paths. Run it alone, and set the variable that it reads: npx --no-install windtunnel run ${value} -e BASE_URL=${baseUrl}`,
+      `a script chooses its own scheme and paths. Run it alone, and set the variable that it reads: npx --no-install windtunnel run ${value} -e BASE_URL=${shownUrl(baseUrl)}`,
     );
   return { system: { kind: 'running', baseUrl }, traffic: await readTraffic(invocation, load) };
 }
@@ -279,6 +279,6 @@ async function readRequest(invocation: InputInvocation): Promise<HttpWorkload> {
 export function refuseRunningSystem(inputs: Inputs, reason: string): void {
   if (inputs.kind === 'described' && inputs.system.kind === 'running')
     throw new UsageError(
-      `${reason}, so it cannot use ${inputs.system.baseUrl}, which is already running. Name its compose file, or give its command with --app`,
+      `${reason}, so it cannot use ${shownUrl(inputs.system.baseUrl)}, which is already running. Name its compose file, or give its command with --app`,
     );
 }

@@ -1,7 +1,7 @@
 // Finds the values in the paths of HTTP calls by comparing the paths with each other. A token may look like a word, and only later
 // calls show that its place in the path varies. So names stay in memory as they were seen, and are replaced before they are stored.
 
-import { looksRandom, looksUnusual } from '../../telemetry/random-text.ts';
+import { looksRandom, looksUnusual } from '../../runtime/random-text.ts';
 import { isSlug, mayBeToken, mayPrecedeSlugs } from '../../telemetry/path-values.ts';
 
 const VALUE = '{id}';

@@ -45,6 +45,7 @@ import { compareScenario, moreFailuresOf } from './scenarios.ts';
 import { acceptSkipped, type ComparisonScope } from './scope.ts';
 import { compareSurveys } from './survey-figures.ts';
 import { compareClusterFigures } from './cluster-figures.ts';
+import { withoutStoredTokens } from './stored-tokens.ts';
 import { alignRoutes } from './align-routes.ts';
 
 export function describeNoise(factor: number): string {
@@ -105,7 +106,9 @@ function describeCrowding(pairs: readonly Paired<ScenarioResult>[]): string[] {
 }
 
 function toSide(side: Run | ComparedSide): ComparedSide {
-  return 'runs' in side ? side : { runs: [side] };
+  if (!('runs' in side)) return { runs: [withoutStoredTokens(side)] };
+  const [first, ...more] = side.runs;
+  return { ...side, runs: [withoutStoredTokens(first), ...more.map(withoutStoredTokens)] };
 }
 
 /** Returns the factor that a change must exceed to be called slower or faster. */

@@ -15,6 +15,7 @@ import {
   TRENDS_VERSION,
   unitOfQuantity,
 } from '../../result/documents/trends.ts';
+import { withoutStoredTokens } from '../recorded/stored-tokens.ts';
 import { showFigure, showId } from '../../result/shown-names.ts';
 import { isWarning, reasonsFor } from '../../verdict/decide.ts';
 import { placeResults } from './ancestry.ts';
@@ -67,7 +68,10 @@ export type Recorded = Run | Gate | Recording;
 
 export function trendsOf(runs: readonly Recorded[], options: TrendOptions): Trends {
   const { since: range, skip, metric, graph: { hashes } = NO_COMMITS } = options;
-  const { trends, measured } = collectSeries(runs, options);
+  const { trends, measured } = collectSeries(
+    runs.map((run) => (run.schema === 'windtunnel-run' ? withoutStoredTokens(run) : run)),
+    options,
+  );
   if (range === undefined) return { ...trends, questions: askWithoutRange(trends) };
   const { since, questions } = judgeRange(trends, { ...range, hashes, measured, isFiltered: metric !== undefined });
   return { ...trends, since, questions: acceptSkipped(questions, skip) };

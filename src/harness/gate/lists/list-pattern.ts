@@ -2,7 +2,7 @@
 
 import { matchesGlob } from 'node:path';
 import { nameQuestion, type PlannedQuestion } from '../../result/parts/questions.ts';
-import { printRouteId, spellId, spellRoute } from '../../result/routes/gate-names.ts';
+import { printRouteId, spellEntry, spellId, spellRoute } from '../../result/routes/gate-names.ts';
 
 /** An id, or a question, which may have the record of its route. */
 export type Listed = string | PlannedQuestion;
@@ -22,6 +22,7 @@ export function parsePattern(text: string): ListPattern {
 
 class ListPattern {
   readonly #text: string;
+  readonly #exactNames: readonly string[];
   readonly #expression: RegExp | undefined;
   /** An entry without a space names benchmarks or whole scenarios. */
   readonly isForFigures: boolean;
@@ -29,6 +30,7 @@ class ListPattern {
   constructor(text: string) {
     const source = text.replaceAll(WILDCARD_OR_SIGN, (sign) => WILDCARDS[sign] ?? `\\u{${sign.codePointAt(0)?.toString(16)}}`);
     this.#text = text;
+    this.#exactNames = spellEntry(text);
     this.#expression = OTHER_SYNTAX.test(text) ? undefined : new RegExp(`^${source}/?$`, 'su');
     this.isForFigures = text.includes(' ');
   }
@@ -45,12 +47,12 @@ class ListPattern {
   mayExcuse(listed: Listed): boolean {
     const hasNewName = typeof listed !== 'string' && listed.route !== undefined && this.#text.includes(listed.route.name);
     return this.#spell(listed, hasNewName).some(
-      (name) => name === this.#text || (this.#matchesText(name) && matchesGlob(name, this.#text)),
+      (name) => this.#exactNames.includes(name) || (this.#matchesText(name) && matchesGlob(name, this.#text)),
     );
   }
 
   #matchesText(name: string): boolean {
-    if (name === this.#text) return true;
+    if (this.#exactNames.includes(name)) return true;
     if (this.#expression === undefined)
       return matchesGlob(name, this.#text) || matchesGlob(name.replaceAll('/.', '/_'), this.#text);
     return this.#expression.test(name) || this.#expression.test(name.replaceAll(/\/+/g, '/'));

@@ -8,6 +8,7 @@ import { Composer, Lexer, LineCounter, Parser } from 'yaml';
 import { jsonObjectIn } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { formatCount } from '../../../runtime/numbers.ts';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { fit, plain } from '../../../runtime/plain-text.ts';
 import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../runtime/step-timeout.ts';
 import { decodeSavedText, withLineFeeds } from '../../../runtime/saved-text.ts';
@@ -52,7 +53,7 @@ export async function readDocument(place: string, headers?: DocumentHeaders): Pr
     const reason = errorMessage(error instanceof TypeError ? (error.cause ?? error) : error);
     const advice = error instanceof Error && error.name === 'TimeoutError' ? `. ${RAISE_STEP_TIMEOUT}` : '';
     throw new UsageError(
-      `cannot read ${url === undefined ? place : url.origin + url.pathname}: ${fit(plain(reason), 300)}${advice}`,
+      `cannot read ${url === undefined ? place : shownUrl(url.origin + url.pathname)}: ${fit(plain(reason), 300)}${advice}`,
     );
   }
 }
@@ -113,7 +114,7 @@ async function download(start: URL, given: DocumentHeaders = {}): Promise<AsyncI
       );
     url = new URL(location, url);
     if (url.origin !== start.origin)
-      throw new Error(`it redirects to another server; to read from there, name ${url.origin}${url.pathname}`);
+      throw new Error(`it redirects to another server; to read from there, name ${shownUrl(url.origin + url.pathname)}`);
   }
   throw new Error(`it redirects more than ${MAX_REDIRECTS} times; save the document, and name that file`);
 }

@@ -1,6 +1,7 @@
 // Saves and loads the scenario of a system and a load that the command line names.
 
 import { writeFile } from 'node:fs/promises';
+import { shownUrl } from '../../../runtime/hidden-values.ts';
 import { ScenarioError } from '../../options/options.ts';
 import { loadScenarioFile } from '../../scenario/discover.ts';
 import type { ValidScenario } from '../../scenario/valid-scenario.ts';
@@ -41,7 +42,7 @@ export async function loadGeneratedScenario(inputs: ResolvedInputs, file: string
   try {
     return await loadScenarioFile(
       file,
-      system.kind === 'compose' ? system.files.join(' ') || 'the command line' : system.baseUrl,
+      system.kind === 'compose' ? system.files.join(' ') || 'the command line' : shownUrl(system.baseUrl),
     );
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

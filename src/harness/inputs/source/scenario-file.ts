@@ -7,6 +7,7 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { IS_CHECKOUT, PACKAGE_ROOT, sourcePath } from '../../../runtime/package-files.ts';
 import { pathFromModule, realPath } from '../../../runtime/real-path.ts';
 import { UsageError } from '../../../runtime/exit-code.ts';
+import { asScenarioName } from '../../result/routes/scenario-names.ts';
 
 /** Import path for projects that have installed the package. */
 export const PACKAGE = '@windtunnel/harness/scenario';
@@ -23,14 +24,6 @@ export function scenarioNameOf(file: string, command: string): string {
   const name = asScenarioName(match[1] ?? '');
   if (name === '') throw new UsageError(`'${file}' must have a letter or digit in its name: the scenario is named after it`);
   return name;
-}
-
-/** Keeps lower-case letters, digits and '-', as scenario names require. May return ''. */
-export function asScenarioName(text: string): string {
-  return text
-    .toLowerCase()
-    .replaceAll(/[^a-z0-9]+/g, '-')
-    .replaceAll(/^-+|-+$/g, '');
 }
 
 /** Formats a path for `windtunnel run`, which treats a bare name as a built-in scenario. */

@@ -1,6 +1,6 @@
 // Replaces the values in the names of collected calls, before anything shows or stores them.
 
-import { looksUnusual } from '../../../telemetry/random-text.ts';
+import { looksUnusual } from '../../../runtime/random-text.ts';
 import { type CallFigures, callKey } from '../../result/parts/calls.ts';
 import { isRoute, type RouteNames, settleBetweenSystems } from '../../links/route-names.ts';
 import type { Call, Traffic } from './call.ts';

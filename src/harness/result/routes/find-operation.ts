@@ -3,7 +3,7 @@
 import { attempt } from '../../../runtime/attempt.ts';
 import { peek } from '../../../runtime/peek.ts';
 import { isPathValue } from '../../../telemetry/path-values.ts';
-import { looksRandom } from '../../../telemetry/random-text.ts';
+import { looksRandom } from '../../../runtime/random-text.ts';
 
 /** A larger body is an upload, and parsing it would slow the generator down. */
 const MAX_BODY_BYTES = 2 ** 18;

@@ -1,5 +1,6 @@
 // Prints the names of a gate's routes and figures.
 
+import { hidePathTokens } from '../../../runtime/path-tokens.ts';
 import type { GateSubject } from '../documents/gate.ts';
 import { nameQuestion, type PlannedQuestion } from '../parts/questions.ts';
 import type { GatedRoute } from '../parts/routes.ts';
@@ -34,10 +35,17 @@ export function idWithPath({ id, question }: Identified): string {
 }
 
 /** Whether an entry of accepted.json names this row, by its id or by a shorter or former name. */
-export function isNamedBy(entry: string, { id, question }: Identified): boolean {
+export function isNamedBy(written: string, { id, question }: Identified): boolean {
   const route = question?.topic === 'route' ? findAskedRoute(question) : undefined;
   const names = route === undefined ? [] : [route, { ...route, name: route.formerName ?? route.name }];
-  return spellId(id).includes(entry) || names.some((each) => spellRoute(each, question?.figure).includes(entry));
+  return spellEntry(written).some(
+    (entry) => spellId(id).includes(entry) || names.some((each) => spellRoute(each, question?.figure).includes(entry)),
+  );
+}
+
+/** Returns an entry of a list as it is written, and with the tokens of its URL hidden, as the name of a fixed request has them. */
+export function spellEntry(entry: string): string[] {
+  return [...new Set([entry, entry.replace(/(?<=\b[A-Z]+ )(\/|https?:)\S*/, (url) => hidePathTokens(url))])];
 }
 
 /** Returns the names by which a list may mean a route or its figure: with or without the scenario and the load. */

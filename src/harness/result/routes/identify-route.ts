@@ -1,6 +1,7 @@
 // Makes the route of a request from its method, URL and body alone, so that every generator and every commit gets the same one.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
+import { hidePathTokens } from '../../../runtime/path-tokens.ts';
 import { LONG_SEGMENT, maskPathValues } from '../../../telemetry/path-values.ts';
 import { type LoadRoute, printRoute, type Route } from '../parts/routes.ts';
 import { findOperation, type RequestUrl } from './find-operation.ts';
@@ -41,15 +42,15 @@ export function withNames({ formerName: _formerName, ...parts }: Omit<Route, 'na
 type Loads = Readonly<Record<string, { readonly workload?: Readonly<Record<string, unknown>> } | null>>;
 
 /**
- * Returns the route of each load that always sends the same HTTP request. Nothing varies in such a URL, so its name keeps the ids,
- * and the query too unless an operation stands for it.
+ * Returns the route of each load that always sends the same HTTP request. Nothing varies in such a URL, so its name keeps the ids
+ * that cannot be tokens, and the query too unless an operation stands for it.
  * @param loads the loads of a scenario, or of a stored configuration
  */
 export function listFixedRoutes(loads: unknown): LoadRoute[] {
   const requests = Object.entries((loads ?? {}) as Loads).flatMap(([load, options]) => {
     const { method, url, body, isMade } = options?.workload ?? {};
     if (isMade === true || typeof method !== 'string' || typeof url !== 'string') return [];
-    const [, origin = '', path, search = ''] = /^(\w+:\/\/[^/?#]*)?([^?#]*)(\?[^#]*)?/.exec(url) ?? [];
+    const [, origin = '', path, search = ''] = /^(\w+:\/\/[^/?#]*)?([^?#]*)(\?[^#]*)?/.exec(hidePathTokens(url)) ?? [];
     return { load, method, url, origin, search, path: path || '/', body: decodeBody(body) };
   });
   const hasOneOrigin = new Set(requests.map(({ origin }) => origin)).size === 1;

@@ -131,7 +131,7 @@ export function withoutTokens<T extends { readonly name: string }>(scenario: T):
   return mapTexts(scenario, hide, (key) => (/^[a-z][A-Za-z\d]*$/.test(key) ? key : hide(key))) as T;
 }
 
-function mapTexts(
+export function mapTexts(
   data: unknown,
   change: (text: string, name: string, path: string) => string,
   changeKey = (key: string): string => key,

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../../runtime/duration.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
+import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { markSource } from '../error-sources.ts';
 import { failureOf } from '../function-errors.ts';
 import { findMissingValue } from '../hints.ts';

@@ -1,7 +1,7 @@
 // The state that all HTTP clients of a generator share: the transport, and the servers that paths go to.
 
 import { shownUrl } from '../../../runtime/hidden-values.ts';
-import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
+import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { addressBook, inTurn, servicesOf } from '../addresses.ts';
 import type { SharedContext } from '../driver.ts';
 import type { HttpConnections } from '../http/connections.ts';

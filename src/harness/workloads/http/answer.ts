@@ -2,7 +2,7 @@
 
 import { maxHeaderSize } from 'node:http';
 import { hideSecrets } from '../../../runtime/secrets.ts';
-import { hidePathTokens } from '../../../telemetry/path-tokens.ts';
+import { hidePathTokens } from '../../../runtime/path-tokens.ts';
 import type { Answer } from '../operation.ts';
 import type { ValidHttp } from './options.ts';
 import type { HttpAnswer } from './inputs.ts';

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
-import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
+import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { findMissingValue } from '../hints.ts';
 import type { RequestLine } from '../operation.ts';
 import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
@@ -150,7 +150,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
     throw new TypeError(
       `the path that request() returned must begin with '/', not '${typeof path === 'string' ? shownUrl(path) : typeof path}'`,
     );
-  if (path !== undefined) rememberPathTokens(path, url.pathname);
+  if (path !== undefined) rememberPathTokens(path);
   const { method = body !== undefined && workload.body === undefined && workload.method === 'GET' ? 'POST' : workload.method } =
     rest;
   if (!isMethod(method)) throw new TypeError(`the method that request() returned must be one such as GET or PUT, not ${method}`);

@@ -3,7 +3,7 @@
 // flows send with promises, cookies and a deadline for each request.
 
 import { errorMessage } from '../../../runtime/error-message.ts';
-import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
+import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { type Answer, countConnections, countTlsHandshakes, type Exchange, type Redirected } from '../operation.ts';
 import { type JudgedRequest, shownPlace } from './answer.ts';
 import { onlyReads } from './options.ts';
@@ -73,7 +73,7 @@ export class RedirectChain {
     this.#mayHaveWritten ||= !onlyReads(method) && status < 307;
     if (this.#count >= policy.maxRedirects) throw new Error(`there were more than ${policy.maxRedirects} redirects`);
     const next = resolveLocation(location, url);
-    rememberPathTokens(next.pathname, this.#firstUrl.pathname);
+    rememberPathTokens(next.pathname);
     const isGet = becomesGet(method, status);
     if (keepsBody && !isGet && !policy.canResendBody)
       throw new Error(

@@ -161,7 +161,7 @@ function noteSetupFailure(user: ScriptUser, { method, url, group, expected }: Sc
   if (!group.startsWith('::setup') || expected?.statuses.includes(status) !== false || !user.script.isNewNote(SETUP_FAILURE))
     return;
   user.note(
-    `${SETUP_FAILURE}: ${method} ${URL.parse(url)?.pathname ?? ''} got ${status === 0 ? 'no response' : `status ${status}`}`,
+    `${SETUP_FAILURE}: ${method} ${shownUrl(URL.parse(url)?.pathname ?? '')} got ${status === 0 ? 'no response' : `status ${status}`}`,
   );
 }
 

@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 import type { Cancel } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
 import { shownUrl } from '../../../../runtime/hidden-values.ts';
-import { rememberPathTokens } from '../../../../telemetry/path-tokens.ts';
+import { rememberPathTokens } from '../../../../runtime/path-tokens.ts';
 import { CUT_OFF } from '../../../result/parts/subjects.ts';
 import { UpgradeConnector } from '../../../workloads/clients/upgrade-connector.ts';
 import { DEADLINE_EXCEEDED } from '../../../workloads/http/answer.ts';

@@ -1,9 +1,8 @@
 // The interface of k6's outputs, which get every sample of a script.
 
-import { shownUrl } from '../../../../runtime/hidden-values.ts';
+import { hideUserAndQuery, shownUrl } from '../../../../runtime/hidden-values.ts';
 import { isSecretName } from '../../../../runtime/secret-names.ts';
 import { hideSecrets } from '../../../../runtime/secrets.ts';
-import { hidePathTokens } from '../../../../telemetry/path-tokens.ts';
 import type { Tags } from '../../../k6/valid-script.ts';
 import type { Point } from '../../../workloads/measures.ts';
 
@@ -28,10 +27,7 @@ export function pointsWithoutSecrets(points: readonly Point[], given: Tags): Poi
 function tagsWithoutSecrets(tags: Point[3], given: Tags): Point[3] {
   return Object.fromEntries(
     Object.entries(tags).map(([name, text]) => {
-      if (/^\w+:\/\//.test(text)) {
-        const url = hideSecrets(shownUrl(text));
-        return [name, given[name] === text ? url : hidePathTokens(url)];
-      }
+      if (/^\w+:\/\//.test(text)) return [name, hideSecrets(given[name] === text ? hideUserAndQuery(text) : shownUrl(text))];
       return [name, given[name] === text && !isSecretName(name) ? text : hideSecrets(text)];
     }),
   );
