@@ -15,7 +15,7 @@ export type OnSecret = (secret: string, name: string) => void;
 const ignore: OnSecret = () => {};
 
 const HARMLESS_HEADER =
-  /^(accept(-.+)?|content-(type|encoding|language)|cache-control|connection|host|origin|pragma|range|te|user-agent)$/i;
+  /^(accept(-(charset|encoding|language|version))?|content-(type|encoding|language)|cache-control|connection|host|origin|pragma|range|te|user-agent)$/i;
 /** Matches parameter names whose value may be shown if it consists of short words, as in `sort=name`. */
 const HARMLESS_NAME = /^(sort|order|sort_?by|order_?by|format|fields|include|lang|locale|type|status|version)$/i;
 /** Matches the parameters with which a database's URL names a Unix socket. Errors and advice must be able to show its path. */
@@ -109,9 +109,14 @@ export function shownQuery(query: string, onSecret: OnSecret = ignore): string {
   });
 }
 
+/** Whether a header of this name never holds a secret. Any other header may, whatever its name. */
+export function isHarmlessHeader(name: string): boolean {
+  return HARMLESS_HEADER.test(name);
+}
+
 /** Hides the value of an HTTP header or of gRPC metadata. */
 export function shownHeader(name: string, value: string, onSecret: OnSecret = ignore): string {
-  if (HARMLESS_HEADER.test(name)) return value;
+  if (isHarmlessHeader(name)) return value;
   // Also report parts of the value, because a server may echo only the token, the password, or one cookie.
   const [, scheme, credentials] = /^(\w+) +(\S+)$/.exec(value) ?? [];
   if (credentials !== undefined) hide(name, credentials, onSecret);

@@ -110,7 +110,8 @@ export class ClientRequest implements HopOptions {
 
   #follow({ location, status, outgoing }: Hop, answer: Answer): Answer | undefined {
     if (location === undefined) return this.#chain?.finish(answer) ?? answer;
-    const { isSameSite, isInScope } = this.#shared;
+    const { isInScope } = this.#shared;
+    const { isSameSite } = this.#shared.sites;
     const policy = { maxRedirects: this.#maxRedirects, canResendBody: outgoing.canResendBody, isSameSite, isInScope };
     this.#chain ??= new RedirectChain(this.#first, policy);
     try {
@@ -141,7 +142,7 @@ export class ClientRequest implements HopOptions {
     };
     if (expectRedirect !== undefined) {
       const last = chain?.target.url;
-      const ownOrigin = last !== undefined && this.#shared.isSameSite(firstUrl, last) ? last.origin : firstUrl.origin;
+      const ownOrigin = last !== undefined && this.#shared.sites.isSameSite(firstUrl, last) ? last.origin : firstUrl.origin;
       const problem = findRedirectProblem(expectRedirect, last, ownOrigin);
       if (problem !== undefined) return fail(UNEXPECTED_REDIRECT, problem);
     }

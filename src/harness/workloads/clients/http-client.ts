@@ -8,7 +8,7 @@ import { markSource } from '../error-sources.ts';
 import { CANCELLED } from '../http/answer.ts';
 import { statusesOf } from '../http/options.ts';
 import { Outgoing, sentBody } from '../http/outgoing.ts';
-import { isContentHeader } from '../http/redirect-rules.ts';
+import { isContentHeader, mayLeaveOrigin } from '../http/redirect-rules.ts';
 import type { RequestTarget } from '../http/redirect-chain.ts';
 import type { Answer } from '../operation.ts';
 import type { FlowWebSocket, WebSocketOptions } from '../websocket/inputs.ts';
@@ -231,7 +231,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
   /** Whether a form leads to a site that the user's code has never named. Remembers the sites that it does name. */
   #isForeign(url: URL, options: RequestOptions): boolean {
     const named = this.#namedOrigins;
-    if (IS_FORM_ACTION in options) return ![...named.values()].some((own) => this.#shared.isSameSite(own, url));
+    if (IS_FORM_ACTION in options) return ![...named.values()].some((own) => this.#shared.sites.isSameSite(own, url));
     if (!named.has(url.origin) && named.size < MAX_NAMED_ORIGINS) named.set(url.origin, url);
     return false;
   }
@@ -246,7 +246,12 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
     if (isStream) addHeaders(headers, { 'accept-encoding': undefined, accept: 'text/event-stream, */*' });
     if (!isForeign) addHeaders(headers, options.headers);
     else if (keepsBody)
-      addHeaders(headers, Object.fromEntries(Object.entries(options.headers ?? {}).filter(([name]) => isContentHeader(name))));
+      addHeaders(
+        headers,
+        Object.fromEntries(
+          Object.entries(options.headers ?? {}).filter(([name]) => isContentHeader(name) && mayLeaveOrigin(name)),
+        ),
+      );
     if (!keepsBody) for (const name of Object.keys(headers).filter(isContentHeader)) delete headers[name];
     if (url.username !== '')
       headers['authorization'] ??=
@@ -280,7 +285,7 @@ export class ClientHttp implements FlowHttp, WebSocketOpener, LoginClient {
 
   /** Returns the site that cookies belong to. A Host header that the user has set takes precedence. */
   #siteOf(origin: string, host: string | undefined): string {
-    return host === undefined ? this.#shared.siteOf(origin) : `${origin.slice(0, origin.indexOf('//'))}//${host}`;
+    return host === undefined ? this.#shared.sites.siteOf(origin) : `${origin.slice(0, origin.indexOf('//'))}//${host}`;
   }
 
   #cookieUrl(given: string): string {

@@ -7,6 +7,7 @@ import type { SharedContext } from '../driver.ts';
 import type { HttpConnections } from '../http/connections.ts';
 import { Outgoing } from '../http/outgoing.ts';
 import { createRedirectScope, type RedirectScope } from '../http/redirect-scope.ts';
+import { Sites } from '../http/sites.ts';
 import { HttpTransport } from '../http/transport.ts';
 import type { LoginSession } from './login/session.ts';
 import { unsendable } from './request-error.ts';
@@ -23,13 +24,12 @@ export class SharedHttp {
   readonly context: SharedContext;
   readonly transport: HttpTransport;
   readonly isInScope: RedirectScope;
+  readonly sites: Sites;
   readonly routes = new RequestRoutes();
   /** The sessions of `logIn`, by load. */
   readonly logins = new Map<string | undefined, LoginSession>();
   readonly #nextBase: (() => string) | undefined;
   readonly #address: (service: string) => string;
-  /** Maps the origin of each member to the origin of the first member in the same service. */
-  readonly #sites = new Map<string, string>();
   readonly #urls = new Map<string, URL | null>();
   /** The same URLs by base and path, which saves joining the two for each request. */
   readonly #urlsByBase = new Map<string, Map<string, URL>>();
@@ -44,14 +44,7 @@ export class SharedHttp {
     this.isInScope = createRedirectScope(context, context.clients?.http?.redirectOrigins);
     this.#nextBase = bases.length === 0 ? undefined : inTurn(bases);
     this.#address = addressBook(servicesOf(context));
-    for (const members of [context.httpEndpoints, ...Object.values(servicesOf(context))]) {
-      const origins = members.flatMap((member) => URL.parse(`http://${member}`)?.origin ?? []);
-      for (const origin of origins) this.#sites.set(origin, origins[0] as string);
-    }
-    // A service that redirects to its published address still gets the user's cookies and headers.
-    for (const [port, endpoint] of Object.entries(context.movedPorts ?? {}))
-      for (const host of ['localhost', '127.0.0.1'])
-        this.#sites.set(new URL(`http://${host}:${port}`).origin, this.siteOf(`http://${endpoint}`));
+    this.sites = new Sites(context);
   }
 
   /** Resolves a path or a whole URL. The result is cached and shared, so copy it before you change it. */
@@ -115,15 +108,6 @@ export class SharedHttp {
     }
     return url;
   }
-
-  /** Returns the origin that cookies belong to. All members of a service are one site, as behind a load balancer. */
-  siteOf(origin: string): string {
-    return this.#sites.get(origin) ?? origin;
-  }
-
-  /** Whether a redirect may take the user's headers along: within a site, or from http to https on the same host. */
-  readonly isSameSite = (from: URL, to: URL): boolean =>
-    (to.protocol === 'https:' && to.host === from.host) || this.siteOf(to.origin) === this.siteOf(from.origin);
 
   /** Returns the connection pool of an origin. Every request calls this, so a subclass can see where requests go. */
   connectionsTo(origin: string): HttpConnections {

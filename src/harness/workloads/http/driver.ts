@@ -21,8 +21,9 @@ import type { HttpConnections } from './connections.ts';
 import { type ExchangeContext, HttpExchange } from './exchange.ts';
 import { fixedRequest, madeRequest, type Outgoing } from './outgoing.ts';
 import { ReadExchange, shownExchange } from './read-exchange.ts';
-import { createRedirectScope, type RedirectScope } from './redirect-scope.ts';
-import { RedirectedOperation, type StartExchange } from './redirected-operation.ts';
+import { createRedirectScope } from './redirect-scope.ts';
+import { RedirectedOperation, type RedirectLimits, type StartExchange } from './redirected-operation.ts';
+import { Sites } from './sites.ts';
 import { urlsOf } from './request.ts';
 import { HttpTransport } from './transport.ts';
 import { UNAVAILABLE } from './survey-responses.ts';
@@ -49,7 +50,7 @@ export class HttpDriver implements Driver<NumberedAction> {
   readonly #context: ExchangeContext;
   readonly #transport: HttpTransport;
   readonly #next: () => Destination;
-  readonly #isInScope: RedirectScope;
+  readonly #redirects: RedirectLimits;
   readonly #hints: Hints;
   readonly #signals = new WeakSet<AbortSignal>();
 
@@ -59,7 +60,10 @@ export class HttpDriver implements Driver<NumberedAction> {
     const { maxAnswerBytes = DEFAULT_MAX_ANSWER_BYTES } = workload;
     this.#transport = new HttpTransport(`loads.${name}.workload`, workload, clock);
     this.#workload = workload;
-    this.#isInScope = createRedirectScope(context, workload.redirectOrigins);
+    this.#redirects = {
+      isInScope: createRedirectScope(context, workload.redirectOrigins),
+      isSameSite: new Sites(context).isSameSite,
+    };
     this.#make = own?.request;
     this.#users = context.users;
     this.#transcript = context.transcript;
@@ -124,7 +128,7 @@ export class HttpDriver implements Driver<NumberedAction> {
     this.#watch(caller.signal);
     const deadlines = this.#transport.deadlinesFor(timeoutMs);
     if (this.#workload.followRedirects === true)
-      new RedirectedOperation(outgoing, caller, deadlines, this.#startExchange, this.#isInScope).start();
+      new RedirectedOperation(outgoing, caller, deadlines, this.#startExchange, this.#redirects).start();
     else this.#exchangeOf(deadlines, connections, outgoing, caller).start();
   }
 

@@ -13,7 +13,7 @@ import { type RequestParts, type RequestText, requestTextOf } from './http1/requ
 import { proxyHeaders } from './proxy.ts';
 import { withPublishedHost } from './published-hosts.ts';
 import type { RequestTarget } from './redirect-chain.ts';
-import { isContentHeader } from './redirect-rules.ts';
+import { isContentHeader, mayLeaveOrigin } from './redirect-rules.ts';
 import { bytesOf } from './request.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
 import { withUserAgent } from './user-agent.ts';
@@ -43,9 +43,9 @@ export class Outgoing {
 
   constructor(given: Parts) {
     const { method, expectStatus, origin, path, headers, body = null } = given;
-    const { proxy, http2 } = given.transport;
+    const { proxy } = given.transport;
     // Without a tunnel, a proxy gets the whole URL (RFC 9112, section 3.2.2).
-    const isToProxy = proxy !== undefined && http2 !== true && origin.startsWith('http:');
+    const isToProxy = proxy !== undefined && isSentToProxy(given.transport, origin);
     this.#given = given;
     this.method = method;
     this.expectStatus = expectStatus;
@@ -90,11 +90,13 @@ export class Outgoing {
     return path === undefined ? this : new Outgoing({ ...this.#given, path });
   }
 
-  /** Returns this request as it is sent after redirects. As with curl, another origin gets no credentials. */
+  /** Returns this request as it is sent after redirects. Another origin gets only headers that hold no secret. */
   redirectTo({ method, url, keepsBody, isForeign }: RequestTarget): Outgoing {
-    const { headers, body } = this.#given;
-    const isDropped = (name: string): boolean =>
-      (!keepsBody && isContentHeader(name)) || (isForeign && /^(authorization|cookie|host)$/i.test(name));
+    const { headers, body, transport } = this.#given;
+    const isDropped = (name: string): boolean => {
+      if (/^proxy-authorization$/i.test(name) && isSentToProxy(transport, url.origin)) return false;
+      return (!keepsBody && isContentHeader(name)) || (isForeign && !mayLeaveOrigin(name));
+    };
     return new Outgoing({
       ...this.#given,
       method,
@@ -125,6 +127,11 @@ export class Outgoing {
     const { path, method, headers, body } = this.#parts;
     return { path, method, body, headers: traceparent === undefined ? headers : { ...headers, traceparent } };
   }
+}
+
+/** Whether a proxy reads the request, because there is no tunnel. */
+function isSentToProxy({ proxy, http2 }: ValidHttpTransport, origin: string): boolean {
+  return proxy !== undefined && http2 !== true && origin.startsWith('http:');
 }
 
 export function fixedRequest(workload: ValidHttp, url: URL): Outgoing {

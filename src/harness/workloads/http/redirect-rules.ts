@@ -1,5 +1,8 @@
 // The rules of HTTP redirects, as browsers apply them (Fetch standard, "HTTP-redirect fetch").
 
+import { isHarmlessHeader } from '../../../runtime/hidden-values.ts';
+import { isSecretName } from '../../../runtime/secret-names.ts';
+
 export const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 export const MAX_REDIRECTS = 20;
 
@@ -18,6 +21,17 @@ export function resolveLocation(location: string, base: URL): URL {
 /** Whether the request after a redirect is a GET without a body. */
 export function becomesGet(method: string, status: number): boolean {
   return status === 303 ? method !== 'HEAD' : status <= 302 && method === 'POST';
+}
+
+/** Whether a redirect stays at its origin, or only adds TLS to it. */
+export function staysAtOrigin(from: URL, to: URL): boolean {
+  return to.origin === from.origin || (to.protocol === 'https:' && to.host === from.host);
+}
+
+/** Whether a user's header may follow a redirect to another origin. A credential can have any name, so an unknown header may not. */
+export function mayLeaveOrigin(name: string): boolean {
+  if (isContentHeader(name)) return !isSecretName(name);
+  return isHarmlessHeader(name) && name.toLowerCase() !== 'host';
 }
 
 /** Whether a header describes the body, and is therefore dropped together with it (RFC 9110, section 15.4). */

@@ -5,9 +5,10 @@ import type { Answer, Exchange } from '../operation.ts';
 import type { Caller } from '../driver.ts';
 import type { HttpCaller, HttpExchange } from './exchange.ts';
 import type { Outgoing } from './outgoing.ts';
-import { RedirectChain } from './redirect-chain.ts';
+import { RedirectChain, type RedirectPolicy } from './redirect-chain.ts';
 import { MAX_REDIRECTS } from './redirect-rules.ts';
-import type { RedirectScope } from './redirect-scope.ts';
+
+export type RedirectLimits = Pick<RedirectPolicy, 'isInScope' | 'isSameSite'>;
 
 /** Starts a request. Throws an Error if the request cannot be started. */
 export type StartExchange = (outgoing: Outgoing, caller: HttpCaller, deadlines: Deadlines) => HttpExchange;
@@ -18,20 +19,20 @@ export class RedirectedOperation extends Timed implements HttpCaller {
   readonly #caller: Caller;
   readonly #deadlines: Deadlines;
   readonly #startExchange: StartExchange;
-  readonly #isInScope: RedirectScope;
+  readonly #limits: RedirectLimits;
   readonly #first: Outgoing;
   #exchange: HttpExchange | undefined = undefined;
   /** The redirects so far. Undefined until the first one. */
   #chain: RedirectChain | undefined = undefined;
 
-  constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange, isInScope: RedirectScope) {
+  constructor(outgoing: Outgoing, caller: Caller, deadlines: Deadlines, startExchange: StartExchange, limits: RedirectLimits) {
     super();
     this.signal = caller.signal;
     this.traceparent = caller.traceparent;
     this.#caller = caller;
     this.#deadlines = deadlines;
     this.#startExchange = startExchange;
-    this.#isInScope = isInScope;
+    this.#limits = limits;
     this.#first = outgoing;
   }
 
@@ -44,7 +45,7 @@ export class RedirectedOperation extends Timed implements HttpCaller {
     const first = this.#first;
     const chain = (this.#chain ??= new RedirectChain(
       { method: first.method, url: new URL(first.line.url), keepsBody: true, isForeign: false },
-      { maxRedirects: MAX_REDIRECTS, canResendBody: first.canResendBody, isSameSite: isSameOrigin, isInScope: this.#isInScope },
+      { maxRedirects: MAX_REDIRECTS, canResendBody: first.canResendBody, ...this.#limits },
     ));
     try {
       const target = chain.follow(status, location, exchange);
@@ -70,8 +71,4 @@ export class RedirectedOperation extends Timed implements HttpCaller {
     if (chain === undefined || chain.count === 0) this.#caller.answered(answer);
     else this.#caller.answered({ ...answer, exchange: { ...answer.exchange, redirected: chain.describe(this.#first) } });
   }
-}
-
-function isSameOrigin(from: URL, to: URL): boolean {
-  return from.origin === to.origin;
 }

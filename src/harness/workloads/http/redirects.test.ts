@@ -1,5 +1,8 @@
 // curl-options.test.ts compares the requests with curl's.
 
+import { once } from 'node:events';
+import { createServer as createHttp1Server } from 'node:http';
+import { createServer as createHttp2Server } from 'node:http2';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -98,6 +101,48 @@ describe.each(['the http workload', 'a flow'])('redirectOrigins of %s', (sender)
     onTestFinished(() => driver.close());
     const answer = await driver.invoke({ operation: 'GET', iteration: 0, user: 0 }, new AbortController().signal);
     expect([received, answer.outcome]).toEqual([kind === 'outside' ? 0 : 1, 'ok']);
+  });
+});
+
+const CREDENTIALS = ['authorization', 'cookie', 'x-api-key', 'x-shop', 'content-signature', 'accept-token', 'referer'];
+
+describe.each([
+  ['the http workload', false],
+  ['the http workload with HTTP/2', true],
+  ['a flow', false],
+  ['a flow with HTTP/2', true],
+])('the headers of %s', (sender, http2) => {
+  test.each([
+    ['another origin', []],
+    ['another member of the service', CREDENTIALS],
+  ])('after a redirect to %s and back', async (place, expected) => {
+    const received = [];
+    const listen = async (findNext) => {
+      const server = (http2 ? createHttp2Server : createHttp1Server)((request, response) => {
+        received.push(request.headers);
+        const location = findNext(request.url);
+        request.resume();
+        response.writeHead(location === undefined ? 200 : 307, location && { location }).end();
+      });
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      onTestFinished(() => void server.close());
+      return `127.0.0.1:${server.address().port}`;
+    };
+    const own = await listen((path) => ({ '/': '/same', '/same': `http://${other}/` })[path]);
+    const other = await listen(() => `http://${own}/back`);
+    const headers = { ...Object.fromEntries(CREDENTIALS.map((name) => [name, 'secret'])), 'content-type': 'text/csv' };
+    const driver = await driverOf(
+      sender.startsWith('a flow')
+        ? { kind: 'function', run: ({ http }) => http.post(`http://${own}/`, { headers, body: 'a' }) }
+        : { kind: 'http', method: 'POST', url: `http://${own}/`, headers, body: 'a', followRedirects: true, http2 },
+      { clients: { http: { headers: {}, http2 } }, services: { api: place === 'another origin' ? [own] : [own, other] } },
+    );
+    onTestFinished(() => driver.close());
+    const answer = await driver.invoke({ operation: 'POST', iteration: 0, user: 0 }, new AbortController().signal);
+    expect(answer.outcome).toBe('ok');
+    const credentials = received.map((got) => CREDENTIALS.filter((name) => name in got));
+    expect(credentials).toEqual([CREDENTIALS, CREDENTIALS, expected, expected]);
+    expect(received[2]).toMatchObject({ 'content-type': 'text/csv' });
   });
 });
 

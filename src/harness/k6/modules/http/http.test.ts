@@ -53,20 +53,20 @@ test('a URL from a variable that is not set gets the advice to set it', async ()
   expect(errors).toEqual([expect.stringMatching(/no request was sent: 'undefined\/login' .* add -e NAME=URL/)]);
 });
 
-test('each redirect is a request, and credentials stay with their host', async () => {
+test('each redirect is a request, and credentials stay with their origin', async () => {
   const other = await openServer();
   const server = await openServer(({ line }, response) => {
     const to = {
       'POST /a': [307, '/b'],
       'POST /b': [302, '/c'],
-      'GET /c': [301, `http://localhost:${other.address.split(':')[1]}/d`],
+      'GET /c': [301, `http://${other.address}/d`],
     }[line];
     response.writeHead(to?.[0] as number, { location: to?.[1] }).end();
   });
   const run = await runScript(
     script(
       server.origin,
-      `const params = { headers: { Authorization: 'Bearer t', 'X-Own': '1' } };
+      `const params = { headers: { Authorization: 'Bearer t', 'X-Own': '1', Accept: 'text/plain' }, cookies: { own: '1' } };
        check(http.post(U + '/a', 'text', params), { end: (r) => r.status === 200 && r.url.endsWith('/d') });
        check(http.post(U + '/a', 'text', { redirects: 0 }), { first: (r) => r.status === 307 });`,
       `{ thresholds: { http_reqs: ['count>0'], http_req_failed: ['rate==0'] } }`,
@@ -78,8 +78,8 @@ test('each redirect is a request, and credentials stay with their host', async (
     ['GET /c', '', 'Bearer t'],
     ['POST /a', 'text', undefined],
   ]);
-  expect(other.received[0]?.headers).toMatchObject({ 'x-own': '1' });
-  expect(other.received[0]?.headers.authorization).toBeUndefined();
+  expect(other.received[0]?.headers).toMatchObject({ accept: 'text/plain' });
+  for (const name of ['authorization', 'x-own', 'cookie']) expect(other.received[0]?.headers).not.toHaveProperty(name);
   expect(run).toMatchObject({ failedChecks: [], observed: { http_reqs: 5, http_req_failed: 0 } });
 });
 

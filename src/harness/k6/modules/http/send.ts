@@ -8,7 +8,14 @@ import type { RequestTimeout } from '../../../workloads/clients/client-use.ts';
 import { Hop } from '../../../workloads/clients/hop.ts';
 import { ANSWER_TOO_LARGE, RAISE_THE_LIMIT } from '../../../workloads/http/answer-limits.ts';
 import { Outgoing } from '../../../workloads/http/outgoing.ts';
-import { isContentHeader, REDIRECTS, resolveLocation } from '../../../workloads/http/redirect-rules.ts';
+import {
+  isContentHeader,
+  mayLeaveOrigin,
+  REDIRECTS,
+  resolveLocation,
+  staysAtOrigin,
+} from '../../../workloads/http/redirect-rules.ts';
+import type { Sites } from '../../../workloads/http/sites.ts';
 import type { Answer } from '../../../workloads/operation.ts';
 import { findCertificate } from '../../tls-auth.ts';
 import type { ScriptUser, UserHost } from '../../user.ts';
@@ -24,7 +31,6 @@ const TIMEOUT_OPTION = 'the parameter timeout of the request';
 const ANY_STATUS = new ExpectedStatuses([{ min: 200, max: 999 }]);
 const TIMINGS = ['blocked', 'connecting', 'tls_handshaking', 'sending', 'waiting', 'receiving'] as const;
 const DOT_SEGMENT = /\/(\.|%2e){1,2}([/?#]|$)/i;
-const CREDENTIALS = /^(authorization|cookie|www-authenticate)$/;
 
 /** Resolves with the last response. Rejects only if the script has asked for that with the option `throw`. */
 export async function send(user: ScriptUser, first: ScriptRequest): Promise<ScriptResponse> {
@@ -79,7 +85,8 @@ export async function send(user: ScriptUser, first: ScriptRequest): Promise<Scri
     if (url === null || hop === undefined || response.status === 0) return withOwnProperties(response);
     const cookies = hop.headers['set-cookie'];
     if (cookies !== undefined) request.jar[STORE].receive(cookies, url.origin + url.pathname);
-    const next = redirects < request.redirects && REDIRECTS.has(hop.status) ? redirected(request, url, hop) : undefined;
+    const next =
+      redirects < request.redirects && REDIRECTS.has(hop.status) ? redirected(request, url, hop, shared.sites) : undefined;
     if (next === undefined) return withOwnProperties(response);
     request = next;
   }
@@ -137,15 +144,21 @@ function cookieHeader({ jar, cookies }: ScriptRequest, url: URL): string {
   return [...kept.map(({ key, value }) => `${key}=${value}`), ...cookies.map(({ name, value }) => `${name}=${value}`)].join('; ');
 }
 
-/** Returns the request that follows a redirect. Credentials go only to the same host and its subdomains. */
-function redirected(request: ScriptRequest, from: URL, { status, headers }: Hop): ScriptRequest | undefined {
+/** Returns the request that follows a redirect. Unlike in k6, another origin gets only headers that hold no secret. */
+function redirected(
+  request: ScriptRequest,
+  from: URL,
+  { status, headers, outgoing }: Hop,
+  sites: Sites,
+): ScriptRequest | undefined {
   const [location] = [headers['location']].flat();
   if (location === undefined || !/^https?:$/.test(URL.parse(location, from.href)?.protocol ?? '')) return undefined;
   const to = resolveLocation(location, from);
   const keepsBody = status >= 307;
-  const isTrusted = to.hostname === from.hostname || to.hostname.endsWith(`.${from.hostname}`);
+  // The script's address may stand for any member of a service.
+  const isTrusted = staysAtOrigin(from, to) || sites.isSameSite(new URL(outgoing.origin), to);
   const isKept = (name: string): boolean =>
-    (keepsBody || !isContentHeader(name)) && (isTrusted || !CREDENTIALS.test(name)) && (name !== 'host' || to.host === from.host);
+    (keepsBody || !isContentHeader(name)) && (isTrusted || mayLeaveOrigin(name)) && (name !== 'host' || to.host === from.host);
   return {
     ...request,
     method: keepsBody || request.method === 'HEAD' ? request.method : 'GET',
