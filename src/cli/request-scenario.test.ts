@@ -3,13 +3,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { loadScenarios } from '../harness/scenario/discover.ts';
 import type { GrpcWorkload, HttpWorkload, Scenario } from '../harness/scenario/scenario.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { parseInvocation } from './command.ts';
 import { grpc, grpcRequest } from './commands/grpc.ts';
 import { http, httpRequest } from './commands/http.ts';
+import { provideValues, RequestVariables } from '../harness/inputs/source/request-variables.ts';
+import type { PlainScenario } from '../harness/inputs/source/scenario-source.ts';
 import { requestScenario, requestSource } from './request-scenario.ts';
 
 let folder: string;
@@ -183,6 +185,15 @@ test("a threshold is the response time's unless it names a metric; without one o
   });
 });
 
+/** Writes a scenario, and sets the variables that it reads. */
+function writeWithVariables(scenario: PlainScenario, file: string): void {
+  const variables = new RequestVariables();
+  writeFileSync(file, requestSource(scenario, file, variables));
+  vi.stubEnv('TMPDIR', folder);
+  for (const [name, value] of Object.entries(provideValues(variables.values))) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
 test('the file that is written is the scenario that runs, whatever its text contains', async () => {
   const body = `it's "\\quoted\\" \${x} \`tick\`\n\u0000\u2028 ü 🎈 */ //`;
   writeFileSync(join(folder, 'body.txt'), body);
@@ -190,7 +201,7 @@ test('the file that is written is the scenario that runs, whatever its text cont
   const args = ['-d', `@${join(folder, 'body.txt')}`, '-H', "x-name: it's", '-H', '__proto__: x', '--threshold', 'p(99)<250'];
   const invocation = parseInvocation(http, args);
   const scenario = requestScenario(await httpRequest("http://localhost:1/it's?a='b'", invocation), invocation, file);
-  writeFileSync(file, requestSource(scenario, file));
+  writeWithVariables(scenario, file);
   const [loaded] = await loadScenarios([file], folder);
   expect(loaded).toEqual({ ...validateScenario(scenario, 'test'), module: file });
   expect(loaded).toMatchObject({ name: 'saved', loads: { requests: { workload: { body } } } });
@@ -202,7 +213,7 @@ test('bytes that are no text are sent and saved as bytes', async () => {
   const file = join(folder, 'bytes.ts');
   const invocation = parseInvocation(http, ['-d', `@${join(folder, 'body.bin')}`]);
   const scenario = requestScenario(await httpRequest('http://localhost:1/', invocation), invocation, file);
-  writeFileSync(file, requestSource(scenario, file));
+  writeWithVariables(scenario, file);
   const [loaded] = await loadScenarios([file], folder);
   expect(loaded).toEqual({ ...validateScenario(scenario, 'test'), module: file });
   expect(scenario.loads['requests']?.workload).toMatchObject({ body, headers: { 'content-type': 'application/octet-stream' } });

@@ -5,7 +5,6 @@ import { freshSeed } from '../runtime/random.ts';
 import { EXIT, UsageError } from '../runtime/exit-code.ts';
 import type { External, GrpcWorkload, HttpWorkload, ThresholdInput } from '../harness/scenario/scenario.ts';
 import { metricNameOf } from '../harness/result/metric-names.ts';
-import { hasSecrets } from '../harness/result/storage/secrets.ts';
 import { checkFiles } from '../harness/scenario/discover.ts';
 import { validateScenario } from '../harness/scenario/validate.ts';
 import { AGENT_OPTIONS, agentsOf } from './options/agent-options.ts';
@@ -16,6 +15,7 @@ import { DEFAULT_TIMEOUT, durationOf, LOAD_SHAPE_OPTIONS, loadOf } from './optio
 import { GENERATORS_OPTION, generatorsOf, RECORDING_OPTIONS, recordingOf, SEED_OPTION } from './options/measure-options.ts';
 import { metricsUrlsOf, CPU_PROFILE_OPTION, SCRAPE_OPTION } from './options/member-options.ts';
 import { asArgument, createFile, moduleFor, scenarioNameOf } from '../harness/inputs/source/scenario-file.ts';
+import { RequestVariables } from '../harness/inputs/source/request-variables.ts';
 import { type PlainScenario, scenarioSource } from '../harness/inputs/source/scenario-source.ts';
 
 /** The everyday flags come first in the help text. */
@@ -170,21 +170,26 @@ const IDEAS = {
   ],
 };
 
-/** Writes the user's own scenario, which must run as it is. So it has the real values, and the user is told. @throws UsageError */
+/** Writes a scenario that reads its possible secrets from the environment, and names those variables. @throws UsageError */
 export async function saveRequest(scenario: PlainScenario, file: string): Promise<void> {
-  await createFile(file, requestSource(scenario, file));
-  if (hasSecrets(scenario))
-    process.stderr.write(`${file} has values that may be secret; read them from process.env before you share the file\n`);
+  const variables = new RequestVariables();
+  await createFile(file, requestSource(scenario, file, variables));
+  const settings = variables.listSettings().map((setting) => `  ${setting}\n`);
+  if (settings.length > 0)
+    process.stderr.write(
+      `${file} leaves out values that may be secret. To run it, set in the environment:\n${settings.join('')}`,
+    );
 }
 
 /** Returns a module that defines the scenario, with comments on what users may want to change. */
-export function requestSource(scenario: PlainScenario, file: string): string {
+export function requestSource(scenario: PlainScenario, file: string, variables = new RequestVariables()): string {
   const { operationTimeout = DEFAULT_TIMEOUT } = scenario;
   const workload = scenario.loads['requests']?.workload as Request['workload'];
   const endsEarly = scenario.thresholds?.['operations_failed'] === FAILURES;
   return scenarioSource(scenario, {
     file,
     module: moduleFor(file),
+    variables,
     heading: [
       `Run it: npx --no-install windtunnel run ${asArgument(file)}`,
       'Your editor shows the documentation of every option.',

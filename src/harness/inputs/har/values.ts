@@ -4,7 +4,8 @@
 import { attributeOf } from '../../workloads/clients/html/elements.ts';
 import { controlType } from '../../workloads/clients/html/forms.ts';
 import { attempt } from '../../../runtime/attempt.ts';
-import { EMBEDDED_CREDENTIAL, isSecretName, PERSONAL } from '../../../runtime/secret-names.ts';
+import { hidePathTokens } from '../../../runtime/path-tokens.ts';
+import { BEFORE_PATH_TOKEN, EMBEDDED_CREDENTIAL, isSecretName, PERSONAL } from '../../../runtime/secret-names.ts';
 import { hideSecrets } from '../../../runtime/secrets.ts';
 import { MIN_SEARCH_LENGTH, TextSearch } from '../../../runtime/text-search.ts';
 import { quote } from '../source/scenario-source.ts';
@@ -24,6 +25,18 @@ export function looksRandom(value: string): boolean {
     (word) =>
       (word.match(/\d[a-z]|[a-z]\d/gi)?.length ?? 0) + (word.match(/[a-z][A-Z]/g)?.length ?? 0) / 2 >= 3 || /^\d+$/.test(word),
   );
+}
+
+/** Outside a webhook's URL, a shorter value in a path is usually an id, such as a product's, which the flow can keep. */
+const MIN_PATH_TOKEN_LENGTH = 12;
+
+function findTokenSegments(url: string): string[] {
+  const tokens: string[] = [];
+  hidePathTokens(url, (token) => {
+    if (token.length >= MIN_PATH_TOKEN_LENGTH || BEFORE_PATH_TOKEN.test(url)) tokens.push(token);
+  });
+  const segments = url.split(/[/?#]/).filter((segment) => tokens.some((token) => segment.includes(token)));
+  return segments.map((segment) => attempt(() => decodeURIComponent(segment)) ?? segment);
 }
 
 export class Values {
@@ -55,6 +68,8 @@ export class Values {
   readonly #passwordFields: ReadonlySet<string>;
   /** Segments of the first path. The user had typed nothing yet, so `/admin/` does not repeat the user name `admin`. */
   readonly #firstSegments: readonly string[];
+  /** Decoded segments of the recorded paths that have a token. */
+  readonly #tokenSegments: ReadonlySet<string>;
 
   /** @param secrets secrets found in a first pass, so that they are also recognised under harmless names */
   constructor(visits: readonly Visit[], responses: ResponseIndex, secrets: Iterable<string> = []) {
@@ -66,6 +81,7 @@ export class Values {
     this.#secrets = new Set(secrets);
     this.#longSecrets = new TextSearch([...this.#secrets].filter(({ length }) => length >= MIN_SEARCH_LENGTH));
     this.#firstSegments = visits[0]?.url.pathname.split('/') ?? [];
+    this.#tokenSegments = new Set(visits.flatMap(({ chain }) => chain.flatMap(({ request }) => findTokenSegments(request.url))));
   }
 
   /** Records the visit's response, so that later requests can take values from it. */
@@ -119,7 +135,7 @@ export class Values {
     if (value.includes('=') && value.split(/[&\n]/).some((pair) => this.#passwordFields.has(pair.split('=')[0] ?? '')))
       return true;
     if (/^(true|false|null)$/.test(value)) return false;
-    if (isSecretName(name) || PERSONAL.test(name) || looksRandom(value)) return true;
+    if (isSecretName(name) || PERSONAL.test(name) || looksRandom(value) || this.#tokenSegments.has(value)) return true;
     if (EMBEDDED_CREDENTIAL.test(value) || hideSecrets(value) !== value) return true;
     return !(name === '' && this.#firstSegments.includes(value)) && this.#repeatsSecret(value);
   }

@@ -2,6 +2,7 @@
 
 import { basename, dirname, resolve, sep } from 'node:path';
 import { durationText } from '../../../runtime/duration.ts';
+import { hidePathSecrets } from '../../../runtime/hidden-values.ts';
 import type { HttpWorkload } from '../../scenario/scenario.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { pathFromModule } from '../../../runtime/real-path.ts';
@@ -162,7 +163,7 @@ function writeRequests(requests: readonly HttpWorkload[], { system, size, secret
     return [name, writeLoad(secrets.writeWorkload(workload, name), size)];
   });
   const started = system.kind === 'compose' && system.files.length === 0 ? 'an application' : 'a compose project';
-  return { description: `Requests to ${baseUrl || started}.`, options: [['loads', objectOf(loads)]] };
+  return { description: `Requests to ${hidePathSecrets(baseUrl) || started}.`, options: [['loads', objectOf(loads)]] };
 }
 
 function writeScript(path: string, { size, writePath }: SourceContext): LoadSource {
@@ -192,9 +193,15 @@ function writeRecording(recording: Recording, given: RequestHeaders, context: So
   };
 }
 
-function writeClients(headers: readonly Field[], { system, traffic }: SourceContext, more: readonly Field[] = []): Field {
+function writeClients(
+  headers: readonly Field[],
+  { system, traffic, secrets }: SourceContext,
+  more: readonly Field[] = [],
+): Field {
   const http = objectOf([
-    ...optional('baseUrl', system.kind === 'running' ? findBaseUrl(system.baseUrl, traffic) : undefined, quote),
+    ...optional('baseUrl', system.kind === 'running' ? findBaseUrl(system.baseUrl, traffic) : undefined, (url) =>
+      secrets.writeUrl(url, 'base_url'),
+    ),
     ...optional('headers', headers.length === 0 ? undefined : headers, objectOf),
     ...more,
     ['redirectOrigins', '[]'],

@@ -25,15 +25,25 @@ export interface SourceOptions {
    * puts them at the end of the object.
    */
   readonly comments: Readonly<Record<string, readonly string[]>>;
+  readonly variables: SourceVariables;
 }
 
-/** Returns the source of a module that defines this scenario. Values must be plain data or bytes. */
-export function scenarioSource(scenario: PlainScenario, { file, module, heading, comments }: SourceOptions): string {
+/** Keeps secrets out of the source. */
+export interface SourceVariables {
+  /** Returns the expression for the option at `path`, or undefined if its value can be written as it is. */
+  writeRequestOption(path: string, value: unknown): string | undefined;
+  /** Returns the statements that the expressions need. */
+  writeDeclarations(): string;
+}
+
+/** Returns the source of a module that defines this scenario. Values must be plain data, or a body's bytes. */
+export function scenarioSource(scenario: PlainScenario, { file, module, heading, comments, variables }: SourceOptions): string {
   const commentsAt = (path: string, indent: string) => (comments[path] ?? []).map((line) => `${indent}// ${line}\n`).join('');
 
   const literal = (value: unknown, path: string, indent: string): string => {
+    const expression = variables.writeRequestOption(path, value);
+    if (expression !== undefined) return expression;
     if (typeof value === 'string') return NAMES_A_FILE.test(path) ? besideModule(value, file) : quote(value);
-    if (value instanceof Uint8Array) return `Buffer.from('${Buffer.from(value).toString('base64')}', 'base64')`;
     if (typeof value !== 'object' || value === null) return JSON.stringify(value);
     if (value === scenario.system) {
       const { kind, ...system } = scenario.system;
@@ -60,12 +70,13 @@ export function scenarioSource(scenario: PlainScenario, { file, module, heading,
     return `${open}\n${items.map(({ comment, text }) => `${comment}${inner}${text},\n`).join('')}${end}${indent}${close}`;
   };
 
+  const options = literal(scenario, '', '');
   return [
     ...heading.map((line) => `// ${line}`.trimEnd()),
     '',
     `import { defineScenario, external } from ${quote(module)};`,
-    '',
-    `export default defineScenario(${literal(scenario, '', '')});`,
+    variables.writeDeclarations(),
+    `export default defineScenario(${options});`,
     '',
   ].join('\n');
 }

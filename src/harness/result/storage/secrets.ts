@@ -63,13 +63,6 @@ export function rememberSecretsOf(
   rememberSecrets(others.filter((value) => !description.includes(value)));
 }
 
-/** Whether a scenario sends a value that may be a credential. */
-export function hasSecrets(configuration: unknown): boolean {
-  const found: string[] = [];
-  shownConfiguration(configuration, (secret) => void found.push(secret), []);
-  return found.length > 0;
-}
-
 /** Whether a variable selects what to run, as in MODE=add-to-cart. Requests and checks are often named after such a value. */
 function isSetting(name: string, value: string): boolean {
   return SETTING.test(name) && /^[\w .-]+$/.test(value) && findTokens(value).length === 0;
