@@ -29,6 +29,7 @@ function readRow(csv) {
 
 const row = readRow('item,price\ntea,4.50');
 const JSON_ROW = '{"item":"tea","price":"4.50"}';
+const FORM = '<form method=post action=/a><input name=item><input name=price></form>';
 
 /** Has a getter that throws under every name that is probed. JSON leaves them out. */
 const hostile = { item: 'tea' };
@@ -37,11 +38,13 @@ for (const name of ['jsonrpc', 'method', 'query', 'operationName', 'extensions',
 
 async function runFlow(run) {
   const received = [];
-  const server = await httpServer(async (request, response) => {
-    received.push(`${request.url} ${request.headers['item'] ?? ''} ${await text(request)}`);
-    response.setHeader('set-cookie', 'sid=7');
-    if (request.url !== '/form') return response.end('{"errors":[]}');
-    response.setHeader('content-type', 'text/html').end('<form method=post action=/a><input name=item><input name=price></form>');
+  const server = await httpServer((request, response) => {
+    void text(request).then((body) => {
+      received.push([request.url, request.headers['item'], body].join(' '));
+      response.setHeader('set-cookie', 'sid=7');
+      if (request.url === '/form') response.setHeader('content-type', 'text/html').end(FORM);
+      else response.end('{"errors":[]}');
+    });
   });
   onTestFinished(() => server.close());
   const flow = await flowOf(run, { httpEndpoints: [server.address] });
@@ -108,9 +111,11 @@ test.each([
   [{ body: row }, `POST /a ${JSON_ROW}`],
 ])("a row can be the http workload's request or its body, and the result of its check", async (request, sent) => {
   const received = [];
-  const server = await httpServer(async (got, response) => {
-    received.push(`${got.method} ${got.url} ${await text(got)}`);
-    response.end();
+  const server = await httpServer((got, response) => {
+    void text(got).then((body) => {
+      received.push(`${got.method} ${got.url} ${body}`);
+      response.end();
+    });
   });
   onTestFinished(() => server.close());
   const answer = await sendOnce({ kind: 'http', url: `http://${server.address}/a`, request: () => request, check: () => row });
@@ -140,13 +145,13 @@ test('a row that lacks a required field of a gRPC message is refused for that', 
 
 test('a row can be a WebSocket message', async () => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
-  server.on('connection', (socket) => socket.on('message', (data) => socket.send(String(data))));
+  server.on('connection', (socket) => socket.on('message', (data) => socket.send(data, { binary: false })));
   await once(server, 'listening');
   onTestFinished(() => server.close());
   let echo;
   const flow = await flowOf(async ({ http }) => {
     const socket = await openWebSocket(http, `ws://127.0.0.1:${server.address().port}`, { query: row, headers: row });
-    await socket.send(row);
+    socket.send(row);
     echo = (await socket.receive()).text;
   });
   expect([(await flow.as()).outcome, echo]).toEqual(['ok', JSON_ROW]);
