@@ -293,7 +293,7 @@ test('a run of c125532ff with a token in its name is paired with a new run, whic
   const { code, out, err } = await windtunnelIn(folder, readStoredRun(storedPath).command);
   expect(code, out + err).toBe(0);
 
-  const files = globSync(join(folder, 'results', '**', '*.*'));
+  const files = globSync(join(folder, 'other', 'hook', '**', '*.*'));
   const [todayPath = 'no run'] = files.filter((file) => basename(file) === 'run.json');
   const compared = await windtunnelIn(folder, ['compare', storedPath, todayPath, '--format', 'json']);
   const history = await windtunnelIn(folder, ['history', storedPath, todayPath, '--format', 'json']);
