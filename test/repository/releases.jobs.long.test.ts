@@ -100,6 +100,7 @@ const JOBS: readonly Job[] = [
       release: 'c125532ff',
       command: 'gate ./replicas.ts --base HEAD --counts-only',
       flawFile: 'padded',
+      lists: ['thresholds.json'],
       exitCode: 94,
       files: { '*/gate.json': 'c125532ff/costs/gate.json' },
     },
