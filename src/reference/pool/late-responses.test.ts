@@ -42,7 +42,8 @@ async function read(socket: Socket, signal?: AbortSignal): Promise<string> {
 
 function ask(socket: Socket, request: string): Promise<string> {
   socket.write(request);
-  return read(socket);
+  // Without a limit, a socket that was wrongly lent again could keep its lease, and the pool would never close.
+  return read(socket, AbortSignal.timeout(20_000));
 }
 
 async function readUntilTimeout(socket: Socket): Promise<void> {
