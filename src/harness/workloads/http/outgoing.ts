@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import type { Dispatcher } from 'undici';
 import { secretsOfRequest, shownUrl } from '../../../runtime/hidden-values.ts';
-import { rememberPathTokens } from '../../../telemetry/path-tokens.ts';
+import { rememberPathTokens } from '../../../runtime/path-tokens.ts';
 import { findMissingValue } from '../hints.ts';
 import type { RequestLine } from '../operation.ts';
 import { BlobContent, type HttpBody, httpBodyOf, isStream } from './body.ts';
@@ -13,7 +13,7 @@ import { type RequestParts, type RequestText, requestTextOf } from './http1/requ
 import { proxyHeaders } from './proxy.ts';
 import { withPublishedHost } from './published-hosts.ts';
 import type { RequestTarget } from './redirect-chain.ts';
-import { isContentHeader } from './redirect-rules.ts';
+import { isContentHeader, mayLeaveOrigin } from './redirect-rules.ts';
 import { bytesOf } from './request.ts';
 import type { ValidHttpTransport } from './transport-options.ts';
 import { withUserAgent } from './user-agent.ts';
@@ -43,9 +43,9 @@ export class Outgoing {
 
   constructor(given: Parts) {
     const { method, expectStatus, origin, path, headers, body = null } = given;
-    const { proxy, http2 } = given.transport;
+    const { proxy } = given.transport;
     // Without a tunnel, a proxy gets the whole URL (RFC 9112, section 3.2.2).
-    const isToProxy = proxy !== undefined && http2 !== true && origin.startsWith('http:');
+    const isToProxy = proxy !== undefined && isSentToProxy(given.transport, origin);
     this.#given = given;
     this.method = method;
     this.expectStatus = expectStatus;
@@ -90,11 +90,13 @@ export class Outgoing {
     return path === undefined ? this : new Outgoing({ ...this.#given, path });
   }
 
-  /** Returns this request as it is sent after redirects. As with curl, another origin gets no credentials. */
+  /** Returns this request as it is sent after redirects. Another origin gets only headers that hold no secret. */
   redirectTo({ method, url, keepsBody, isForeign }: RequestTarget): Outgoing {
-    const { headers, body } = this.#given;
-    const isDropped = (name: string): boolean =>
-      (!keepsBody && isContentHeader(name)) || (isForeign && /^(authorization|cookie|host)$/i.test(name));
+    const { headers, body, transport } = this.#given;
+    const isDropped = (name: string): boolean => {
+      if (/^proxy-authorization$/i.test(name) && isSentToProxy(transport, url.origin)) return false;
+      return (!keepsBody && isContentHeader(name)) || (isForeign && !mayLeaveOrigin(name));
+    };
     return new Outgoing({
       ...this.#given,
       method,
@@ -127,6 +129,11 @@ export class Outgoing {
   }
 }
 
+/** Whether a proxy reads the request, because there is no tunnel. */
+function isSentToProxy({ proxy, http2 }: ValidHttpTransport, origin: string): boolean {
+  return proxy !== undefined && http2 !== true && origin.startsWith('http:');
+}
+
 export function fixedRequest(workload: ValidHttp, url: URL): Outgoing {
   const { method, headers, expectStatus, body } = workload;
   const path = url.pathname + url.search;
@@ -141,7 +148,8 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
     throw new TypeError(`request() must return an object such as { path: '/items/5' }, not ${String(made)}`);
   const unknown = Object.keys(made).find((key) => !(PARTS as readonly string[]).includes(key));
   if (unknown !== undefined) throw new TypeError(`request() returned '${unknown}', but a request has only ${PARTS.join(', ')}`);
-  const { path, headers, body: given, ...rest } = made as HttpRequest;
+  // Copy the value, because a row of a CSV file throws for the parts that it lacks.
+  const { path, headers, body: given, ...rest }: HttpRequest = { ...made };
   const body = given === undefined ? undefined : httpBodyOf(given);
   if (given !== undefined && body === undefined)
     throw new TypeError('the body that request() returned is neither text, bytes, a stream, a form nor JSON');
@@ -149,7 +157,7 @@ export function madeRequest(workload: ValidHttp, url: URL, made: unknown): Outgo
     throw new TypeError(
       `the path that request() returned must begin with '/', not '${typeof path === 'string' ? shownUrl(path) : typeof path}'`,
     );
-  if (path !== undefined) rememberPathTokens(path, url.pathname);
+  if (path !== undefined) rememberPathTokens(path);
   const { method = body !== undefined && workload.body === undefined && workload.method === 'GET' ? 'POST' : workload.method } =
     rest;
   if (!isMethod(method)) throw new TypeError(`the method that request() returned must be one such as GET or PUT, not ${method}`);
