@@ -35,6 +35,7 @@ const WRITERS: Listing = {
   'gets documents or spans without secrets': `cli/gate/gate-reports gate/gate-files observe/traces/trace-file report/page/write-page
     result/storage/files result/storage/whole-file run/display/job-summary run/display/make-report run/display/terminal-display`,
   'checkers need the real values of a history': 'history/writer load/generators/agents/agent cli/commands/check',
+  "keeps a message that was taken from a user's queue, whole and outside the results": 'workloads/checked/queue-guard',
   "passes on the output of a user's script or program": `scenario/script/handle-summary observe/profiles/go-profile
     systems/found/found-process systems/suite/suite-files`,
   'writes a scenario, which must run': `cli/options/k6-flags explore/resilience/command/carry-out

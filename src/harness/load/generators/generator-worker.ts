@@ -30,6 +30,7 @@ import { ScenarioError } from '../../options/options.ts';
 import type { WarmUp } from '../../result/schema.ts';
 import { loadOwnKinds } from '../../scenario/written-parts.ts';
 import { lasting } from '../../scenario/valid-scenario.ts';
+import { factsOf } from '../../systems/registry.ts';
 import { frozen } from '../../workloads/users/frozen.ts';
 import type { SetupResult } from '../../workloads/users/load-users.ts';
 import { catchStrayErrors } from '../../workloads/stray-errors.ts';
@@ -202,6 +203,8 @@ class GeneratorHost {
         const context = {
           scenario: this.#data.scenario,
           invoke: this.#drivers.invoke,
+          drivers: this.#drivers.byLoad,
+          isLaunched: factsOf(this.#data.scenario.system).isLaunched,
           history: this.#history,
           clock: systemClock,
         };

@@ -38,6 +38,7 @@ import { Generator } from './generator.ts';
 import { generatorThread } from './generator-thread.ts';
 import { GeneratorWatch } from './generator-watch.ts';
 import type { FromGenerator, GeneratorBatch, GeneratorTracing, DriversModule } from './protocol.ts';
+import { ScenarioError } from '../../options/options.ts';
 import { RunHooks } from './run-hooks.ts';
 import type { SingleStep, StepOrder } from './single-rounds.ts';
 import { joinWarmUps } from './warm-up.ts';
@@ -228,11 +229,12 @@ export class Generators {
 
   /**
    * Records what the system holds before the load, as the initial state of the histories.
-   * @throws GeneratorError; the signal's reason when aborted
+   * @throws GeneratorError; ScenarioError if the load would destroy that data; the signal's reason when aborted
    */
   async readInitialData(signal: AbortSignal): Promise<void> {
     const asked = known(this.#threads[0], 'a generator').ask({ type: 'read-initial' }, 'was-read-initially');
-    const { highestValue, notes } = await abortable(asked, signal);
+    const { highestValue, notes, refusal } = await abortable(asked, signal);
+    if (refusal !== undefined) throw new ScenarioError([refusal]);
     this.#highestValue = highestValue;
     this.notes.push(...notes);
   }

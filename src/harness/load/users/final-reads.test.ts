@@ -3,6 +3,7 @@ import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { ClientContext, Workload } from '../../scenario/scenario.ts';
 import type { Call } from '../../workloads/action.ts';
 import type { Driver, KnownMember } from '../../workloads/driver.ts';
+import { toOwnMessage } from '../../workloads/checked/queue-guard.ts';
 import { driverOf } from '../../workloads/testing/driver-of.ts';
 import { readBack } from './final-reads.ts';
 import { closedLoop, scenarioOf } from './testing/fake-server.ts';
@@ -159,14 +160,14 @@ describe('a queue', () => {
     }));
 
   test('is emptied through every member', async () => {
-    const held: Record<string, number[]> = { 'a:1': [1], 'b:1': [2, 3] };
+    const held: Record<string, number[]> = { 'a:1': [1].map(toOwnMessage), 'b:1': [2, 3].map(toOwnMessage) };
     const { ordinary, problem } = await queue((_, address) => held[address]?.shift());
-    expect([ordinary.filter(Boolean), ordinary.at(-1), problem]).toEqual([[1, 2, 3], null, undefined]);
+    expect([ordinary.filter(Boolean), ordinary.at(-1), problem]).toEqual([[1, 2, 3].map(toOwnMessage), null, undefined]);
   });
 
   test('that delivers at least once has time to deliver again', async () => {
-    const late = [7];
+    const late = [toOwnMessage(7)];
     const { ordinary, endMs } = await queue((nowMs) => (nowMs >= 8_000 ? late.shift() : null), { consistency: 'at-least-once' });
-    expect([ordinary.filter(Boolean), endMs]).toEqual([[7], 18_000]);
+    expect([ordinary.filter(Boolean), endMs]).toEqual([[toOwnMessage(7)], 18_000]);
   });
 });

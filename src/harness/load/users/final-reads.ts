@@ -11,6 +11,7 @@ import type { ValidScenario } from '../../scenario/valid-scenario.ts';
 import type { Call } from '../../workloads/action.ts';
 import { showsAll } from '../../workloads/checked/awaited-writes.ts';
 import { CONVERGE_WITHIN_MS, type FinalReadOptions } from '../../workloads/checked/promise-options.ts';
+import { FOREIGN_MESSAGE } from '../../workloads/checked/queue-guard.ts';
 import type { Driver, Invoke, KnownMember, MemberReader } from '../../workloads/driver.ts';
 import type { Answer, PlannedOperation } from '../../workloads/operation.ts';
 import { isRead, workloadKind } from '../../workloads/registry.ts';
@@ -253,6 +254,7 @@ class FinalReads {
         if ((await empty(reader.invoke, scenario.operationTimeoutMs)) === undefined && reader.wasReached()) readers.push(reader);
       const code = await empty(invoke, timeoutMs);
       if (code === undefined && (quietMs === 0 || roundMs >= newestMs + quietMs)) return undefined;
+      if (code === FOREIGN_MESSAGE) return code;
       if (code !== undefined && this.#clock.now() + AGAIN_AFTER_MS >= deadlineMs()) return code;
       await sleep(this.#clock, AGAIN_AFTER_MS);
     }

@@ -66,11 +66,9 @@ export interface Request {
 }
 
 const OLD = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12];
+/** Old registers and messages are missing, because a run refuses to destroy them. */
 const OLD_DATA = {
-  'register-0': 1,
-  'register-1': 2,
   set: OLD,
-  queue: OLD,
   log: OLD,
   counter: 78,
   ids: 12,

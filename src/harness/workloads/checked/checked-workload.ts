@@ -35,6 +35,8 @@ export interface WorkloadDefinition<Kind extends string, Shape extends z.ZodRawS
   /** The operations, keyed by their names in statistics and histories. */
   readonly operations: Readonly<Record<string, ClientOperation<Client>>>;
   readonly preparations?: Readonly<Record<string, Preparation<Client, Options<Shape>>>>;
+  /** Makes the guard of a user's client, for operations that remove data. Default: none. */
+  readonly guard?: CheckedParts<never, Client>['guard'];
   /** Names of the options that describe the objects in the system. All loads of this kind must agree on them. Default: none. */
   readonly sharedOptions?: readonly (string & keyof Shape)[];
   /** Returns the names of the operations that a workload with these options can run. Default: all. */
@@ -101,6 +103,7 @@ export function defineWorkload<const Kind extends string, Shape extends z.ZodRaw
     z.custom<ClientFactory<Client>>((value) => typeof value === 'function', 'must be a function that returns a client');
   const checked = {
     operations,
+    guard: definition.guard,
     preparations,
     sharedOptions,
     sql,

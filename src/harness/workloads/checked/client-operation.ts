@@ -1,6 +1,7 @@
 import type { HistoryHeader } from '../../history/event.ts';
 import type { Call } from '../action.ts';
 import type { Check } from '../checks.ts';
+import type { DriverContext } from '../driver.ts';
 import type { KeyValueStore, SqlSupport } from './databases.ts';
 
 interface CallArguments<Value> extends Pick<Call, 'awaited' | 'patienceMs'> {
@@ -53,8 +54,17 @@ export type Preparation<Client, Options> = (
   nameOf: (key: number) => string,
 ) => Promise<unknown>;
 
+/** Stands between some operations and a user's client, to protect data that is not the run's. */
+export interface ClientGuard<Client> {
+  /** Replacements for the `call` of operations, by the operation's name. */
+  readonly calls: Readonly<Record<string, ClientOperation<Client>['call']>>;
+  /** Sentences for the notes of the run. */
+  readonly notes: () => string[];
+}
+
 export interface CheckedParts<Valid, Client = unknown> {
   readonly operations: ClientOperations<Client>;
+  readonly guard: ((context: DriverContext) => Promise<ClientGuard<Client>>) | undefined;
   /** The preparations, keyed by the names of the client's functions. */
   readonly preparations: Readonly<Record<string, Preparation<Client, Valid>>>;
   /** Names of the options that describe the objects in the system. All loads of this kind must agree on them. */

@@ -32,7 +32,7 @@ export interface ClientContext {
 }
 
 export interface ClientLife {
-  /** Called once for the run, on one client, before the load. May create tables or empty queues. */
+  /** Called once for the run, on one client, before the load. May create tables or queues. */
   readonly setup?: () => Promise<unknown>;
   /** Called when the client is no longer used. */
   readonly close?: () => unknown;

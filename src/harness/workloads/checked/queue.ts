@@ -3,12 +3,15 @@ import { DELIVERIES } from '../../history/promises.ts';
 import { duration, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { promised } from './promise-options.ts';
+import { BEFORE_LOAD, createQueueGuard, toOwnMessage } from './queue-guard.ts';
 
 export interface QueueClient {
   /** Puts the value into the queue. */
   enqueue(value: number): Promise<unknown>;
   /** Removes an element and resolves with it, or with null or undefined if the queue is empty. */
   dequeue(): Promise<unknown>;
+  /** Resolves with the number of waiting elements. With it, the run refuses a queue that has some without taking one. */
+  size?(): Promise<unknown>;
 }
 
 export const queue = defineWorkload({
@@ -33,6 +36,17 @@ export const queue = defineWorkload({
   operations: {
     enqueue: { usage: 'enqueue(value)', call: (client: QueueClient, { value }) => client.enqueue(value) },
     dequeue: { usage: 'dequeue()', call: (client) => client.dequeue(), found: numberFrom },
+    size: { usage: 'size()', isOptional: true, isRead: true, call: async (client) => client.size?.(), found: numberFrom },
+  },
+  async guard(context) {
+    const guard = await context.shared(createQueueGuard);
+    return {
+      calls: {
+        enqueue: (client, { value }) => guard.enqueue(client, value),
+        dequeue: (client, { value }) => guard.dequeue(client, value === BEFORE_LOAD),
+      },
+      notes: () => guard.notes(),
+    };
   },
   operationNames: ({ mix }) => Object.entries(mix).flatMap(([name, weight]) => (weight > 0 ? [name] : [])),
   sql: {
@@ -58,10 +72,10 @@ export const queue = defineWorkload({
     },
   }),
   history: (workload) => ({ model: 'queue', ...promised(workload) }),
-  plan: ({ mix }, { random, freshValue }) => ({
+  plan: ({ mix, hasClient }, { random, freshValue }) => ({
     next: () =>
       random.float() * (mix.enqueue + mix.dequeue) < mix.enqueue
-        ? { operation: 'enqueue', value: freshValue() }
+        ? { operation: 'enqueue', value: hasClient === true ? toOwnMessage(freshValue()) : freshValue() }
         : { operation: 'dequeue' },
     finalReads: () => [{ operation: 'dequeue' }],
   }),

@@ -48,13 +48,19 @@ export async function connectUserClients<Valid>(
   parts: CheckedParts<Valid>,
   make: ClientFactory<object>,
 ): Promise<Driver<Call>> {
+  const guard = await parts.guard?.(context);
+  const operations = Object.entries(parts.operations).map(([name, operation]) => [
+    name,
+    { ...operation, call: guard?.calls[name] ?? operation.call },
+  ]);
   const clients = new UserClients(
-    parts.operations,
+    Object.fromEntries(operations),
     make,
     await context.shared(sharedHttp),
     context,
     new ClientCrashes(context.load),
   );
+  clients.guardNotes = guard?.notes;
   try {
     await clients.prepare(parts, workload);
   } catch (error) {
@@ -97,6 +103,7 @@ class UserClients implements Driver<Call> {
   readonly #ofPinnedUsers: readonly SharedHttp[];
   readonly runsUserCode: boolean = true;
   without: readonly string[] = [];
+  guardNotes: (() => string[]) | undefined;
 
   constructor(
     operations: ClientOperations,
@@ -236,7 +243,7 @@ class UserClients implements Driver<Call> {
   }
 
   notes(): string[] {
-    return [...this.#crashes.notes, ...this.#late.notes()];
+    return [...(this.guardNotes?.() ?? []), ...this.#crashes.notes, ...this.#late.notes()];
   }
 
   async close(): Promise<void> {
