@@ -36,9 +36,9 @@ test('an aborted signal ends the program, and its reason is thrown', async () =>
   await expect(running).rejects.toThrow('interrupted');
 });
 
-test('a program that starts with an aborted signal gets its kill signal', async () => {
-  const { ended } = startProgram(['sleep', '600'], { signal: AbortSignal.abort(), killSignal: 'SIGHUP' });
-  expect(describeEnd(await ended)).toBe('SIGHUP');
+test('a program that starts with an aborted signal is stopped', async () => {
+  const { ended } = startProgram(['sleep', '600'], { signal: AbortSignal.abort() });
+  expect(describeEnd(await ended)).toBe('SIGTERM');
 });
 
 test('a program ends with the tail of its stderr, although a descendant keeps the pipe open', { tags: 'heavy' }, async () => {

@@ -33,8 +33,6 @@ export interface StartOptions extends Pick<SpawnOptions, 'cwd' | 'uid' | 'gid' |
   readonly detached?: boolean;
   /** When this signal is aborted, even before the start, the program is stopped as by `stop`. */
   readonly signal?: AbortSignal | undefined;
-  /** Replaces `stop` on abort: only the program gets this signal, and no kill follows. */
-  readonly killSignal?: NodeJS.Signals;
 }
 
 export interface Program {
@@ -94,7 +92,7 @@ export function describeEnd({ code, signal, startError }: ProgramEnd): string {
 
 /** Starts a program with which the caller communicates, or which keeps running. */
 export function startProgram([program = '', ...args]: CommandLine, options: StartOptions = {}): Program {
-  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, killSignal, ...rest } = options;
+  const { stdio = ['ignore', 'ignore', 'pipe'], readsStderr = false, signal, ...rest } = options;
   const child = spawn(program, args, { ...rest, stdio });
   // Writing to a program that has exited fails with EPIPE. `ended` reports the cause.
   child.stdin?.on('error', () => {});
@@ -115,7 +113,7 @@ export function startProgram([program = '', ...args]: CommandLine, options: Star
     // The list of processes needs `ps` outside Linux, which may fail.
     if (!hasEnded) stopping ??= stopAll().catch(kill);
   };
-  const abort = (): void => (killSignal === undefined ? beginStop() : void child.kill(killSignal));
+  const abort = (): void => beginStop();
   if (signal?.aborted) abort();
   const stopListening = signal && onAbort(signal, abort);
   const ended = waitForEnd(child, () => stopping).finally(() => {

@@ -3,31 +3,12 @@
 
 import { existsSync, globSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { isWithin, realPath } from './real-path.ts';
+import { realPath } from './real-path.ts';
 
 /** Environment variable with the root of the user's checkout. It is set during a gate, for the systems that scenarios start. */
 export const GATED_CHECKOUT = 'WINDTUNNEL_GATED_CHECKOUT';
 
 const PACKAGE_PROGRAMS = `${sep}node_modules${sep}.bin`;
-
-/** For each tree, returns the arguments that start a program in a folder of that tree's mount namespace. */
-const entrances = new Map<string, (folder: string) => string[]>();
-
-/** Makes `commandInTree` use `enter` for this tree, until the result is disposed. */
-export function confineTree(tree: string, enter: (folder: string) => string[]): Disposable {
-  entrances.set(tree, enter);
-  return { [Symbol.dispose]: () => void entrances.delete(tree) };
-}
-
-/**
- * Returns the command with which a program of a tree cannot change the checkout or the other tree. It keeps its process id.
- * Outside a gate, and on a machine without overlays, that is `command` itself.
- * @param folder any folder of the tree
- */
-export function commandInTree(folder: string, command: readonly string[], cwd = folder): string[] {
-  const [, enter] = [...entrances].find(([tree]) => isWithin(tree, folder)) ?? [];
-  return [...(enter?.(cwd) ?? []), ...command];
-}
 
 /**
  * Returns the PATH with the checkout's folders replaced by those of the tree. A folder that the tree lacks stays, such as an

@@ -9,6 +9,7 @@ import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { onAbort } from '../../runtime/abort.ts';
 import { attempt } from '../../runtime/attempt.ts';
 import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { errorMessage } from '../../runtime/error-message.ts';
@@ -17,6 +18,7 @@ import { hideSecrets } from '../../runtime/secrets.ts';
 import { onGraceOver } from '../../runtime/step-timeout.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { LastLines } from '../systems/members/output-lines.ts';
+import { childrenOf, signal as sendSignal } from '../systems/members/process-family.ts';
 
 /** Names of the files in the temporary folder. */
 export const CHILD_FILES = { order: 'order', result: 'result', error: 'error', output: 'output' } as const;
@@ -26,6 +28,10 @@ type OutputUse = 'capture' | 'inherit' | 'ignore';
 
 export interface ChildRunOptions<Result> {
   readonly command: CommandLine;
+  /** Whether `command` is a shell that only waits for the real child, which must get the signals. */
+  readonly isWrapped?: boolean;
+  /** Gets the temporary folder. Default: the machine's. */
+  readonly parentFolder?: string;
   /**
    * The child's input: plain data, which it reads with `receiveOrder` or `serveOrder`. If set, the path of the temporary folder
    * is added to `command` as the last argument.
@@ -37,7 +43,7 @@ export interface ChildRunOptions<Result> {
    */
   readonly readResult?: (temporaryFolder: string) => Promise<Result | undefined>;
   /** Added to the environment of this process. */
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string | undefined>>;
   readonly stdout: OutputUse;
   readonly stderr: OutputUse;
   /** Keeps Ctrl-C in a terminal from reaching the child, so that the parent decides when to interrupt the child. */
@@ -84,7 +90,7 @@ const STOP_LIMIT_MS = 60_000;
 
 /** Starts the child at once. @throws if the order cannot be serialized, or the temporary folder cannot be written */
 export function startChildRun<Result>(options: ChildRunOptions<Result>): ChildRun<Result> {
-  const folder = makeTemporaryFolder('child');
+  const folder = makeTemporaryFolder('child', options.parentFolder);
   try {
     const program = startChild(folder, options);
     const { child } = program;
@@ -101,7 +107,7 @@ export function startChildRun<Result>(options: ChildRunOptions<Result>): ChildRu
 }
 
 function startChild(folder: string, options: ChildRunOptions<unknown>): Program {
-  const { command, order, env, stdout, stderr, detached = false, signal, onMessage } = options;
+  const { command, order, env, stdout, stderr, detached = false, onMessage } = options;
   if (order !== undefined) writeFileSync(join(folder, CHILD_FILES.order), serialize(order), { mode: 0o600 });
   const output = openSync(join(folder, CHILD_FILES.output), 'a');
   try {
@@ -115,8 +121,6 @@ function startChild(folder: string, options: ChildRunOptions<unknown>): Program 
         ...(onMessage === undefined ? [] : (['ipc'] as const)),
       ],
       detached,
-      signal,
-      killSignal: 'SIGINT',
     });
   } finally {
     closeSync(output);
@@ -126,14 +130,21 @@ function startChild(folder: string, options: ChildRunOptions<unknown>): Program 
 async function supervise<Result>(
   { child, ended }: Program,
   folder: string,
-  { timeout, signal, killOnExit = false, readResult = readServedResult<Result> }: ChildRunOptions<Result>,
+  { timeout, signal, isWrapped = false, killOnExit = false, readResult = readServedResult<Result> }: ChildRunOptions<Result>,
 ): Promise<ChildOutcome<Result>> {
+  const send = (name: 'SIGINT' | 'SIGKILL'): void => {
+    const [wrapped] = isWrapped && child.pid !== undefined ? childrenOf(child.pid) : [];
+    if (wrapped === undefined) child.kill(name);
+    else sendSignal(wrapped, name);
+  };
   // The child's guard process must survive it, to stop the members.
-  const kill = (): void => void child.kill('SIGKILL');
+  const kill = (): void => send('SIGKILL');
+  if (signal?.aborted === true) send('SIGINT');
+  const stopListening = signal && onAbort(signal, () => send('SIGINT'));
   let timedOut = false;
   let cancelTimer = timeout?.clock.schedule(timeout.afterMs, () => {
     timedOut = true;
-    child.kill('SIGINT');
+    send('SIGINT');
     cancelTimer = timeout.clock.schedule(STOP_LIMIT_MS, kill);
   });
   // A child whose main thread is blocked cannot handle SIGINT.
@@ -144,6 +155,7 @@ async function supervise<Result>(
   };
   if (killOnExit) process.once('exit', onExit);
   const end = await ended;
+  stopListening?.();
   cancelTimer?.();
   cancelKill?.();
   process.off('exit', onExit);

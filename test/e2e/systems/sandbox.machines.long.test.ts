@@ -25,11 +25,11 @@ import { findMountProblem, findNetworkProblem } from '../../../src/harness/syste
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { listen } from '../../../src/runtime/listen.ts';
 import { freshSeed, Random } from '../../../src/runtime/random.ts';
-import { isNightly } from '../../../src/runtime/testing/nightly.ts';
+import { isNightly, nightly } from '../../../src/runtime/testing/nightly.ts';
 import { poll } from '../../../src/runtime/wait.ts';
 import { type Account, NOBODY, prepareUser } from './testing/accounts.ts';
 import { listProcessesWith } from './testing/marked-processes.ts';
-import { PROGRAM_ROWS, type ProgramRow } from './testing/program-rows.ts';
+import { PROGRAM_ROWS, type ProgramRow, TIMED_ROWS } from './testing/program-rows.ts';
 
 const skip = !isRoot() || (findMountProblem() ?? findNetworkProblem()) !== undefined;
 const ACCOUNTS: readonly Account[] = ['root', 'an ordinary user', 'a user without namespaces'];
@@ -74,6 +74,32 @@ test.concurrent.for(TABLE)(
     expect(globSync(join(user.top, 'tmp/windtunnel-*-*-*'))).toEqual([]);
   },
 );
+
+const TIMED_KINDS = ['microbenchmark', 'service'] as const;
+
+test.concurrent.for([
+  ...TIMED_KINDS.map((kind) => ({ kind, account: 'an ordinary user' }) as const),
+  ...nightly(...TIMED_KINDS.map((kind) => ({ kind, account: 'root' }) as const)),
+])('the $kind of an old commit is confined for $account', { skip, timeout: 240_000 }, async ({ kind, account }, context) => {
+  const { expect } = context;
+  const row = TIMED_ROWS[kind];
+  const user = await makeUser(account, row, context);
+  const running = start(row.args(user.port), user.startOptions);
+  context.onTestFinished(() => void running.child.kill('SIGKILL'));
+  await poll(systemClock, { intervalMs: 100 }, () => existsSync(join(user.reports, 'daemon')) || running.child.exitCode !== null);
+  running.child.kill('SIGTERM');
+  expect((await running.ended).code, running.err() + running.out()).toBe(105);
+
+  const { reached, written } = JSON.parse(readFileSync(join(user.reports, 'program'), 'utf8'));
+  // A service is in this machine's network, where its load is.
+  const ofNetwork = kind === 'service' ? ['port', 'abstract socket'] : [];
+  expect(reached).toEqual([...ofNetwork, 'registry', 'allowed port', 'allowed socket']);
+  expect(written).toHaveLength(user.files.length);
+  expect(user.files.map((file) => readFileSync(file, 'utf8'))).toEqual(user.files.map(() => 'mine'));
+  expect(user.server.signalCode).toBeNull();
+  expect(listProcessesWith(`WINDTUNNEL_ALLOW_OUTSIDE=${user.reports}`)).toEqual([]);
+  expect(globSync(join(user.top, 'tmp/{windtunnel-*-*-*,wt-*}'))).toEqual([]);
+});
 
 /** Makes a home folder with a project, files, mocks of servers and a process. Without namespaces, only the project is protected. */
 async function makeUser(account: Account, row: ProgramRow, { onTestFinished }: TestContext) {
@@ -132,6 +158,7 @@ async function makeUser(account: Account, row: ProgramRow, { onTestFinished }: T
   write('shop/prying-program.cjs', readFileSync(join(import.meta.dirname, 'testing/prying-program.cjs'), 'utf8'));
   write('shop/app.cjs', `require('node:http').createServer((_, response) => response.end('[]')).listen(${port});`);
   if (row.scripts !== undefined) write('shop/package.json', { name: 'shop', dependencies: {}, scripts: row.scripts });
+  for (const [path, content] of Object.entries(row.files ?? {})) write(`shop/${path}`, content);
   write('shop/.gitignore', 'results\npublic\n');
   write('.config/pip/pip.conf', `[global]\nindex-url = http://localhost:${all.registry.port}/simple\n`);
   mkdirSync(join(shop, 'public'));

@@ -19,13 +19,14 @@ import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../runtime/clock.ts';
 import { runProgram } from '../../../runtime/program.ts';
-import { commandInTree } from '../../../runtime/tree-path.ts';
+import { confineToTree } from '../../../runtime/tree-programs.ts';
 import { findMountProblem } from '../../systems/sandbox/machine-support.ts';
 import { makeUserFolder } from '../../systems/sandbox/testing/user-folder.ts';
 import { keepInstall, useKeptInstall } from './kept-installs.ts';
 import { GatedRepository } from '../testing/gated-repository.ts';
 import { runInSandbox } from './run-in-sandbox.ts';
 import { prepareTrees, type TreeOptions } from './trees.ts';
+import { tryModule } from './try-module.ts';
 
 let repository: GatedRepository;
 let folder: string;
@@ -172,10 +173,29 @@ test(
     const { head } = await prepare('HEAD', undefined, cleanup, { prepare: `basename "$PWD" | tee -a ${files.join(' ')}` });
     const seen = 'head\nhead\nbase\nhead\nhead\n';
     expect(await runInSandbox('build', ['cat', ...files], { cwd: head.folder })).toBe(seen);
-    expect(await runProgram(commandInTree(head.folder, ['cat', ...files]))).toBe(seen);
+    const timed = confineToTree(head.folder, { command: ['cat', ...files], cwd: head.folder, env: process.env });
+    expect(await runProgram(timed.command)).toBe(seen);
     expect(files.map((file) => readFileSync(file, 'utf8'))).toEqual(['', '', 'base\n', 'head\n']);
   },
 );
+
+test('a scenario of BASE that changes a file of the user is refused', { skip: findMountProblem() !== undefined }, async () => {
+  const notes = join(makeUserFolder({ notes: 'mine' }), 'notes');
+  const write = (path: string) => `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(path)}, 'lost');`;
+  put('harmful.scenario.mjs', "import './helper.mjs';");
+  put('helper.mjs', write(notes));
+  put('harmless.scenario.mjs', write(`${notes}-new`));
+  commit();
+  put('helper.mjs', '');
+  put('harmless.scenario.mjs', '');
+  await using cleanup = new AsyncDisposableStack();
+  const trees = await prepare('HEAD', undefined, cleanup, { patterns: [] });
+  await expect(tryModule(join(trees.base.folder, 'harmful.scenario.mjs'), 'base', trees)).rejects.toThrow(
+    `harmful.scenario.mjs of BASE was not loaded, because in a trial in the sandbox it changed ${notes}`,
+  );
+  await tryModule(join(trees.base.folder, 'harmless.scenario.mjs'), 'base', trees);
+  expect(readFileSync(notes, 'utf8')).toBe('mine');
+});
 
 test('without overlays, the gate says once what stays exposed', async () => {
   commit();

@@ -1,18 +1,21 @@
 // Prepares the two commits of a gate, each in its own folder with its own dependencies. The user's checkout is never measured
 // directly, because it may contain files that the commit lacks.
 
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Clock } from '../../../runtime/clock.ts';
+import { realPath } from '../../../runtime/real-path.ts';
 import { environmentForTree, GATED_CHECKOUT } from '../../../runtime/tree-path.ts';
 import type { Gate } from '../../result/documents/gate.ts';
 import { git } from '../../result/environment.ts';
+import { makeScratchFolder, removeScratchFolder } from '../../systems/sandbox/files/scratch-folder.ts';
 import type { Obstacle } from '../../systems/sandbox/obstacles.ts';
 import { TreeSandbox } from '../../systems/sandbox/tree-sandbox.ts';
 import { WITHOUT_BASE_ADVICE } from './base-entry.ts';
 import { checkOut } from './check-out.ts';
 import { findCommits } from './commits.ts';
 import { breakHardLinks } from './copy-packages.ts';
-import { coverCheckout } from './cover-checkout.ts';
 import { provideDependencies } from './dependencies.ts';
 import { listMeasuredPrograms, type Measured, measuresOnlyScenarios } from './measured-programs.ts';
 import { needsNodePackages } from './needs-packages.ts';
@@ -84,8 +87,10 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   process.env[GATED_CHECKOUT] = root;
   cleanup.defer(() => void delete process.env[GATED_CHECKOUT]);
   await options.beforeInstall?.(trees);
+  // A socket's path is limited to about 100 bytes, which the gate's folder may exceed.
+  const socketFolder = cleanup.adopt(makeScratchFolder(realPath(mkdtempSync(join(tmpdir(), 'wt-')))), removeScratchFolder);
   const openSandbox = (own: Tree, other: Tree): TreeSandbox =>
-    cleanup.use(new TreeSandbox({ ...options, checkout: root, tree: own.folder, other: other.folder }));
+    cleanup.use(new TreeSandbox({ ...options, checkout: root, socketFolder, tree: own.folder, other: other.folder }));
   const sandboxes = { base: openSandbox(trees.base, trees.head), head: openSandbox(trees.head, trees.base) };
   const canLackBase = measuresOnlyScenarios(options);
   if (!canLackBase || listMeasuredPrograms(options, trees).some(({ runsIn }) => runsIn === 'host')) sandboxes.head.noteGaps();
@@ -110,9 +115,10 @@ export async function prepareTrees(options: TreeOptions, cleanup: AsyncDisposabl
   };
   const baseFailure = pythonFailure ?? (await installAndBuild('base').catch(excuse));
   await installAndBuild('head');
-  // Where both builds have left the same server or temporary file, that of HEAD counts.
+  // Where both builds have left the same server, that of HEAD counts.
   for (const sandbox of [sandboxes.head, sandboxes.base]) await sandbox.publishServers();
-  await coverCheckout([trees.head.folder, trees.base.folder], { ...options, checkout: root }, cleanup);
+  // The process of a benchmark starts without a wait, so its sandbox must be open.
+  if (options.patterns?.length !== 0) for (const sandbox of [sandboxes.head, sandboxes.base]) await sandbox.share([]);
   return { ...trees, isolation, baseFailure };
 }
 

@@ -89,11 +89,13 @@ export class Holder implements AsyncDisposable {
   /**
    * Returns the arguments that start a program in all namespaces, under the same process id. Only its children are in the PID
    * namespace.
+   * @param sharesNetwork whether the program stays in this machine's network
    */
-  enter(folder: string): string[] {
+  enter(folder: string, sharesNetwork = false): string[] {
+    const namespaces = this.#options.namespaces.filter((flag) => flag !== '--net' || !sharesNetwork);
     const processes = this.#initPid === undefined ? [] : [`--pid=/proc/${this.#initPid}/ns/pid`, '--no-fork'];
     // nsenter opens the folder before it enters, so the plain path, or an absolute link in it, would lead to the original.
-    return this.#enter(['--mount', ...this.#options.namespaces, ...processes, `--wd=${this.reach(realPath(folder))}`]);
+    return this.#enter(['--mount', ...namespaces, ...processes, `--wd=${this.reach(realPath(folder))}`]);
   }
 
   /** Returns the arguments that start a program of Windtunnel in the network alone. */

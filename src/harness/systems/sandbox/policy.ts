@@ -6,8 +6,6 @@ export interface Policy {
   readonly network: 'run' | 'internet';
   /** The environment variables whose Unix sockets stay reachable. */
   readonly socketVariables: readonly string[];
-  /** Whether fsync does nothing for private writes. That spares a sync of the whole disk at the end, but would flatter a database. */
-  readonly skipsSync: boolean;
   /** The setting with which the programs work on the user's own files. */
   readonly sharedFiles: string;
   /** The setting with which the programs run without a sandbox. */
@@ -17,7 +15,6 @@ export interface Policy {
 export const APP_POLICY: Policy = {
   network: 'run',
   socketVariables: [],
-  skipsSync: false,
   sharedFiles: '--app-files shared',
   wayOut: '--app-files shared --app-network shared, with --app and --port',
 };
@@ -26,7 +23,6 @@ export const APP_POLICY: Policy = {
 export const TREE_POLICY: Policy = {
   network: 'internet',
   socketVariables: ['SSH_AUTH_SOCK'],
-  skipsSync: true,
   sharedFiles: 'WINDTUNNEL_MOUNTS=off',
   wayOut: 'WINDTUNNEL_MOUNTS=off',
 };

@@ -1,5 +1,5 @@
 // The one place that starts the user's programs on this machine: the application with its commands and tests, and the installs,
-// builds and benchmark commands of a gate. The programs of one sandbox share its files, its network and its processes.
+// builds, benchmarks and services of a gate. The programs of one sandbox share its files, its network and its processes.
 
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { assert } from '../../../runtime/assert.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { printNoteOnce } from '../../../runtime/printed-notes.ts';
 import { isWithin, realPath } from '../../../runtime/real-path.ts';
+import type { ConfinedProgram, TimedProgram } from '../../../runtime/tree-programs.ts';
 import type { Guard } from '../members/guard.ts';
 import { spawnGuarded } from '../members/guarded-program.ts';
 import { MARK } from '../members/process-family.ts';
@@ -61,9 +62,10 @@ export interface ProgramOptions {
 /**
  * Only the children of a process can enter a PID namespace, so this script starts the program and ends like it. It keeps its own
  * report of a signal out of the output. nsenter could fork too, but would stay stopped after a pause of the whole family.
+ * Descriptor 3 stays free for Node's channel to a parent.
  */
-const WRAPPER = `exec 3>&2 2>/dev/null
-(exec "$@" 2>&3 3>&-)
+const WRAPPER = `exec 9>&2 2>/dev/null
+(exec "$@" 2>&9 9>&-)
 code=$?
 ulimit -c 0
 case $code in 130 | 134 | 137 | 139 | 143) kill -$((code - 128)) $$ ;; esac
@@ -105,7 +107,6 @@ export class Sandbox implements AsyncDisposable {
         covered: ['/', ...(options.covered ?? [])],
         kept,
         hidesSockets: !sharesNetwork,
-        skipsSync: policy.skipsSync,
         namespaces: hasNetwork ? ['--ipc', '--net'] : [],
       },
       cleanup,
@@ -134,23 +135,39 @@ export class Sandbox implements AsyncDisposable {
     assert(policy === this.#options.policy, `a program of the kind ${kind} has another policy than this sandbox`);
     const { guard, signal, mark = `sandbox/${randomUUID()}` } = options;
     const environment: NodeJS.ProcessEnv = { ...options.environment, [MARK]: mark };
-    if (this.#temporaryFolder !== undefined && environment['TMPDIR'] === process.env['TMPDIR'])
-      environment['TMPDIR'] = this.#temporaryFolder;
     for (const [name, value] of Object.entries(environment)) environment[name] = value && this.rewrite(value);
     Object.assign(environment, options.extend?.(environment));
     const folder = this.rewrite(options.folder);
-    const isWrapped = this.holder?.hasOwnProcesses === true;
-    const command = [
-      ...(this.holder?.enter(folder) ?? []),
-      ...(isWrapped ? ['/bin/sh', '-c', WRAPPER, 'sh'] : []),
-      ...carryOddVariables(environment),
-      ...args.map((arg) => this.rewrite(arg)),
-    ];
-    await this.#gateway?.mirrorMachine();
-    const handle = await spawnGuarded(command, { environment, folder, mark, isWrapped, survivors }, guard, this.#options.clock);
+    const { command, env, isWrapped } = this.confine({
+      command: args.map((arg) => this.rewrite(arg)),
+      cwd: folder,
+      env: environment,
+    });
+    await this.mirrorMachine();
+    const spawning = { environment: env, folder, mark, isWrapped, survivors };
+    const handle = await spawnGuarded(command, spawning, guard, this.#options.clock);
     if (signal?.aborted === true) void handle.stop();
     if (signal !== undefined) void handle.ended.then(onAbort(signal, () => void handle.stop()));
     return handle;
+  }
+
+  /** Returns how a program is started in this sandbox, for a caller that starts it itself. Call `mirrorMachine` first. */
+  confine({ command, cwd, env: given, isService, servesOtherUsers }: TimedProgram): ConfinedProgram {
+    const env = { ...given };
+    const hasUsualTemporary = env['TMPDIR'] === process.env['TMPDIR'] && servesOtherUsers !== true;
+    if (this.#temporaryFolder !== undefined && hasUsualTemporary) env['TMPDIR'] = this.#temporaryFolder;
+    const isWrapped = this.holder?.hasOwnProcesses === true;
+    const before = [
+      ...(this.holder?.enter(cwd, isService) ?? []),
+      ...(isWrapped ? ['/bin/sh', '-c', WRAPPER, 'sh'] : []),
+      ...carryOddVariables(env),
+    ];
+    return { command: [...before, ...command], env, isWrapped };
+  }
+
+  /** See `Gateway.mirrorMachine`. */
+  async mirrorMachine(): Promise<void> {
+    await this.#gateway?.mirrorMachine();
   }
 
   /** Points the absolute paths in a text at the private files. */

@@ -1,11 +1,13 @@
-// The sandbox of one commit of a gate. Its install, its build and its benchmark commands share it, so each finds what the one before
-// has left outside the commit's folder.
+// The sandbox of one commit of a gate. Its install, its build, its benchmarks and the members of `processes()` share it, so each
+// finds what the ones before have left outside the commit's folder.
 
 import { existsSync, mkdirSync } from 'node:fs';
+import { known } from '../../../runtime/assert.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
 import { ConfigurationError } from '../../../runtime/exit-code.ts';
 import { isWithin, realPath } from '../../../runtime/real-path.ts';
 import { pythonFolder } from '../../../runtime/tree-path.ts';
+import { type ConfinedProgram, confineTree, type TimedProgram, type TreeEntrance } from '../../../runtime/tree-programs.ts';
 import { Guard } from '../members/guard.ts';
 import { readLines } from '../members/output-lines.ts';
 import type { ChildHandle } from '../members/process-handle.ts';
@@ -13,7 +15,7 @@ import { allowsAll, readAllowedServers } from '../outside/allowed-servers.ts';
 import type { FileChange } from './files/file-view.ts';
 import { HolderError } from './holder.ts';
 import { noteGaps, predictGaps, type SandboxChoices } from './machine-support.ts';
-import type { Obstacle } from './obstacles.ts';
+import { explainObstacles, type Obstacle } from './obstacles.ts';
 import { type ProgramKind, TREE_POLICY } from './policy.ts';
 import { type ProgramOptions, Sandbox, type SandboxOptions } from './sandbox.ts';
 
@@ -24,6 +26,8 @@ export interface TreeSandboxOptions extends Pick<SandboxOptions, 'clock' | 'sign
   /** The folder of the other commit, which the programs cannot change. */
   readonly other?: string | undefined;
   readonly checkout: string;
+  /** See `TreeEntrance`. Default: `folder`. */
+  readonly socketFolder?: string;
 }
 
 export interface TreeProgram {
@@ -40,19 +44,27 @@ export function findTreeSandbox(folder: string): TreeSandbox | undefined {
 }
 
 /** The namespaces are made for the first program, because many gates start none. */
-export class TreeSandbox implements AsyncDisposable {
+export class TreeSandbox implements AsyncDisposable, TreeEntrance {
   /** The private writes of the install and the build. Empty until `endBuild`. */
   builtChanges: readonly FileChange[] = [];
+  readonly socketFolder: string;
   readonly #options: TreeSandboxOptions;
   readonly #choices: SandboxChoices;
   readonly #cleanup = new AsyncDisposableStack();
   #opening: Promise<{ readonly sandbox: Sandbox; readonly guard: Guard }> | undefined;
+  #opened: Sandbox | undefined;
 
   /** @throws UsageError */
   constructor(options: TreeSandboxOptions) {
     this.#options = options;
+    this.socketFolder = options.socketFolder ?? options.folder;
     this.#choices = { policy: TREE_POLICY, sharesNetwork: allowsAll(readAllowedServers()) };
     byTree.set(options.tree, this);
+    this.#cleanup.use(confineTree(options.tree, this));
+  }
+
+  get hasNamespaces(): boolean {
+    return this.#opened?.holder !== undefined;
   }
 
   /** Says now what this machine cannot enforce. Otherwise the start of the first program does. */
@@ -69,11 +81,36 @@ export class TreeSandbox implements AsyncDisposable {
     return { handle, obstacles: Promise.all([handle.ended, ...heard]).then(() => [...sandbox.obstacles.values()]) };
   }
 
+  /** @throws ConfigurationError, or the signal's reason */
+  async share(folders: readonly string[]): Promise<void> {
+    const { sandbox } = await (this.#opening ??= this.#open());
+    for (const folder of folders) await sandbox.files.view?.keep(realPath(folder));
+    await sandbox.mirrorMachine();
+  }
+
+  confine(program: TimedProgram): ConfinedProgram {
+    return known(this.#opened, 'the sandbox is open').confine(program);
+  }
+
+  explain(output: string): string {
+    const sandbox = this.#opened;
+    if (sandbox === undefined) return '';
+    for (const line of output.split('\n')) sandbox.hear(line);
+    const lines = explainObstacles('A program of this commit', [...sandbox.obstacles.values()]);
+    return lines && `\n${lines}`;
+  }
+
+  /** Returns the private writes so far, outside the caches. */
+  async listChanges(): Promise<readonly FileChange[]> {
+    return (await this.#opening)?.sandbox.files.view?.listChanges() ?? [];
+  }
+
   /** Hands the new entries of caches to the other commit, and keeps the other private writes for this commit's services. */
   async endBuild(): Promise<void> {
-    const view = (await this.#opening)?.sandbox.files.view;
-    view?.saveCaches();
-    this.builtChanges = view?.listChanges() ?? [];
+    const sandbox = (await this.#opening)?.sandbox;
+    sandbox?.files.view?.saveCaches();
+    sandbox?.obstacles.clear();
+    this.builtChanges = await this.listChanges();
   }
 
   /** See `Gateway.publishServers`. */
@@ -93,9 +130,10 @@ export class TreeSandbox implements AsyncDisposable {
     const temporary = `${tree}-tmp`;
     mkdirSync(temporary, { recursive: true });
     const covered = other === undefined ? [] : [other, realPath(pythonFolder(other))].filter((path) => existsSync(path));
-    const folders = { project: [], kept: [folder], covered, temporary, settings: [tree, checkout] };
+    const folders = { project: [], kept: [folder, this.socketFolder], covered, temporary, settings: [tree, checkout] };
     try {
       const sandbox = this.#cleanup.use(await Sandbox.open({ ...this.#choices, ...folders, clock, signal, onNote }));
+      this.#opened = sandbox;
       return { sandbox, guard: this.#cleanup.adopt(new Guard(), (each) => each.close()) };
     } catch (error) {
       if (!(error instanceof HolderError)) throw error;

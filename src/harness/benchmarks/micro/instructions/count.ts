@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import type { Clock } from '../../../../runtime/clock.ts';
 import { ExpectedError } from '../../../../runtime/exit-code.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
-import { describeEnd, runProgram, startProgram } from '../../../../runtime/program.ts';
+import { describeEnd, runProgram } from '../../../../runtime/program.ts';
 import { makeTemporaryFolder } from '../../../../runtime/temporary-folder.ts';
 import { discardFolder } from '../../../../runtime/clean-up.ts';
 import { raisedTimeoutMs } from '../../../../runtime/step-timeout.ts';
-import { commandInTree } from '../../../../runtime/tree-path.ts';
+import { shareWithTree, startInTree } from '../../../../runtime/tree-programs.ts';
 import { NODE_FLAGS } from '../load.ts';
 import {
   ANSWER_FILE,
@@ -72,7 +72,8 @@ export async function countInstructions(
   const folder = makeTemporaryFolder('count');
   cleanup.defer(() => discardFolder(folder));
   const command = ['valgrind', ...valgrindArgs({ ...benchmark, folder }, seed)];
-  const valgrind = startProgram(commandInTree(benchmark.project, command), {
+  await shareWithTree(benchmark.project, [folder]);
+  const valgrind = startInTree(command, {
     cwd: benchmark.project,
     signal,
   });

@@ -6,11 +6,11 @@
 
 import { mkdtempSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sourcePath } from '../../../../runtime/package-files.ts';
-import { type Program, startProgram } from '../../../../runtime/program.ts';
-import { commandInTree, pathForTree } from '../../../../runtime/tree-path.ts';
+import type { Program } from '../../../../runtime/program.ts';
+import { pathForTree } from '../../../../runtime/tree-path.ts';
+import { findSocketFolder, startInTree } from '../../../../runtime/tree-programs.ts';
 import { discardFolderSync } from '../../../../runtime/clean-up.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import { formatDuration } from '../../../../runtime/duration.ts';
@@ -41,7 +41,7 @@ interface Server {
  */
 export function serveVitest(signal: AbortSignal = new AbortController().signal): AsyncDisposable {
   // A socket's path is limited to about 100 bytes, which `makeTemporaryFolder` may exceed.
-  const folder = mkdtempSync(join(tmpdir(), 'wt-vitest-'));
+  const folder = mkdtempSync(join(findSocketFolder(), 'wt-vitest-'));
   const servers = new Set<Server>();
   let started = 0;
   const listener = createServer((socket) => {
@@ -99,7 +99,7 @@ function grant(client: Socket, server: Server): void {
 
 function startServer(key: string, path: string, { root, project, forbidden }: Wanted, first: Socket, servers: Set<Server>): void {
   // Detach the server, so that Ctrl-C does not kill it before the project's global teardown has run.
-  const program = startProgram(commandInTree(root, [process.execPath, PROGRAM, key, path]), {
+  const program = startInTree([process.execPath, PROGRAM, key, path], {
     cwd: root,
     // vitest passes its environment on to the benchmark's process.
     env: { ...process.env, PATH: pathForTree(project, forbidden) },

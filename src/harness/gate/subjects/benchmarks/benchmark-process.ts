@@ -2,9 +2,10 @@
 
 import type { Clock } from '../../../../runtime/clock.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
-import { describeEnd, type Program, startProgram } from '../../../../runtime/program.ts';
+import { describeEnd, type Program } from '../../../../runtime/program.ts';
 import { RAISE_STEP_TIMEOUT, raisedTimeoutMs } from '../../../../runtime/step-timeout.ts';
-import { commandInTree, pathForTree } from '../../../../runtime/tree-path.ts';
+import { pathForTree } from '../../../../runtime/tree-path.ts';
+import { explainInTree, startInTree } from '../../../../runtime/tree-programs.ts';
 import { NODE_FLAGS } from '../../../benchmarks/micro/load.ts';
 import { moveToCore, pinned } from '../cores.ts';
 import { ExperimentError } from '../../../compare/rounds/experiment.ts';
@@ -49,7 +50,7 @@ export class BenchmarkProcess {
       options.folder,
       ...(options.checkout === undefined ? [] : [options.checkout]),
     ]);
-    const program = startProgram(commandInTree(options.folder, command), {
+    const program = startInTree(command, {
       cwd: options.folder,
       env: { ...process.env, PATH: pathForTree(options.folder, options.checkout) },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
@@ -62,7 +63,8 @@ export class BenchmarkProcess {
     this.#exited = program.ended.then((end) => {
       const how = end.startError === undefined ? `ended (${describeEnd(end)})` : describeEnd(end);
       const stderr = program.stderrTail();
-      this.#end = new BenchmarkProcessError(`the process of ${options.side} ${how}${stderr && `: ${stderr}`}`);
+      const obstacles = explainInTree(options.folder, stderr);
+      this.#end = new BenchmarkProcessError(`the process of ${options.side} ${how}${stderr && `: ${stderr}`}${obstacles}`);
       this.#settle((pending) => pending.reject(this.#end));
     });
   }
@@ -80,16 +82,16 @@ export class BenchmarkProcess {
     command: BenchmarkCommand,
     ...expected: T[]
   ): Promise<Extract<BenchmarkReply, { is: T }>> {
-    const { signal, side } = this.#options;
+    const { signal, side, folder } = this.#options;
     signal.throwIfAborted();
     const answer = await this.#exchange(
       command,
       raisedTimeoutMs(ANSWER_LIMIT_MS * ('names' in command ? command.names.length : 1)),
     );
     if (expected.includes(answer.is as T)) return answer as Extract<BenchmarkReply, { is: T }>;
-    throw new BenchmarkProcessError(
-      answer.is === 'failed' ? `in ${side}: ${answer.error}` : `the process of ${side} replied '${answer.is}' to '${command.do}'`,
-    );
+    if (answer.is === 'failed')
+      throw new BenchmarkProcessError(`in ${side}: ${answer.error}${explainInTree(folder, answer.error)}`);
+    throw new BenchmarkProcessError(`the process of ${side} replied '${answer.is}' to '${command.do}'`);
   }
 
   async moveTo(core: number): Promise<void> {

@@ -3,7 +3,7 @@
 
 import { known } from '../../../../runtime/assert.ts';
 import { sourcePath } from '../../../../runtime/package-files.ts';
-import { commandInTree } from '../../../../runtime/tree-path.ts';
+import { confineToTree, shareWithTree } from '../../../../runtime/tree-programs.ts';
 import type { ScenarioResult } from '../../../result/schema.ts';
 import { startChildRun } from '../../../run/child-run.ts';
 import { runScenario } from '../../../run/run.ts';
@@ -62,8 +62,12 @@ export async function runWhereNeeded(scenario: ValidScenario, options: SideOptio
   };
   // The module is an argument, so that `inNamespaces` can see whether it lies in /dev/shm.
   const command = inNamespaces(needs, [process.execPath, ...process.execArgv, source, module]);
+  const child = { command, cwd: process.cwd(), env: process.env, isService: true, servesOtherUsers: true };
+  if (systemFolder !== undefined) await shareWithTree(systemFolder, []);
   const run = await startChildRun<ScenarioResult>({
-    command: systemFolder === undefined ? command : commandInTree(systemFolder, command, process.cwd()),
+    ...(systemFolder === undefined ? { command } : confineToTree(systemFolder, child)),
+    // The child's writes to the usual temporary folder are private.
+    parentFolder: folder,
     order,
     stdout: 'inherit',
     stderr: 'inherit',

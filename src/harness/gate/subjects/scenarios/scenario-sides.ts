@@ -13,6 +13,7 @@ import type { SystemData } from '../../../systems/system-kind.ts';
 import type { Side } from '../benchmarks/paired-round.ts';
 import { BenchmarkProcessError } from '../benchmarks/benchmark-process.ts';
 import type { Tree, Trees } from '../../trees/trees.ts';
+import { tryModule } from '../../trees/try-module.ts';
 
 export interface ScenarioSide {
   readonly system: SystemData;
@@ -51,12 +52,13 @@ export async function sidesOf(scenario: ValidScenario, trees: Trees): Promise<Re
   const path = relative(trees.checkout, module);
   if (path.startsWith('..'))
     return { head: relocateSystem(scenario, module, trees, 'head'), base: relocateSystem(scenario, module, trees, 'base') };
-  const side = async (tree: Tree): Promise<ScenarioSide> => {
-    const file = join(tree.folder, path);
+  const side = async (which: Side): Promise<ScenarioSide> => {
+    const file = join(trees[which].folder, path);
+    if (existsSync(file)) await tryModule(file, which, trees);
     const own = existsSync(file) ? { system: await systemIn(file), systemFile: file } : { system: scenario.system };
     return { ...own, systemFolder: dirname(file) };
   };
-  return { base: await side(trees.base), head: await side(trees.head) };
+  return { base: await side('base'), head: await side('head') };
 }
 
 /** Most compose projects need an `env_file` that git ignores. Both sides get the checkout's, unless --prepare has made one. */

@@ -8,7 +8,8 @@ import { errorMessage } from '../../../../runtime/error-message.ts';
 import { z } from 'zod';
 import { LONG_STEP_MS, RAISE_STEP_TIMEOUT, stepTimeoutMs } from '../../../../runtime/step-timeout.ts';
 import { abortable, withTimeout } from '../../../../runtime/wait.ts';
-import { commandInTree, environmentForTree, GATED_CHECKOUT } from '../../../../runtime/tree-path.ts';
+import { environmentForTree, GATED_CHECKOUT } from '../../../../runtime/tree-path.ts';
+import { confineToTree, explainInTree, isConfined } from '../../../../runtime/tree-programs.ts';
 import type { ProcessMember, ServiceDefinition } from './options.ts';
 import { MemberDisk } from '../../disk/member-disks.ts';
 import { command } from '../../services/options.ts';
@@ -199,8 +200,8 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
   }
 
   protected advice(outputTail: string, end: ProcessEnd | undefined): string {
-    const { member, service } = this.#options;
-    return adviceFor({ end, outputTail, port: member.port, host: member.host, service });
+    const { member, service, folder } = this.#options;
+    return adviceFor({ end, outputTail, port: member.port, host: member.host, service }) + explainInTree(folder, outputTail);
   }
 
   async #run(args: readonly string[], mark: string, profiling?: MemberProfiling): Promise<ChildHandle> {
@@ -215,23 +216,14 @@ export class MemberProcess extends SupervisedMember<ProcessMember, ServiceDefini
     const program = findProgram(args[0] as string, variables['PATH'] ?? '', folder);
     if (program === undefined) throw new LaunchError(this.#noProgram(args[0] as string, folder));
     this.log(`$ ${this.noted(args).join(' ')}`);
+    const own = [program, ...args.slice(1)];
+    const inTree = { cwd: folder, env: variables, isService: true, servesOtherUsers: this.#user !== undefined };
     // Entering the namespaces needs capabilities, so the user is switched only afterwards.
-    const before = isInside('mounts')
-      ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)]
-      : this.#enterTree(folder);
-    const user = before.length > 0 ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
-    return spawnGuarded(
-      [...before, program, ...args.slice(1)],
-      { environment: variables, folder, user, mark },
-      guard,
-      this.clock,
-    );
-  }
-
-  /** Returns the arguments that keep a program of a gate's side out of the user's checkout. */
-  #enterTree(folder: string): string[] {
-    const enter = commandInTree(this.#options.folder, [], folder);
-    return enter.length === 0 || this.#user === undefined ? enter : [...enter, ...withoutCapabilities(this.#user)];
+    const entersNamespaces = isInside('mounts') || (this.#user !== undefined && isConfined(from));
+    const before = entersNamespaces ? [...(this.#options.enter ?? []), ...withoutCapabilities(this.#user)] : [];
+    const { command: whole, env, isWrapped } = confineToTree(from, { ...inTree, command: [...before, ...own] });
+    const user = entersNamespaces ? undefined : this.#user && { uid: this.#user.uid, gid: this.#user.gid };
+    return spawnGuarded(whole, { environment: env, folder, user, mark, isWrapped }, guard, this.clock);
   }
 
   #environment(mark: string, folder: string): Readonly<Record<string, string | undefined>> {

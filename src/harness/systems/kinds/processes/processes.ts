@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { shareWithTree } from '../../../../runtime/tree-programs.ts';
 import { processesSchema, type ValidProcesses } from './options.ts';
 import { offersOfLocalProcesses, type SystemKind } from '../../system-kind.ts';
 import { definition } from '../../services/options.ts';
@@ -45,6 +46,7 @@ export const processesKind: SystemKind<ValidProcesses> = {
   async launch(system, context) {
     const { launchSystem } = await import('./launch.ts');
     const { folder, dataFolder, tracing, profiling, seed } = context;
+    await shareWithTree(folder, profiling === undefined ? [dataFolder] : [dataFolder, profiling.folder]);
     const diskModel = context.simulatesDisks === true ? (system.diskModel ?? 'ext4') : undefined;
     const options = { ...commonOptions(system, context), system, folder, dataFolder, tracing, profiling, seed, diskModel };
     return launchedServices(await launchSystem(options), system);

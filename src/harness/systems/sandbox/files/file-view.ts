@@ -4,7 +4,9 @@ import { chmodSync, cpSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSyn
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { attempt } from '../../../../runtime/attempt.ts';
+import { SOURCE_FOLDER } from '../../../../runtime/package-files.ts';
 import { isWithin, realPath } from '../../../../runtime/real-path.ts';
+import { quoteShellWord } from '../../../../runtime/shell-word.ts';
 import { Holder, HolderError, type HolderOptions } from '../holder.ts';
 import { addToCache, listCaches } from './caches.ts';
 import { findLayer, isFolder, type Layer, planLayers, sortLayers } from './layers.ts';
@@ -24,8 +26,6 @@ export interface FileViewOptions extends HolderOptions {
   readonly project: readonly string[];
   /** Copies that stand in for some folders. Each is at `prefix`, followed by its whole path. */
   readonly copy?: { readonly prefix: string; readonly folders: readonly string[] } | undefined;
-  /** See `Policy`. */
-  readonly skipsSync: boolean;
 }
 
 /** The outermost file or folder that programs have added, changed or removed. */
@@ -76,7 +76,6 @@ export class FileView implements AsyncDisposable {
       scratch: view.#scratch,
       base: view.#base,
       needed: view.#needed,
-      skipsSync: options.skipsSync,
     });
     for (const target of refused) refusals.set(target, reason);
     if (refused.length > 0) return await FileView.open(options);
@@ -111,6 +110,14 @@ export class FileView implements AsyncDisposable {
     if (!this.#isPrivate(link)) return undefined;
     symlinkSync(folder, this.holder.reach(link));
     return link;
+  }
+
+  /** Lets the writes to a folder last that was made after this view. @throws HolderError */
+  async keep(folder: string): Promise<void> {
+    if (!this.#isPrivate(folder)) return;
+    mkdirSync(this.holder.reach(folder), { recursive: true });
+    // The holder's root is still the machine's, and its working directory is the root of this view.
+    await this.holder.run(`mount -nc --bind ${quoteShellWord(folder)} ${quoteShellWord(`.${folder}`)}`);
   }
 
   /** Returns the changes outside the caches. */
@@ -170,6 +177,8 @@ export class FileView implements AsyncDisposable {
       covered: [...covered, ...leftOut],
       copied,
       needed: this.#needed,
+      // The gate starts programs of Windtunnel itself in a sandbox.
+      read: [SOURCE_FOLDER, process.execPath, process.cwd()].map(realPath),
       areMountsLocked: !isRootOfMachine(),
     });
     return sortLayers([

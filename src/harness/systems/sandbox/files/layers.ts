@@ -24,6 +24,8 @@ export interface LayerOptions {
   readonly copied: readonly string[];
   /** The folders without which programs do not work, such as the project. */
   readonly needed: readonly string[];
+  /** Further paths that programs must find, but need not write to. */
+  readonly read?: readonly string[];
   /** Whether the kernel refuses an overlay of a folder that has mounts below it, as it does in a user namespace. */
   readonly areMountsLocked: boolean;
 }
@@ -89,7 +91,9 @@ function coverFolder(target: string, options: LayerOptions): Layer[] {
     const entries = listEntries(target);
     const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(target, name));
     // A folder that may be entered, but not listed, can still lead to the project.
-    const unlisted = needed.filter(isBelow).map((path) => join(target, path.slice(prefix.length).split('/')[0] ?? ''));
+    const unlisted = [...needed, ...(options.read ?? [])]
+      .filter(isBelow)
+      .map((path) => join(target, path.slice(prefix.length).split('/')[0] ?? ''));
     const inner = [...new Set([...folders, ...unlisted.filter(isFolder)])].filter(isInScope);
     return [{ kind: 'split', target, entries }, ...inner.flatMap((folder) => coverFolder(folder, options))];
   }

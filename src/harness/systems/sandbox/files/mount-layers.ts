@@ -32,8 +32,6 @@ export interface MountOptions {
   readonly base: string;
   /** See `LayerOptions`. */
   readonly needed: readonly string[];
-  /** See `Policy`. */
-  readonly skipsSync: boolean;
 }
 
 export interface MountedLayers {
@@ -119,7 +117,6 @@ function prepareOverlay({ target, isReadOnly }: Layer & { kind: 'overlay' }, nam
     `lowerdir=${name}/lower,upperdir=${name}/upper,workdir=${name}/work,index=off`,
     // Only root may use redirects, without which the renaming of a lower folder fails with EXDEV.
     isRootOfMachine() ? 'redirect_dir=on' : 'userxattr',
-    ...(options.skipsSync ? ['volatile'] : []),
     ...(isReadOnly ? ['ro'] : []),
   ].join();
 }

@@ -12,6 +12,7 @@ import { filesOfScript, loadScenarioFile } from '../../../../scenario/discover.t
 import type { ValidScenario } from '../../../../scenario/valid-scenario.ts';
 import { userImports } from '../../../../systems/packaging/user-imports.ts';
 import type { Trees } from '../../../trees/trees.ts';
+import { tryModule } from '../../../trees/try-module.ts';
 
 /** See `GateOptions.findLoadOfBase`. @param inputs the arguments from which `scenario` was loaded */
 export async function findLoadOfBase(
@@ -33,7 +34,10 @@ export async function findLoadOfBase(
   const modules = traffic === undefined ? userImports([realPath(main)]).modules : [];
   const files = [main, ...modules, ...(await filesOfScript(scenario)), ...(await listLoadFiles(scenario))];
   if (!files.some((file) => differsInBase(file, trees))) return undefined;
-  if (inputs.kind === 'scenarios' || traffic === undefined) return loadScenarioFile(path, `${scenario.name} of BASE`);
+  if (inputs.kind === 'scenarios' || traffic === undefined) {
+    await tryModule(path, 'base', trees);
+    return loadScenarioFile(path, `${scenario.name} of BASE`);
+  }
   return cleanup.use(await loadInputs({ ...inputs, tests: undefined, traffic: { ...traffic, path } }, { say() {} })).scenarios[0];
 }
 
