@@ -100,6 +100,15 @@ describe('a queue with waiting messages', () => {
     expect((await (await connect(queueOf([long]))).readInitial()).refusal).toContain(`No copy could be saved of "${long}"`);
   });
 
+  test('gets no NaN in place of a message that the client has converted', async () => {
+    const messages = ['a', 'b'];
+    const run = await connect(queueOf(messages, { dequeue: async () => Number(messages.shift()) }));
+    expect((await run.readInitial()).refusal).toContain(
+      '1 MAY BE MISSING from the queue, because your dequeue turned it into NaN',
+    );
+    expect(messages).toEqual(['b']);
+  });
+
   test('gets no second dequeue from a client that cannot parse them', async () => {
     const messages = ['a', 'b'];
     const run = await connect(queueOf([], { dequeue: async () => JSON.parse(messages.shift() ?? 'null') }));

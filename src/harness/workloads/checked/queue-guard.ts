@@ -26,6 +26,7 @@ export const USE_OWN_QUEUE = "Give the test a queue of its own: put the client's
 const FIRST_VALUE = 1_300_000_000;
 const VALUES = 100_000_000;
 const MAX_SHOWN_LENGTH = 100;
+const NOT_A_NUMBER = 'your dequeue turned it into NaN. Return the text of a message as it is';
 
 /** Returns the message for a value that is unique in the run. */
 export function toOwnMessage(value: number): number {
@@ -98,8 +99,7 @@ export class QueueGuard implements Closable {
       `the workload queue stopped, because it took ${plural(length, 'message')} that the run did not send: ${excerpt(first.text, MAX_SHOWN_LENGTH, '...')}${length > 1 ? ' and others' : ''}`,
     ];
     if (unsaved.length < length) sentences.push(`There is a copy in ${this.#file}`);
-    if (missing.length > 0)
-      sentences.push(`${missing.length} MAY BE MISSING from the queue, because enqueue failed (${missing[0]?.problem})`);
+    if (missing.length > 0) sentences.push(`${missing.length} MAY BE MISSING from the queue, because ${missing[0]?.problem}`);
     if (missing.length < length)
       sentences.push(`Your client's enqueue put ${length - missing.length} back, which changes the order and may drop headers`);
     if (unsaved.length > 0) sentences.push(`No copy could be saved of ${unsaved.join(', ')}`);
@@ -112,13 +112,15 @@ export class QueueGuard implements Closable {
 
   async #putBack(client: QueueClient, message: unknown): Promise<void> {
     const text = describeWhole(message);
-    const taken: TakenMessage = { text, isSaved: this.#save(text), problem: 'it has not returned' };
+    // `Number(message)` has lost the content. To enqueue NaN would hide that, and hand the queue's owner a broken message.
+    if (Number.isNaN(message)) return void this.#taken.push({ text, isSaved: false, problem: NOT_A_NUMBER });
+    const taken: TakenMessage = { text, isSaved: this.#save(text), problem: 'enqueue has not returned' };
     this.#taken.push(taken);
     try {
       await client.enqueue(message as number);
       taken.problem = undefined;
     } catch (error) {
-      taken.problem = failureOf(error).message;
+      taken.problem = `enqueue failed (${failureOf(error).message})`;
     }
   }
 
