@@ -12,6 +12,11 @@ function makeFolder(): string {
   return folder;
 }
 
+/** Returns the flags with which the services' writes to a folder leave their sandboxes. */
+function countWith(folder: string): string[] {
+  return ['--counts-only', '--allow-outside', folder];
+}
+
 /** @param respond the body of an async function of the request's `id`, which returns its status */
 function makeShop(respond: string): Files {
   return {
@@ -40,7 +45,7 @@ test('both commits get the same inputs, and three replays prove a loop in one of
   const shop = (side: string, times: number): Files =>
     makeShop(`(globalThis.seen ??= []).push(id); fs.appendFileSync(${JSON.stringify(join(folder, side))}, id + '\\n');
       await ask(id === seen[2] ? ${times} : 1); return 200;`);
-  const { subjects } = await gateChange(shop('base', 1), shop('head', 20), 94);
+  const { subjects } = await gateChange(shop('base', 1), shop('head', 20), 94, countWith(folder));
   expect(subjects.find(({ verdict }) => verdict === 'slower')).toMatchObject({
     base: 1,
     head: 20,
@@ -52,7 +57,8 @@ test('both commits get the same inputs, and three replays prove a loop in one of
 });
 
 test('commits pass that share a store which refuses a name twice', NIGHTLY, async () => {
-  const claim = `try { fs.mkdirSync(${JSON.stringify(makeFolder())} + '/' + id); } catch { return 409; } await ask(1); return 200;`;
-  const { scenarios } = await gateChange(makeShop(claim), makeShop(`${claim} /* A comment. */`), 0);
+  const store = makeFolder();
+  const claim = `try { fs.mkdirSync(${JSON.stringify(store)} + '/' + id); } catch { return 409; } await ask(1); return 200;`;
+  const { scenarios } = await gateChange(makeShop(claim), makeShop(`${claim} /* A comment. */`), 0, countWith(store));
   expect(scenarios).toMatchObject([{ countedRoutes: 1 }]);
 });

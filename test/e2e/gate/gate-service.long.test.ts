@@ -75,7 +75,8 @@ function writeShop({ folder }: GatedRepository, { items = 0, echoes = 0, bytes =
 async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
   using repository = new GatedRepository();
   const { folder } = repository;
-  onTestFinished(() => rmSync(`${folder}.events`, { force: true }));
+  writeFileSync(`${folder}.events`, '');
+  onTestFinished(() => rmSync(`${folder}.events`));
   writeShop(repository, {});
   repository.commit({ steps: 1, messages: 1 });
   writeShop(repository, head);
@@ -85,7 +86,7 @@ async function gateShop(head: Shop, exitCode: number, ...flags: string[]) {
   }
   const running = start(['gate', './shop.scenario.ts', '--base=HEAD', '--format=json', '--results=out', ...flags], {
     cwd: folder,
-    env: { GITHUB_ACTIONS: 'true' },
+    env: { GITHUB_ACTIONS: 'true', WINDTUNNEL_ALLOW_OUTSIDE: `${folder}.events` },
   });
   expect((await running.ended).code, running.err() + running.out()).toBe(exitCode);
   expect(readdirSync(folder).includes('upload')).toBe(findMountProblem() !== undefined);

@@ -27,7 +27,9 @@ export async function tryModule(file: string, side: 'base' | 'head', trees: Tree
   if (passed.has(file) || isInCheckout(file, folder, trees.checkout)) return;
   const before = await readOverwritten(sandbox);
   const command = [process.execPath, sourcePath('harness/gate/trees/try-module-program.ts'), file];
-  const { handle, obstacles } = await sandbox.start('benchmark', command, { folder, environment: process.env });
+  // Node's own update of its cache would look like a change by the module.
+  const environment = { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' };
+  const { handle, obstacles } = await sandbox.start('benchmark', command, { folder, environment });
   await handle.ended;
   const changed = [...(await readOverwritten(sandbox))].filter(([path, timeMs]) => before.get(path) !== timeMs);
   const [first] = [...changed.map(([path]) => describeChange(path)), ...(await obstacles)];

@@ -52,7 +52,7 @@ export interface ValidationOptions {
   readonly checkout: string;
   readonly filter: string | undefined;
   readonly gates: number;
-  /** Time budget for all gates. A gate that does not finish in time is not recorded. */
+  /** Time budget for all gates, without the set-up. A gate that does not finish in time is not recorded. */
   readonly budgetMs: number;
   readonly seed: number;
   readonly clock: Clock;
@@ -66,7 +66,6 @@ export interface ValidationOptions {
 export async function validateGate(options: ValidationOptions): Promise<Validation> {
   const { clock, signal, seed, onStep } = options;
   const startedAt = new Date(clock.wallTime()).toISOString();
-  const endMs = clock.now() + options.budgetMs;
   await using cleanup = createCleanup();
   const folder = await makeGateFolder(cleanup);
   const trees = await prepareTrees({ ...options, base: 'HEAD', head: 'HEAD', prepare: undefined, folder }, cleanup);
@@ -84,6 +83,7 @@ export async function validateGate(options: ValidationOptions): Promise<Validati
   };
   // Save the gate's decision rule before anything is measured, so that it cannot be fitted to the results.
   await options.onGate(validation);
+  const endMs = clock.now() + options.budgetMs;
   const random = new Random(seed);
   for (let turn = 0; turn < options.gates; turn++) {
     for (const condition of random.fork(`order ${turn}`).shuffle(CONDITIONS)) {
