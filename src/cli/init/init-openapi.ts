@@ -19,7 +19,11 @@ export async function initFromOpenApi(place: string, invocation: InitInvocation)
   refuseOtherFlags(invocation, 'openapi', optionNames(OPENAPI_OPTIONS));
   const stem = parseDocumentUrl(place) === undefined ? asScenarioName(basename(place).replace(/\.(json|ya?ml)$/i, '')) : '';
   const { file, name, module } = chooseNewFile(invocation.positionals, stem || 'api');
-  const flow = await readOpenApiFlow(place, { ...readOpenApiOptions(invocation), isTypeScript: file.endsWith('ts') });
+  const flow = await readOpenApiFlow(place, {
+    ...readOpenApiOptions(invocation),
+    isTypeScript: file.endsWith('ts'),
+    wayOutside: 'the scenario starts no system',
+  });
   await createFile(file, writeScenario(flow, name, module));
   const { operations, leftOut, origin, variables, warnings } = flow;
   process.stdout.write(

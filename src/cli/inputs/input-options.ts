@@ -108,7 +108,7 @@ export const INPUT_OPTIONS = {
       multiple: true,
       placeholder: 'HOST:PORT',
       description:
-        "let the survey, the growth test, the trial of an OpenAPI document and the gate's builds and commands reach this server outside the run; also a host, '*:PORT', 'all', or the path of a socket or folder that the sandbox leaves open; may be repeated",
+        "let the survey, the growth test, the trial of an OpenAPI document and the gate's builds and benchmarks reach this server outside the run; also a host, '*:PORT', 'all', or the path of a socket or folder that the sandbox leaves open; may be repeated",
     },
   }),
   ...HEADER_OPTIONS,

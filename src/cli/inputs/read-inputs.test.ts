@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { known } from '../../runtime/assert.ts';
 import { makeTemporaryFolder } from '../../runtime/temporary-folder.ts';
 import { parseInvocation } from '../command.ts';
@@ -108,6 +108,26 @@ test.for([
   [`${RUNNING} --writes`, true],
 ] as const)('a document writes to %s: %s', async ([system, writes]) => {
   expect((await generate('run', `${system} api.json`)).source.includes("name: 'POST /notes'")).toBe(writes);
+});
+
+test.for([
+  ['shop', '', true],
+  ['shop --writes', '', false],
+  ['shop --include GET', '', false],
+  ['shop', 'db.example.com:5432', false],
+  ["shop --app 'npm start' --port 3000 --app-network shared", '', false],
+] as const)('%s with the allowed servers %j is blocked for its writes: %s', async ([line, allowed, isBlocked]) => {
+  vi.stubEnv('WINDTUNNEL_ALLOW_OUTSIDE', allowed);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { source } = await generate('run', `${line} --openapi api.json`);
+  expect(source.includes("outsideServers: 'blocked'")).toBe(isBlocked);
+  expect(source.includes("name: 'POST /notes'")).toBe(isBlocked || line.includes('--writes'));
+});
+
+test.for([[[]], [['--writes']]])('a scenario without a system writes only with --writes: %j', async ([flags = []]) => {
+  const file = `alone-${flags.length}.ts`;
+  await windtunnelHere('init', '--openapi', 'api.json', file, ...flags);
+  expect(readFileSync(file, 'utf8').includes("name: 'POST /notes'")).toBe(flags.length > 0);
 });
 
 test("a recording's other servers get no load", async () => {

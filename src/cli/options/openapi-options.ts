@@ -18,7 +18,7 @@ export const OPENAPI_OPTIONS = grouped('OpenAPI', {
     defaultText: 'found in the document',
   },
   register: { placeholder: 'PATH', description: 'operation that creates the account first' },
-  writes: { description: 'also write to a system that the run did not start' },
+  writes: { description: 'also write to a system that the run did not start, or that can reach servers outside the run' },
 });
 
 /** @throws UsageError */

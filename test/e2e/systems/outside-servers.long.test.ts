@@ -85,12 +85,48 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
     expect(received.tcp).toEqual({ '/order': ITERATIONS });
   });
 
-  test('gets no trial of an operation, which stays in the load', NIGHTLY, async () => {
+  const GENERATED = ['--openapi', 'openapi.json', '--rate', '20', '--duration', '2s', '--warmup', '0s'];
+
+  test('gets the generated writes of the load with --writes, but not their trial', NIGHTLY, async () => {
     const { run, received } = await makeProject();
-    const size = ['--rate', '2', '--duration', '2s', '--warmup', '0s'];
-    const { code, output, result } = await run(['run', 'compose.yaml', '--openapi', 'openapi.json', ...size]);
+    const { code, output, result } = await run(['run', 'compose.yaml', ...GENERATED, '--writes']);
     expect(code, output).toBe(0);
     expect(received.tcp).toEqual({ '/order': result?.requests?.find(({ name }) => name === 'POST /orders')?.count ?? NaN });
+  });
+
+  const ON_HOST = { runsIn: 'the host' } as const;
+  const WAYS: Record<string, { options: Partial<ProjectOptions>; flags?: string[]; hasFirewall?: false; because: string }> = {
+    'a shared network': { options: ON_HOST, flags: ['--app-network', 'shared'], because: "app shares this machine's network" },
+    'a machine without namespaces': { options: { ...ON_HOST, account: 'a user without namespaces' }, because: 'app shares' },
+    'a container': { options: {}, because: 'api connects to localhost:' },
+    'a container without a firewall': { options: {}, hasFirewall: false, because: 'the connections of api' },
+    'an allowed server': { options: {}, flags: ['--allow-outside', 'localhost'], because: '--allow-outside names a server' },
+  };
+
+  for (const [way, { options, flags = [], hasFirewall = true, because }] of Object.entries(WAYS))
+    test(`gets no generated write through ${way}`, way === 'a shared network' ? {} : NIGHTLY, async () => {
+      const { run, system, received } = await makeProject(options);
+      const env = hasFirewall ? {} : { WINDTUNNEL_SWITCH_IMAGE: image.name };
+      const { code, output } = await run(['run', ...system, ...flags, ...GENERATED], env);
+      expect(received.tcp).toEqual({});
+      expect(code, output).toBe(0);
+      expect(output).toContain(`POST /orders is left out: it may write outside the run, because ${because}`);
+    });
+
+  test('gets no generated write from the gate', NIGHTLY, async () => {
+    const { run, received } = await makeProject();
+    const { output } = await run(['gate', 'compose.yaml', '--openapi', 'openapi.json', '--base', 'main', '--counts-only']);
+    expect(output).toContain('The load was planned with 1 of 2 operations');
+    expect(received.tcp).toEqual({});
+  });
+
+  test('gets no generated write that a container passes on only after the trial', async () => {
+    const { run, received, mockPort } = await makeProject({ settings: { keepsFirstOrders: 20, onFailure: 'ignore' } });
+    const { code, output, result } = await run(['run', 'compose.yaml', ...GENERATED, '--passes', 'timed']);
+    expect(received.tcp).toEqual({});
+    expect(code, output).toBe(0);
+    expect(result?.requests?.find(({ name }) => name === 'POST /orders')?.count).toBeGreaterThan(20);
+    expect(output).toContain(`api connects to localhost:${mockPort}, which is outside the run. That was blocked`);
   });
 
   test.for([

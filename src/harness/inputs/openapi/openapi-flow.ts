@@ -27,6 +27,8 @@ export interface OpenApiFlowOptions extends AccessOptions, PlanOptions {
   readonly isTypeScript: boolean;
   /** Whether the run did not start the system. The flow then only reads, unless `writes` is set. */
   readonly isExternal?: boolean;
+  /** Why the system can reach a server outside the run. The flow then only reads too, unless `writes` is set. */
+  readonly wayOutside?: string | undefined;
   /** Whether the run starts the system and removes it. The flow may then change the profile of its account. */
   readonly isDisposable?: boolean;
   /** Headers of the requests for the document and its files. */
@@ -57,6 +59,8 @@ export interface OpenApiFlow extends FlowCode {
   readonly planned: ReadonlyMap<string, PlannedRequest>;
   /** Writes only what is needed to try these operations. Absent for a small document, which is tried as a whole. */
   readonly narrow?: (operations: readonly string[]) => FlowCode;
+  /** Whether the flow writes although the user has not allowed that, so that its system must reach no server outside the run. */
+  readonly needsConfinement: boolean;
   /** The names of those requests that need credentials. */
   readonly secured: readonly string[];
   /** The end of a message about missing or refused credentials. It may be empty. */
@@ -97,7 +101,7 @@ export function createOpenApiFlow(
   options: OpenApiFlowOptions,
   fileWarnings: readonly string[] = [],
 ): OpenApiFlow {
-  const { isTypeScript, isExternal, isDisposable = false, leaveOut = [] } = options;
+  const { isTypeScript, isExternal, wayOutside, isDisposable = false, leaveOut = [] } = options;
   const server = chooseServer(document, source);
   const { basePath } = server;
   const serverOf = ({ definition }: ApiOperation) =>
@@ -113,8 +117,10 @@ export function createOpenApiFlow(
     if (unselected.has(operation.name)) return 'it is not selected';
     if (operation === access.loginOperation) return 'it is the login, which is not measured';
     if (origin !== server.origin && server.origin !== undefined) return `it belongs to another server, ${origin}`;
-    if (isExternal === true && options.writes !== true && !SAFE_METHODS.has(operation.method))
-      return 'it may write to a system that the run did not start; allow that with --writes';
+    if (options.writes === true || SAFE_METHODS.has(operation.method)) return undefined;
+    if (isExternal === true) return 'it may write to a system that the run did not start; allow that with --writes';
+    if (wayOutside !== undefined)
+      return `it may write outside the run, because ${fit(wayOutside, 120)}; allow that with --writes`;
     return undefined;
   };
 
@@ -157,6 +163,7 @@ export function createOpenApiFlow(
     origin: server.origin,
     basePath,
     operations: listNames(plan.steps),
+    needsConfinement: options.writes !== true && plan.steps.some(({ operation }) => !SAFE_METHODS.has(operation.method)),
     secured,
     loginAdvice: alternatives.length === 0 ? '' : `. You can also ${alternatives.join(', or ')}`,
     leftOut,

@@ -104,6 +104,7 @@ function writeCompose({ files, service, port, profiles, without, setup, app }: C
   const commands = setup.map(
     (each) => `{ service: ${quote(each.service)}, command: ${context.secrets.writeCommand(each.command)} }`,
   );
+  const isConfined = context.traffic.kind === 'openapi' && context.traffic.flow.needsConfinement;
   const lists = Object.entries({ profiles: profiles.map(quote), without: without.map(quote), setup: commands });
   const more = objectOf([
     ...optional('app', (app?.command ?? tests) === undefined ? undefined : { ...app }, ({ command, network, files: appFiles }) =>
@@ -120,6 +121,7 @@ function writeCompose({ files, service, port, profiles, without, setup, app }: C
     ),
     ...optional('requestsTo', service, quote),
     ...lists.filter(([, items]) => items.length > 0).map(([name, items]): Field => [name, listOf('[', items, ']')]),
+    ...optional('outsideServers', isConfined ? 'blocked' : undefined, quote),
     ...optional('ports', files.length > 0 ? 'free' : undefined, quote),
   ]);
   return `compose(${paths.length === 1 ? paths.join() : `[${paths.join(', ')}]`}, ${services}, ${more})`;

@@ -26,6 +26,8 @@ const DOWNLOAD_WITHIN = { intervalMs: 200, timeoutMs: 30_000 };
 export interface ContainerMonitorOptions {
   /** If false, no helper container starts, so only the containers that run on this machine are watched. */
   readonly confines: boolean;
+  /** Whether a fault may restart any container. Default: only their restart policies do. */
+  readonly hasFaults?: boolean;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onStep?: ((step: string) => void) | undefined;
@@ -96,7 +98,8 @@ export class ContainerMonitors {
   async monitorStarted(boundary: Boundary): Promise<[string, ConnectionMonitor][]> {
     const tasks = [...this.#containers.members].map(async ([name, member]): Promise<[string, ConnectionMonitor][]> => {
       const before = this.#started.get(name);
-      if (this.#options.confines && before !== undefined && !mayRestart(before)) return [];
+      const { confines, hasFaults = false } = this.#options;
+      if (confines && !hasFaults && before !== undefined && !mayRestart(before)) return [];
       const facts = await this.#inspect(name);
       if (!isUp(facts) || facts.State.StartedAt === before?.State.StartedAt) return [];
       const monitor = await this.#monitor(member, facts, boundary, before === undefined).catch(async (error: unknown) => {

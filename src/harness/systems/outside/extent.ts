@@ -38,6 +38,8 @@ export interface ConnectionMonitor {
 /** The part of `OutsideGuard` that a system uses while it starts and stops. */
 export interface LaunchGuard {
   readonly allowed: readonly AllowedServer[];
+  /** The covered members whose connections are only watched. */
+  readonly unblockedMembers: readonly string[];
   cover(extent: SystemExtent): Promise<void>;
   recordBlocked(from: string, address: string): void;
   stopIfBlocked(step: string): Promise<void>;

@@ -70,6 +70,10 @@ export class OutsideGuard implements LaunchGuard {
     return this.#stop.signal.aborted ? errorMessage(this.#stop.signal.reason) : undefined;
   }
 
+  get unblockedMembers(): string[] {
+    return this.#system?.unblockedMembers ?? [];
+  }
+
   get boundary(): Boundary | undefined {
     return this.#system?.boundary;
   }

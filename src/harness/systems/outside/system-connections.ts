@@ -39,7 +39,11 @@ export class SystemConnections {
   }
 
   get isBlocked(): boolean {
-    return [...this.#monitors.values()].every(({ isBlocking }) => isBlocking);
+    return this.unblockedMembers.length === 0;
+  }
+
+  get unblockedMembers(): string[] {
+    return [...new Set([...this.#monitors.values()].filter(({ isBlocking }) => !isBlocking).map(({ member }) => member))];
   }
 
   /** Begins to block or watch the parts that run now. @throws if that is impossible */

@@ -8,6 +8,7 @@ const net = require('node:net');
 const settings = JSON.parse(fs.readFileSync('settings.json', 'utf8'));
 const [command, size] = process.argv.slice(2);
 let orders = 0;
+let posts = 0;
 
 /** Resolves with whether the server has answered. */
 function post(target, path) {
@@ -36,6 +37,7 @@ async function respond({ method }, response) {
   if (!(await post({ ...settings.store, signal: AbortSignal.timeout(5_000) }, '/'))) return response.writeHead(503).end();
   const items = fs.existsSync('size') ? Number(fs.readFileSync('size', 'utf8')) : 0;
   if (method === 'GET') return response.end(JSON.stringify(Array.from({ length: 1 + items }, () => 'x'.repeat(5_000))));
+  if (posts++ < (settings.keepsFirstOrders ?? 0)) return response.end('{}');
   const isStored = await writeEverywhere(items > 0 ? 'order-after-seed' : 'order');
   if (++orders === settings.crashesAtOrder) throw new Error('a fault of its own');
   if (!isStored && settings.onFailure === 'hang') return process.stdout.write('a request hangs\n');

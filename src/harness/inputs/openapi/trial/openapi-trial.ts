@@ -21,6 +21,7 @@ import { createCleanup, discardFolder } from '../../../../runtime/clean-up.ts';
 import { type OpenApiFlow, readOpenApiFlow } from '../openapi-flow.ts';
 import { describeLeftOut } from '../left-out-lines.ts';
 import { type SettledFlow, settleFlow, TrialError } from './settle-flow.ts';
+import { findWayOutside } from './way-outside.ts';
 import { FIRST_TIMEOUT_MS } from '../../load-size.ts';
 import { loadGeneratedScenario, nameFlags } from '../../source/generated-scenario.ts';
 import type { ResolvedTraffic } from '../../source/input-source.ts';
@@ -51,7 +52,17 @@ export interface WorkingFlow extends SettledFlow {
   readonly startedSystem: HandedSystem | undefined;
 }
 
-interface TrialContext extends OpenApiTrialOptions {
+interface FlowTrialOptions extends OpenApiTrialOptions {
+  /** See `OpenApiFlowOptions`. */
+  readonly wayOutside: string | undefined;
+  /** Gets a clause with the connections to outside servers, when a trial that had some has ended. */
+  readonly onOutside?: (connections: string) => void;
+}
+
+/** The trial of the writes has met a server outside the run. */
+class WritesOutsideError extends Error {}
+
+interface TrialContext extends FlowTrialOptions, Pick<Confinement, 'outsideGuard'> {
   readonly folder: string;
   readonly signal: AbortSignal;
   /** Starts the system of a scenario, which the caller stops. */
@@ -78,20 +89,36 @@ export async function findWorkingFlow(
   api: OpenApiInput,
   options: OpenApiTrialOptions,
 ): Promise<WorkingFlow> {
-  const working = await runTrialWithRetry({
-    ...options,
-    run: (settings) => runTrial(inputs, api, { ...options, ...settings }),
-    hasFailed: hasServiceFailed,
-  }).catch((error: unknown) => {
-    if (!(error instanceof OutsideNeededError) || inputs.system.kind !== 'compose') throw error;
-    options.say(`The operations are not tried before the load, because ${error.message}. ${adviseOnOutside(error.outside)}`);
-    // A system starts now only to serve its document.
-    const unprepared = { ...inputs, system: { ...inputs.system, setup: [] } };
-    return runTrial(unprepared, api, { ...options, leavesOut: 'none', keepsSystemIn: undefined, onStart() {} });
-  });
+  const wayOutside = inputs.system.kind === 'compose' ? findWayOutside(inputs.system) : undefined;
+  const working = await tryFlow(inputs, api, { ...options, wayOutside });
   for (const line of describeLeftOut(working.flow.leftOut, options.isVerbose)) options.say(line);
   for (const warning of working.flow.warnings) options.say(`OpenAPI: ${warning}.`);
   return working;
+}
+
+/** Tries the flow again with only its reads, if the system turns out to connect to a server outside the run. */
+async function tryFlow(inputs: DescribedInputs, api: OpenApiInput, options: FlowTrialOptions): Promise<WorkingFlow> {
+  let connections: string | undefined;
+  const onOutside = (seen: string): void => void (connections = seen);
+  try {
+    return await runTrialWithRetry({
+      ...options,
+      run: (settings) => runTrial(inputs, api, { ...options, ...settings, onOutside }),
+      hasFailed: hasServiceFailed,
+    });
+  } catch (error) {
+    if (inputs.system.kind !== 'compose' || error instanceof TrialInterruptedError) throw error;
+    const isNeeded = error instanceof OutsideNeededError;
+    const wayOutside = options.wayOutside ?? connections ?? (isNeeded ? 'its connections cannot be blocked here' : undefined);
+    // The reads of a command that repeats its load may reach outside, so the block can be the cause of any failure.
+    const isRepeated = error instanceof WritesOutsideError || options.repeatsLoad === true;
+    if (isRepeated && wayOutside !== options.wayOutside) return tryFlow(inputs, api, { ...options, wayOutside });
+    if (!isNeeded) throw error;
+    options.say(`The operations are not tried before the load, because ${error.message}. ${adviseOnOutside(error.outside)}`);
+    // A system starts now only to serve its document.
+    const unprepared = { ...inputs, system: { ...inputs.system, setup: [] } };
+    return runTrial(unprepared, api, { ...options, wayOutside, leavesOut: 'none', keepsSystemIn: undefined, onStart() {} });
+  }
 }
 
 /** Most documents have operations whose made-up requests are refused. That is no failure of the service. */
@@ -103,7 +130,7 @@ function hasServiceFailed(outcome: PromiseSettledResult<WorkingFlow>): boolean {
 async function runTrial(
   inputs: DescribedInputs,
   api: OpenApiInput,
-  options: OpenApiTrialOptions & TrialSettings,
+  options: FlowTrialOptions & TrialSettings,
 ): Promise<WorkingFlow> {
   using interruption = catchInterrupts(() => options.say('interrupted: stopping (press Ctrl-C again to exit at once)'));
   const { signal } = interruption;
@@ -113,6 +140,7 @@ async function runTrial(
   const logFolder = join(folder, 'logs');
   let keepsLogs = false;
   let running: TrialSystem | undefined;
+  let guard: Confinement['outsideGuard'];
   await using cleanup = createCleanup();
   cleanup.defer(() => (keepsLogs ? undefined : discardFolder(folder)));
   const start = async (scenario: ValidScenario, confinement: Confinement): Promise<TrialSystem> => {
@@ -138,12 +166,15 @@ async function runTrial(
     return running;
   };
   try {
-    const tryAll = (confinement: Confinement): Promise<SettledFlow> =>
-      tryOperations(inputs, api, { ...options, ...confinement, folder, start: (scenario) => start(scenario, confinement) });
-    const { value, outside } = needsConfining(inputs, options)
+    const tryAll = (confinement: Confinement): Promise<SettledFlow> => {
+      guard = confinement.outsideGuard;
+      return tryOperations(inputs, api, { ...options, ...confinement, folder, start: (each) => start(each, confinement) });
+    };
+    const { value, outside } = needsConfining(inputs, api, options)
       ? await confine({ clock: systemClock, signal, onStep: options.say }, tryAll)
       : { value: await tryAll({ signal }) };
     signal.throwIfAborted();
+    if (outside !== undefined && (value.flow.needsConfinement || options.repeatsLoad === true)) throw new WritesOutsideError();
     if (outside !== undefined)
       options.say(
         `${describeConnections(outside.connections)}. The operations that need it were not tried, and stay in the load. ${adviseOnOutside(outside)}`,
@@ -152,6 +183,8 @@ async function runTrial(
     return { ...value, startedSystem: options.keepsSystemIn && running?.started };
   } catch (error) {
     if (signal.aborted) throw new TrialInterruptedError('interrupted before the load began');
+    if (guard !== undefined && guard.connections.length > 0) options.onOutside?.(describeConnections(guard.connections));
+    if (error instanceof WritesOutsideError) throw error;
     for (const note of notes) options.say(note);
     if (!(error instanceof LaunchError || error instanceof TrialError)) throw error;
     keepsLogs = inputs.system.kind === 'compose';
@@ -160,14 +193,16 @@ async function runTrial(
   }
 }
 
-function needsConfining({ system }: DescribedInputs, { leavesOut, repeatsLoad = false }: OpenApiTrialOptions): boolean {
-  return system.kind === 'compose' && !repeatsLoad && (leavesOut !== 'none' || system.setup.length > 0);
+function needsConfining({ system }: DescribedInputs, { choices }: OpenApiInput, options: FlowTrialOptions): boolean {
+  if (system.kind !== 'compose' || (options.leavesOut === 'none' && system.setup.length === 0)) return false;
+  const mayWriteUnasked = choices.writes !== true && options.wayOutside === undefined;
+  return options.repeatsLoad !== true || mayWriteUnasked;
 }
 
 async function tryOperations(
   inputs: DescribedInputs,
   { place, isServed, choices, headers }: OpenApiInput,
-  { isTypeScript, leavesOut, say, folder, signal, start, maySplit = false, minRate = 0 }: TrialContext,
+  { isTypeScript, leavesOut, say, folder, signal, start, maySplit = false, minRate = 0, wayOutside, outsideGuard }: TrialContext,
 ): Promise<SettledFlow> {
   const { system } = inputs;
   const size = { ...inputs.size, timeoutMs: inputs.size.timeoutMs ?? FIRST_TIMEOUT_MS };
@@ -180,6 +215,7 @@ async function tryOperations(
       ...choices,
       isTypeScript,
       isExternal,
+      wayOutside,
       isDisposable: !isExternal,
       documentHeaders: isFromSystem ? headers : {},
       headerNames: Object.keys(headers),
@@ -197,7 +233,9 @@ async function tryOperations(
   const scenario = await load(flow);
   systemKind(scenario.system).noteExposure?.(scenario.system, say);
   say(isExternal ? 'trying each operation' : `starting the system to ${flow ? 'try each operation' : `read ${place}`}`);
-  const running = await start(scenario);
+  // The trial's own guard blocks what it can, and the flow adapts to the rest.
+  const ofTrial = isExternal ? scenario.system : { ...scenario.system, outsideServers: undefined };
+  const running = await start({ ...scenario, system: ofTrial });
   if (flow === undefined) {
     if (running.endpoint === undefined)
       throw new UsageError(`no service has a known port from which to fetch ${place}: use --service and --port`);
@@ -206,6 +244,9 @@ async function tryOperations(
     using _ports = followMovedPorts(movedPorts);
     flow = await abortable(waitForDocument(plan, place, signal), signal);
   }
+  const unblocked = outsideGuard?.unblockedMembers ?? [];
+  if (unblocked.length > 0 && flow.needsConfinement)
+    flow = flow.replan({ wayOutside: `the connections of ${unblocked.join(', ')} cannot be blocked here` });
   if (leavesOut === 'none') return { flow, fastestMs: new Map() };
   return settleFlow(flow, {
     connect: async (part) => running.connect(await load(part)),

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { known } from '../../../../runtime/assert.ts';
 import { attempt } from '../../../../runtime/attempt.ts';
 import { withPackage } from '../../../../runtime/optional-package.ts';
 import { ScenarioError } from '../../../options/options.ts';
@@ -7,7 +8,7 @@ import { metricsAt } from '../../found/metrics-paths.ts';
 import { LaunchError } from '../../running-system.ts';
 import { launchedServices } from '../../services/facts.ts';
 import { definition } from '../../services/options.ts';
-import { type AskedFor, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
+import { type AskedFor, type LaunchContext, type Launched, offersOfLinks, type SystemKind } from '../../system-kind.ts';
 import { noteExposure } from './app/exposure.ts';
 import { WHY_NO_QUERIES } from './app/missing-servers.ts';
 import { hasPrivateNetwork } from './app/app-seal.ts';
@@ -106,16 +107,35 @@ export const composeFileKind: SystemKind<ValidComposeFile> = {
   noteExposure: ({ app }, onNote) => noteExposure(app, onNote),
   shareBuilds: async (system) => (hasComposeFiles(system) ? shareBuilds() : undefined),
   relocate: relocateProject,
-  async launch(system, context) {
-    if (!hasComposeFiles(system)) {
-      const { launchAppAlone } = await import('./app/launch-alone.ts');
-      return addressed(await launchAppAlone({ ...context, system }), system, context.askedFor);
-    }
-    const load = () => import('./launch.ts');
-    const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
-    return addressed(await launchComposeFile({ ...context, system }), system, context.askedFor);
-  },
+  launch: (system, context) => (system.outsideServers === 'blocked' ? launchBlocked : launchProject)(system, context),
 };
+
+async function launchProject(system: ValidComposeFile, context: LaunchContext): Promise<Launched> {
+  if (!hasComposeFiles(system)) {
+    const { launchAppAlone } = await import('./app/launch-alone.ts');
+    return addressed(await launchAppAlone({ ...context, system }), system, context.askedFor);
+  }
+  const load = () => import('./launch.ts');
+  const { launchComposeFile } = await withPackage('testcontainers', 'containers need', load);
+  return addressed(await launchComposeFile({ ...context, system }), system, context.askedFor);
+}
+
+/** A pass that has a guard of its own gets no second set of firewalls. */
+async function launchBlocked(system: ValidComposeFile, context: LaunchContext): Promise<Launched> {
+  const { OutsideBlock, requireBlocking } = await import('../../outside/outside-block.ts');
+  const block = context.outsideGuard === undefined ? await OutsideBlock.create(context) : undefined;
+  const outsideGuard = context.outsideGuard ?? block;
+  const launched = await launchProject(system, { ...context, outsideGuard });
+  if (outsideGuard === undefined) return launched;
+  try {
+    await requireBlocking(outsideGuard, known(launched.system.extent, 'a compose system has an extent'));
+  } catch (error) {
+    await launched.system.stop();
+    throw error;
+  }
+  if (block !== undefined) launched.system.onEvent(block.onEvent);
+  return launched;
+}
 
 function sharedBetweenRuns(system: ValidComposeFile, folder?: string): string | undefined {
   if (system.app !== undefined && !hasPrivateNetwork(system.app))

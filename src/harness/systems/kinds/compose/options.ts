@@ -97,6 +97,11 @@ export interface ComposeFiles {
    */
   readonly ports?: 'fixed' | 'free';
   /**
+   * 'blocked': once started, the services reach no server outside the run, also under the load. The run fails where it cannot
+   * block them. Default 'reachable'.
+   */
+  readonly outsideServers?: 'reachable' | 'blocked';
+  /**
    * How network faults are applied. 'packets': to all traffic between containers, by a privileged helper container.
    * 'links': to TCP connections to the members' names, without privileges. Default: packets, or links where packets are
    * not possible.
@@ -190,6 +195,7 @@ const written = deferred(() =>
     env: environment.optional(),
     envFile: text('a path').optional(),
     ports: oneOf('fixed', 'free').optional(),
+    outsideServers: oneOf('reachable', 'blocked').optional(),
     network: oneOf('packets', 'links').optional(),
     metrics: metricsPaths(),
   }),
