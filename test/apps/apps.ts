@@ -69,7 +69,7 @@ export const APPS: readonly App[] = [
 export function listInputs({ name, openapi, authorization, routes }: App): string[] {
   return [
     `${import.meta.dirname}/${name}`,
-    ...(openapi === undefined ? Object.values(routes).map((path) => `--url=${path}`) : [`--openapi=${openapi}`]),
+    ...(openapi === undefined ? Object.values(routes).map((path) => `--url=${path}`) : [`--openapi=${openapi}`, '--writes']),
     ...(authorization === undefined ? [] : ['-H', `authorization: ${authorization}`]),
   ];
 }

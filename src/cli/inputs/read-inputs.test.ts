@@ -77,7 +77,7 @@ describe.for([
   test.for([
     ['--url /a -L --rate 30/min', /rate: 0.5,[^]*redirectOrigins: \[\], url: '.*\/a'/],
     ['--script load.js -e INPUTS_TEST=1', /k6Script\('load.js'\)/],
-    ["--openapi api.json -H 'Host: shop.test'", /Host: 'shop.test'[^]*redirectOrigins: \[\][^]*GET \/notes/],
+    ["--openapi api.json --writes -H 'Host: shop.test'", /Host: 'shop.test'[^]*redirectOrigins: \[\][^]*GET \/notes/],
     ['--har visit.har', /redirectOrigins: \[\][^]*http.get\('\/cart'/],
   ] as const)('with %s is one scenario in all commands', { tags: 'heavy' }, async ([load, ofLoad]) => {
     const line = `${system} ${load}`;
