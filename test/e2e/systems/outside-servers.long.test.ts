@@ -120,7 +120,7 @@ describe.skipIf((image.problem ?? whyNoCompose()) !== undefined)('an outside ser
     expect(received.tcp).toEqual({});
   });
 
-  test('gets no generated write that a container passes on only after the trial', async () => {
+  test('gets no generated write that a container passes on only after the trial', NIGHTLY, async () => {
     const { run, received, mockPort } = await makeProject({ settings: { keepsFirstOrders: 20, onFailure: 'ignore' } });
     const { code, output, result } = await run(['run', 'compose.yaml', ...GENERATED, '--passes', 'timed']);
     expect(received.tcp).toEqual({});

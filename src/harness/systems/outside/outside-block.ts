@@ -3,6 +3,7 @@
 
 import type { Clock } from '../../../runtime/clock.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';
+import { printNoteOnce } from '../../../runtime/printed-notes.ts';
 import { describeConnections } from '../../result/parts/outside.ts';
 import { LaunchError, type SystemEvent } from '../running-system.ts';
 import { type AllowedServer, allowsAll, readAllowedServers, resolveServers } from './allowed-servers.ts';
@@ -20,6 +21,7 @@ const REMEDY = "To let the load's writes reach such servers, use --writes, or re
 export class OutsideBlock implements LaunchGuard {
   readonly allowed: readonly AllowedServer[];
   readonly #options: OutsideBlockOptions;
+  readonly #note: (note: string) => void;
   readonly #blocked: { readonly from: string; readonly address: string }[] = [];
   #system: SystemConnections | undefined;
 
@@ -32,6 +34,7 @@ export class OutsideBlock implements LaunchGuard {
   private constructor(allowed: readonly AllowedServer[], options: OutsideBlockOptions) {
     this.allowed = allowed;
     this.#options = options;
+    this.#note = options.onNote ?? printNoteOnce;
   }
 
   get unblockedMembers(): string[] {
@@ -50,7 +53,7 @@ export class OutsideBlock implements LaunchGuard {
     const system = this.#system;
     system?.followRestarts().catch((error: unknown) => {
       if (this.#system === system)
-        this.#options.onNote?.(`${member} may reach servers outside the run since its restart: ${errorMessage(error)}`);
+        this.#note(`${member} may reach servers outside the run since its restart: ${errorMessage(error)}`);
     });
   };
 
@@ -68,7 +71,7 @@ export class OutsideBlock implements LaunchGuard {
       if (monitor.isBlocking) this.recordBlocked(monitor.member, address);
     await system?.close();
     const blocked = this.#blocked.splice(0);
-    if (blocked.length > 0) this.#options.onNote?.(`${describeConnections(blocked)}. That was blocked. ${REMEDY}`);
+    if (blocked.length > 0) this.#note(`${describeConnections(blocked)}. That was blocked. ${REMEDY}`);
   }
 }
 
