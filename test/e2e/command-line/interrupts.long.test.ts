@@ -117,7 +117,10 @@ const STEPS = {
   },
   'a suite of micro': { args: () => (suite(), ['micro']), result: 'run.json' },
   'a suite of bench': { args: () => (suite(), ['bench']), result: 'run.json' },
-  'a suite of the gate': { args: () => (suite(), commit(), ['gate', '--base=HEAD', '--all']), result: 'gate.json' },
+  'a suite of the gate': {
+    args: () => (suite(), commit(), ['gate', '--base=HEAD', '--all', '--allow-outside', folder.path]),
+    result: 'gate.json',
+  },
 } satisfies Record<string, Step>;
 
 const USUAL: readonly string[] = ['setup', 'a suite of the gate'];

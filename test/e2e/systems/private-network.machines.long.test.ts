@@ -156,6 +156,7 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
   test('the gate plays each side on a private network, with the system of its commit', { tags: 'nightly' }, async () => {
     using repository = new GatedRepository();
     const seen = join(folder.path, 'seen');
+    writeFileSync(seen, '');
     const commit = (side: string) => {
       const server = `fs.appendFileSync('${seen}', '${side} ' + os.hostname() + ' ' + os.networkInterfaces().eth0[0].address + '\\n');
         http.createServer((_, response) => response.end()).listen(process.env.PORT)`;
@@ -168,7 +169,7 @@ describe.skipIf(missing)('a private network', { timeout: TIMEOUT_MS }, () => {
     commit('base');
     commit('head');
     const args = ['--base=HEAD~1', '--benchmarks=off', '--scenarios=./shop.cjs', '--window=1s', '--budget=10m'];
-    const gate = folder.start(['gate', ...args], { cwd: repository.folder });
+    const gate = folder.start(['gate', ...args, '--allow-outside', seen], { cwd: repository.folder });
     const sides = () => new Set(readFileSync(seen, 'utf8').trim().split('\n'));
     await vi.waitFor(
       () => expect(sides(), gate.err()).toEqual(new Set(['base api 10.77.0.11', 'head api 10.77.0.11'])),
