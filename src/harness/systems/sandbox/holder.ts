@@ -34,9 +34,10 @@ const COMMAND_TIMEOUT_MS = 600_000;
 
 /**
  * The first process of a PID namespace. It prints its id on the machine, gives the sandbox its own /proc, and then reaps orphans.
- * The kernel kills all processes of the namespace when it ends.
+ * The kernel kills all processes of the namespace when it ends. Without `-c`, mount would make the path absolute, and so miss the
+ * sandbox's root.
  */
-const INIT = `read -r pid _ </proc/self/stat && mount -nt proc proc proc && echo "$pid" || exit
+const INIT = `read -r pid _ </proc/self/stat && mount -nct proc proc proc && echo "$pid" || exit
 exec >/dev/null 2>&1
 while :; do sleep 86400 & wait; done`;
 

@@ -38,6 +38,11 @@ test('a program gets its variables, its stop signal and its own way to end', { s
   expect((await handle.ended).code).toBe(3);
 });
 
+test('a program finds itself in /proc by its own process id', { skip }, async () => {
+  const { run } = await openSandbox(makeUserFolder({}));
+  expect(await run(['sh', '-c', 'exec cat /proc/$$/comm'])).toMatchObject({ output: 'cat\n' });
+});
+
 test('a value of --allow-outside that opens no folder is named', async () => {
   const top = makeUserFolder({});
   vi.stubEnv('WINDTUNNEL_ALLOW_OUTSIDE', `${top},${top}/exports,src,db.example.com`);
