@@ -113,7 +113,7 @@ async function serve(program: string, { args, client }: Broker) {
   return {
     send: asOwner,
     takeAll: async () => (await asOwner()).split('\n').filter((line) => line !== ''),
-    async run({ hasSize = false, arriving = [] as string[] } = {}) {
+    run: async ({ hasSize = false, arriving = [] as string[] } = {}) => {
       const env = { BROKER: address, HAS_SIZE: `${hasSize}`, ARRIVING: JSON.stringify(arriving), TMPDIR: data };
       const { code, out, err } = await windtunnelIn(folder, ['run', 'jobs.scenario.mjs'], env);
       return { code, output: (out + err).replaceAll(/\s+/g, ' ') };
@@ -125,38 +125,42 @@ for (const [name, broker] of Object.entries(BROKERS)) {
   const program = findProgram(broker.program, widened(process.env['PATH']), examples);
   const start = () => serve(known(program, 'the broker is installed'), broker);
 
-  describe.skipIf(program === undefined || !existsSync(join(examples, 'node_modules')))(name, { tags: 'nightly' }, () => {
-    test('passes with an empty queue, and leaves it empty', async () => {
-      const { run, takeAll } = await start();
-      const { code, output } = await run();
-      expect(code, output).toBe(0);
-      expect(await takeAll()).toEqual([]);
-    });
+  describe.skipIf(program === undefined || !existsSync(join(examples, 'node_modules')))(
+    `a queue in ${name}`,
+    { tags: 'nightly' },
+    () => {
+      test('passes with an empty queue, and leaves it empty', async () => {
+        const { run, takeAll } = await start();
+        const { code, output } = await run();
+        expect(code, output).toBe(0);
+        expect(await takeAll()).toEqual([]);
+      });
 
-    test('keeps its waiting messages in their order if the client has `size`', async () => {
-      const { run, send, takeAll } = await start();
-      await send(...INVOICES);
-      const { code, output } = await run({ hasSize: true });
-      expect(await takeAll()).toEqual(INVOICES);
-      expect(code, output).toBe(1);
-      expect(output).toContain('the queue holds 40 messages that the run did not send');
-    });
+      test('keeps its waiting messages in their order if the client has `size`', async () => {
+        const { run, send, takeAll } = await start();
+        await send(...INVOICES);
+        const { code, output } = await run({ hasSize: true });
+        expect(await takeAll()).toEqual(INVOICES);
+        expect(code, output).toBe(1);
+        expect(output).toContain('the queue holds 40 messages that the run did not send');
+      });
 
-    test('gets back the one message that any other client must take', async () => {
-      const { run, send, takeAll } = await start();
-      await send(...INVOICES);
-      const { code, output } = await run();
-      expect(await takeAll()).toEqual([...INVOICES.slice(1), INVOICES[0]]);
-      expect(code, output).toBe(1);
-      expect(output).toContain('put 1 back');
-    });
+      test('gets back the one message that any other client must take', async () => {
+        const { run, send, takeAll } = await start();
+        await send(...INVOICES);
+        const { code, output } = await run();
+        expect(await takeAll()).toEqual([...INVOICES.slice(1), INVOICES[0]]);
+        expect(code, output).toBe(1);
+        expect(output).toContain('put 1 back');
+      });
 
-    test('keeps the messages that arrive during the load', async () => {
-      const { run, takeAll } = await start();
-      const { code, output } = await run({ arriving: INVOICES });
-      expect((await takeAll()).filter((message) => message.startsWith('invoice')).sort()).toEqual(INVOICES.toSorted());
-      expect(code, output).toBe(99);
-      expect(output).toContain('that the run did not send');
-    });
-  });
+      test('keeps the messages that arrive during the load', async () => {
+        const { run, takeAll } = await start();
+        const { code, output } = await run({ arriving: INVOICES });
+        expect((await takeAll()).filter((message) => message.startsWith('invoice')).sort()).toEqual(INVOICES.toSorted());
+        expect(code, output).toBe(99);
+        expect(output).toContain('that the run did not send');
+      });
+    },
+  );
 }

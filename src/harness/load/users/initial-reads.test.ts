@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { known } from '../../../runtime/assert.ts';
 import { Random } from '../../../runtime/random.ts';
 import { VirtualClock } from '../../../runtime/virtual-clock.ts';
 import type { Workload } from '../../scenario/scenario.ts';
@@ -30,7 +31,7 @@ async function connect(workload: Workload, isLaunched = false) {
   const driver = await driverOf<Call>(workload, { clock, namespace: isLaunched ? '' : '_run' });
   onTestFinished(() => driver.close());
   const invoke: Invoke = (operation, signal) => driver.invoke(operation as Call, signal);
-  const plan = planOf('a', scenario.loads['a']!.workload, new Random(1), { index: 0, of: 1 });
+  const plan = planOf('a', known(scenario.loads['a'], 'the load').workload, new Random(1), { index: 0, of: 1 });
   const initial: unknown[] = [];
   const context = { scenario, invoke, clock };
   return {

@@ -1,7 +1,6 @@
 import type { HistoryHeader } from '../../history/event.ts';
 import type { Call } from '../action.ts';
 import type { Check } from '../checks.ts';
-import type { DriverContext } from '../driver.ts';
 import type { KeyValueStore, SqlSupport } from './databases.ts';
 
 interface CallArguments<Value> extends Pick<Call, 'awaited' | 'patienceMs'> {
@@ -60,11 +59,12 @@ export interface ClientGuard<Client> {
   readonly calls: Readonly<Record<string, ClientOperation<Client>['call']>>;
   /** Sentences for the notes of the run. */
   readonly notes: () => string[];
+  close(): void;
 }
 
 export interface CheckedParts<Valid, Client = unknown> {
   readonly operations: ClientOperations<Client>;
-  readonly guard: ((context: DriverContext) => Promise<ClientGuard<Client>>) | undefined;
+  readonly guard: ((run: { readonly namespace: string }) => ClientGuard<Client>) | undefined;
   /** The preparations, keyed by the names of the client's functions. */
   readonly preparations: Readonly<Record<string, Preparation<Client, Valid>>>;
   /** Names of the options that describe the objects in the system. All loads of this kind must agree on them. */

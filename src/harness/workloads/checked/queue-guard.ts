@@ -8,11 +8,10 @@ import { inspect } from 'node:util';
 import { attempt } from '../../../runtime/attempt.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import { excerpt } from '../../../runtime/plain-text.ts';
-import type { Closable, SharedContext } from '../driver.ts';
 import { failureOf } from '../function-errors.ts';
 import { isPlainJson } from '../plain-json.ts';
 import { numberFrom } from './checked-workload.ts';
-import type { QueueClient } from './queue.ts';
+import type { ClientGuard } from './client-operation.ts';
 
 /** Error code of the operations that the guard has stopped. */
 export const FOREIGN_MESSAGE = 'foreign-message';
@@ -55,12 +54,25 @@ interface TakenMessage {
   problem: string | undefined;
 }
 
-export function createQueueGuard({ namespace }: SharedContext): QueueGuard {
-  return new QueueGuard(namespace === '');
+interface GuardedQueue {
+  enqueue(value: number): Promise<unknown>;
+  dequeue(): Promise<unknown>;
+}
+
+export function createQueueGuard({ namespace }: { readonly namespace: string }): ClientGuard<GuardedQueue> {
+  const guard = new QueueGuard(namespace === '');
+  return {
+    calls: {
+      enqueue: (client, { value }) => guard.enqueue(client, value),
+      dequeue: (client, { value }) => guard.dequeue(client, value === BEFORE_LOAD),
+    },
+    notes: () => guard.notes(),
+    close() {},
+  };
 }
 
 /** One guard serves all clients of a generator. The dequeues that are under way when it stops may each take a message too. */
-export class QueueGuard implements Closable {
+class QueueGuard {
   readonly #isLaunched: boolean;
   readonly #taken: TakenMessage[] = [];
   #file: string | undefined;
@@ -71,13 +83,13 @@ export class QueueGuard implements Closable {
     this.#isLaunched = isLaunched;
   }
 
-  async enqueue(client: QueueClient, value: number): Promise<unknown> {
+  async enqueue(client: GuardedQueue, value: number): Promise<unknown> {
     if (this.#taken.length > 0) throw new ForeignMessageError();
     this.#hasSent = true;
     return client.enqueue(value);
   }
 
-  async dequeue(client: QueueClient, isBeforeLoad: boolean): Promise<unknown> {
+  async dequeue(client: GuardedQueue, isBeforeLoad: boolean): Promise<unknown> {
     if (this.#taken.length > 0) throw new ForeignMessageError();
     const message = await client.dequeue();
     if (message === undefined || message === null) return message;
@@ -108,9 +120,7 @@ export class QueueGuard implements Closable {
     return [[...sentences, USE_OWN_QUEUE].join('. ')];
   }
 
-  close(): void {}
-
-  async #putBack(client: QueueClient, message: unknown): Promise<void> {
+  async #putBack(client: GuardedQueue, message: unknown): Promise<void> {
     const text = describeWhole(message);
     // `Number(message)` has lost the content. To enqueue NaN would hide that, and hand the queue's owner a broken message.
     if (Number.isNaN(message)) return void this.#taken.push({ text, isSaved: false, problem: NOT_A_NUMBER });

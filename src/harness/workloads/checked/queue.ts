@@ -3,7 +3,7 @@ import { DELIVERIES } from '../../history/promises.ts';
 import { duration, notNegative, oneOf, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { promised } from './promise-options.ts';
-import { BEFORE_LOAD, createQueueGuard, toOwnMessage } from './queue-guard.ts';
+import { createQueueGuard, toOwnMessage } from './queue-guard.ts';
 
 export interface QueueClient {
   /** Puts the value into the queue. */
@@ -38,16 +38,7 @@ export const queue = defineWorkload({
     dequeue: { usage: 'dequeue()', call: (client) => client.dequeue(), found: numberFrom },
     size: { usage: 'size()', isOptional: true, isRead: true, call: async (client) => client.size?.(), found: numberFrom },
   },
-  async guard(context) {
-    const guard = await context.shared(createQueueGuard);
-    return {
-      calls: {
-        enqueue: (client, { value }) => guard.enqueue(client, value),
-        dequeue: (client, { value }) => guard.dequeue(client, value === BEFORE_LOAD),
-      },
-      notes: () => guard.notes(),
-    };
-  },
+  guard: createQueueGuard,
   operationNames: ({ mix }) => Object.entries(mix).flatMap(([name, weight]) => (weight > 0 ? [name] : [])),
   sql: {
     tables: (table) => [`create table if not exists ${table('queue')} (id integer primary key, value integer not null)`],

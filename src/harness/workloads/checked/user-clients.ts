@@ -48,7 +48,7 @@ export async function connectUserClients<Valid>(
   parts: CheckedParts<Valid>,
   make: ClientFactory<object>,
 ): Promise<Driver<Call>> {
-  const guard = await parts.guard?.(context);
+  const guard = parts.guard && (await context.shared(parts.guard));
   const operations = Object.entries(parts.operations).map(([name, operation]) => [
     name,
     { ...operation, call: guard?.calls[name] ?? operation.call },
