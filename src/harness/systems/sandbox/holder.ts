@@ -34,9 +34,10 @@ const COMMAND_TIMEOUT_MS = 600_000;
 
 /**
  * The first process of a PID namespace. It prints its id on the machine, gives the sandbox its own /proc, and then reaps orphans.
- * The kernel kills all processes of the namespace when it ends.
+ * The kernel kills all processes of the namespace when it ends. Without `-c`, mount would make the path absolute, and so miss the
+ * sandbox's root.
  */
-const INIT = `read -r pid _ </proc/self/stat && mount -nt proc proc proc && echo "$pid" || exit
+const INIT = `read -r pid _ </proc/self/stat && mount -nct proc proc proc && echo "$pid" || exit
 exec >/dev/null 2>&1
 while :; do sleep 86400 & wait; done`;
 
@@ -89,11 +90,13 @@ export class Holder implements AsyncDisposable {
   /**
    * Returns the arguments that start a program in all namespaces, under the same process id. Only its children are in the PID
    * namespace.
+   * @param sharesNetwork whether the program stays in this machine's network
    */
-  enter(folder: string): string[] {
+  enter(folder: string, sharesNetwork = false): string[] {
+    const namespaces = this.#options.namespaces.filter((flag) => flag !== '--net' || !sharesNetwork);
     const processes = this.#initPid === undefined ? [] : [`--pid=/proc/${this.#initPid}/ns/pid`, '--no-fork'];
     // nsenter opens the folder before it enters, so the plain path, or an absolute link in it, would lead to the original.
-    return this.#enter(['--mount', ...this.#options.namespaces, ...processes, `--wd=${this.reach(realPath(folder))}`]);
+    return this.#enter(['--mount', ...namespaces, ...processes, `--wd=${this.reach(realPath(folder))}`]);
   }
 
   /** Returns the arguments that start a program of Windtunnel in the network alone. */
