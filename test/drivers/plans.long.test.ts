@@ -320,7 +320,7 @@ describe.skipIf(!canRun).each<Database>(['postgresql', 'mysql'])('%s', (database
     const ended = end();
     await until(() => expect(take().plans[0].reading.kind).toBe('read'));
     await Promise.all([other.run('DROP TABLE fleeting'), ended]);
-    expect(listWholeReads(take().plans)).toEqual(Array(30).fill([false]));
+    expect(listWholeReads(take().plans)).toEqual(Array.from({ length: 30 }, () => [false]));
   });
 
   test('plans with the values that have the fewest NULLs', async () => {

@@ -36,10 +36,10 @@ const CONFLICTS = {
 const listResponses = (text) => text.match(/(?<=response of ).*/g) ?? [];
 
 test.skipIf(!canRun).for([
-  { command: ['gate', '--base=HEAD', '--counts-only'], rounds: 1, sides: 2 },
+  { command: ['gate', '--base=HEAD', '--counts-only'], rounds: 1, sides: 2, ofPlans: /\b(1\d\d) of \1 query plans/ },
   // The plans of a run are those of statements that were slow, so only a second round can have them.
-  ...nightly({ command: ['run'], rounds: 2, sides: 1 }),
-])('the plays end as they do by hand: $command.0', { timeout: 300_000 }, async ({ command, rounds, sides }) => {
+  ...nightly({ command: ['run'], rounds: 2, sides: 1, ofPlans: /Its plan can use the index/ }),
+])('the plays end as they do by hand: $command.0', { timeout: 300_000 }, async ({ command, rounds, sides, ofPlans }) => {
   const { cwd, run, commit } = makeProject('');
   cpSync(join(import.meta.dirname, 'testing/interleavings'), cwd, { recursive: true });
   commit();
@@ -53,4 +53,5 @@ test.skipIf(!canRun).for([
   for (const watched of logs) expect(watched).toEqual(byHand);
   expect(logs, output).toHaveLength(sides);
   expect(code, output).toBe(0);
+  expect(output).toMatch(ofPlans);
 });

@@ -22,11 +22,13 @@ const INDEX = 'CREATE INDEX by_owner ON notes (owner)';
 const DROP = 'DROP INDEX by_owner';
 /** Each 'ask' stands for a new query by the owner. */
 const STEPS = [
-  ...[TABLE, 'ask', INDEX, 'ask'],
-  ...['BEGIN', DROP, 'ask', 'ROLLBACK', 'ask'],
-  ...['BEGIN', 'SAVEPOINT one', DROP, 'ask', 'ROLLBACK TO one', 'ask', DROP, 'COMMIT', 'ask'],
-  ...['ALTER TABLE notes RENAME TO old', `-- Remade; with an index.\n${TABLE}`, INDEX, 'DROP TABLE old', 'ask'],
-].map((step, at) => (step === 'ask' ? `SELECT id AS ask${at} FROM notes WHERE owner = 1` : step));
+  [TABLE, 'ask', INDEX, 'ask'],
+  ['BEGIN', DROP, 'ask', 'ROLLBACK', 'ask'],
+  ['BEGIN', 'SAVEPOINT one', DROP, 'ask', 'ROLLBACK TO one', 'ask', DROP, 'COMMIT', 'ask'],
+  ['ALTER TABLE notes RENAME TO old', `-- Remade; with an index.\n${TABLE}`, INDEX, 'DROP TABLE old', 'ask'],
+]
+  .flat()
+  .map((step, at) => (step === 'ask' ? `SELECT id AS ask${at} FROM notes WHERE owner = 1` : step));
 
 const PRINT_PLANS = {
   node: `const db = new (require('node:sqlite').DatabaseSync)(process.argv[1]);

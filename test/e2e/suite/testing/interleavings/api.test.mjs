@@ -21,7 +21,7 @@ function start([program, ...args], ready) {
   return new Promise((resolve) => {
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (text) => ready.test((output += text)) && resolve(child));
-    child.on('exit', (code, signal) => signal === null && code !== 0 && (console.error(output), process.exit(1)));
+    child.on('exit', (code, signal) => signal === null && code !== 0 && (process.stderr.write(output), process.exit(1)));
   });
 }
 
@@ -42,7 +42,9 @@ const servers = await Promise.all([
 for (let round = 0; round < Number(rounds); round++)
   for (const [kind, plays] of Object.entries(PLAYS))
     for (const name of Object.keys(plays))
-      console.log(`response of ${kind} ${name}: ${await (await fetch(`http://127.0.0.1:${http}/${kind}/${name}`)).text()}`);
+      process.stdout.write(
+        `response of ${kind} ${name}: ${await (await fetch(`http://127.0.0.1:${http}/${kind}/${name}`)).text()}\n`,
+      );
 
 for (const server of servers)
   await Promise.all([once(server, 'exit'), server.kill(server === servers[1] ? 'SIGQUIT' : 'SIGKILL')]);

@@ -64,15 +64,27 @@ const postgresql = {
   'table-lock': ['B: BEGIN', 'B: LOCK TABLE t', `A waits: ${READ}`, 'C closes', 'A is cancelled', 'A ends', 'B: COMMIT'],
   // The session whose timeout ends first is the victim.
   deadlock: [
-    ...["B: SET deadlock_timeout = '1h'", 'A: SET deadlock_timeout = 1', ...HOLD, `A: ${ADD_OTHER}`],
-    ...['B waits: SELECT v FROM t WHERE id = 2 FOR UPDATE', 'C closes', `A: ${LOCK}`, 'B ends', 'A: COMMIT', 'B: COMMIT'],
+    "B: SET deadlock_timeout = '1h'",
+    'A: SET deadlock_timeout = 1',
+    ...HOLD,
+    `A: ${ADD_OTHER}`,
+    'B waits: SELECT v FROM t WHERE id = 2 FOR UPDATE',
+    'C closes',
+    `A: ${LOCK}`,
+    'B ends',
+    'A: COMMIT',
+    'B: COMMIT',
   ],
   // The planner runs a stable function, which keeps the plan of its query. For two rows, that plan has no index.
   'cached-plan': [
     'A: ANALYZE t',
     "A: CREATE OR REPLACE FUNCTION find() RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT v FROM t WHERE id = 1); END'",
-    ...['A: BEGIN', 'A: SELECT id FROM t WHERE v = find()', 'C closes', 'A: SELECT find()'],
-    ...["A: SELECT idx_scan FROM pg_stat_xact_user_tables WHERE relname = 't'", 'A: COMMIT'],
+    'A: BEGIN',
+    'A: SELECT id FROM t WHERE v = find()',
+    'C closes',
+    'A: SELECT find()',
+    "A: SELECT idx_scan FROM pg_stat_xact_user_tables WHERE relname = 't'",
+    'A: COMMIT',
   ],
 };
 
@@ -95,8 +107,15 @@ const mysql = {
   'lock-timeout': ['A: SET innodb_lock_wait_timeout = 1', ...HOLD, `A: ${LOCK}`, 'B: COMMIT', 'A: COMMIT'],
   // The transaction that has written less is the victim.
   deadlock: [
-    ...[...HOLD, 'B: INSERT INTO t VALUES (4, 0), (5, 0), (6, 0), (7, 0), (8, 0)', `A: ${ADD_OTHER}`],
-    ...['B waits: SELECT v FROM t WHERE id = 2 FOR UPDATE', 'C closes', `A: ${LOCK}`, 'B ends', 'A: COMMIT', 'B: COMMIT'],
+    ...HOLD,
+    'B: INSERT INTO t VALUES (4, 0), (5, 0), (6, 0), (7, 0), (8, 0)',
+    `A: ${ADD_OTHER}`,
+    'B waits: SELECT v FROM t WHERE id = 2 FOR UPDATE',
+    'C closes',
+    `A: ${LOCK}`,
+    'B ends',
+    'A: COMMIT',
+    'B: COMMIT',
   ],
 };
 

@@ -85,8 +85,5 @@ async function play(kind, name) {
   return JSON.stringify(outcomes);
 }
 
-createServer(async ({ url }, response) => response.end(await play(...url.split('/').slice(1)))).listen(
-  ports.http,
-  '127.0.0.1',
-  () => console.log('listening'),
-);
+const server = createServer(({ url }, response) => void play(...url.split('/').slice(1)).then((body) => response.end(body)));
+server.listen(ports.http, '127.0.0.1', () => process.stdout.write('listening\n'));

@@ -367,11 +367,13 @@ test.for([
     }),
   });
   const sides = new Map(Object.entries({ base: createSide({}), head: createSide({ items: 20 }) }));
+  const surroundings = { clock: new VirtualClock(), signal: new AbortController().signal };
+  const play = (plan) => playPassTogether(sides, plan, surroundings);
   const { changes, questions } = await completeCounts(
     judge(read({}, firstRequests), read({ items: 20 }, firstRequests)),
     [{ name: 'shop web: GET /orders', share: 1 / 40 }],
-    { scenario: 'shop', sides, judge: (readings) => judgeCounts('shop', readings, []), budgetMs },
-    { clock: new VirtualClock(), signal: new AbortController().signal },
+    { scenario: 'shop', play, judge: (readings) => judgeCounts('shop', readings, []), budgetMs },
+    surroundings,
   );
   expect([
     changes.map(({ verdict }) => verdict),

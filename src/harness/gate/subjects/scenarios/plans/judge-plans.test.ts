@@ -151,7 +151,7 @@ test.each<[Sent[], Sent[], RegExp]>([
 test.each([
   ['it is refused', whole(), 'in BASE, it is refused'],
   [found(BY_A), 'it is refused', 'in HEAD, it is refused'],
-  [found(BY_A), undefined, 'could not be asked'],
+  [found(BY_A), undefined, 'was not asked'],
 ])('a plan that cannot be read is named, and neither passes nor blocks (%#)', (base, head, reason) => {
   const { subjects, questions, notes } = judge([{ sql: LOOKUP, plan: base }], [{ sql: LOOKUP, plan: head }]);
   expect(questions).toMatchObject([{ answer: 'outside the scope', reason: expect.stringContaining(reason) }]);

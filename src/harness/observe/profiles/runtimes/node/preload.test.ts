@@ -6,7 +6,7 @@ const PROGRAM = `
 const fs = require('fs');
 const folder = require('path').resolve(/--require "?([^"]+)/.exec(process.env.NODE_OPTIONS)[1], '../..');
 const readState = () => fs.readFileSync(fs.globSync(folder + '/' + process.pid + '-*.state')[0], 'utf8');
-const leave = async (state) => { while (readState() === state) await require('timers/promises').setTimeout(5); };
+const leave = async (state) => { while (readState() === state) await new Promise(setImmediate); };
 const record = () => (fs.writeFileSync(folder + '/record', ''), leave('idle'));
 (async () => {
   if (process.argv[1] === 'during') await record();
