@@ -3,7 +3,7 @@
 import { BEFORE_PATH_TOKEN, isSecretName } from './secret-names.ts';
 import { HIDDEN, rememberLoadSecret, rememberPathSecret } from './secrets.ts';
 import { isWord } from './tokens.ts';
-import { looksRandom } from './random-text.ts';
+import { looksRandom, looksUnpronounceable } from './random-text.ts';
 
 /** Matches the origin, if there is one, and the path. */
 const URL_PARTS = /^([a-z][a-z\d+.-]*:\/\/[^/?#]*)?([^?#]*)/i;
@@ -38,7 +38,7 @@ function mayBeToken(text: string, before: string): boolean {
   if (text.length >= 8 && isToken(text)) return true;
   if (BEFORE_PATH_TOKEN.test(before)) return !isMadeOfWords(text) || /\d{12}/.test(text);
   if (isMadeOfWords(text) || !looksRandom(text)) return false;
-  return /.[A-Z\d]/.test(text) || text.length >= MIN_ONE_CASE_LETTERS;
+  return /.[A-Z\d]/.test(text) || text.length >= MIN_ONE_CASE_LETTERS || looksUnpronounceable(text);
 }
 
 function isToken(text: string): boolean {

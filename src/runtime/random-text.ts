@@ -17,6 +17,8 @@ const SHORT_WORD = /^(?:as|at|by|db|id|in|is|me|my|of|on|or|to|up|v)$/;
 /** Shorter texts may be abbreviations, such as 'jwks'. */
 const UNUSUAL = { length: 5, oddities: 1, share: 0.15 };
 const RANDOM = { length: 10, oddities: 4, share: 0.28 };
+/** A word of another language has up to a third of rare pairs, and random letters have a half. */
+const UNPRONOUNCEABLE = { length: 16, oddities: 4, share: 0.38 };
 
 /** Most tokens are unusual, but so are some names, such as 'healthz'. */
 export function looksUnusual(text: string): boolean {
@@ -26,6 +28,11 @@ export function looksUnusual(text: string): boolean {
 /** Most long tokens look random, and hardly any name does. */
 export function looksRandom(text: string): boolean {
   return reaches(text, RANDOM);
+}
+
+/** Tells most random letters from the long words of other languages. */
+export function looksUnpronounceable(text: string): boolean {
+  return reaches(text, UNPRONOUNCEABLE);
 }
 
 function reaches(text: string, { length, oddities, share }: typeof RANDOM): boolean {

@@ -35,6 +35,10 @@ test.each([
   expect(hidePathTokens(path)).toBe(path);
 });
 
+test.each(['qwhzkxmvbtrplsdnfgjc', 'mzkqpwoeirutyalsxncb'])('%s is hidden, although it has only lower-case letters', (token) => {
+  expect(hidePathTokens(`/api/${token}/send`)).toBe('/api/***/send');
+});
+
 test('a requested token is hidden outside its path too, and other paths stay', () => {
   rememberPathTokens(`/reset/${TOKEN}`);
   expect(hideSecrets(`no ${TOKEN} in results/20270101T184207Z-fd8572c`)).toBe('no *** in results/20270101T184207Z-fd8572c');
