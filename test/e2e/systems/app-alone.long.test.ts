@@ -79,6 +79,13 @@ test("it is surveyed and timed, and the user's database stays unchanged", USUAL,
   expect(await checkRun([])).not.toContain('seems to need a database');
 });
 
+test("an application that works on the user's files can save them at its end", USUAL, async () => {
+  const { cwd, run, write, inputs } = await makeProject();
+  write('server.cjs', `${SERVER} process.on('SIGTERM', () => (require('fs').writeFileSync('saved', ''), process.exit()));`);
+  const { code, output } = await run('run', ...inputs, '--app-files=shared', '--passes=timed');
+  expect([code, existsSync(join(cwd, 'saved'))], output).toEqual([0, true]);
+});
+
 test('it runs where namespaces are denied', NIGHTLY, async () => {
   expect(await checkRun(['unshare'])).toContain('cannot be fully isolated');
 });

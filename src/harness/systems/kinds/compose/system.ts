@@ -165,7 +165,7 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     const isInterrupted = this.#options.signal?.aborted === true;
     const jobs = isInterrupted ? this.#jobs : [];
     const app = this.servers.get(APP);
-    const appEnd = isInterrupted && app instanceof AppMember ? app.interrupt() : undefined;
+    const appEnd = (isInterrupted || this.#keepsAppData()) && app instanceof AppMember ? app.interrupt() : undefined;
     await Promise.allSettled([this.#settingUp, appEnd, ...jobs.map((job) => job.stop())]);
     await this.#endOutsideNotes?.then((end) => end()).catch(() => {});
     await this.#options.outsideGuard?.release();
@@ -178,6 +178,12 @@ export class ComposeSystem extends ServiceSystem<Member, ComposePlace, ComposeSe
     await this.#options.remove();
     await super.stop();
     await Promise.all([...this.servers.values(), ...this.#jobs].map((server) => server.closeLog()));
+  }
+
+  /** Whether the application writes to the user's own files or servers. In a guarded pass, its last writes must not reach them. */
+  #keepsAppData(): boolean {
+    const { app, outsideGuard } = this.#options;
+    return app !== undefined && outsideGuard === undefined && (app.files === 'shared' || !app.isPrivate);
   }
 
   protected override async tellLinks(member: string, change: MemberChange): Promise<void> {
