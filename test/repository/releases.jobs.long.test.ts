@@ -310,7 +310,8 @@ test.each(JOBS)('$command keeps its fields, figures and metrics', { timeout: 300
   repository.commit({ steps: 1, messages: 1 });
   if (job.flawFile !== undefined) writeFileSync(join(folder, job.flawFile), '');
 
-  const { code, out, err } = await windtunnelIn(folder, job.command.split(' '), job.env);
+  // The stored results count disk bytes, which a temporary folder in memory does not have.
+  const { code, out, err } = await windtunnelIn(folder, job.command.split(' '), { TMPDIR: '/var/tmp', ...job.env });
   expect(code, out + err).toBe(job.exitCode);
   for (const [file, stored] of Object.entries(job.files)) {
     expectStoredFields(stored, readAll(join(folder, 'results'), file), job);

@@ -84,7 +84,8 @@ if (!hasCurl) process.stderr.write('\n!!! SKIPPED: pasted commands were NOT comp
 const headers = (...lines: string[]) => lines.flatMap((line) => ['-H', line]);
 const MULTIPART =
   '------WebKitFormBoundaryX\r\nContent-Disposition: form-data; name="a"\r\n\r\n1\r\n------WebKitFormBoundaryX--\r\n';
-const LOGIN = ['-u', 'me:pw', '-H', 'Cookie: a=1', '-H', 'X-A: 1'];
+const LOGIN = ['-u', 'me:pw', '-H', 'Cookie: a=1'];
+const FAR = `${at}/to/302?http://127.0.0.1:${other}/to/301?/end`;
 const COOKIES = [
   '# Netscape HTTP Cookie File',
   '#HttpOnly_127.0.0.1\tFALSE\t/cart\tFALSE\t0\ta\t1',
@@ -188,9 +189,9 @@ describe.skipIf(!hasCurl)('curl sends the same', () => {
     ['a file of cookies', [`${at}/cart/1`, '-b', saved('cookies', COOKIES.join('\n'))]],
     ...[301, 302, 303, 307, 308].map((status): [string, string[]] => [
       `-L with ${status}`,
-      [`${at}/to/${status}?../end?a=1`, '-L', '-d', 'a=1', ...LOGIN],
+      [`${at}/to/${status}?../end?a=1`, '-L', '-d', 'a=1', ...LOGIN, '-H', 'X-A: 1'],
     ]),
-    ['-L to another server', [`${at}/to/302?http://127.0.0.1:${other}/to/301?/end`, '-L', ...LOGIN]],
+    ['-L to another server', [FAR, '-L', ...LOGIN, '-H', 'Accept-Language: de']],
     ['--resolve', [`http://shop.test:${port}/a`, '--resolve', `shop.test:${port}:127.0.0.1`]],
     ['--resolve with TLS', [`https://shop.test:${secure}/a`, '--resolve', `shop.test:${secure}:127.0.0.1`, '-k', '--http1.1']],
     ['-x', ['http://shop.test/a?b', '-x', `me:p%40w@127.0.0.1:${proxy}`, '-d', 'a=1']],
@@ -224,6 +225,16 @@ describe.skipIf(!hasCurl)('curl sends the same', () => {
     expect(ofCurl).not.toEqual([]);
     expect(seen).toEqual(ofCurl);
   });
+});
+
+test("unlike curl's, -L keeps a header that may hold a secret from another server", async () => {
+  seen.length = 0;
+  expect(await sendOnce(await workloadOf(['curl', FAR, '-L', '-H', 'X-A: 1']))).toMatchObject({ outcome: 'ok' });
+  expect(seen.map((request) => request['headers'])).toEqual([
+    { host: `127.0.0.1:${port}`, 'x-a': '1' },
+    { host: `127.0.0.1:${other}` },
+    { host: `127.0.0.1:${other}` },
+  ]);
 });
 
 test('a tunnel carries HTTP/2 without TLS; one that is refused, or leads to a wrong certificate, fails', async () => {
