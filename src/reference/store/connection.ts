@@ -149,7 +149,7 @@ export class SqlConnection {
       this.policy.leave();
       before(prepared);
       // SQLite recompiles after a change of the schema, and then asks the authorizer again.
-      this.policy.enter(effectiveMode, statement.keyword, prepared.facts);
+      this.policy.enter(effectiveMode, statement, prepared.facts);
       const bound = params.map(toSqlite);
       if (prepared.columns === 0) {
         const { changes, lastInsertRowid } = prepared.statement.run(...bound);
@@ -184,7 +184,7 @@ export class SqlConnection {
     const cached = this.#prepared.get(statement.text);
     if (cached?.mode === mode) return cached;
     const facts = noFacts();
-    this.policy.enter(mode, statement.keyword, facts);
+    this.policy.enter(mode, statement, facts);
     const compiled = this.database.prepare(statement.text, { returnArrays: true, readBigInts: true });
     // SQLite compiles only the first statement. Refuse text in which it sees more than we do.
     if (compiled.sourceSQL !== statement.text)

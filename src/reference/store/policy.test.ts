@@ -76,6 +76,12 @@ describe('functions that differ between replicas', () => {
     refused(`create table u (a, b default (${expression})); alter table u rename to v`, code, /./);
   });
 
+  test('a DEFAULT is named in its refusal, and hides no call beside it', () => {
+    refused('create table t (a default (abs(random())))', 'not-deterministic', /^the default of 't\.a': random\(\)/);
+    refused('create table t (a default (abs(1)) check (a < random()))', 'not-deterministic', /^random\(\)/);
+    refused('create table t (a default (random()) check (a < random()))', 'not-deterministic', /random\(\)/);
+  });
+
   test('the usual DEFAULT CURRENT_TIMESTAMP is refused with advice', () => {
     refused(
       'create table t (a, at text default CURRENT_TIMESTAMP)',

@@ -5,6 +5,7 @@
 import { constants } from 'node:sqlite';
 import { DANGEROUS_FUNCTIONS, DETERMINISTIC_FUNCTIONS, reasonAgainst } from './functions.ts';
 import { CURRENT_RULES, type Rules } from './rules.ts';
+import { isInDefault } from './sql-tokens.ts';
 
 /** `internal`: our own statements. `explain`: shows a statement's plan without running it. */
 export type SqlMode = 'internal' | 'write' | 'read' | 'explain';
@@ -139,15 +140,17 @@ export class SqlPolicy {
   rules: Rules = CURRENT_RULES;
   #mode: SqlMode = 'internal';
   #keyword = '';
+  #text = '';
   #facts: StatementFacts = noFacts();
 
   /**
-   * @param keyword the statement's main keyword (SqlStatement.keyword)
+   * @param statement its text, and its main keyword
    * @param facts receives what the statement does
    */
-  enter(mode: SqlMode, keyword: string, facts: StatementFacts): void {
+  enter(mode: SqlMode, { keyword, text }: { readonly keyword: string; readonly text: string }, facts: StatementFacts): void {
     this.#mode = mode;
     this.#keyword = keyword;
+    this.#text = text;
     this.#facts = facts;
     this.denial = undefined;
   }
@@ -180,8 +183,12 @@ export class SqlPolicy {
         return undefined;
       case SQLITE_READ:
         return this.#judgeRead(first, second);
-      case SQLITE_FUNCTION:
-        return this.#judgeFunction((second ?? '').toLowerCase());
+      case SQLITE_FUNCTION: {
+        const denial = this.#judgeFunction((second ?? '').toLowerCase());
+        // Only newer versions of SQLite ask about a DEFAULT. schema-check.ts refuses it, in the same words for all of them.
+        const isDefinition = this.#keyword === 'CREATE' || this.#keyword === 'ALTER';
+        return denial !== undefined && isDefinition && isInDefault(this.#text, (second ?? '').toUpperCase()) ? undefined : denial;
+      }
       case SQLITE_RECURSIVE:
         // A committed write must end on every replica, and again after every restart.
         if (this.#mode !== 'write') return undefined;

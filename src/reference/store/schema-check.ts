@@ -1,5 +1,5 @@
 // After a schema change, checks the SQL that SQLite compiles later or without asking the
-// authorizer. SQLite never asks about DEFAULT. It asks about a CHECK only in CREATE TABLE (not when
+// authorizer. The policy leaves DEFAULT to this check. SQLite asks about a CHECK only in CREATE TABLE (not when
 // ALTER TABLE adds it with a column), and about a trigger's body only when a statement fires it.
 // policy.test.ts tries each path.
 
@@ -91,7 +91,7 @@ export class SchemaCheck {
     sql: string,
     onOtherError: (message: string) => void = () => {},
   ): Denial | undefined {
-    policy.enter('write', '', noFacts());
+    policy.enter('write', { keyword: sql.startsWith('CREATE') ? 'CREATE' : '', text: sql }, noFacts());
     try {
       database.prepare(sql);
     } catch (error) {

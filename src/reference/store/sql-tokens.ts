@@ -89,3 +89,18 @@ function readToken(sql: string, start: number, match: (pattern: RegExp) => RegEx
   if (named !== null) return { kind: 'named-parameter', start, end: start + named[0].length, word: named[0] };
   return { kind: 'other', start, end: start + 1 };
 }
+
+/** Whether a word, given in upper case, occurs in the expression of a column's DEFAULT. */
+export function isInDefault(sql: string, wanted: string): boolean {
+  let depth = 0;
+  let previous: string | undefined;
+  for (const { kind, word } of scan(sql)) {
+    if (depth > 0 || previous === 'DEFAULT') {
+      if (word === wanted) return true;
+      if (kind === 'open') depth++;
+      if (kind === 'close' && depth > 0) depth--;
+    }
+    previous = word;
+  }
+  return false;
+}
