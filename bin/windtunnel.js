@@ -12,21 +12,20 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const source = join(root, 'src', 'cli', 'main.ts');
 /**
  * A checkout runs its sources, on the Node that it pins. The published package has only dist/,
- * because Node strips no types below node_modules, and runs on every maintained Node.
+ * because Node strips no types below node_modules.
  */
 const isCheckout = existsSync(source);
 const program = isCheckout ? source : join(root, 'dist', 'src', 'cli', 'main.js');
 
 if (process.platform === 'win32')
   refuse('windtunnel does not run on Windows: it starts, pauses and stops programs with POSIX signals. Run it in WSL 2');
-else if (isAtLeast(isCheckout ? '26.0' : '22.19')) await run();
+else if (Number.parseInt(process.versions.node) >= 26) await run();
 else if (isCheckout && pinnedNode() !== undefined) handOver(pinnedNode());
 else {
   const advice = isCheckout
     ? 'run npm ci, which brings Node 26 for Linux and macOS, or install Node 26'
-    : 'install the newest LTS release of Node (24), then run the same command again';
-  const needed = isCheckout ? 'the sources of windtunnel need Node 26' : 'windtunnel needs Node 22.19';
-  refuse(`${needed} or newer, and this is Node ${process.versions.node}: ${advice}`);
+    : 'install Node 26, then run the same command again';
+  refuse(`windtunnel needs Node 26 or newer, and this is Node ${process.versions.node}: ${advice}`);
 }
 
 function refuse(message) {
@@ -48,12 +47,6 @@ async function run() {
   modules.enableCompileCache(process.env.NODE_COMPILE_CACHE);
   const { main } = await import(pathToFileURL(program).href);
   await main(process.argv.slice(2));
-}
-
-function isAtLeast(version) {
-  const [major, minor] = version.split('.').map(Number);
-  const [ownMajor, ownMinor] = process.versions.node.split('.').map(Number);
-  return ownMajor > major || (ownMajor === major && ownMinor >= minor);
 }
 
 function handOver(node) {

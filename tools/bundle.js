@@ -48,7 +48,7 @@ const inSource = (...files) => files.map((file) => resolve('src', file));
 
 const MAIN = resolve('src/cli/main.ts');
 /** These modules have effects on import, so a program must not get them with a file that it shares. */
-const UNSHARED = new Set([MAIN, GENERATOR, ...inSource('runtime/node-22.ts')]);
+const UNSHARED = new Set([MAIN, GENERATOR]);
 
 const entries = findEntries();
 const programs = [
@@ -144,7 +144,7 @@ const { output } = await build({
   plugins: [lazyHttp],
   platform: 'node',
   tsconfig: false,
-  transform: { target: 'node22.19', typescript: { onlyRemoveTypeImports: true } },
+  transform: { target: 'node26', typescript: { onlyRemoveTypeImports: true } },
   external: (id, importer = '') =>
     /^[\w@]/.test(id) && importer.endsWith('.ts') && !id.startsWith('@oxc-project/') && !BUNDLED_PACKAGES.test(id),
   // Such an import still saves time in a checkout, which runs the sources.

@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - uses: ./.github/actions/gate
         env:
           # Every round starts fresh processes, which would strip the same types again.

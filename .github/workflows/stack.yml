@@ -33,7 +33,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: docker compose up -d --wait --wait-timeout 300
       # It may be too slow here for its thresholds, and shows its metrics all the same. Without a

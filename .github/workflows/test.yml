@@ -39,7 +39,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: npm run bench -- --seed 1
       - if: ${{ !cancelled() }}

@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: OWNER/windtunnel/.github/actions/gate@COMMIT
         with:
           # For a service: compose.yaml --script load.js --min-change 5ms

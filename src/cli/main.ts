@@ -1,6 +1,5 @@
 // The command line: finds the command, parses its flags, prints errors and sets the exit code.
 
-import '../runtime/node-22.ts';
 import { EXIT, ExpectedError, UsageError } from '../runtime/exit-code.ts';
 import { didYouMean } from '../runtime/did-you-mean.ts';
 import { version } from '../runtime/package-files.ts';

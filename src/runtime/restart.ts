@@ -1,6 +1,7 @@
 // Replaces this process with another command (execve). The process id, terminal and parent stay the same, so signals and the exit
 // code need no forwarding.
 
+import { assert } from './assert.ts';
 import { ConfigurationError } from './exit-code.ts';
 
 let isAllowed = false;
@@ -34,9 +35,6 @@ export function ownCommand(): string[] {
  * @param variables added to the environment
  */
 export function restartAs(args: readonly [string, ...string[]], variables: Readonly<Record<string, string>>): never {
-  if (process.execve === undefined)
-    throw new ConfigurationError(
-      'this version of Node lacks process.execve, which is needed to enter Linux namespaces: use 22.19 or newer',
-    );
+  assert(process.execve !== undefined, 'Node has execve outside Windows');
   return process.execve(args[0], [...args], { ...process.env, ...variables });
 }

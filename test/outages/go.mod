@@ -1,6 +1,6 @@
 module outages
 
-go 1.24.0
+go 1.27
 
 require (
 	github.com/go-sql-driver/mysql v1.9.3

@@ -11,7 +11,7 @@
 import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { API, type Project, SymbolFlags } from 'typescript/unstable/sync';
+import { API, type Project, SymbolFlags } from 'typescript/sync';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseInvocation } from '../../src/cli/command.ts';
 import { publicCommands } from '../../src/cli/main.ts';
@@ -89,7 +89,7 @@ describe('examples', () => {
     const include = ['**/*.ts', ...ENTRIES];
     writeFileSync(config, JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), compilerOptions, include }));
     api = new API({ cwd: project });
-    compiled = known(api.updateSnapshot({ openProject: config }).getProjects()[0], 'the project of the examples');
+    compiled = known(api.createSnapshot({ openProjects: [config] }).getProjects()[0], 'the project of the examples');
   });
   afterAll(() => api.close());
 

@@ -72,7 +72,7 @@ async function installMachine(node: string, npmVersion: string) {
   return async (cwd: string, script: string) => (await run('sh', ['-ec', script], { cwd, env })).stdout;
 }
 
-test.each([['26.10.0', '12.2.3'], ...nightly(['22.24.0', '10.9.11'], ['24.16.0', '11.13.0'])])(
+test.each([['26.15.1', '12.2.3'], ...nightly(['26.15.1', '11.21.3'])])(
   "the README's installation from git has the same files as the tarball, and runs, with Node %s and npm %s",
   { timeout: 900_000 },
   async (node, npmVersion) => {
@@ -100,8 +100,8 @@ test.each([
   ['22.11.0', '10.9.0'],
   ['22.24.0', '10.9.11'],
   ['24.16.0', '11.13.0'],
-  ['26.10.0', '11.19.1'],
-  ['26.10.0', '12.2.3'],
+  ['26.15.1', '11.21.3'],
+  ['26.15.1', '12.2.3'],
 ])(
   'a clone tests, measures and packs with Node %s and npm %s',
   { tags: 'nightly', timeout: 900_000 },

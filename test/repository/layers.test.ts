@@ -52,11 +52,6 @@ const folderOf = (file: string) => placeOf(file)?.folder;
 const depthOf = (file: string) => placeOf(file)?.depth ?? -1;
 const sourceFiles = files.filter((file) => !isTest(file) && !file.startsWith('dashboards/'));
 
-test('the package uses no DisposableStack, which Node 22 lacks', () => {
-  const shipped = sourceFiles.filter((file) => file.startsWith('src/'));
-  expect(shipped.filter((file) => sources.get(file)?.includes('new DisposableStack'))).toEqual([]);
-});
-
 describe('layers', () => {
   test('every source file is in a layer', () => {
     expect(sourceFiles.filter((file) => folderOf(file) === undefined)).toEqual([]);

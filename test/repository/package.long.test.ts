@@ -1,4 +1,4 @@
-// Installs the package into an empty TypeScript project and runs it on every Node version.
+// Installs the package into an empty TypeScript project and runs it on the oldest and the pinned Node.
 
 import { execFileSync } from 'node:child_process';
 import {
@@ -32,12 +32,9 @@ const ROOT = resolve(import.meta.dirname, '../..');
 
 const INSTALLED = 'node_modules/@windtunnel/harness';
 
-/** Oldest supported release of each Node line, and the name under which it is installed here. */
-const OLDER = new Map([
-  ['22.19.0', 'node-22'],
-  ['24.15.0', 'node-24'],
-]);
-const VERSIONS = [...OLDER.keys(), process.versions.node];
+/** The oldest release that `engines` allows. */
+const OLDEST = '26.0.0';
+const VERSIONS = [OLDEST, process.versions.node];
 
 let folder: string;
 let project: string;
@@ -54,10 +51,9 @@ beforeAll(async () => {
   url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   for (const [name, text] of Object.entries(PROJECT)) put(name, text);
   put('src/service.ts', `export enum Service { Url = '${url}' }`);
-  const nodes = [...OLDER].map(([version, name]) => `${name}@npm:node-linux-${process.arch}@${version}`);
   mkdirSync(join(folder, 'nodes'));
   writeFileSync(join(folder, 'nodes', 'package.json'), '{}');
-  const installNodes = npm(join(folder, 'nodes'), 'install', ...nodes);
+  const installNodes = npm(join(folder, 'nodes'), 'install', `oldest@npm:node-linux-${process.arch}@${OLDEST}`);
   ({ stderr: warnings } = await npm(project, 'install', '--save-dev', installed().tarball));
   await installNodes;
   git('init', '--quiet');
@@ -98,8 +94,7 @@ async function windtunnel(version: string, ...args: readonly string[]) {
 }
 
 function nodeOf(version: string): string {
-  const older = OLDER.get(version);
-  return older === undefined ? process.execPath : join(folder, 'nodes', 'node_modules', older, 'bin', 'node');
+  return version === OLDEST ? join(folder, 'nodes', 'node_modules', 'oldest', 'bin', 'node') : process.execPath;
 }
 
 const latestScenario = async () =>
@@ -220,7 +215,7 @@ test.each(VERSIONS)('the building blocks work on Node %s', (version) => {
   expect(execFileSync(nodeOf(version), ['use.mjs'], { cwd: project, encoding: 'utf8' })).toBe('complete 42 2');
 });
 
-describe.each(['22.19.0', ...nightly(...VERSIONS.slice(1))])('on Node %s', (version) => {
+describe.each([OLDEST, ...nightly(...VERSIONS.slice(1))])('on Node %s', (version) => {
   test('http and init find a service, and run takes a scenario with enums and imports of ./x.js', async () => {
     const http = await windtunnel(version, 'http', url, '--duration', '1s');
     expect(http.code, http.out + http.err).toBe(0);
@@ -248,13 +243,13 @@ test(
   'a scenario with nodes of our own runs, with its workers, protocol files and page',
   { tags: 'nightly', timeout: 120_000 },
   async () => {
-    expect(await windtunnel('24.15.0', 'init', '--reference', 'store.scenario.ts')).toMatchObject({ code: 0, err: '' });
+    expect(await windtunnel(OLDEST, 'init', '--reference', 'store.scenario.ts')).toMatchObject({ code: 0, err: '' });
     checkTypes();
     put(
       'any-speed.scenario.mjs',
       "import store from './store.scenario.ts'; export default { ...store, thresholds: { operations_failed: ['rate<1'] } };",
     );
-    const { code, out, err } = await windtunnel('24.15.0', 'run', './any-speed.scenario.mjs', '--duration', '9s');
+    const { code, out, err } = await windtunnel(OLDEST, 'run', './any-speed.scenario.mjs', '--duration', '9s');
     expect(code, out + err).toBe(0);
     expect(await latestScenario()).toMatchObject({ verdicts: { correct: 'valid' }, faults: [{ proof: { proven: true } }] });
     // The page's assets are in other places here than in the repository.
@@ -262,14 +257,12 @@ test(
     expect(readFileSync(join(project, page), 'utf8')).toMatch(/--surface: [^]*var uPlot=[^]*function createChart\(/);
     // The next start uses the compile cache.
     expect(readdirSync(join(folder, 'node-compile-cache'), { recursive: true }).length).toBeGreaterThan(0);
-    expect((await windtunnel('24.15.0', 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
+    expect((await windtunnel(OLDEST, 'run', '--list')).out).toMatch(/steady[^]*leader-crash|leader-crash[^]*steady/);
   },
 );
 
 test('what is missing is named, and how to get it', async () => {
-  const on22 = await windtunnel('22.19.0', 'run', 'steady');
-  expect([on22.code, on22.out]).toEqual([1, expect.stringContaining("windtunnel's own store needs Node 24.15 or newer")]);
-  const inDocker = await windtunnel('24.15.0', 'run', 'steady', '--target', 'docker');
+  const inDocker = await windtunnel(OLDEST, 'run', 'steady', '--target', 'docker');
   expect([inDocker.code, inDocker.out.replaceAll(/\s+/g, ' ')]).toEqual([
     1,
     expect.stringContaining('containers need the package testcontainers: npm install --save-dev testcontainers'),
@@ -280,13 +273,13 @@ test('cluster up --tls makes its certificates without a further install', async 
   const data = join(folder, 'cluster');
   const args = ['cluster', 'up', '--tls', '--nodes', '1', '--data', data, '--port', String(await freePortRow(2))];
   const cluster = start(args, {
-    node: nodeOf('24.15.0'),
+    node: nodeOf(OLDEST),
     program: join(project, INSTALLED, 'bin', 'windtunnel.js'),
     cwd: project,
   });
   try {
     await cluster.printed(/Ctrl-C stops the cluster/);
-    expect(await windtunnel('24.15.0', 'query', '--data', data, 'select 42')).toMatchObject({ code: 0, err: '' });
+    expect(await windtunnel(OLDEST, 'query', '--data', data, 'select 42')).toMatchObject({ code: 0, err: '' });
   } finally {
     cluster.child.kill('SIGINT');
     await cluster.ended;

@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, globSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { API } from 'typescript/unstable/sync';
+import { API } from 'typescript/sync';
 import { beforeAll, expect, test } from 'vitest';
 import { installed } from '../../src/cli/testing/windtunnel.ts';
 import { type EntryPoints, readEntryPoints, unpackDeclarations } from './testing/declarations.ts';
@@ -37,7 +37,7 @@ function compareTypes(project: Project, releases: readonly EntryPoints[], today:
   symlinkSync(join(ROOT, 'node_modules'), join(project.folder, 'node_modules'));
   const api = new API({ cwd: project.folder });
   try {
-    const [compiled] = api.updateSnapshot({ openProject: join(project.folder, 'tsconfig.json') }).getProjects();
+    const [compiled] = api.createSnapshot({ openProjects: [join(project.folder, 'tsconfig.json')] }).getProjects();
     return releases.map((each) => findTypeBreaks(known(compiled, 'it was opened'), each, today));
   } finally {
     api.close();

@@ -11,7 +11,18 @@ runs:
   steps:
     - uses: actions/setup-node@v7
       with:
-        node-version: 20
+        node-version: 26
+    - uses: actions/setup-python@v6
+      with:
+        python-version: '3.15'
+    - uses: actions/setup-go@v6
+      with:
+        go-version: '1.27'
+        cache: false
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
     # Jaeger, Compose and Kubernetes come from conda-forge.
     - uses: mamba-org/setup-micromamba@v2
       with:

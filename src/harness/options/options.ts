@@ -75,7 +75,10 @@ function mustBeOneOf(values: readonly string[], input: unknown): string {
 
 /** A function. Its parameters and its result are not checked. */
 export function aFunction<T = (...args: never[]) => unknown>() {
-  return z.custom<T>((input) => typeof input === 'function', 'must be a function');
+  // A union would take the failure of a predicate for a matching type, and show this message instead of its own.
+  return z.custom<T>().check(({ value, issues }) => {
+    if (typeof value !== 'function') issues.push({ code: 'custom', input: value, message: 'must be a function' });
+  });
 }
 
 /**

@@ -14,7 +14,7 @@ test('methods have the paths and kinds that proto-loader gives them', () => {
 });
 
 test.each([
-  [0, 0],
+  [0, 1],
   [-1, 2 ** 31],
   [-(2 ** 32), 2 ** 32],
   [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER],
@@ -26,6 +26,15 @@ test.each([
   const bytes = usual.ExecuteQuery.requestSerialize(request);
   expect(requestSerialize(request)).toEqual(bytes);
   expect(requestDeserialize(bytes)).toEqual(request);
+});
+
+test('a zero outside a oneof is left off the wire, and reads as absent', () => {
+  expect(requestSerialize({ sequence: 0 })).toHaveLength(0);
+  expect(requestDeserialize(usual.ExecuteQuery.requestSerialize({ sequence: 0 })).sequence).toBeUndefined();
+});
+
+test('half a surrogate pair does not fail the decoding', () => {
+  expect(requestDeserialize(requestSerialize({ query: 'a\ud800b' })).query).toMatch(/^a.+b$/);
 });
 
 test('absent fields are undefined, and an absent map is empty', () => {

@@ -27,9 +27,9 @@ function definitionOf(service: string, method: protobuf.Method): MethodDefinitio
     requestStream: method.requestStream === true,
     responseStream: method.responseStream === true,
     requestSerialize: (message) => request.encode(message).finish() as Buffer,
-    requestDeserialize: (bytes) => request.decode(new IntegerReader(bytes)),
+    requestDeserialize: (bytes) => request.decode(new FieldReader(bytes)),
     responseSerialize: (message) => response.encode(message).finish() as Buffer,
-    responseDeserialize: (bytes) => response.decode(new IntegerReader(bytes)),
+    responseDeserialize: (bytes) => response.decode(new FieldReader(bytes)),
   };
 }
 
@@ -43,7 +43,12 @@ function removeDefaults(namespace: protobuf.NamespaceBase): void {
   }
 }
 
-class IntegerReader extends protobuf.BufferReader {
+class FieldReader extends protobuf.BufferReader {
+  /** The encoder writes half a surrogate pair as invalid UTF-8. Refusing it would fail all other requests of its frame. */
+  override stringVerify(): string {
+    return this.string();
+  }
+
   override uint64(): protobuf.Long {
     return numberOrText(super.uint64());
   }

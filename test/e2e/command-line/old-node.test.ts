@@ -21,18 +21,18 @@ function startOn(version: string, platform = 'linux') {
   return spawnSync(process.execPath, args, { encoding: 'utf8' });
 }
 
-test.each(['18.20.0', '22.18.0'])('on Node %s the first line says what to do', (version) => {
+test.each(['18.20.0', '25.9.0'])('on Node %s the first line says what to do', (version) => {
   const { status, stdout, stderr } = startOn(version);
   expect([status, stdout]).toEqual([1, '']);
   expect(stderr).toBe(
-    `windtunnel needs Node 22.19 or newer, and this is Node ${version}: install the newest LTS release of Node (24), then run the same command again\n`,
+    `windtunnel needs Node 26 or newer, and this is Node ${version}: install Node 26, then run the same command again\n`,
   );
 });
 
-test.each(['22.19.0', '24.0.0'])('on Node %s it goes on, and says that its code was not built', (version) => {
+test.each(['26.0.0', '27.1.0'])('on Node %s it goes on, and says that its code was not built', (version) => {
   expect(startOn(version)).toMatchObject({ status: 1, stderr: expect.stringMatching(/without its code.*--ignore-scripts/) });
 });
 
 test('on Windows it refuses, with the reason', () => {
-  expect(startOn('24.0.0', 'win32')).toMatchObject({ status: 1, stderr: expect.stringMatching(/on Windows: .*signals.*WSL 2/) });
+  expect(startOn('26.0.0', 'win32')).toMatchObject({ status: 1, stderr: expect.stringMatching(/on Windows: .*signals.*WSL 2/) });
 });

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { API, type Checker, SignatureKind, type Symbol as Named, SymbolFlags, type Type } from 'typescript/unstable/sync';
+import { API, type Checker, SignatureKind, type Symbol as Named, SymbolFlags, type Type } from 'typescript/sync';
 import { type Command, withAliases } from '../../../src/cli/command.ts';
 
 /** A name and what has it, such as 'windtunnel run: --seed' or '/pool Pool: acquire'. */
@@ -88,7 +88,7 @@ export async function exportedValues(): Promise<Name[]> {
 export function exportedTypes(): Name[] {
   const api = new API({ cwd: ROOT });
   try {
-    const [project] = api.updateSnapshot({ openProject: join(ROOT, 'tsconfig.json') }).getProjects();
+    const [project] = api.createSnapshot({ openProjects: [join(ROOT, 'tsconfig.json')] }).getProjects();
     return Object.entries(exports).flatMap(([key, { source }]): Name[] => {
       const subpath = key.slice(1);
       if (source === undefined) return [`package: ${subpath}`];

@@ -14,7 +14,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { known } from '../../../src/runtime/assert.ts';
 import type { EntryPoints } from './declarations.ts';
 

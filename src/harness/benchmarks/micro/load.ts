@@ -1,7 +1,6 @@
 // Runs a file of benchmarks in this process, whichever runner it was written for. A process can
 // take any number of suites, but only one file for another runner.
 
-import '../../../runtime/node-22.ts';
 import { basename, dirname, join, relative } from 'node:path';
 import { attempt } from '../../../runtime/attempt.ts';
 import { errorMessage } from '../../../runtime/error-message.ts';

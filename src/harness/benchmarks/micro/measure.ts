@@ -179,8 +179,6 @@ function samplesOf(task: Task | undefined): readonly number[] {
 
 /** Returns the heap bytes per operation, or undefined if the allocation is too small for the resolution of V8's counter. */
 function heapBytes(allocatedBytes: number, operations: number): number | undefined {
-  // Node counts allocated bytes from version 26 on.
-  if (!Number.isFinite(allocatedBytes)) return undefined;
   const perOperation = Math.max(0, allocatedBytes) / operations;
   const uncertainty = ALLOCATION_STEP_BYTES / operations;
   return uncertainty <= Math.max(1, perOperation / 10) ? Math.round(perOperation) : undefined;

@@ -122,11 +122,12 @@ describe('measuring', () => {
       for (let i = 0; i < rounds * 100; i++) x = (x * 1_103_515_245 + 12_345) & 0x7fffffff;
       return x;
     };
+    const hundred = Array.from({ length: 100 }).fill(0);
     const suite = suiteOf(
       'real',
       { name: 'short', kind: 'sync', operation: spin(1) },
       { name: 'long', kind: 'sync', operation: spin(20) },
-      { name: 'allocating', kind: 'sync', operation: () => Array.from({ length: 100 }).fill(0) },
+      { name: 'allocating', kind: 'sync', operation: () => hundred.slice() },
     );
     // A busy machine needs a longer budget, until allocation shows and both medians come from
     // samples that had the core to themselves.

@@ -1,6 +1,5 @@
 // Imports the scenario file that is its argument, and ends. The gate's own import reports an error of that file.
 
-import '../../../runtime/node-22.ts';
 import { known } from '../../../runtime/assert.ts';
 import { systemIn } from '../../scenario/discover.ts';
 

@@ -7,7 +7,18 @@ import type { ImmediateCall } from '../rewriting/rewrite.ts';
 import { isFunction, propertyName, walk } from '../rewriting/syntax.ts';
 import { type ParsedFile, placeIn } from './parse.ts';
 
-const REQUESTS: ReadonlySet<string> = new Set(['get', 'head', 'post', 'put', 'patch', 'del', 'options', 'request', 'batch']);
+const REQUESTS: ReadonlySet<string> = new Set([
+  'get',
+  'head',
+  'post',
+  'put',
+  'patch',
+  'query',
+  'del',
+  'options',
+  'request',
+  'batch',
+]);
 /** Built-in methods that call a function, and have no version that can wait. */
 const IMMEDIATE_METHODS: ReadonlySet<string> = new Set(['sort', 'toSorted', 'replace', 'replaceAll', 'groupBy']);
 /** Usual names of a parameter that is a response. */

@@ -28,18 +28,16 @@ const MIN_VARIANTS = 4;
 const VARIABLE = /(?<![\w.:+-])(?<!\b(?:HTTP|status|code)[ =])[\w.:+-]*\d(?:[\w.:+-]*\w)?/g;
 
 export function patternOf(message: string): string {
-  return (
-    message
-      .slice(0, 2 * LONGEST_PATTERN)
-      .replaceAll(/\?\S+=\S*/g, `?${ANY}`)
-      // Keep the name before the number in words such as 'timeout:5000' and 'worker-3'.
-      .replaceAll(VARIABLE, (word) => (/^[a-z_]*[g-z_][a-z_]*[:-](?=\d)/i.exec(word)?.[0] ?? '') + ANY)
-      .replaceAll(/\s+/g, ' ')
-      .replaceAll(/<\*>(?:[ ,/]<\*>)+/g, ANY)
-      .replace(/^(?:\[?<\*>\]?:? )+/, '')
-      .trim()
-      .slice(0, LONGEST_PATTERN)
-  );
+  return message
+    .slice(0, 2 * LONGEST_PATTERN)
+    .replaceAll(/\?\S+=\S*/g, `?${ANY}`)
+    // Keep the name before the number in words such as 'timeout:5000' and 'worker-3'.
+    .replaceAll(VARIABLE, (word) => (/^[a-z_]*[g-z_][a-z_]*[:-](?=\d)/i.exec(word)?.[0] ?? '') + ANY)
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/<\*>(?:[ ,/]<\*>)+/g, ANY)
+    .replace(/^(?:\[?<\*>\]?:? )+/, '')
+    .trim()
+    .slice(0, LONGEST_PATTERN);
 }
 
 export class PatternTally {

@@ -19,6 +19,14 @@ test("a span's time keeps every nanosecond", () => {
   expect(decodeRequest('traces', encode('traces', request), 'protobuf')).toEqual(request);
 });
 
+test('a name with invalid UTF-8 does not lose its request', () => {
+  const body = encode('traces', { resourceSpans: [{ scopeSpans: [{ spans: [{ name: 'caf?' }] }] }] });
+  body[body.indexOf('?')] = 0xe9;
+  expect(decodeRequest('traces', body, 'protobuf')).toEqual({
+    resourceSpans: [{ scopeSpans: [{ spans: [{ name: 'caf\ufffd' }] }] }],
+  });
+});
+
 test('a log record has its time as a number, and keeps the digits of a large integer', () => {
   const record = { timeUnixNano: NANOSECONDS, attributes: [{ key: 'order', value: { intValue: NANOSECONDS } }] };
   const [batch] = logsIn(encode('logs', { resourceLogs: [{ scopeLogs: [{ logRecords: [record] }] }] }), 'protobuf');

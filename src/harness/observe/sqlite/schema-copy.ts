@@ -123,17 +123,9 @@ export class SchemaCopy {
   }
 }
 
-/** Node 22 warns that the module is experimental, which users could do nothing about. */
 function openEmptyDatabase(): DatabaseSync {
-  // oxlint-disable-next-line typescript/unbound-method -- it is only put back
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    const sqlite = process.getBuiltinModule('node:sqlite');
-    return new sqlite.DatabaseSync(':memory:', { enableDoubleQuotedStringLiterals: true, enableForeignKeyConstraints: false });
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+  const sqlite = process.getBuiltinModule('node:sqlite');
+  return new sqlite.DatabaseSync(':memory:', { enableDoubleQuotedStringLiterals: true, enableForeignKeyConstraints: false });
 }
 
 /** Returns the keys and the condition of a CREATE INDEX statement, without values. */

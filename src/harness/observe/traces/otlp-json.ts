@@ -24,7 +24,7 @@ export function encodeJson(spans: readonly ReceivedSpan[]): string {
 }
 
 function encodeSpan(span: Span): object {
-  const { traceId, spanId, parentSpanId, name, kind, random = false, events = [], links = [], error } = span;
+  const { traceId, spanId, parentSpanId, name, kind, random = false, events, links, error } = span;
   return {
     traceId,
     spanId,
@@ -35,13 +35,13 @@ function encodeSpan(span: Span): object {
     startTimeUnixNano: encodeTime(span.startMs),
     endTimeUnixNano: encodeTime(span.endMs),
     attributes: encodeAttributes(span.attributes),
-    events: events.map((event) => ({
+    events: events?.map((event) => ({
       attributes: encodeAttributes(event.attributes),
       name: event.name,
       timeUnixNano: encodeTime(event.timeMs),
     })),
-    status: error === undefined ? { code: 0 } : { code: STATUS_ERROR, message: error },
-    links: links.map((link) => ({ attributes: [], spanId: link.spanId, traceId: link.traceId, flags: encodeFlags(false) })),
+    status: error === undefined ? {} : { code: STATUS_ERROR, message: error },
+    links: links?.map((link) => ({ attributes: [], spanId: link.spanId, traceId: link.traceId, flags: encodeFlags(false) })),
     flags: encodeFlags(random),
   };
 }

@@ -1,6 +1,5 @@
 // The child process of `run()`.
 
-import '../../../runtime/node-22.ts';
 import { join } from 'node:path';
 import { known } from '../../../runtime/assert.ts';
 import { parseDuration } from '../../../runtime/duration.ts';

@@ -24,9 +24,9 @@ export interface Engine {
 
 /**
  * Major versions of Node on which the pause was tested. V8's flags are no stable interface, so a newer version gets no pause until
- * it is added here. Node 22 lacks Maglev, and would be too slow without TurboFan.
+ * it is added here. A build without Maglev would be too slow without TurboFan.
  */
-const TESTED_VERSIONS = [24, 26];
+const TESTED_VERSIONS = [26];
 
 const V8: Engine = {
   canPause:

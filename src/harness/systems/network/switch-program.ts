@@ -1,6 +1,5 @@
 // The program of the switch's container. It takes commands on its standard input, and exits when that input closes.
 
-import '../../../runtime/node-22.ts';
 import { readlinkSync } from 'node:fs';
 import { assert, known, unreachable } from '../../../runtime/assert.ts';
 import { attempt } from '../../../runtime/attempt.ts';

@@ -79,7 +79,7 @@ test.each<[keyof typeof grpcStatus, 'fail' | 'info']>([
   ['ABORTED', 'info'],
   ['RESOURCE_EXHAUSTED', 'info'],
 ])('a server that says %s: %s', async (code, outcome) => {
-  const address = await serverOf((_, reply) => reply({ code: grpcStatus[code] as number, details: 'no' }));
+  const address = await serverOf((_, reply) => reply({ code: grpcStatus[code], details: 'no' }));
   expect(await (await caller({}, address))()).toMatchObject({ outcome, code });
 });
 

@@ -64,7 +64,8 @@ async function caller(address: string, method: string, timeoutMs = 20_000): Prom
 }
 
 async function both(address: string, method: string): Promise<string[]> {
-  return Promise.all([(await caller(address, method))(), grpcurl(address, method).code]);
+  const call = await caller(address, method);
+  return Promise.all([call(), grpcurl(address, method).code]);
 }
 
 async function startEtcd(): Promise<{ address: string; etcd: ChildProcess }> {

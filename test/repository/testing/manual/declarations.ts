@@ -1,8 +1,8 @@
 // Asks the compiler what an editor shows of the public types: their fields, types and comments.
 
 import { join, resolve } from 'node:path';
-import { API, type Checker, type Project, SignatureKind, SymbolFlags, TypeFlags } from 'typescript/unstable/sync';
-import type { Signature, Symbol as Declared, Type } from 'typescript/unstable/sync';
+import { API, type Checker, type Project, SignatureKind, SymbolFlags, TypeFlags } from 'typescript/sync';
+import type { Signature, Symbol as Declared, Type } from 'typescript/sync';
 import { known } from '../../../../src/runtime/assert.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../../../..');
@@ -29,7 +29,7 @@ export class Declarations {
 
   constructor() {
     const config = join(import.meta.dirname, 'tsconfig.api.json');
-    this.#project = known(this.#api.updateSnapshot({ openProjects: [config] }).getProject(config), `${config} is a project`);
+    this.#project = known(this.#api.createSnapshot({ openProjects: [config] }).getProject(config), `${config} is a project`);
     this.checker = remembering(this.#project.checker);
   }
 

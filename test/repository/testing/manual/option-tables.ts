@@ -3,7 +3,7 @@
 
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { runInThisContext } from 'node:vm';
-import { type Type, TypeFlags } from 'typescript/unstable/sync';
+import { type Type, TypeFlags } from 'typescript/sync';
 import type { z } from 'zod';
 import type { Declarations, Field } from './declarations.ts';
 import { blocks, code, groupedTable, linkTo, prose } from './markdown.ts';

@@ -1,6 +1,6 @@
 // Generates the parts of all pages in docs/reference except cli.md. Each part is named like its marker in the page.
 
-import type { Type } from 'typescript/unstable/sync';
+import type { Type } from 'typescript/sync';
 import type { z } from 'zod';
 import { executors } from '../../../../src/harness/workloads/executors/registry.ts';
 import { faultKinds } from '../../../../src/harness/faults/kinds/registry.ts';

@@ -1,6 +1,5 @@
 // Runs one side of a scenario for the gate, inside namespaces. The first argument is the scenario's module.
 
-import '../../../../runtime/node-22.ts';
 import { dirname } from 'node:path';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';

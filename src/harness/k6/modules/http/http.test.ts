@@ -114,10 +114,11 @@ test('bodies', async () => {
       server.origin,
       `http.post(U, { a: 'x y&', n: [1, 2] }); http.put(U, '{}', { headers: { 'content-Type': 'application/json', 'Content-Length': '9' } });
        http.post(U, { f: http.file('data', 'a.txt', 'text/plain'), t: 1 }); http.patch(U, new Uint8Array([1, 2]).buffer);
-       http.del(U, 'long', { compression: 'gzip' }); http.post(U, { user: { id: 1 } }, { Authorization: 'x' });`,
+       http.del(U, 'long', { compression: 'gzip' }); http.post(U, { user: { id: 1 } }, { Authorization: 'x' }); http.query(U, 'all');`,
     ),
   );
-  const [form, json, multipart, bytes, compressed] = server.received;
+  const [form, json, multipart, bytes, compressed, , query] = server.received;
+  expect([query?.line, String(query?.body)]).toEqual(['QUERY /', 'all']);
   expect([form?.headers['content-type'], String(form?.body)]).toEqual(['application/x-www-form-urlencoded', 'a=x+y%26&n=1&n=2']);
   expect(json?.headers).toMatchObject({ 'content-type': 'application/json', 'content-length': '2' });
   const parts = await new Response(multipart?.body, {

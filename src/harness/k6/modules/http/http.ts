@@ -57,6 +57,7 @@ function createModule(user: ScriptUser): Exports {
     post: withBody('POST'),
     put: withBody('PUT'),
     patch: withBody('PATCH'),
+    query: withBody('QUERY'),
     del: withBody('DELETE'),
     options: withBody('OPTIONS'),
     asyncRequest(method: unknown, url: unknown, body?: unknown, params?: unknown) {

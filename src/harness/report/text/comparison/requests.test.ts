@@ -213,7 +213,7 @@ test('a result without samples may have had the same loop', () => {
   expect(renderComparison(compareRuns(runWith(), runWithLoops(7)), TERMINAL)).toContain('✓ no regression');
 });
 
-test.for([
+test.for<[number[], number]>([
   [[0, 0, 0, 0, 0, 0, 7, 6, 7, 8, 7, 7], 1],
   [[9, 9, 10, 9, 10, 10, 11, 11, 12, 11, 11, 12], 0],
 ])('history finds in the loops %j %i regression', ([loops, regressions]) => {

@@ -1,6 +1,7 @@
 // Text for terminals: colours, wrapping and tables.
 
 import { stripVTControlCharacters } from 'node:util';
+import type * as StringWidth from 'string-width';
 import { fit, plain } from '../../../../runtime/plain-text.ts';
 import { sum } from '../../../../runtime/sum.ts';
 import { onDemand } from '../../../../runtime/on-demand.ts';
@@ -215,13 +216,13 @@ export function table(
   });
 }
 
-const loadStringWidth = onDemand<(text: string) => number>('string-width');
+const loadStringWidth = onDemand<typeof StringWidth>('string-width');
 /** Combining marks, and scripts and emoji that may take two columns. Most reports have none, and never load the library. */
 const UNEVEN = /[\p{M}\p{Emoji_Presentation}\u1100-\u115f\u2e80-\u{10ffff}]/u;
 
 /** Returns the number of terminal columns that a line takes. */
 export function shownLength(line: string): number {
-  return UNEVEN.test(line) ? loadStringWidth()(line) : stripVTControlCharacters(line).length;
+  return UNEVEN.test(line) ? loadStringWidth().default(line) : stripVTControlCharacters(line).length;
 }
 
 /** Returns the room that wrapping allows for a text. A character without width counts too, so that lines stay bounded. */

@@ -1,6 +1,5 @@
 // The program of a link container. It takes commands on its standard input, and exits when that input closes.
 
-import '../../../../runtime/node-22.ts';
 import { known } from '../../../../runtime/assert.ts';
 import { systemClock } from '../../../../runtime/clock.ts';
 import type { NetworkCommands, RequestOf } from '../../../links/protocol.ts';

@@ -6,7 +6,7 @@ import { systemClock } from '../../../../runtime/clock.ts';
 import { freshSeed, Random } from '../../../../runtime/random.ts';
 import type { NodeCluster } from './node-cluster.ts';
 import type { ClusterEvent } from './node-process.ts';
-import { checkNode, launchProcesses } from './as-processes.ts';
+import { launchProcesses } from './as-processes.ts';
 
 const TIMEOUT_MS = 120_000;
 const PATIENCE = { timeout: 30_000, interval: 50 };
@@ -113,11 +113,3 @@ test(
   },
   TIMEOUT_MS,
 );
-
-test.each(['22.19.0', '24.14.1'])('our own nodes refuse Node %s, and say what to do', (version) => {
-  expect(() => checkNode(version)).toThrow(`and this is Node ${version}: install the newest LTS release`);
-});
-
-test.each(['24.15.0', '26.0.0'])('our own nodes run on Node %s', (version) => {
-  expect(() => checkNode(version)).not.toThrow();
-});

@@ -3,7 +3,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LinkPlan } from '../../../links/link-table.ts';
-import { LaunchError } from '../../running-system.ts';
 import { launchOnFreePorts, LINKS_LISTEN, startedOrStopped } from '../../members/launched-system.ts';
 import { NodeCluster, type NodeClusterOptions } from './node-cluster.ts';
 import type { NodeHome } from './node-process.ts';
@@ -25,27 +24,12 @@ export interface ProcessClusterOptions extends NodeClusterOptions {
  * @throws LaunchError; everything that was started is then stopped
  */
 export async function launchProcesses(options: ProcessClusterOptions): Promise<NodeCluster> {
-  checkNode(process.versions.node);
   const { firstPort, nodes, random } = options;
   const start = (ports: readonly number[]) => {
     const cluster = new ProcessCluster(options, ports);
     return startedOrStopped(cluster, () => cluster.start());
   };
   return firstPort === undefined ? launchOnFreePorts(nodes * 2, random, start) : start(fixedPorts(firstPort, nodes));
-}
-
-/**
- * Windtunnel nodes need SQLite's authorizer and limits, which Node has since 24.15. Everything else runs
- * on older releases.
- * @param version such as '22.19.0'
- * @throws LaunchError
- */
-export function checkNode(version: string): void {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major > 24 || (major === 24 && minor >= 15)) return;
-  throw new LaunchError(
-    `windtunnel's own store needs Node 24.15 or newer, and this is Node ${version}: install the newest LTS release of Node. To load-test your own service, this version is enough: npx --no-install windtunnel init --http URL`,
-  );
 }
 
 function fixedPorts(first: number, nodes: number): number[] {

@@ -3,7 +3,6 @@
 //   outer: carries the application's calls out of its private network. It starts the inner process, behind its further arguments.
 //   inner: carries the load into that network. Its commands arrive at the descriptor 3.
 
-import '../../../../../runtime/node-22.ts';
 import { Socket } from 'node:net';
 import { systemClock } from '../../../../../runtime/clock.ts';
 import { startProgram } from '../../../../../runtime/program.ts';
