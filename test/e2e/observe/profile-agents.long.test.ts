@@ -37,7 +37,9 @@ test.for<readonly [string, object]>([
 
 test('a function of a minified bundle has its name and line from the source', async () => {
   using project = new Project(FILES);
-  const output = { file: join(project.folder, 'dist/main.cjs'), format: 'cjs', minify: true, sourcemap: true } as const;
+  // Compression would inline the function, and its name would be in neither the bundle nor the source map.
+  const minify = { compress: false, mangle: { toplevel: true } };
+  const output = { file: join(project.folder, 'dist/main.cjs'), format: 'cjs', minify, sourcemap: true } as const;
   await build({ input: join(project.folder, 'shop.cjs'), platform: 'node', output });
   expect(project.read('dist/main.cjs')).not.toContain('signReport');
   expect(await profileServer(project.folder, 'node dist/main.cjs')).toMatchObject({ body: 'kept', hottest: IN_NODE });

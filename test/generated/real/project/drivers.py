@@ -37,7 +37,7 @@ def load_redis():
             client.send_command(*text.split(" "))
             return client.read_response()
 
-        return send, [" ".join(args) for args in record_handshake(client, "send_command")]
+        return send, [" ".join(map(str, args)) for args in record_handshake(client, "send_command")]
 
     return connect
 
