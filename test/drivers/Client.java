@@ -30,7 +30,7 @@ public class Client {
     switch (args[0]) {
       case "pgjdbc" -> useJdbc("jdbc:postgresql" + address + "/postgres?user=postgres");
       case "connector-j" -> useJdbc("jdbc:mysql" + address + "/shop?user=root" + (isShell ? "" : "&useCursorFetch=true"));
-      case "mariadb-java" -> useJdbc("jdbc:mariadb" + address + "/shop?user=root&useServerPrepStmts=true");
+      case "mariadb-java" -> useJdbc("jdbc:mariadb" + address + "/shop?user=root&useServerPrepStmts=true&sslMode=disable");
       default -> useJedis("redis" + address);
     }
   }

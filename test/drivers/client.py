@@ -75,7 +75,7 @@ if sys.argv[3:] == ["shell"]:
             run(line.strip(), [1] * line.count("?"))
             print("ok", flush=True)
         except Exception as error:
-            print(repr(error), flush=True)
+            print(type(error).__name__, repr(str(error)), flush=True)
     sys.exit()
 
 {

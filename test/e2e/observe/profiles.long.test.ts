@@ -52,7 +52,9 @@ async function createShop(runtime: Runtime, context: TestContext, changes: objec
   };
   // Without a registry, Python and Java come from this machine.
   const borrowed = runtime === 'node' ? [] : ['/usr', ...globSync('/etc/{alternatives,java*}')];
-  const confined = { read_only: true, user: '65534', cap_drop: ['ALL'], volumes: borrowed.map((path) => `${path}:${path}:ro`) };
+  const volumes = borrowed.map((path) => `${path}:${path}:ro`);
+  // The borrowed /usr hides the image's entry point.
+  const confined = { read_only: true, user: '65534', cap_drop: ['ALL'], volumes, ...(runtime !== 'node' && { entrypoint: [] }) };
   const project = new Project({
     ...OWN_HOOKS,
     [file]: program,
