@@ -2,15 +2,18 @@
 // port on loopback only, choose a control group, read the mounts, or attach before the start. A
 // scenario may bring its own container, so a subclass is not always possible.
 
+import { createRequire } from 'node:module';
 import { GenericContainer } from 'testcontainers';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 
 interface Inside {
   readonly createOpts: object;
   readonly hostConfig: { readonly Binds?: string[] };
-  /** The part of `start` that follows the search for an engine. */
-  startContainer(engine: object): Promise<unknown>;
 }
+
+const runtime = createRequire(import.meta.url)('testcontainers/build/container-runtime/clients/client.js') as {
+  getContainerRuntimeClient: () => Promise<object>;
+};
 
 const STARTED = 'the engine was asked to start the container';
 
@@ -20,8 +23,9 @@ async function start(container: GenericContainer, events: unknown[]): Promise<vo
     events.push(options);
     return Promise.resolve({ id: 'c1' });
   };
-  const engine = { container: { create, start: () => Promise.reject(new Error(STARTED)) } };
-  await expect((container as unknown as Inside).startContainer(engine)).rejects.toThrow(STARTED);
+  const engine = { image: { pull: () => {} }, container: { create, start: () => Promise.reject(new Error(STARTED)) } };
+  using _search = vi.spyOn(runtime, 'getContainerRuntimeClient').mockResolvedValue(engine);
+  await expect(container.withAutoCleanup(false).start()).rejects.toThrow(STARTED);
 }
 
 test('what is assigned to createOpts and hostConfig reaches the engine', async () => {
