@@ -5,7 +5,7 @@
 import { constants } from 'node:sqlite';
 import { DANGEROUS_FUNCTIONS, DETERMINISTIC_FUNCTIONS, reasonAgainst } from './functions.ts';
 import { CURRENT_RULES, type Rules } from './rules.ts';
-import { isInDefault } from './sql-tokens.ts';
+import { wordsInDefaults } from './sql-tokens.ts';
 
 /** `internal`: our own statements. `explain`: shows a statement's plan without running it. */
 export type SqlMode = 'internal' | 'write' | 'read' | 'explain';
@@ -141,6 +141,7 @@ export class SqlPolicy {
   #mode: SqlMode = 'internal';
   #keyword = '';
   #text = '';
+  #wordsInDefaults: ReadonlySet<string> | undefined;
   #facts: StatementFacts = noFacts();
 
   /**
@@ -151,6 +152,7 @@ export class SqlPolicy {
     this.#mode = mode;
     this.#keyword = keyword;
     this.#text = text;
+    this.#wordsInDefaults = undefined;
     this.#facts = facts;
     this.denial = undefined;
   }
@@ -186,8 +188,9 @@ export class SqlPolicy {
       case SQLITE_FUNCTION: {
         const denial = this.#judgeFunction((second ?? '').toLowerCase());
         // Only newer versions of SQLite ask about a DEFAULT. schema-check.ts refuses it, in the same words for all of them.
-        const isDefinition = this.#keyword === 'CREATE' || this.#keyword === 'ALTER';
-        return denial !== undefined && isDefinition && isInDefault(this.#text, (second ?? '').toUpperCase()) ? undefined : denial;
+        if (denial === undefined || (this.#keyword !== 'CREATE' && this.#keyword !== 'ALTER')) return denial;
+        this.#wordsInDefaults ??= wordsInDefaults(this.#text);
+        return this.#wordsInDefaults.has((second ?? '').toUpperCase()) ? undefined : denial;
       }
       case SQLITE_RECURSIVE:
         // A committed write must end on every replica, and again after every restart.

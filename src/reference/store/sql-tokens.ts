@@ -90,17 +90,18 @@ function readToken(sql: string, start: number, match: (pattern: RegExp) => RegEx
   return { kind: 'other', start, end: start + 1 };
 }
 
-/** Whether a word, given in upper case, occurs in the expression of a column's DEFAULT. */
-export function isInDefault(sql: string, wanted: string): boolean {
+/** Returns the words in the expressions of all columns' DEFAULT, in upper case. */
+export function wordsInDefaults(sql: string): Set<string> {
+  const words = new Set<string>();
   let depth = 0;
   let previous: string | undefined;
   for (const { kind, word } of scan(sql)) {
     if (depth > 0 || previous === 'DEFAULT') {
-      if (word === wanted) return true;
+      if (word !== undefined) words.add(word);
       if (kind === 'open') depth++;
       if (kind === 'close' && depth > 0) depth--;
     }
     previous = word;
   }
-  return false;
+  return words;
 }
