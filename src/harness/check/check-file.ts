@@ -1,5 +1,6 @@
 // Checks a recorded history. Detects its format from the content.
 
+import { known } from '../../runtime/assert.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { plural } from '../../runtime/numbers.ts';
@@ -28,6 +29,7 @@ import { explain, explainAcknowledgedWrites, explainVerdict } from './output/ren
 import type { Share } from './linearizability/operation-store.ts';
 import { Replicas } from './invariants/replicas.ts';
 import { MIN_SUCCESSES, worstOf } from './verdicts.ts';
+import { conclude } from './conclude.ts';
 
 /** Options that say what to check in a history. They are plain values, so that they can be sent to another thread. */
 export interface AskedOfFile {
@@ -134,7 +136,7 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
     await help?.stop();
   }
   const { operations, succeeded } = progress.evidence;
-  const worst = worstOf(results) ?? 'valid';
+  const worst = known(worstOf(results), 'every model has a checker');
   const isThin = worst === 'valid' && succeeded < operations * MIN_SUCCESSES;
   const reason = `only ${succeeded.toLocaleString('en-US')} of ${operations.toLocaleString('en-US')} operations succeeded, which is too few for a verdict. Fix the cause of the failures, and record the history again`;
   const summary = results.map((result) => summaryOf(result)).join('\n');
@@ -156,10 +158,10 @@ type Progress = { -readonly [field in 'format' | 'model' | 'consistency' | 'evid
 const NO_EVIDENCE: Evidence = { operations: 0, succeeded: 0, failed: 0, unknown: 0, keys: 0 };
 
 /** Returns the verdict `unknown` for a history whose check ran out of time or memory. */
-function givenUp(known: Progress & Pick<CheckedFile, 'path'>, reason: string): CheckedFile {
-  const { operations } = known.evidence;
-  const results = [{ checker: 'history', verdict: 'unknown', reason, counts: {} } as const];
-  return { ...known, operations, verdict: 'unknown', reason, results, summary: `undecided: ${reason}` };
+function givenUp(file: Progress & Pick<CheckedFile, 'path'>, reason: string): CheckedFile {
+  const { operations } = file.evidence;
+  const results = [{ checker: 'history', counts: {}, ...conclude(undefined, [{ unexamined: operations, reason }]) }];
+  return { ...file, operations, verdict: 'unknown', reason, results, summary: `undecided: ${reason}` };
 }
 
 /** Explains why reads of nil were left out. In many recordings, nil means that the result was not recorded. */

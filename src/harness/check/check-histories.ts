@@ -18,6 +18,7 @@ import { storedPictures } from './output/stored-pictures.ts';
 import { promiseOf } from './strongest.ts';
 import type { RunningSystem } from '../systems/running-system.ts';
 import { withRemedy } from './remedies.ts';
+import { conclude, noEvidence } from './conclude.ts';
 
 /** Maximum operations in one explanation, to keep it readable. */
 const MAX_EXPLAINED = 500;
@@ -75,7 +76,9 @@ function onlyTested({ model, results }: CheckedFile, isPromised: boolean): Check
     if (!isPromised) return [];
     const reason =
       'no read of the set succeeded during the load, so the order of reads and adds could not be checked. Let the load read the set too, or run it for longer';
-    return [result.verdict === 'valid' ? { checker: result.checker, counts, verdict: 'unknown', reason } : result];
+    return [
+      result.verdict === 'valid' ? { checker: result.checker, counts, ...conclude(undefined, [noEvidence(reason)]) } : result,
+    ];
   });
 }
 
@@ -115,7 +118,11 @@ async function runOwnChecks(scenario: ValidScenario, paths: readonly string[], l
 export function checkInvariants({ invariants }: RunningSystem, clock: Clock): CheckResult[] {
   const startMs = clock.now();
   const result = invariants?.();
-  return result === undefined ? [] : [entryOf(result, result.operations, clock.now() - startMs)];
+  if (result === undefined) return [];
+  const { checker, counts, operations } = result;
+  const proof = result.verdict === 'violated' ? { reason: result.reason, explanation: result.explanation } : undefined;
+  const conclusion = conclude(proof, [result.verdict === 'unknown' && noEvidence(result.reason)]);
+  return [entryOf({ checker, counts, ...conclusion }, operations, clock.now() - startMs)];
 }
 
 function entryOf(result: CheckerResult, operations: number, durationMs: number): CheckResult {

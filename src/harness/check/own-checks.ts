@@ -12,8 +12,9 @@ import { describeValue } from './models/model.ts';
 import { objectModel, roleOfChange } from './models/object-model.ts';
 import { type Operation, pairOperations } from './operation.ts';
 import { lineOf } from './output/operation-line.ts';
-import type { CheckerVerdict } from './verdict.ts';
+import type { Violation } from './verdict.ts';
 import { REMEDIES } from './remedies.ts';
+import { conclude, noEvidence } from './conclude.ts';
 
 export interface Limits {
   /** Time limit for one check in milliseconds, above 0. A function that blocks the thread cannot be interrupted. */
@@ -42,10 +43,14 @@ export async function runOwnCheck(
   limits: Limits,
 ): Promise<CheckerResult> {
   if (operations.length === 0)
-    return { checker: name, counts: {}, verdict: 'unknown', reason: 'there were no operations', remedy: REMEDIES.moreOperations };
+    return {
+      checker: name,
+      counts: {},
+      ...conclude(undefined, [noEvidence('there were no operations', REMEDIES.moreOperations)]),
+    };
   try {
     if (typeof check !== 'function') return await checkModel(name, check, operations, limits);
-    return { checker: name, counts: {}, ...verdictOf(await inTime(check, operations, limits)) };
+    return { checker: name, counts: {}, ...conclude(violationIn(await inTime(check, operations, limits)), []) };
   } catch (error) {
     const { name: kind, message } = error instanceof Error ? error : { name: 'Error', message: inspect(error) };
     if (kind === 'AssertionError') {
@@ -53,13 +58,9 @@ export async function runOwnCheck(
       const [reason = message, ...explanation] = message.split('\n').filter((line) => line.trim() !== '');
       return { checker: name, counts: {}, verdict: 'violated', reason, explanation };
     }
-    return {
-      checker: name,
-      counts: {},
-      verdict: 'unknown',
-      reason: `the check itself failed: ${kind}: ${message}`,
-      remedy: 'Fix the function of that check',
-    };
+    const reason = `the check itself failed: ${kind}: ${message}`;
+    const gap = { unexamined: operations.length, reason, remedy: 'Fix the function of that check' };
+    return { checker: name, counts: {}, ...conclude(undefined, [gap]) };
   }
 }
 
@@ -69,16 +70,14 @@ async function inTime(check: CheckFunction, operations: readonly CheckedOperatio
   });
 }
 
-type Verdict = CheckerVerdict extends infer Each ? (Each extends unknown ? Omit<Each, 'checker' | 'counts'> : never) : never;
-
-function verdictOf(answer: CheckAnswer): Verdict {
-  if (answer === undefined || answer === true) return { verdict: 'valid' };
+function violationIn(answer: CheckAnswer): Violation | undefined {
+  if (answer === undefined || answer === true) return undefined;
   if (answer === false) return violated('the check returned false', []);
   if (!answer) return violated(`the check returned ${inspect(answer)}`, []);
   if (typeof answer === 'string') return violated(answer, []);
   if (isList(answer)) {
     const { length } = answer;
-    if (length === 0) return { verdict: 'valid' };
+    if (length === 0) return undefined;
     return violated(
       `${length === 1 ? 'an operation contradicts' : `${length.toLocaleString('en-US')} operations contradict`} it`,
       answer,
@@ -92,11 +91,10 @@ function isList(value: unknown): value is readonly Operation[] {
   return Array.isArray(value);
 }
 
-function violated(reason: string, operations: readonly Operation[]): Verdict {
+function violated(reason: string, operations: readonly Operation[]): Violation {
   const shown = operations.slice(0, MAX_SHOWN).map((operation) => lineOf(operation, describe(operation)));
   const more = operations.length - shown.length;
   return {
-    verdict: 'violated',
     reason,
     explanation: more > 0 ? [...shown, `... and ${more.toLocaleString('en-US')} more`] : shown,
     culprit: operations[0],

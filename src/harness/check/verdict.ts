@@ -4,6 +4,7 @@ import type { ViolationPicture } from '../result/documents/checked-history.ts';
 import { describeValue } from './models/model.ts';
 import type { Operation } from './operation.ts';
 import { lineOf } from './output/operation-line.ts';
+import { conclude, type Conclusion } from './conclude.ts';
 
 /** Operations that contradict one another, for a drawing. */
 export interface Contradiction {
@@ -23,21 +24,19 @@ interface Examined {
   readonly satisfies?: readonly string[];
 }
 
-export type CheckerVerdict =
-  | (Examined & { readonly verdict: 'valid' })
-  | (Examined & {
-      readonly verdict: 'violated';
-      /** The violation in one sentence. */
-      readonly reason: string;
-      /** Kinds of violations that were found, such as 'lost' or 'G-single', the gravest first. */
-      readonly symptoms?: readonly string[];
-      /** The shortest explanation found, with times. */
-      readonly explanation: readonly string[];
-      readonly contradictions?: readonly Contradiction[];
-      /** Operation that shows when the error happened, if any does. */
-      readonly culprit?: Operation | undefined;
-    })
-  | (Examined & { readonly verdict: 'unknown'; readonly reason: string; readonly remedy?: string });
+export interface Violation {
+  /** The violation in one sentence. */
+  readonly reason: string;
+  /** Kinds of violations that were found, such as 'lost' or 'G-single', the gravest first. */
+  readonly symptoms?: readonly string[];
+  /** The shortest explanation found, with times. */
+  readonly explanation: readonly string[];
+  readonly contradictions?: readonly Contradiction[];
+  /** Operation that shows when the error happened, if any does. */
+  readonly culprit?: Operation | undefined;
+}
+
+export type CheckerVerdict = Examined & Conclusion<Violation>;
 
 /** Returns a `violated` verdict that lists the involved operations, each formatted by `describe`. */
 export function contradicted(reason: string, involved: readonly Operation[], describe: (operation: Operation) => string) {
@@ -68,6 +67,8 @@ export interface Finding {
   readonly reason: string;
   /** How to remove a doubt. Absent if `reason` says that. */
   readonly remedy?: string;
+  /** Number of operations that a doubt leaves unexamined. Default: 0, for a history that has nothing to examine. */
+  readonly unexamined?: number;
   readonly involved?: readonly Operation[];
   /** Default: the involved operation that began last. */
   readonly culprit?: Operation | undefined;
@@ -89,14 +90,8 @@ export function judged(
   const broken = findings.filter(({ breaks }) => breaks?.includes(promise));
   const [first] = broken;
   if (first === undefined) {
-    const doubt = findings.find(({ doubts }) => doubts?.includes(promise));
-    return {
-      ...examined,
-      satisfies,
-      ...(doubt === undefined
-        ? { verdict: 'valid' }
-        : { verdict: 'unknown', reason: doubt.reason, ...(doubt.remedy && { remedy: doubt.remedy }) }),
-    };
+    const gaps = findings.filter(({ doubts }) => doubts?.includes(promise)).map((doubt) => ({ unexamined: 0, ...doubt }));
+    return { ...examined, satisfies, ...conclude(undefined, gaps) };
   }
   const contradictions = broken.map(({ reason, involved = [] }) => ({
     title: reason,
@@ -110,5 +105,5 @@ export function judged(
   const reason = broken.map((finding) => finding.reason).join('; ');
   const culprit = first.culprit ?? culpritOf(first.involved ?? []);
   const symptoms = broken.flatMap(({ symptom }) => symptom ?? []);
-  return { ...examined, satisfies, verdict: 'violated', reason, symptoms, explanation, contradictions, culprit };
+  return { ...examined, satisfies, ...conclude({ reason, symptoms, explanation, contradictions, culprit }, []) };
 }

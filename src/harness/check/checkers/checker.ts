@@ -10,6 +10,7 @@ import type { Operation, OperationSink } from '../operation.ts';
 import { OperationList } from '../operation.ts';
 import type { OperationStore, Share } from '../linearizability/operation-store.ts';
 import type { CheckerVerdict } from '../verdict.ts';
+import { conclude } from '../conclude.ts';
 
 export type CheckerResult = LinearizabilityResult | AcknowledgedWritesResult | CheckerVerdict;
 
@@ -76,7 +77,8 @@ export function listed(
 export function undecidable(reason: string): Examination {
   const sink = new OperationList();
   const check = async (): Promise<CheckerResult[]> => {
-    return [{ checker: 'linearizability', counts: { operations: sink.operations.length }, verdict: 'unknown', reason }];
+    const operations = sink.operations.length;
+    return [{ checker: 'linearizability', counts: { operations }, ...conclude(undefined, [{ unexamined: operations, reason }]) }];
   };
   return { sink, check };
 }

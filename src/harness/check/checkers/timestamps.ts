@@ -7,6 +7,7 @@ import { HistoryStructureError, type Operation } from '../operation.ts';
 import { type CheckerVerdict, contradicted } from '../verdict.ts';
 import { type Checker, listed } from './checker.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, noEvidence } from '../conclude.ts';
 
 export const timestamps: Checker = {
   model: 'timestamps',
@@ -20,8 +21,6 @@ export const timestamps: Checker = {
 function checkTimestamps(operations: readonly Operation[]): CheckerVerdict {
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
   const examined = { checker: 'timestamps', counts: { timestamps: answered.length } };
-  if (answered.length === 0)
-    return { ...examined, verdict: 'unknown', reason: 'no timestamp was given out', remedy: REMEDIES.moreOperations };
   const ended = answered.toSorted((a, b) => a.returnedAt - b.returnedAt);
   let next = 0;
   let highest: Operation | undefined;
@@ -33,7 +32,8 @@ function checkTimestamps(operations: readonly Operation[]): CheckerVerdict {
     const describe = ({ f, output }: Operation) => `${f} -> ${describeValue(output)}`;
     return { ...examined, ...contradicted(`${after} was given out after ${before}`, [highest, later], describe) };
   }
-  return { ...examined, verdict: 'valid' };
+  const gaps = [answered.length === 0 && noEvidence('no timestamp was given out', REMEDIES.moreOperations)];
+  return { ...examined, ...conclude(undefined, gaps) };
 }
 
 function numberOf({ index, output }: Operation): number | bigint {

@@ -1,12 +1,14 @@
 // Checks that the final reads of lists and sets contain every acknowledged append. This needs its own check: a consistency model
 // that ignores real time allows any read to be stale, so its checker cannot tell a lost write from a late one.
 
+import { sum } from '../../../runtime/sum.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import { elementsOf, nameOf } from '../../history/value.ts';
 import { countFates, createFinalJudge, FATES, type MemberValues, MISSING_WORDS } from '../missing-writes.ts';
 import { describeValue, keyOf } from '../models/model.ts';
 import { type CheckerVerdict, sampleOf } from '../verdict.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, noEvidence } from '../conclude.ts';
 
 /** Checks the events of the history models `append`, `list-append` and `set` for lost appends. */
 export class AcknowledgedAppends {
@@ -76,14 +78,14 @@ export class AcknowledgedAppends {
         .join('; ');
       return { ...examined, verdict: 'violated', reason, symptoms: groups.map(({ fate }) => fate), explanation };
     }
-    if (this.#counts.acknowledged === 0)
-      return { ...examined, verdict: 'unknown', reason: 'no write was acknowledged', remedy: REMEDIES.moreOperations };
-    if (this.#awaited.size === 0) return { ...examined, verdict: 'valid' };
-    return {
-      ...examined,
-      verdict: 'unknown',
-      reason: `${this.#awaited.size} lists could not be read after the load`,
-      remedy: REMEDIES.finalRead,
-    };
+    const gaps = [
+      this.#counts.acknowledged === 0 && noEvidence('no write was acknowledged', REMEDIES.moreOperations),
+      this.#awaited.size > 0 && {
+        unexamined: sum(this.#awaited.values(), ({ length }) => length),
+        reason: `${this.#awaited.size} lists could not be read after the load`,
+        remedy: REMEDIES.finalRead,
+      },
+    ];
+    return { ...examined, ...conclude(undefined, gaps) };
   }
 }

@@ -18,6 +18,7 @@ import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { lineOf } from '../output/operation-line.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, type Conclusion, noEvidence } from '../conclude.ts';
 
 /** `FateCounts` has the elements that were acknowledged, but are missing from the final read. */
 interface AcknowledgedWritesCounts extends FateCounts {
@@ -49,10 +50,8 @@ interface Explained {
   readonly culprit: Operation | undefined;
 }
 
-export type AcknowledgedWritesResult =
-  | (Examined & { readonly verdict: 'valid' })
-  | (Examined & Explained & { readonly verdict: 'violated'; readonly reason: string; readonly symptoms: readonly string[] })
-  | (Examined & { readonly verdict: 'unknown'; readonly reason: string; readonly remedy?: string });
+export type AcknowledgedWritesResult = Examined &
+  Conclusion<Explained & { readonly reason: string; readonly symptoms: readonly string[] }>;
 
 const SAMPLES = 10;
 
@@ -80,9 +79,7 @@ export function checkAcknowledgedWrites(
   if (finalRead === undefined) {
     return {
       ...compare(elements, adds, undefined, () => LOST_OR_STALE),
-      verdict: 'unknown',
-      reason: 'no final read-all succeeded',
-      remedy: REMEDIES.finalRead,
+      ...conclude(undefined, [{ unexamined: adds.size, reason: 'no final read-all succeeded', remedy: REMEDIES.finalRead }]),
     };
   }
   const examined = compare(elements, adds, finalRead, createJudge(operations, finalRead, memberValues));
@@ -212,8 +209,7 @@ function judge(examined: Examined, explain: () => Explained): AcknowledgedWrites
     (kind) =>
       `${counts[kind]} ${kind} (${(samples[kind] ?? []).map((value) => describeValue(value)).join(', ')}${(counts[kind] ?? 0) > SAMPLES ? ', ...' : ''})`,
   );
-  if (wrong.length > 0) return { ...examined, verdict: 'violated', reason: wrong.join('; '), symptoms, ...explain() };
-  if (counts.attempted > 0 && counts.acknowledged === 0)
-    return { ...examined, verdict: 'unknown', reason: 'no add was acknowledged', remedy: REMEDIES.moreOperations };
-  return { ...examined, verdict: 'valid' };
+  const proof = wrong.length > 0 ? { reason: wrong.join('; '), symptoms, ...explain() } : undefined;
+  const isIdle = counts.attempted > 0 && counts.acknowledged === 0;
+  return { ...examined, ...conclude(proof, [isIdle && noEvidence('no add was acknowledged', REMEDIES.moreOperations)]) };
 }

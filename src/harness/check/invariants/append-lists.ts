@@ -25,6 +25,7 @@ import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { agreement, describeListOperation, elementOf, lengthOf, listOf, ListPrefix, ReadLists } from './read-lists.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, noEvidence } from '../conclude.ts';
 
 /** One list, with its operations in the order of their calls. */
 interface List {
@@ -78,7 +79,8 @@ export async function checkAppendLists(
     if (clock.now() >= deadline) {
       const left = lists.length - progress.partitionsDone;
       const reason = `the checker reached no verdict within ${formatDuration(timeLimitMs)} for ${left} of ${lists.length} keys`;
-      return { ...examined(), verdict: 'unknown', reason, remedy: REMEDIES.moreTime };
+      const unexamined = operations.length - progress.operationsDone;
+      return { ...examined(), ...conclude(undefined, [{ unexamined, reason, remedy: REMEDIES.moreTime }]) };
     }
     const contradiction = contradictionIn(list);
     progress.partitionsDone++;
@@ -95,12 +97,12 @@ export async function checkAppendLists(
     await yieldToEventLoop(options.signal);
   }
   options.onProgress?.(progress);
-  if (operations.length === 0)
-    return { ...examined(), verdict: 'unknown', reason: 'the history has no operations', remedy: REMEDIES.moreOperations };
-  // Only a read can reveal a violation, so a history without a successful read proves nothing.
-  if (lists.every(({ reads }) => reads.length === 0))
-    return { ...examined(), verdict: 'unknown', reason: 'no read succeeded', remedy: REMEDIES.moreReads };
-  return { ...examined(), verdict: 'valid' };
+  const gaps = [
+    operations.length === 0 && noEvidence('the history has no operations', REMEDIES.moreOperations),
+    // Only a read can reveal a violation, so a history without a successful read proves nothing.
+    lists.every(({ reads }) => reads.length === 0) && noEvidence('no read succeeded', REMEDIES.moreReads),
+  ];
+  return { ...examined(), ...conclude(undefined, gaps) };
 }
 
 function listsOf(operations: readonly Operation[]): List[] {

@@ -16,6 +16,7 @@ import { type CheckerVerdict, contradicted } from '../verdict.ts';
 import { firstWhere } from '../../../runtime/bisect.ts';
 import { sum } from '../../../runtime/sum.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, noEvidence } from '../conclude.ts';
 
 /** Initial balance of each account, by name. Integers, at least 0. */
 export type BankStart = ReadonlyMap<string, number>;
@@ -192,18 +193,28 @@ class Bank {
     counts.unknown = this.#transfers.filter(({ operation }) => operation.outcome === 'unknown').length;
     if (wrong !== undefined) return wrong;
     if (reads.length === 0)
-      return { checker: 'bank', counts, verdict: 'unknown', reason: 'no read-all succeeded', remedy: REMEDIES.moreReads };
+      return { checker: 'bank', counts, ...conclude(undefined, [noEvidence('no read-all succeeded', REMEDIES.moreReads)]) };
     const ledger = new Ledger(this.#transfers, this.#start);
     if (this.#options.allowsStaleReads === true) {
       const last = reads.findLast(({ operation }) => operation.isFinal === true);
-      return (last && this.#contradiction(ledger, last, undefined, trustsStart)) ?? { checker: 'bank', counts, verdict: 'valid' };
+      return (
+        (last && this.#contradiction(ledger, last, undefined, trustsStart)) ?? {
+          checker: 'bank',
+          counts,
+          ...conclude(undefined, []),
+        }
+      );
     }
     const byReturn = reads.toSorted((a, b) => a.operation.returnedAt - b.operation.returnedAt);
     let returned = 0;
     for (const [at, read] of reads.entries()) {
       if (clock.now() >= deadline) {
         const reason = `the checker ran out of time before it had compared ${reads.length - at} of ${reads.length} reads with the transfers`;
-        return { checker: 'bank', counts, verdict: 'unknown', reason, remedy: REMEDIES.moreTime };
+        return {
+          checker: 'bank',
+          counts,
+          ...conclude(undefined, [{ unexamined: reads.length - at, reason, remedy: REMEDIES.moreTime }]),
+        };
       }
       while ((byReturn[returned]?.operation.returnedAt ?? Number.POSITIVE_INFINITY) < read.operation.calledAt) returned++;
       const contradiction = this.#contradiction(ledger, read, byReturn[returned - 1], trustsStart);
@@ -212,12 +223,16 @@ class Bank {
     }
     if (!trustsStart) {
       const reason = `the initial balances are unknown, because more than ${MAX_UNDECIDED} transfers overlap the first read`;
-      return { checker: 'bank', counts, verdict: 'unknown', reason, remedy: REMEDIES.smallerHistory };
+      return {
+        checker: 'bank',
+        counts,
+        ...conclude(undefined, [{ unexamined: reads.length, reason, remedy: REMEDIES.smallerHistory }]),
+      };
     }
     const disorder = await this.#disorder();
     if (disorder !== undefined) return disorder;
     // Report 0 lost transfers only if every read was compared with the transfers that had succeeded before it.
-    return { checker: 'bank', counts: { ...counts, ...(counts.unexplained === 0 && { lost: 0 }) }, verdict: 'valid' };
+    return { checker: 'bank', counts: { ...counts, ...(counts.unexplained === 0 && { lost: 0 }) }, ...conclude(undefined, []) };
   }
 
   #violated(reason: string, involved: readonly Operation[]): CheckerVerdict {

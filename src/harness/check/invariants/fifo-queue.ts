@@ -10,6 +10,7 @@ import { REMEDIES } from '../remedies.ts';
 import { searchOrder } from './fifo-search.ts';
 import { checkQueue, describeQueueOperation, takenBy } from './queue.ts';
 import { type CheckerVerdict, contradicted } from '../verdict.ts';
+import { conclude } from '../conclude.ts';
 
 /**
  * Checks `enqueue`, `dequeue` (nil if the queue was empty) and `drain` (all that was left, in its order unless it is a set).
@@ -39,7 +40,11 @@ export async function checkFifoQueue(
   if (repeated === undefined || search?.verdict === 'valid' || unordered.verdict === 'unknown')
     return { ...unordered, checker: 'fifo-queue' };
   const reason = `${describeValue(repeated.input)} was enqueued more than once, so the order of the values cannot be checked`;
-  return { checker: 'fifo-queue', counts, verdict: 'unknown', reason, remedy: REMEDIES.uniqueValues };
+  return {
+    checker: 'fifo-queue',
+    counts,
+    ...conclude(undefined, [{ unexamined: operations.length, reason, remedy: REMEDIES.uniqueValues }]),
+  };
 }
 
 /** Groups the enqueues that may have taken effect by their value. */

@@ -6,6 +6,7 @@ import { showName } from '../../history/value.ts';
 import type { Operation } from '../operation.ts';
 import { agreement, describeListOperation, lengthOf, listOf, ListPrefix } from './read-lists.ts';
 import { type CheckerVerdict, contradicted } from '../verdict.ts';
+import { conclude } from '../conclude.ts';
 
 /** Compares reads of the same process and key. Undefined if no process read a key twice. */
 export function checkMonotonicReads(operations: readonly Operation[]): CheckerVerdict | undefined {
@@ -26,7 +27,7 @@ export function checkMonotonicReads(operations: readonly Operation[]): CheckerVe
     return violated('monotonic-reads', { compared }, `process ${read.process} ${what}`, [earlier, read]);
   }
   if (compared === 0) return undefined;
-  return { checker: 'monotonic-reads', counts: { compared }, verdict: 'valid' };
+  return { checker: 'monotonic-reads', counts: { compared }, ...conclude(undefined, []) };
 }
 
 /** Compares reads of the same key that do not overlap. Undefined if there are none. */
@@ -54,7 +55,7 @@ export function checkMonotonicAppend(operations: readonly Operation[]): CheckerV
     }
   }
   if (compared === 0) return undefined;
-  return { checker: 'monotonic-append', counts: { compared }, verdict: 'valid' };
+  return { checker: 'monotonic-append', counts: { compared }, ...conclude(undefined, []) };
 }
 
 function successful(operations: readonly Operation[], f: string): Operation[] {

@@ -12,6 +12,7 @@ import { describeValue, keyOf } from '../models/model.ts';
 import { HistoryStructureError, type Operation } from '../operation.ts';
 import { lineOf } from '../output/operation-line.ts';
 import { type CheckerVerdict, sampleOf } from '../verdict.ts';
+import { conclude } from '../conclude.ts';
 
 /** Describes how one member's data differs from that of most members. */
 interface Difference {
@@ -71,10 +72,10 @@ export class Replicas {
     };
     const examined = { checker: 'replicas', counts };
     const unread = silent.map(({ node, error = 'no response' }) => `${node} could not be read (${error})`);
-    if (differences.length > 0) return { ...examined, ...this.#violation(differences, operations, unread) };
-    if (unread.length === 0) return { ...examined, verdict: 'valid' };
+    const proof = differences.length > 0 ? this.#violation(differences, operations, unread) : undefined;
     const advice = 'if the replicas cannot be read one by one, give the workload compareMembers: false';
-    return { ...examined, verdict: 'unknown', reason: `${unread.join('; ')}; ${advice}` };
+    const gap = unread.length > 0 && { unexamined: unread.length, reason: `${unread.join('; ')}; ${advice}` };
+    return { ...examined, ...conclude(proof, [gap]) };
   }
 
   #differencesIn(reads: readonly HistoryEvent[]): Difference[] {
@@ -102,11 +103,10 @@ export class Replicas {
       ...writes.slice(0, 3).map((write) => `  ${lineOf(write, `${write.f} ${describeValue(write.input)}`)}`),
     ]);
     return {
-      verdict: 'violated',
       reason: `${when}${shown[0]?.text}${more}`,
       explanation: [...explanation, ...unread],
       culprit: shown[0]?.writes[0],
-    } as const;
+    };
   }
 
   #describe({ read, usual, lacks, extra }: Difference, acknowledged: number): string {

@@ -5,6 +5,7 @@ import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { type CheckerVerdict, contradicted } from '../verdict.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, noEvidence } from '../conclude.ts';
 
 /** Checks `generate` operations. @throws HistoryStructureError for other functions */
 export function checkUniqueIds(operations: readonly Operation[]): CheckerVerdict {
@@ -27,11 +28,7 @@ export function checkUniqueIds(operations: readonly Operation[]): CheckerVerdict
     }
   }
   const examined = { checker: 'unique-ids', counts: { ids: owners.size, duplicates } };
-  if (twice === undefined) {
-    return owners.size > 0
-      ? { ...examined, verdict: 'valid' }
-      : { ...examined, verdict: 'unknown', reason: 'no id was generated', remedy: REMEDIES.moreOperations };
-  }
   const describe = ({ output }: Operation) => `generate -> ${describeValue(output)}`;
-  return { ...examined, ...contradicted(`${describeValue(twice[0].output)} was given out twice`, twice, describe) };
+  const proof = twice && contradicted(`${describeValue(twice[0].output)} was given out twice`, twice, describe);
+  return { ...examined, ...conclude(proof, [owners.size === 0 && noEvidence('no id was generated', REMEDIES.moreOperations)]) };
 }

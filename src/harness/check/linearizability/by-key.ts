@@ -7,7 +7,7 @@ import type { CheckerVerdict } from '../verdict.ts';
 
 /**
  * Checks each key separately, and adds up the counts. The verdict is `violated` if any key has a violation. It is `valid` if at
- * least one key is valid and the other keys have no evidence either way.
+ * least one key is valid and the other keys have nothing to examine.
  */
 export async function checkByKey(
   operations: readonly Operation[],
@@ -24,6 +24,7 @@ export async function checkByKey(
   }
   const worst =
     verdicts.find(({ verdict }) => verdict.verdict === 'violated') ??
+    verdicts.find(({ verdict }) => verdict.verdict === 'unknown' && verdict.unexamined > 0) ??
     // If no key has a violation, report a key whose verdict is `unknown` although it satisfies a weaker consistency model.
     verdicts.find(({ verdict }) => verdict.verdict === 'unknown' && (verdict.satisfies?.length ?? 0) > 0) ??
     verdicts.find(({ verdict }) => verdict.verdict === 'valid') ??

@@ -5,6 +5,7 @@ import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
+import { sum } from '../../../runtime/sum.ts';
 import { type FateCounts, type MemberValues, NO_MEMBERS } from '../missing-writes.ts';
 import { anomalyOf } from './anomaly.ts';
 import type { Explanation } from './explanation.ts';
@@ -17,6 +18,7 @@ import { layOut } from './timeline.ts';
 import type { ZoneConflict } from './zones.ts';
 import { findZoneConflict } from './zones.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude, type Conclusion, type Gap, noEvidence } from '../conclude.ts';
 
 export interface LinearizabilityProgress {
   readonly partitionsDone: number;
@@ -55,15 +57,13 @@ interface Examined {
   readonly missing?: Partial<FateCounts>;
 }
 
-export type LinearizabilityResult =
-  | (Examined & { readonly verdict: 'valid' })
-  | (Examined & {
-      readonly verdict: 'violated';
-      readonly explanation: Explanation;
-      /** Name of the violation, such as 'a stale read on key "7": ...'. Absent if the violation has no common name. */
-      readonly reason?: string;
-    })
-  | (Examined & { readonly verdict: 'unknown'; readonly reason: string; readonly remedy?: string });
+interface Disorder {
+  readonly explanation: Explanation;
+  /** Name of the violation, such as 'a stale read on key "7": ...'. Absent if the violation has no common name. */
+  readonly reason?: string;
+}
+
+export type LinearizabilityResult = Examined & Conclusion<Disorder>;
 
 /** Number of search steps that one key gets before the next key has its turn. These steps take a few milliseconds. */
 const TURN_STEPS = 20_000;
@@ -141,7 +141,7 @@ class Check {
   }
 
   async run(): Promise<LinearizabilityResult> {
-    if (this.#store.size === 0) return this.#unknown('the history has no operations', REMEDIES.moreOperations);
+    if (this.#store.size === 0) return this.#conclude([noEvidence('the history has no operations', REMEDIES.moreOperations)]);
     const result = await this.#takeTurns();
     this.#report();
     return result;
@@ -157,12 +157,12 @@ class Check {
         if (outcome === 'running') next.push(partition);
         await this.#yieldNowAndThen();
         if (this.#steps >= this.#maxSteps && (at + 1 < waiting.length || next.length > 0)) {
-          return this.#unknown(`no verdict within ${this.#maxSteps} steps`, REMEDIES.smallerHistory);
+          return this.#giveUp(`no verdict within ${this.#maxSteps} steps`, REMEDIES.smallerHistory);
         }
         if (this.#clock.now() >= this.#deadline && (at + 1 < waiting.length || next.length > 0)) {
           const left = this.#partitions.length - this.#partitionsDone;
           const limit = formatDuration(this.#timeLimitMs);
-          return this.#unknown(
+          return this.#giveUp(
             `the checker reached no verdict within ${limit} for ${left} of ${this.#partitions.length} keys. ${REMEDIES.moreTime}`,
           );
         }
@@ -171,13 +171,13 @@ class Check {
     }
     const [first] = this.#abandoned;
     if (!this.#isTested) {
-      if (this.#hasSucceeded) return this.#unknown('no successful operation read anything', REMEDIES.moreReads);
-      return this.#unknown('no operation succeeded', REMEDIES.moreOperations);
+      if (this.#hasSucceeded) return this.#conclude([noEvidence('no successful operation read anything', REMEDIES.moreReads)]);
+      return this.#conclude([noEvidence('no operation succeeded', REMEDIES.moreOperations)]);
     }
-    if (first === undefined) return { ...this.#examined(), verdict: 'valid' };
+    if (first === undefined) return this.#conclude([]);
     const limit = `${Math.round(this.#maxCacheBytes / 1024 / 1024)} MiB`;
     const others = this.#abandoned.length === 1 ? '' : ` and ${this.#abandoned.length - 1} more`;
-    return this.#unknown(
+    return this.#giveUp(
       `key ${first.key ?? '(only one)'}${others}: the checker has more possible orders to try than fit in ${limit}. ${REMEDIES.smallerHistory}`,
     );
   }
@@ -240,8 +240,13 @@ class Check {
     return { ...this.#examined(), verdict: 'violated', explanation, ...anomaly };
   }
 
-  #unknown(reason: string, remedy?: string): LinearizabilityResult {
-    return { ...this.#examined(), verdict: 'unknown', reason, ...(remedy !== undefined && { remedy }) };
+  #giveUp(reason: string, remedy?: string): LinearizabilityResult {
+    const unexamined = this.#store.size - this.#operationsDone + sum(this.#abandoned, ({ operations }) => operations);
+    return this.#conclude([{ unexamined, reason, ...(remedy !== undefined && { remedy }) }]);
+  }
+
+  #conclude(gaps: readonly Gap[]): LinearizabilityResult {
+    return { ...this.#examined(), ...conclude(undefined, gaps) };
   }
 
   #examined(): Examined {

@@ -11,6 +11,7 @@ import type { AskedOfFile, Help } from '../check-file.ts';
 import type { LinearizabilityResult } from './linearizability.ts';
 import type { Share } from './operation-store.ts';
 import type { ShareRequest, ShareResult } from './share-worker.ts';
+import { conclude } from '../conclude.ts';
 
 /** Smallest file size for which a thread saves more time than it takes to start. */
 const LONG_BYTES = 32 * 1024 * 1024;
@@ -63,7 +64,7 @@ export class Helpers implements Help {
     const unread = answers.find((answer) => 'unread' in answer);
     return unread === undefined || result.verdict === 'violated'
       ? result
-      : { ...result, verdict: 'unknown', reason: unread.unread };
+      : { ...result, ...conclude(undefined, [{ unexamined: result.operations, reason: unread.unread }]) };
   }
 
   async stop(): Promise<void> {

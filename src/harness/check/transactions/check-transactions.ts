@@ -17,6 +17,7 @@ import { TransactionSink } from './sink.ts';
 import type { Cycle } from './tangle.ts';
 import { Tangle } from './tangle.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude } from '../conclude.ts';
 
 export interface TransactionOptions {
   /** Consistency model to check. Default: 'strict-serializable'. */
@@ -111,7 +112,7 @@ class Check {
   }
 
   #unknown(reason: string, remedy: string): CheckerVerdict {
-    return { ...this.#examined, verdict: 'unknown', reason, remedy };
+    return { ...this.#examined, ...conclude(undefined, [{ unexamined: this.#transactions.size, reason, remedy }]) };
   }
 
   #judged(anomalies: readonly Anomaly[], tangles: readonly Tangle[]): CheckerVerdict {
@@ -125,7 +126,7 @@ class Check {
     );
     const satisfies = CONSISTENCY_MODELS.filter((model) => answers.get(model) === 'valid');
     const verdict = answers.get(this.#consistency);
-    if (verdict === 'valid') return { ...this.#examined, verdict, satisfies };
+    if (verdict === 'valid') return { ...this.#examined, satisfies, ...conclude(undefined, []) };
     if (verdict === 'unknown') {
       return {
         ...this.#unknown('there are too many dependencies to search them all for a forbidden cycle', REMEDIES.smallerHistory),

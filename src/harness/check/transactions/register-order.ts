@@ -15,6 +15,7 @@ import { CONSISTENCY_MODELS, SESSION_GUARANTEES } from '../../history/promises.t
 import { RegisterTransactions, type RegisterTransactionsOptions } from './registers.ts';
 import { stepsOf } from './steps.ts';
 import { REMEDIES } from '../remedies.ts';
+import { conclude } from '../conclude.ts';
 
 /** Work limit for the search: roughly steps times registers. Takes a few seconds. */
 const MAX_WORK = 10_000_000;
@@ -57,12 +58,9 @@ export async function checkRegisterTransactions(
     const reason = `not ${consistency}: no order of all transactions explains these ${witness.length}`;
     return { ...examined, verdict: 'violated', reason, explanation, culprit: stuck.operation };
   }
-  if (data.isAmbiguous && result?.verdict === 'unknown') {
-    const reason =
-      'values were written more than once, so the checker cannot tell which write each read saw, and there are too many orders to try';
-    return { ...examined, verdict: 'unknown', reason, remedy: REMEDIES.smallerHistory };
-  }
-  return { ...examined, verdict: 'valid' };
+  const reason = 'there are too many orders of the transactions to try';
+  const gap = result?.verdict === 'unknown' && { unexamined: operations.length, reason, remedy: REMEDIES.smallerHistory };
+  return { ...examined, ...conclude(undefined, [gap]) };
 }
 
 /** Models that keep the order of a client's own operations, and so of the values it writes. */
