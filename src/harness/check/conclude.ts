@@ -32,10 +32,9 @@ export type SearchOutcome = 'found' | 'impossible' | 'gave up';
  * @param proof the violation that the checker found, if any
  * @param gaps what the checker left open, the most important first. `false` is no gap, so that a list can hold conditions.
  */
-export function conclude<Proof extends object = never>(
-  proof: Proof | undefined,
-  gaps: readonly (Gap | false)[],
-): Conclusion<NoInfer<Proof>> {
+export function conclude(proof: undefined, gaps: readonly (Gap | false)[]): Valid | Undecided;
+export function conclude<Proof extends object>(proof: Proof | undefined, gaps: readonly (Gap | false)[]): Conclusion<Proof>;
+export function conclude(proof: object | undefined, gaps: readonly (Gap | false)[]): Conclusion<object> {
   if (proof !== undefined) return { ...proof, verdict: 'violated' };
   const open = gaps.filter((gap) => gap !== false);
   const [first] = open;
