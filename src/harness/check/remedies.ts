@@ -6,6 +6,7 @@ export const REMEDIES = {
   finalRead: 'Make sure that the system can be read after the load, and record the history again',
   moreTime: 'To allow more time, use npx --no-install windtunnel check with a longer --time-limit',
   uniqueValues: 'Record the history with a new value for each operation',
+  fewerClients: 'Record the history with fewer clients or more reads',
   smallerHistory: 'Record the history with fewer clients or more keys',
 } as const;
 

@@ -1,5 +1,6 @@
 import { WHOLE_SNAPSHOTS } from '../../history/promises.ts';
-import { bankStartOf, checkBank } from '../invariants/bank.ts';
+import { bankStartOf } from '../bank/accounts.ts';
+import { checkBank } from '../bank/check-bank.ts';
 import { checkByKey } from '../linearizability/by-key.ts';
 import { type Checker, type Examination, isAnswered, listed, type Question } from './checker.ts';
 

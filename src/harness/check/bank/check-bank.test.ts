@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../runtime/random.ts';
 import type { HistoryEvent } from '../../history/event.ts';
-import { bankStartOf, checkBank } from './bank.ts';
+import { bankStartOf } from './accounts.ts';
+import { checkBank } from './check-bank.ts';
 import { HistoryStructureError, pairOperations } from '../operation.ts';
 import type { BankSimulationOptions } from '../testing/simulated-bank.ts';
 import { simulateBank } from '../testing/simulated-bank.ts';
@@ -116,10 +117,12 @@ describe('simulated banks', () => {
     }
   });
 
-  test('with very many transfers of unknown outcome, reads that were not explained are counted', { tags: 'heavy' }, async () => {
-    const result = await simulated(1, { operations: 600, clients: 10, unknownRate: 0.2 });
-    expect(result).toMatchObject({ verdict: 'valid' });
+  test('whose search gives up are undecided, and count the reads that it has not explained', async () => {
+    const events = simulateBank({ ...OPTIONS, random: new Random(1), clients: 30 });
+    const result = await checkBank(await pairOperations(events), bankStartOf(OPTIONS), { maxSteps: 10_000 });
+    expect(result).toMatchObject({ verdict: 'unknown', unexamined: result.counts['unexplained'] });
     expect(result.counts['unexplained']).toBeGreaterThan(0);
+    expect(result.counts).not.toHaveProperty('lost');
   });
 
   test.each(['torn', 'lost', 'overdraw'] as const)('that are %s are caught', async (bug) => {

@@ -1,0 +1,156 @@
+// Searches for one order of all transfers and reads of a bank.
+//
+// Transfers have no ids, so a read does not say which of those in flight it has seen. A search that goes forward through the
+// history meets too many subsets of them if there are more than some ten clients. This one begins with a guess for the whole
+// order, and repairs the stretches in which the guess is wrong. It can find an order, but never shows that there is none.
+
+import { firstWhere } from '../../../runtime/bisect.ts';
+import { Random } from '../../../runtime/random.ts';
+import { sum } from '../../../runtime/sum.ts';
+import type { Effort } from '../deadline.ts';
+import { type BankHistory, isUnanswered, type Transfer } from './accounts.ts';
+import { guessOrder } from './first-guess.ts';
+import { findCoveredOrder } from './overdrafts.ts';
+import { type Annealing, energyOf, type Period, Stretch } from './stretch.ts';
+import { addTo } from './sums.ts';
+
+// These numbers were chosen on simulated banks. Worse ones make the search slower, and never wrong.
+/** Inverse temperatures. At the first, right periods dissolve. At the second they form, and at the third they stay. */
+const HOT = 1.1;
+const COOL = 2.2;
+const FROZEN = 6;
+/** The first rounds are cool, which is enough where the guess was nearly right. */
+const COOL_ROUNDS = 3;
+/** Number of sweeps that each round adds to an attempt. */
+const SWEEPS_PER_ROUND = 10;
+/** Share of the attempts that take a long stretch and stay cool. They move operations that took unusually long. */
+const WIDE_SHARE = 0.3;
+/** Maximum number of transfers from long ago that one attempt considers. */
+const MAX_BACKLOG = 200;
+/** Steps to find an order of a period's transfers without an overdraft. They take some milliseconds. */
+const COVER_STEPS = 200_000;
+
+interface Attempt {
+  /** Number of periods by which the stretch may reach beyond its errors. */
+  readonly reach: number;
+  readonly sweeps: number;
+  readonly firstColdness: number;
+}
+
+export class OrderSearch {
+  readonly #annealing: Annealing;
+  readonly #periods: Period[];
+  /** Unanswered transfers that take no effect in the order, sorted by their calls. */
+  #unused: Transfer[];
+  readonly #isCovered = new WeakMap<Period, boolean>();
+  /** Number of reads during a typical operation, at least 1. */
+  readonly #overlap: number;
+
+  constructor(history: BankHistory, effort: Effort) {
+    const { transfers, reads } = history;
+    const answered = [...transfers, ...reads].filter((timed) => !isUnanswered(timed));
+    const meanDuration = sum(answered, ({ operation }) => operation.returnedAt - operation.calledAt) / answered.length;
+    const meanAmount = transfers.length === 0 ? 1 : sum(transfers, ({ amount }) => amount) / transfers.length;
+    this.#annealing = { random: new Random(1), effort, meanAmount, meanDuration };
+    const positions = answered.reduce((last, { operation }) => Math.max(last, operation.returnedAt), 1);
+    this.#overlap = Math.max(1, (meanDuration * reads.length) / positions);
+    this.#periods = guessOrder(history, this.#annealing);
+    this.#unused = transfers.filter(isUnanswered);
+  }
+
+  /** Returns the periods whose transfers do not explain their read, or overdraw an account. Without any, the order is found. */
+  findWrongPeriods(): Period[] {
+    return this.#periods.filter((_, at) => !this.#isRight(at));
+  }
+
+  /** Makes one attempt at each wrong stretch, and yields after each. A later round works harder. */
+  *repair(round: number): Generator<void> {
+    const { random } = this.#annealing;
+    const last = this.#periods.length - 1;
+    for (let at = 1; at <= last; at++) {
+      if (this.#isRight(at)) continue;
+      const attempt = this.#planAttempt(round);
+      const end = this.#findEndOfErrors(at, Math.min(last, at + 5 * attempt.reach + 8));
+      const first = Math.max(1, at - random.integer(0, attempt.reach));
+      this.#anneal(first, Math.min(last, end + random.integer(0, attempt.reach)), attempt, round);
+      at = end;
+      yield;
+    }
+  }
+
+  #planAttempt(round: number): Attempt {
+    const { random } = this.#annealing;
+    const sweeps = SWEEPS_PER_ROUND * (round + 1);
+    const growth = random.float() * round;
+    if (round < COOL_ROUNDS) return { reach: Math.ceil(this.#overlap / 2), sweeps, firstColdness: round === 0 ? FROZEN : COOL };
+    if (random.chance(WIDE_SHARE))
+      return { reach: Math.ceil(this.#overlap * (2 + growth / 3)), sweeps: Math.ceil(sweeps / 3), firstColdness: COOL };
+    return { reach: Math.ceil(this.#overlap * (0.5 + growth / 16)), sweeps, firstColdness: HOT + random.float() / 2 };
+  }
+
+  /** Returns the period by which the errors since `first` cancel each other, as those of a misplaced transfer do. */
+  #findEndOfErrors(first: number, limit: number): number {
+    const total = [...this.#periodAt(first).missing];
+    let end = first;
+    for (let at = first + 1; at <= limit && total.some((amount) => amount !== 0); at++) {
+      addTo(total, this.#periodAt(at).missing);
+      if (!this.#isRight(at)) end = at;
+    }
+    return end;
+  }
+
+  /** Anneals the periods from `first` to `last`, and keeps the result unless it is worse. */
+  #anneal(first: number, last: number, { sweeps, firstColdness }: Attempt, round: number): void {
+    const before = this.#periodAt(first - 1);
+    const old = this.#periods.slice(first, last + 1);
+    const offered = this.#drawUnused(before.at, this.#periodAt(last).at, round);
+    const stretch = new Stretch(before, old, offered, this.#annealing);
+    const cooling = Math.max(0, COOL - firstColdness) / sweeps;
+    for (let sweep = 0; sweep < sweeps + 2; sweep++) {
+      stretch.sweep(sweep < sweeps ? firstColdness + sweep * cooling : FROZEN);
+      if (stretch.isExplained) break;
+    }
+    const { periods, unused } = stretch.result();
+    if (this.#weighErrors(periods) > this.#weighErrors(old) + 1e-9) return;
+    for (const [at, period] of periods.entries()) this.#periods[first + at] = period;
+    if (offered.length + unused.length === 0) return;
+    const wasOffered = new Set(offered);
+    const others = this.#unused.filter((transfer) => !wasOffered.has(transfer));
+    this.#unused = [...others, ...unused].sort((a, b) => a.calledAt - b.calledAt);
+  }
+
+  /** An error weighs less among unanswered transfers, because they offer many ways to mend it. */
+  #weighErrors(periods: readonly Period[]): number {
+    return sum(periods, ({ missing, transfers }) => {
+      const unanswered = transfers.filter(({ transfer }) => isUnanswered(transfer));
+      return energyOf(missing, this.#annealing.meanAmount) / (1 + unanswered.length);
+    });
+  }
+
+  /** Returns the unused transfers that were called around a span of time, and now and then some older ones. */
+  #drawUnused(start: number, end: number, round: number): Transfer[] {
+    const { random, meanDuration } = this.#annealing;
+    const calledBy = (position: number) => firstWhere(this.#unused, ({ calledAt }) => calledAt >= position);
+    const firstRecent = calledBy(start - meanDuration * (2 + round / 2));
+    const recent = this.#unused.slice(firstRecent, calledBy(end));
+    if (round < COOL_ROUNDS || random.chance(0.5)) return recent;
+    return [...random.shuffle(this.#unused.slice(0, firstRecent)).slice(0, MAX_BACKLOG), ...recent];
+  }
+
+  #periodAt(at: number): Period {
+    return this.#periods[at] as Period;
+  }
+
+  #isRight(at: number): boolean {
+    if (at === 0) return true;
+    const period = this.#periodAt(at);
+    if (period.missing.some((amount) => amount !== 0)) return false;
+    if (!this.#isCovered.has(period)) {
+      const transfers = period.transfers.map(({ transfer }) => transfer);
+      const { balances } = this.#periodAt(at - 1);
+      const outcome = findCoveredOrder(balances, transfers, this.#annealing.effort, COVER_STEPS);
+      this.#isCovered.set(period, outcome === 'found');
+    }
+    return this.#isCovered.get(period) === true;
+  }
+}
