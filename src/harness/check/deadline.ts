@@ -38,13 +38,22 @@ export class Deadline {
     return (this.#limits.maxSteps ?? Number.POSITIVE_INFINITY) - this.#effort.steps;
   }
 
+  get isTimeOver(): boolean {
+    return this.#clock.now() >= this.#endMs;
+  }
+
   get isOver(): boolean {
-    return this.stepsLeft <= 0 || this.#clock.now() >= this.#endMs;
+    return this.stepsLeft <= 0 || this.isTimeOver;
   }
 
   /** The limits for a further check that must end by the same time. It gets at least 1 ms, to say what it left unexamined. */
   get limitsLeft(): SearchLimits {
     return { ...this.#limits, timeLimitMs: Math.max(1, this.#endMs - this.#clock.now()) };
+  }
+
+  /** Whether it is time to call `hasPassed`. This reads no clock, so an inner loop can ask. */
+  get isDue(): boolean {
+    return this.stepsLeft <= 0 || this.#effort.steps - this.#stepsAtYield >= YIELD_AFTER_STEPS;
   }
 
   /** Like `isOver`, and gives the event loop a turn now and then. @throws the signal's reason when aborted */

@@ -192,7 +192,7 @@ class BankCheck {
     const unexamined = search.findWrongPeriods().length;
     if (unexamined === 0) return undefined;
     const reason = `the checker found no order of the transfers that explains ${unexamined} of the ${reads.length} reads, and no proof that there is none`;
-    return { unexamined, reason, remedy: this.#deadline.isOver ? REMEDIES.moreTime : REMEDIES.fewerClients };
+    return { unexamined, reason, remedy: this.#deadline.isTimeOver ? REMEDIES.moreTime : REMEDIES.fewerClients };
   }
 
   /** Tries the last read, the suspects, and then the reads after them, because a lost transfer is missing from all later reads. */

@@ -1,3 +1,5 @@
+import { checkFinalRegisters } from '../invariants/final-registers.ts';
+import { NO_MEMBERS } from '../missing-writes.ts';
 import { OperationStore } from '../linearizability/operation-store.ts';
 import { registerModel } from '../models/register.ts';
 import { checkRegisterTransactions } from '../transactions/register-order.ts';
@@ -29,13 +31,14 @@ const modelsOf = ({ initial, nilReadIsUnknown }: Question) =>
 
 function examineAsTransactions({ consistency, initial, nilReadIsUnknown }: Question): Examination {
   return listed(async (operations, limits) => {
+    const final = checkFinalRegisters(operations, limits.memberValues ?? NO_MEMBERS);
     let verdict: CheckerVerdict | undefined;
     for (const value of initial) {
       const options = { consistency, initial: value ?? null, nilIsUnknown: nilReadIsUnknown };
       const next = await checkRegisterTransactions(operations, { ...limits, ...options });
-      if (next.verdict !== 'violated') return [next];
+      if (next.verdict !== 'violated') return [next, final].filter((each) => each !== undefined);
       verdict ??= next;
     }
-    return verdict === undefined ? [] : [verdict];
+    return [verdict, final].filter((each) => each !== undefined);
   });
 }

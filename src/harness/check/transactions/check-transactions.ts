@@ -1,14 +1,12 @@
 // Finds the consistency models that transactions satisfy. Reads and writes show dependencies between transactions. A cycle of
 // dependencies means that no serial order exists. The kinds of dependencies in the cycle show which models it rules out.
 
-import type { Clock } from '../../../runtime/clock.ts';
-import { systemClock } from '../../../runtime/clock.ts';
 import { formatDuration } from '../../../runtime/duration.ts';
 import { yieldToEventLoop } from '../../../runtime/yield-to-event-loop.ts';
 import { CONSISTENCY_MODELS, type ConsistencyModel } from '../../history/promises.ts';
 import type { Operation } from '../operation.ts';
 import { lineOf } from '../output/operation-line.ts';
-import { type CheckerVerdict, type Contradiction, culpritOf } from '../verdict.ts';
+import { type CheckerVerdict, type Contradiction, culpritOf, type Violation } from '../verdict.ts';
 import { FORBIDDEN } from './consistency.ts';
 import type { Anomaly, TransactionData } from './data.ts';
 import { DependencyGraph, ONWARD, REAL_TIME, RW, WR, WW } from './dependency-graph.ts';
@@ -17,19 +15,16 @@ import { TransactionSink } from './sink.ts';
 import type { Cycle } from './tangle.ts';
 import { Tangle } from './tangle.ts';
 import { REMEDIES } from '../remedies.ts';
-import { conclude } from '../conclude.ts';
+import { conclude, type Gap, noEvidence, type SearchOutcome } from '../conclude.ts';
+import { Deadline, type SearchLimits } from '../deadline.ts';
+import { searchSchedule } from './schedule-search.ts';
 
-export interface TransactionOptions {
+export interface TransactionOptions extends SearchLimits {
   /** Consistency model to check. Default: 'strict-serializable'. */
   readonly consistency?: ConsistencyModel;
-  /** Milliseconds, above 0. Default: no limit. */
-  readonly timeLimitMs?: number;
-  /** Maximum dependencies to visit per kind of cycle, at least 1. Default: a second's work. */
-  readonly maxSteps?: number;
-  readonly clock?: Clock;
-  readonly signal?: AbortSignal;
 }
 
+/** Steps of one search, unless the options have a limit. They take about a second. */
 const MAX_STEPS = 20_000_000;
 const EVERYTHING = WW | WR | RW | REAL_TIME | ONWARD;
 /** Maximum anomalies to explain, each of a different kind. */
@@ -60,9 +55,8 @@ class Check {
   readonly #transactions: TransactionSink;
   readonly #data: TransactionData;
   readonly #consistency: ConsistencyModel;
-  readonly #clock: Clock;
-  readonly #timeLimitMs: number;
-  readonly #maxSteps: number;
+  readonly #options: TransactionOptions;
+  readonly #deadline: Deadline;
   readonly #signal: AbortSignal | undefined;
   #edges = 0;
 
@@ -70,23 +64,24 @@ class Check {
     this.#transactions = transactions;
     this.#data = transactions.data;
     this.#consistency = options.consistency ?? 'strict-serializable';
-    this.#clock = options.clock ?? systemClock;
-    this.#timeLimitMs = options.timeLimitMs ?? Number.POSITIVE_INFINITY;
-    this.#maxSteps = options.maxSteps ?? MAX_STEPS;
+    this.#options = options;
+    this.#deadline = new Deadline(options);
     this.#signal = options.signal;
   }
 
   async run(): Promise<CheckerVerdict> {
-    const deadline = this.#clock.now() + this.#timeLimitMs;
-    const late = () => this.#unknown(`no verdict within ${formatDuration(this.#timeLimitMs)}`, REMEDIES.moreTime);
+    const late = () => ({ ...this.#examined, ...conclude(undefined, [this.#gap()]) });
     this.#transactions.finish();
     await yieldToEventLoop(this.#signal);
     const outcomes = Array.from({ length: this.#transactions.size }, (_, at) => this.#transactions.at(at).outcome);
     const anomalies = [...this.#data.infer((transaction) => outcomes[transaction] as Operation['outcome'])];
     if (anomalies.some(({ gravity }) => gravity === 'all')) return this.#judged(anomalies, []);
     if (anomalies.length === 0 && this.#data.counts.reads === 0)
-      return this.#unknown('no successful transaction read anything', REMEDIES.moreReads);
-    if (this.#clock.now() >= deadline) return late();
+      return {
+        ...this.#examined,
+        ...conclude(undefined, [noEvidence('no successful transaction read anything', REMEDIES.moreReads)]),
+      };
+    if (this.#deadline.isTimeOver) return late();
     await yieldToEventLoop(this.#signal);
     const graph = new DependencyGraph();
     graph.addNodes(this.#transactions.size);
@@ -95,12 +90,13 @@ class Check {
     connectRealTime(graph, this.#transactions, this.#data);
     graph.seal();
     this.#edges = graph.edges;
-    if (this.#clock.now() >= deadline) return late();
+    if (this.#deadline.isTimeOver) return late();
     await yieldToEventLoop(this.#signal);
     const operationOf = (transaction: number) => this.#transactions.at(transaction);
+    const limits = { maxSteps: this.#options.maxSteps ?? MAX_STEPS, isTimeOver: () => this.#deadline.isTimeOver };
     const tangles = graph
       .components(EVERYTHING)
-      .map((component) => new Tangle(graph, component, this.#transactions.size, this.#data, operationOf, this.#maxSteps));
+      .map((component) => new Tangle(graph, component, this.#transactions.size, this.#data, operationOf, limits));
     return this.#judged(anomalies, tangles);
   }
 
@@ -111,42 +107,78 @@ class Check {
     };
   }
 
-  #unknown(reason: string, remedy: string): CheckerVerdict {
-    return { ...this.#examined, ...conclude(undefined, [{ unexamined: this.#transactions.size, reason, remedy }]) };
+  #gap(): Gap {
+    const unexamined = this.#transactions.size;
+    if (this.#deadline.isTimeOver)
+      return {
+        unexamined,
+        reason: `no verdict within ${formatDuration(this.#options.timeLimitMs ?? 0)}`,
+        remedy: REMEDIES.moreTime,
+      };
+    const reason = 'there are too many dependencies to search them all for a forbidden cycle';
+    return { unexamined, reason, remedy: REMEDIES.smallerHistory };
   }
 
-  #judged(anomalies: readonly Anomaly[], tangles: readonly Tangle[]): CheckerVerdict {
-    const relevantTo = (model: ConsistencyModel) => anomalies.filter(({ gravity }) => FORBIDDEN[model].gravity.includes(gravity));
-    const answers = new Map(
-      CONSISTENCY_MODELS.map((model) => {
-        const isRuledOut = tangles.map((tangle) => tangle.rulesOut(model));
-        if (relevantTo(model).length > 0 || isRuledOut.includes(true)) return [model, 'violated'] as const;
-        return [model, isRuledOut.includes(undefined) ? 'unknown' : 'valid'] as const;
-      }),
-    );
-    const satisfies = CONSISTENCY_MODELS.filter((model) => answers.get(model) === 'valid');
-    const verdict = answers.get(this.#consistency);
-    if (verdict === 'valid') return { ...this.#examined, satisfies, ...conclude(undefined, []) };
-    if (verdict === 'unknown') {
-      return {
-        ...this.#unknown('there are too many dependencies to search them all for a forbidden cycle', REMEDIES.smallerHistory),
-        satisfies,
-      };
+  /** Searches for an anomaly that the model forbids. If the dependencies show none, `unordered` are transactions that do. */
+  async #findForbidden(
+    model: ConsistencyModel,
+    anomalies: readonly Anomaly[],
+    tangles: readonly Tangle[],
+  ): Promise<{ readonly outcome: SearchOutcome; readonly unordered?: readonly number[] }> {
+    if (anomalies.some(({ gravity }) => FORBIDDEN[model].gravity.includes(gravity))) return { outcome: 'found' };
+    let outcome: SearchOutcome = 'impossible';
+    for (const tangle of tangles) {
+      const own = tangle.findForbiddenCycle(model);
+      if (own === 'found') return { outcome: own };
+      if (own === 'gave up') outcome = own;
     }
-    const relevant = relevantTo(this.#consistency);
+    // Without any cycle there is a serial order, which is a valid order of the writes too.
+    const isOpen = model === 'snapshot-isolation' && outcome === 'impossible' && tangles.length > 0;
+    const writes = isOpen ? this.#data.findUnorderedWrites?.() : undefined;
+    if (writes === undefined) return { outcome };
+    const accesses = writes.accesses.map((access, at) => ({ ...access, operation: this.#transactions.at(at) }));
+    const effort = { steps: 0 };
+    const deadline = new Deadline({ maxSteps: MAX_STEPS, ...this.#deadline.limitsLeft }, effort);
+    const schedule = await searchSchedule(
+      accesses,
+      { keeps: 'nothing', hasSnapshots: true, known: writes.known },
+      deadline,
+      effort,
+    );
+    if (schedule.outcome === 'impossible') return { outcome: 'found', unordered: schedule.involved };
+    return { outcome: schedule.outcome === 'found' ? 'impossible' : 'gave up' };
+  }
+
+  async #judged(anomalies: readonly Anomaly[], tangles: readonly Tangle[]): Promise<CheckerVerdict> {
+    // The requested model comes first, so that the others cannot use up its time.
+    const { outcome, unordered } = await this.#findForbidden(this.#consistency, anomalies, tangles);
+    const gap = outcome === 'gave up' && this.#gap();
+    const proof = outcome === 'found' ? this.#prove(anomalies, tangles, unordered) : undefined;
+    const satisfies: ConsistencyModel[] = [];
+    for (const model of CONSISTENCY_MODELS) {
+      const own = model === this.#consistency ? outcome : (await this.#findForbidden(model, anomalies, tangles)).outcome;
+      if (own === 'impossible') satisfies.push(model);
+    }
+    return { ...this.#examined, satisfies, ...conclude(proof, [gap]) };
+  }
+
+  #prove(anomalies: readonly Anomaly[], tangles: readonly Tangle[], unordered: readonly number[] | undefined): Violation {
+    const relevant = anomalies.filter(({ gravity }) => FORBIDDEN[this.#consistency].gravity.includes(gravity));
+    if (unordered !== undefined) {
+      const meaning = 'two transactions that overlap appended to the same list';
+      const steps = ['in every order of the appends that nobody read, one of them missed an earlier append'];
+      relevant.push({ name: 'lost-update', meaning, gravity: 'snapshot', involved: unordered, steps });
+    }
     const cycles = tangles.flatMap((tangle) => tangle.cycles(this.#consistency));
     const all = [...relevant, ...cycles.toSorted((a, b) => weight(a) - weight(b))];
     const names = [...new Set(all.map(({ name }) => name))];
     const first = names.flatMap((name) => all.find((anomaly) => anomaly.name === name) ?? []).slice(0, MAX_EXPLAINED);
     return {
-      ...this.#examined,
-      verdict: 'violated',
       reason: `not ${adjectiveOf(this.#consistency)}: ${names.join(', ') || 'the transactions depend on each other in a cycle, which is too long to show'}`,
       symptoms: names,
       explanation: this.#explanationOf(first),
       contradictions: first.map((anomaly) => this.#contradictionOf(anomaly)),
       culprit: culpritOf((first[0]?.involved ?? []).map((at) => this.#transactions.at(at))),
-      satisfies,
     };
   }
 

@@ -184,17 +184,6 @@ const ORACLES: Readonly<Record<ConsistencyModel, (transactions: readonly Transac
   'writes-follow-reads': (all) => isSessionKept(all, [WFR]),
 };
 
-/** Whether the order of two appends is open because nobody read them. */
-function isOrderOpen(transactions: readonly Transaction[]): boolean {
-  return KEYS.some((key) => {
-    const unread = transactions.filter(({ appends }) => {
-      const element = appends.get(key);
-      return element !== undefined && !transactions.some(({ reads }) => reads.get(key)?.includes(element) === true);
-    });
-    return unread.length > 1;
-  });
-}
-
 test('every consistency model agrees with its definition', { tags: 'heavy', timeout: 600_000 }, async () => {
   const seen = new Map<string, number>();
   for (let seed = 0; seed < SEEDS; seed++) {
@@ -203,8 +192,6 @@ test('every consistency model agrees with its definition', { tags: 'heavy', time
     if (result.verdict === 'unknown') continue;
     for (const model of CONSISTENCY_MODELS) {
       const expected = ORACLES[model](transactions);
-      // The checker does not try both orders, and may find nothing wrong.
-      if (model === 'snapshot-isolation' && !expected && isOrderOpen(transactions)) continue;
       const told = `seed ${seed}, ${model}: ${JSON.stringify(operationsOf(transactions).map(({ process, output }) => [process, output]))}`;
       expect(result.satisfies?.includes(model), told).toBe(expected);
       const name = `${model} ${expected}`;

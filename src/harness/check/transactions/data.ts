@@ -1,7 +1,9 @@
 // Defines what the transaction checker needs to know about lists, sets or registers.
 
 import type { Operation } from '../operation.ts';
+import type { Access } from './accesses.ts';
 import type { DependencyGraph } from './dependency-graph.ts';
+import type { Edge } from './dynamic-order.ts';
 
 /** Which consistency models an anomaly rules out. */
 export type Gravity =
@@ -27,6 +29,13 @@ export interface Reason {
   readonly text: string;
 }
 
+export interface UnorderedWrites {
+  /** The reads and writes of each transaction. Both are empty if it did not take place. */
+  readonly accesses: readonly Omit<Access, 'operation'>[];
+  /** The order of the writes, as far as reads have shown it. */
+  readonly known: readonly Edge[];
+}
+
 /** Data of transactions, which are numbered from 0 in the order of their invocation. */
 export interface TransactionData {
   /** Name of the checker, such as 'list-append'. */
@@ -41,6 +50,11 @@ export interface TransactionData {
   tookPlace(transaction: number): boolean;
   /** Adds dependencies to the graph, whose first nodes are the transactions. Returns anomalies. */
   connect(graph: DependencyGraph): readonly Anomaly[];
+  /**
+   * Returns what a search needs to order the writes to one key that no read has shown. Undefined if no key has two of them, or if
+   * the checker of this data searches for an order anyway.
+   */
+  findUnorderedWrites?(): UnorderedWrites | undefined;
   describe(transaction: number): string;
   reads(transaction: number): boolean;
   /** Whether the transaction wrote anything. With `key`, whether it wrote that key. */

@@ -182,18 +182,19 @@ export class DependencyGraph {
 
   /**
    * Returns the edges of a short cycle through one of `starts`, or undefined. The budget counts
-   * visited edges, so the result is the same on every machine.
+   * visited edges, so the result is the same on every machine, unless the time is over.
    */
   shortestCycle(
     starts: readonly number[],
     component: ReadonlySet<number>,
     { mask, walk }: { readonly mask: number; readonly walk: Walk },
     budget: number,
+    isTimeOver: () => boolean,
   ): number[] | undefined {
     const until = this.steps + budget;
     let best: number[] | undefined;
     for (const node of starts) {
-      if (this.steps > until) break;
+      if (this.steps > until || (node !== starts[0] && isTimeOver())) break;
       const found = this.path(
         node,
         node,

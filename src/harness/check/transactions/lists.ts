@@ -3,7 +3,8 @@
 // list that was read shows the order of a key's versions.
 //
 // In addition, an acknowledged append that no read saw is ordered after all versions that were read. A lost append therefore
-// causes a cycle. This makes the check complete: if it finds no anomaly, a valid order exists.
+// causes a cycle. This makes the check complete: if it finds no anomaly, a valid order exists. Only snapshot isolation
+// depends on the order of appends that nobody read, which `findUnorderedWrites` leaves to a search.
 
 import { AssertionError } from '../../../runtime/assert.ts';
 import { nameOf, showName } from '../../history/value.ts';
@@ -11,7 +12,8 @@ import { describeValue } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { agreement, describeList } from '../invariants/read-lists.ts';
-import type { Anomaly, Reason, TransactionData } from './data.ts';
+import { INITIAL_WRITER } from './accesses.ts';
+import type { Anomaly, Reason, TransactionData, UnorderedWrites } from './data.ts';
 import { ONWARD, RW, WR, WW, type DependencyGraph } from './dependency-graph.ts';
 import { StepTable } from './step-table.ts';
 import { stepsOf } from './steps.ts';
@@ -394,6 +396,31 @@ export class ListTransactions implements TransactionData {
     const why = `T1 and T2 both read ${describeList(longest)} from ${showName(name)} and then appended to it`;
     const meaning = 'two transactions updated the same version';
     return [{ name: 'lost-update', meaning, gravity: 'snapshot', involved: [...updaters], steps: [why] }];
+  }
+
+  findUnorderedWrites(): UnorderedWrites | undefined {
+    const writersOf = ({ longest, appends }: List) => {
+      const inOrder = longest.map((element) => this.#steps.transaction(appends.get(element) as number));
+      const all = new Set([...appends.values()].map((step) => this.#steps.transaction(step)));
+      for (const writer of inOrder) all.delete(writer);
+      return { inOrder, unread: [...all].filter((writer) => this.tookPlace(writer)) };
+    };
+    const writers = this.#lists.map(writersOf);
+    if (writers.every(({ unread }) => unread.length < 2)) return undefined;
+    const known = writers.flatMap(({ inOrder, unread }) => [
+      ...inOrder.slice(1).map((to, at) => ({ from: inOrder[at] as number, to })),
+      ...inOrder.slice(-1).flatMap((from) => unread.map((to) => ({ from, to }))),
+    ]);
+    const accesses = Array.from({ length: this.#steps.transactions }, (_, transaction) => {
+      const stepsOfKind = (kind: number) => (this.tookPlace(transaction) ? this.#steps.of(transaction, kind) : []);
+      const reads = stepsOfKind(READ).map((step) => {
+        const key = this.#steps.key(step);
+        return { key, writer: writers[key]?.inOrder[this.#steps.value(step) - 1] ?? INITIAL_WRITER };
+      });
+      const writes = new Set(stepsOfKind(APPEND).map((step) => this.#steps.key(step)));
+      return { reads: reads.filter(({ writer }) => writer !== transaction), writes: [...writes] };
+    });
+    return { accesses, known: known.filter(({ from, to }) => from !== to) };
   }
 
   describe(transaction: number): string {

@@ -1,117 +1,156 @@
-// Transactions on registers. The order of their values is only partly known, so dependencies do not show all errors. So the
-// verdict comes from a search for one order of all transactions.
+// Transactions on registers. The order of their values is only partly known, so dependencies do not show all errors. A
+// consistency model therefore holds only if a search finds an order that it allows.
 
-import { nameOf } from '../../history/value.ts';
+import { CONSISTENCY_MODELS, type ConsistencyModel, ISOLATION_LEVELS, SESSION_GUARANTEES } from '../../history/promises.ts';
+import { conclude, type SearchOutcome } from '../conclude.ts';
+import { Deadline, type Effort } from '../deadline.ts';
 import { checkLinearizability } from '../linearizability/linearizability.ts';
-import { describeValue, keyOf, type Model } from '../models/model.ts';
-import { objectModel, roleOfChange } from '../models/object-model.ts';
 import type { Operation } from '../operation.ts';
-import { lineOf } from '../output/operation-line.ts';
-import type { CheckerVerdict } from '../verdict.ts';
-import type { TransactionOptions } from './check-transactions.ts';
-import { checkTransactions } from './check-transactions.ts';
-import type { ConsistencyModel } from '../../history/promises.ts';
-import { CONSISTENCY_MODELS, SESSION_GUARANTEES } from '../../history/promises.ts';
-import { RegisterTransactions, type RegisterTransactionsOptions } from './registers.ts';
-import { stepsOf } from './steps.ts';
 import { REMEDIES } from '../remedies.ts';
-import { conclude } from '../conclude.ts';
+import { type CheckerVerdict, contradicted } from '../verdict.ts';
+import { type Access, ReadsFrom } from './accesses.ts';
+import { checkTransactions, type TransactionOptions } from './check-transactions.ts';
+import { FORBIDDEN } from './consistency.ts';
+import { PROCESS, REAL_TIME, RW } from './dependency-graph.ts';
+import type { OrderOutcome } from './playback.ts';
+import { multiRegisterModel, withoutTime } from './register-model.ts';
+import { RegisterTransactions, type RegisterTransactionsOptions } from './registers.ts';
+import { searchSchedule } from './schedule-search.ts';
+import { searchSessionOrder } from './session-search.ts';
 
-/** Work limit for the search: roughly steps times registers. Takes a few seconds. */
-const MAX_WORK = 10_000_000;
+type Options = TransactionOptions & RegisterTransactionsOptions;
 
-type State = Readonly<Record<string, unknown>>;
-
-/** Like checkTransactions. Also `unknown` if values repeat and the search takes too long. */
-export async function checkRegisterTransactions(
-  operations: readonly Operation[],
-  options: TransactionOptions & RegisterTransactionsOptions,
-): Promise<CheckerVerdict> {
-  const data = new RegisterTransactions(options);
-  const found = await checkTransactions(operations, data, options);
-  if (found.verdict === 'unknown') return found;
-  const { consistency = 'strict-serializable' } = options;
-  const search = (asked: readonly Operation[]) =>
-    checkLinearizability(asked, {
-      model: multiRegisterModel(options),
-      maxSteps: Math.max(1, Math.floor(MAX_WORK / (100 + data.counts.keys))),
-      ...(options.signal !== undefined && { signal: options.signal }),
-    });
-  // An order that respects real time is valid for every weaker model too.
-  const strict = found.verdict === 'valid' ? await search(operations) : undefined;
-  if (strict?.verdict === 'valid') return found;
-  const sessions = await checkSessions(operations, options);
-  const known = CONSISTENCY_MODELS.filter((model) => (IN_SESSIONS.includes(model) ? sessions : found).satisfies?.includes(model));
-  if (IN_SESSIONS.includes(consistency)) return { ...sessions, satisfies: known };
-  if (found.verdict === 'violated') return { ...found, satisfies: known };
-  // Without real time, all transactions may overlap. That makes the search expensive, so it runs only if the requested model
-  // needs it, or if the history is small.
-  const isWanted = SERIAL.includes(consistency);
-  const serial = isWanted || operations.length <= MAX_SERIAL ? await search(withoutTime(operations)) : undefined;
-  const shown = serial?.verdict === 'valid' ? [...SERIAL, ...WEAKER] : WEAKER;
-  const satisfies = known.filter((model) => shown.includes(model));
-  const examined = { checker: found.checker, counts: found.counts, satisfies };
-  const result = consistency === 'strict-serializable' ? strict : isWanted ? serial : undefined;
-  if (result?.verdict === 'violated') {
-    const { witness, stuck } = result.explanation;
-    const explanation = witness.slice(0, 32).map(({ operation, text }) => lineOf(operation, text));
-    const reason = `not ${consistency}: no order of all transactions explains these ${witness.length}`;
-    return { ...examined, verdict: 'violated', reason, explanation, culprit: stuck.operation };
-  }
-  const reason = 'there are too many orders of the transactions to try';
-  const gap = result?.verdict === 'unknown' && { unexamined: operations.length, reason, remedy: REMEDIES.smallerHistory };
-  return { ...examined, ...conclude(undefined, [gap]) };
-}
-
+/** Steps for the requested model, if no other limit is set. They take about a minute. */
+const MAX_STEPS = 2_000_000_000;
+/** Steps for each other model, which only adds detail to the verdict: so many, and so many more for each transaction. */
+const DETAIL_STEPS = 100_000;
+const DETAIL_STEPS_EACH = 100;
+/** Steps for trying the writers that repeated values leave open, and for the general search. They take a few seconds. */
+const AMBIGUOUS_STEPS = 10_000_000;
+/** Maximum number of transactions in an explanation. */
+const SHOWN = 32;
 /** Models that keep the order of a client's own operations, and so of the values it writes. */
-const IN_SESSIONS: readonly ConsistencyModel[] = ['strong-session-serializable', ...SESSION_GUARANTEES];
+const IN_SESSIONS: ReadonlySet<ConsistencyModel> = new Set(['strong-session-serializable', ...SESSION_GUARANTEES]);
 
-function checkSessions(
-  operations: readonly Operation[],
-  options: TransactionOptions & RegisterTransactionsOptions,
-): Promise<CheckerVerdict> {
-  const { consistency } = options;
-  const isAsked = consistency !== undefined && IN_SESSIONS.includes(consistency);
-  const data = new RegisterTransactions({ ...options, inSessionOrder: true });
-  return checkTransactions(operations, data, { ...options, consistency: isAsked ? consistency : 'causal' });
+interface Answer {
+  readonly outcome: SearchOutcome;
+  readonly involved?: readonly Operation[];
 }
 
-const SERIAL: readonly ConsistencyModel[] = ['serializable', 'repeatable-read'];
-/** The consistency models that the dependency graph alone can decide, without a search for an order. */
-const WEAKER = CONSISTENCY_MODELS.slice(CONSISTENCY_MODELS.indexOf('snapshot-isolation'));
-/** Up to this many transactions, serializability is always checked. */
-const MAX_SERIAL = 100;
-
-function withoutTime(operations: readonly Operation[]): Operation[] {
-  return operations.map((operation, at) => ({
-    ...operation,
-    calledAt: at,
-    returnedAt: Number.isFinite(operation.returnedAt) ? operations.length + at : operation.returnedAt,
-  }));
-}
-
-function multiRegisterModel({ initial = null, nilIsUnknown = false }: RegisterTransactionsOptions): Model {
-  return objectModel<State>({
-    name: 'registers',
-    initial: {},
-    role: (operation) => {
-      const isRead = stepsOf(operation).every(([f]) => f === 'r');
-      if (isRead) return operation.outcome === 'ok' ? 'required' : 'ignored';
-      return roleOfChange(operation);
-    },
-    observes: (operation) => stepsOf(operation).every(([f]) => f === 'r'),
-    step: (state, operation) => {
-      let next = state;
-      for (const [f, key, value] of stepsOf(operation)) {
-        const name = nameOf(key);
-        if (f === 'w') next = { ...next, [name]: value };
-        else if (operation.outcome === 'ok' && !(value === null && nilIsUnknown)) {
-          const held = Object.hasOwn(next, name) ? next[name] : initial;
-          if (keyOf(held) !== keyOf(value)) return undefined;
-        }
+/** Like checkTransactions. Also `unknown` if the search for an order gives up. */
+export async function checkRegisterTransactions(operations: readonly Operation[], options: Options): Promise<CheckerVerdict> {
+  const { consistency = 'strict-serializable' } = options;
+  const deadline = new Deadline(options);
+  const data = new RegisterTransactions({ ...options, inSessionOrder: IN_SESSIONS.has(consistency) });
+  const found = await checkTransactions(operations, data, options);
+  if (found.satisfies === undefined) return found;
+  const readsFrom = new ReadsFrom(operations, options);
+  const holding = new Set<ConsistencyModel>();
+  let answer: Answer = { outcome: 'found' };
+  for (const model of CONSISTENCY_MODELS) {
+    // The order of a client's own writes shows cycles that only the models with sessions forbid.
+    const isPossible =
+      found.satisfies.includes(model) ||
+      (IN_SESSIONS.has(consistency) && !IN_SESSIONS.has(model) && model !== 'strict-serializable');
+    if (holding.has(model) || !isPossible) continue;
+    const steps = model === consistency ? MAX_STEPS : DETAIL_STEPS + DETAIL_STEPS_EACH * operations.length;
+    const limits = { ...options, ...deadline.limitsLeft, maxSteps: Math.min(steps, options.maxSteps ?? steps) };
+    // Read uncommitted forbids only what the dependencies show.
+    const own = model === 'read-uncommitted' ? undefined : await searchOrder(operations, readsFrom, model, limits);
+    if (model === consistency) answer = own ?? answer;
+    if (own === undefined ? found.satisfies.includes(model) : own.outcome === 'found')
+      for (const each of impliedBy(model)) holding.add(each);
+  }
+  const satisfies = CONSISTENCY_MODELS.filter((model) => holding.has(model));
+  if (found.verdict === 'violated') return { ...found, satisfies };
+  const involved = answer.involved?.toSorted((a, b) => a.calledAt - b.calledAt).slice(0, SHOWN);
+  const describe = (operation: Operation): string =>
+    data.describe(operations.findIndex(({ index }) => index === operation.index));
+  const proof =
+    involved &&
+    contradicted(`not ${consistency}: no order of all transactions explains these ${involved.length}`, involved, describe);
+  const unexamined = operations.length;
+  const gap = readsFrom.isAmbiguous
+    ? {
+        unexamined,
+        reason:
+          'values were written more than once, so the checker cannot tell which write each read saw, and there are too many orders to try',
+        remedy: REMEDIES.uniqueValues,
       }
-      return next;
-    },
-    describe: (operation) => describeValue(stepsOf(operation), 200),
-  });
+    : {
+        unexamined,
+        reason: 'the checker found no order of the transactions, and no proof that there is none',
+        remedy: deadline.isTimeOver ? REMEDIES.moreTime : REMEDIES.smallerHistory,
+      };
+  return { checker: found.checker, counts: found.counts, satisfies, ...conclude(proof, [!holding.has(consistency) && gap]) };
+}
+
+/** Returns the model, and those that hold if it does. */
+function impliedBy(model: ConsistencyModel): readonly ConsistencyModel[] {
+  const levels: readonly ConsistencyModel[] = ISOLATION_LEVELS;
+  if (model === 'causal') return SESSION_GUARANTEES;
+  if (!levels.includes(model)) return [model];
+  if (model === 'repeatable-read') return impliedBy('serializable');
+  return (FORBIDDEN[model].mask & PROCESS ? CONSISTENCY_MODELS : levels).slice(levels.indexOf(model));
+}
+
+async function searchOrder(
+  operations: readonly Operation[],
+  readsFrom: ReadsFrom,
+  model: ConsistencyModel,
+  limits: Options & { readonly maxSteps: number },
+): Promise<Answer> {
+  const maxSteps = readsFrom.isAmbiguous
+    ? Math.min(limits.maxSteps, AMBIGUOUS_STEPS + DETAIL_STEPS_EACH * operations.length)
+    : limits.maxSteps;
+  const effort: Effort = { steps: 0 };
+  const deadline = new Deadline({ ...limits, maxSteps }, effort);
+  if (readsFrom.isAmbiguous && ['strict-serializable', 'serializable', 'repeatable-read'].includes(model)) {
+    const answer = await searchLinearization(model === 'strict-serializable' ? operations : withoutTime(operations), {
+      ...limits,
+      maxSteps,
+    });
+    // The proof's operations have the times that the search was given.
+    const recorded = new Set(answer.involved?.map(({ index }) => index));
+    if (answer.outcome === 'impossible') return { ...answer, involved: operations.filter(({ index }) => recorded.has(index)) };
+    if (answer.outcome === 'found') return answer;
+  }
+  let involved: readonly Operation[] | undefined;
+  for (const accesses of readsFrom.possibilities()) {
+    if (await deadline.hasPassed()) return { outcome: 'gave up' };
+    effort.steps += 20 * operations.length;
+    if (!Array.isArray(accesses)) {
+      involved ??= [accesses];
+      continue;
+    }
+    const answer = await searchKnownReads(accesses, model, deadline, effort);
+    if (answer.outcome !== 'impossible') return answer;
+    involved ??= answer.involved.map((at) => (accesses[at] as Access).operation);
+  }
+  return { outcome: 'impossible', involved: involved ?? [] };
+}
+
+function searchKnownReads(
+  accesses: readonly Access[],
+  model: ConsistencyModel,
+  deadline: Deadline,
+  effort: Effort,
+): Promise<OrderOutcome> {
+  const { mask, walk, sessions } = FORBIDDEN[model];
+  if (sessions !== undefined || (mask & RW) === 0) return searchSessionOrder(accesses, sessions ?? [], deadline, effort);
+  const hasSnapshots = walk === 'apart';
+  if (mask & REAL_TIME) return searchSchedule(accesses, { keeps: 'real time', hasSnapshots }, deadline, effort);
+  return searchSchedule(accesses, { keeps: mask & PROCESS ? 'sessions' : 'nothing', hasSnapshots }, deadline, effort);
+}
+
+async function searchLinearization(
+  operations: readonly Operation[],
+  limits: Options & { readonly maxSteps: number },
+): Promise<Answer> {
+  // One of its steps copies all registers, and may try all transactions that overlap.
+  const overlapping = operations.filter(({ calledAt }) => calledAt < (operations[0] as Operation).returnedAt).length;
+  const maxSteps = Math.max(1, limits.maxSteps / (20 + overlapping));
+  const result = await checkLinearizability(operations, { ...limits, model: multiRegisterModel(limits), maxSteps });
+  if (result.verdict !== 'violated') return { outcome: result.verdict === 'valid' ? 'found' : 'gave up' };
+  return { outcome: 'impossible', involved: result.explanation.witness.map(({ operation }) => operation) };
 }

@@ -50,6 +50,16 @@ export interface RegisterTransactionsOptions {
   readonly inSessionOrder?: boolean;
 }
 
+function anomaly(
+  name: string,
+  meaning: string,
+  gravity: Anomaly['gravity'],
+  involved: readonly number[],
+  why: string,
+): Anomaly[] {
+  return [{ name, meaning, gravity, involved, steps: [why] }];
+}
+
 export class RegisterTransactions implements TransactionData {
   readonly name = 'rw-register';
   readonly #steps = new StepTable();
@@ -64,8 +74,6 @@ export class RegisterTransactions implements TransactionData {
   readonly #seen = new Set<number>();
   #outcomeOf: (transaction: number) => Operation['outcome'] = () => 'ok';
   #reads = 0;
-  /** Whether a value was written twice, so that reads do not show which write they saw. */
-  isAmbiguous = false;
 
   constructor(options: RegisterTransactionsOptions = {}) {
     this.#initial = options.initial ?? null;
@@ -116,31 +124,31 @@ export class RegisterTransactions implements TransactionData {
     for (let transaction = 0; transaction < this.#steps.transactions; transaction++) {
       for (const step of this.#steps.of(transaction, READ)) anomalies.push(...this.#anomaliesOf(transaction, step));
     }
-    for (const { versions } of this.#registers) {
-      for (const { writes, value } of versions.values()) {
-        const isInitial = keyOf(value) === keyOf(this.#initial);
-        if (writes.length + (isInitial ? 1 : 0) > 1) this.isAmbiguous = true;
-      }
-    }
     return anomalies;
   }
 
   #anomaliesOf(transaction: number, step: number): Anomaly[] {
     const value = this.#valueAt(step);
     const register = this.#registerAt(step);
-    const [shown, what] = [showName(register.name), describeValue(value)];
-    const anomaly = (name: string, meaning: string, gravity: Anomaly['gravity'], involved: readonly number[], why: string) => [
-      { name, meaning, gravity, involved, steps: [why] },
-    ];
     const known = this.#before(step);
     if (known !== undefined) {
       if (keyOf(this.#valueAt(known)) === keyOf(value)) return [];
       const did = this.#steps.kind(known) === READ ? 'read' : 'written';
-      const why = `T1 read ${what} from ${shown} where it had ${did} ${describeValue(this.#valueAt(known))}`;
-      return anomaly('internal', 'a transaction contradicts itself', 'snapshot', [transaction], why);
+      const why = `T1 read ${describeValue(value)} from ${showName(register.name)} where it had ${did} ${describeValue(this.#valueAt(known))}`;
+      const internal = anomaly('internal', 'a transaction contradicts itself', 'snapshot', [transaction], why);
+      // Weaker models allow the contradiction, but not every value.
+      return [...internal, ...this.#anomaliesOfValue(transaction, step)];
     }
+    register.version(value).readers.push(transaction);
+    return this.#anomaliesOfValue(transaction, step);
+  }
+
+  #anomaliesOfValue(transaction: number, step: number): Anomaly[] {
+    const value = this.#valueAt(step);
+    const register = this.#registerAt(step);
     const version = register.version(value);
-    version.readers.push(transaction);
+    const shown = showName(register.name);
+    const what = describeValue(value);
     if (keyOf(value) === keyOf(this.#initial)) return [];
     const writers = version.writes.map((write) => this.#steps.transaction(write));
     if (writers.length === 0) {

@@ -1,6 +1,7 @@
 // A "tangle" is a strongly connected component of the dependency graph: each of its transactions must precede all others. This
 // file finds a tangle's anomalies, and the consistency models that it rules out.
 
+import type { SearchOutcome } from '../conclude.ts';
 import type { Operation } from '../operation.ts';
 import { spanOf } from '../output/operation-line.ts';
 import type { ConsistencyModel } from '../../history/promises.ts';
@@ -45,18 +46,23 @@ interface Found {
   readonly edges: readonly number[];
 }
 
+export interface CycleLimits {
+  /** Maximum number of edges that one search may visit. */
+  readonly maxSteps: number;
+  readonly isTimeOver: () => boolean;
+}
+
 export class Tangle {
   readonly #graph = new DependencyGraph();
   /** The transaction number of each of the graph's first nodes. The remaining nodes are helper nodes. */
   readonly #transactions: readonly number[];
   readonly #data: TransactionData;
   readonly #operationOf: (transaction: number) => Operation;
-  readonly #maxSteps: number;
+  readonly #limits: CycleLimits;
 
   /**
    * Copies one component of the whole dependency graph.
    * @param component nodes of `whole`; those below `count` are transactions
-   * @param maxSteps maximum number of edges that one search may visit
    */
   constructor(
     whole: DependencyGraph,
@@ -64,10 +70,10 @@ export class Tangle {
     count: number,
     data: TransactionData,
     operationOf: (transaction: number) => Operation,
-    maxSteps: number,
+    limits: CycleLimits,
   ) {
     this.#data = data;
-    this.#maxSteps = maxSteps;
+    this.#limits = limits;
     this.#operationOf = operationOf;
     const members = component.toSorted((a, b) => a - b);
     this.#transactions = members.filter((node) => node < count);
@@ -96,18 +102,19 @@ export class Tangle {
     return this.#operationOf(this.#transactions[node] as number);
   }
 
-  /** Whether a cycle rules out the consistency model. Undefined if the search reached its step limit. */
-  rulesOut(model: ConsistencyModel): boolean | undefined {
+  /** Searches for a cycle that rules out the consistency model. */
+  findForbiddenCycle(model: ConsistencyModel): SearchOutcome {
+    if (this.#limits.isTimeOver()) return 'gave up';
     const { mask, walk, sessions } = FORBIDDEN[model];
     if (sessions !== undefined) {
       const found = this.#sessionCycle(sessions);
-      return found === 'over budget' ? undefined : found !== undefined;
+      return typeof found === 'object' ? 'found' : found;
     }
-    return this.#graph.components(mask, walk === 'apart' ? 'apart' : 'free').length > 0;
+    return this.#graph.components(mask, walk === 'apart' ? 'apart' : 'free').length > 0 ? 'found' : 'impossible';
   }
 
   /** Finds a cycle with at most one rw edge that depends on the order of one process's transactions. */
-  #sessionCycle(orders: readonly SessionOrder[]): Found | 'over budget' | undefined {
+  #sessionCycle(orders: readonly SessionOrder[]): Found | Exclude<SearchOutcome, 'found'> {
     const { mask, walk } = FORBIDDEN.causal;
     const graph = new DependencyGraph();
     graph.addNodes(this.#graph.nodes);
@@ -131,11 +138,11 @@ export class Tangle {
     for (const edge of starts) {
       const component = components.get(graph.to(edge));
       if (component?.has(graph.from(edge)) !== true) continue;
-      if (graph.steps > this.#maxSteps) return 'over budget';
+      if (graph.steps > this.#limits.maxSteps || this.#limits.isTimeOver()) return 'gave up';
       const back = graph.path(graph.to(edge), graph.from(edge), component, mask, walk);
       if (back !== undefined) return { graph, edges: [edge, ...back] };
     }
-    return undefined;
+    return 'impossible';
   }
 
   /**
@@ -172,10 +179,17 @@ export class Tangle {
     const explained = new Set<number>();
     const cycles: Cycle[] = [];
     for (const search of SEARCHES.filter((each) => isForbidden(each, forbidden))) {
+      if (this.#limits.isTimeOver()) break;
       for (const component of this.#graph.components(search.mask)) {
         if (component.some((node) => explained.has(node))) continue;
         const starts = component.filter((node) => node < this.#transactions.length).sort((a, b) => a - b);
-        const edges = this.#graph.shortestCycle(starts, new Set(component), search, this.#maxSteps);
+        const edges = this.#graph.shortestCycle(
+          starts,
+          new Set(component),
+          search,
+          this.#limits.maxSteps,
+          this.#limits.isTimeOver,
+        );
         if (edges === undefined) continue;
         for (const node of component) explained.add(node);
         cycles.push(this.#cycleOf({ graph: this.#graph, edges }));

@@ -137,15 +137,15 @@ class FinalReads {
     }
     await this.#record(replicas);
     // With no members to compare, wait for the whole `convergeWithin`, and assume that the system has converged.
-    const leftMs = startMs + this.#blindWaitMs() - this.#clock.now();
-    if (heard.size < 2 && leftMs > 0) await sleep(this.#clock, leftMs);
+    const isBlind = this.#hidesLateWrites() || (heard.size < 2 && this.#options.convergeWithin !== undefined);
+    const leftMs = startMs + this.#convergeWithinMs - this.#clock.now();
+    if (isBlind && leftMs > 0) await sleep(this.#clock, leftMs);
   }
 
-  /** Returns how long to wait if no members can be compared. The balances of a bank do not show which transfers are missing. */
-  #blindWaitMs(): number {
-    const { convergeWithin, consistency = 'linearizable' } = this.#options;
-    const mayLag = this.#model === 'bank' && consistencyNamed(consistency) !== 'strict-serializable';
-    return convergeWithin ?? (mayLag ? CONVERGE_WITHIN_MS : 0);
+  /** Whether writes may show late, and a read does not say which of them it lacks, as that of a bank or a register does not. */
+  #hidesLateWrites(): boolean {
+    const { consistency = 'linearizable' } = this.#options;
+    return (this.#model === 'bank' || this.#model === 'register-map') && consistencyNamed(consistency) !== 'strict-serializable';
   }
 
   async #ask(replica: Replica, reads: readonly FinalRead[]): Promise<void> {
