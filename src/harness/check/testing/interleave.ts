@@ -10,6 +10,14 @@ import { Pairing } from '../operation.ts';
 export interface SimulatedCall {
   readonly f: string;
   readonly value: unknown;
+  readonly key?: string;
+  readonly final?: true;
+  /** Whether the call gets its answer, whatever happens to other calls. */
+  readonly isReliable?: boolean;
+  /** Whether the call takes effect if it gets no answer. Default: at once, later or never, by chance. */
+  readonly ifUnanswered?: 'applied' | 'dropped';
+  /** Whether the system can carry out the call now. Until then the call waits. Default: always. */
+  readonly isReady?: () => boolean;
   /** Carries it out, at some moment between its call and its end. Returns the answer. */
   readonly apply: (nowMs: number) => unknown;
 }
@@ -23,22 +31,46 @@ export interface Interleaving {
   readonly stepMs: number;
   /** Share of the calls that fail, and of those whose answer is lost. */
   readonly failRate: number;
+  /** Whether the system is in an outage, in which no call gets an answer. Default: never. */
+  readonly isDown?: () => boolean;
   readonly onEvent: (event: HistoryEvent) => void;
 }
 
+/** The answer of a call that the system refuses. The call is recorded as `fail`. */
+export const REFUSED = Symbol('refused');
+
+/** Chance, at each step after an outage, that one of the calls that it has delayed takes effect. */
+const LATE_CHANCE = 0.05;
+
 /** Returns a function that runs clients until all have ended. Its calls continue one history. */
-export function interleaver({ random, stepMs, failRate, onEvent }: Interleaving) {
+export function interleaver({ random, stepMs, failRate, isDown = () => false, onEvent }: Interleaving) {
   let [index, nowMs, processes] = [0, 0, 0];
+  const delayed: SimulatedCall[] = [];
+  function drawOutcome(): 'ok' | 'fail' | 'info' {
+    if (isDown()) return 'info';
+    if (random.chance(failRate)) return 'fail';
+    return random.chance(failRate) ? 'info' : 'ok';
+  }
+  function applyUnanswered(call: SimulatedCall): void {
+    if (call.ifUnanswered === 'dropped') return;
+    if (call.ifUnanswered === 'applied' || random.chance(0.5)) call.apply(nowMs);
+    else if (isDown() && random.chance(0.5)) delayed.push(call);
+  }
   function* steps(client: SimulatedClient, isReliable: boolean): Generator<void> {
     let process = processes++;
     for (let next = client.next(); next.done !== true;) {
-      const { f, value, apply } = next.value;
-      onEvent({ index: index++, process, type: 'invoke', f, value, timeNs: nowMs * 1e6 });
+      const call = next.value;
+      const { f, value, key, final } = call;
+      const named = { process, f, ...(key !== undefined && { key }), ...(final && { final }) };
+      onEvent({ index: index++, ...named, type: 'invoke', value, timeNs: nowMs * 1e6 });
       yield;
-      const type = isReliable ? 'ok' : random.chance(failRate) ? 'fail' : random.chance(failRate) ? 'info' : 'ok';
-      const answer = type === 'ok' || (type === 'info' && random.chance(0.5)) ? apply(nowMs) : undefined;
+      while (call.isReady?.() === false) yield;
+      const outcome = isReliable || call.isReliable === true ? 'ok' : drawOutcome();
+      if (outcome === 'info') applyUnanswered(call);
+      const answer = outcome === 'ok' ? call.apply(nowMs) : undefined;
+      const type = answer === REFUSED ? 'fail' : outcome;
       yield;
-      onEvent({ index: index++, process, type, f, value: type === 'ok' ? answer : value, timeNs: nowMs * 1e6 });
+      onEvent({ index: index++, ...named, type, value: type === 'ok' ? answer : value, timeNs: nowMs * 1e6 });
       if (type === 'info') process = processes++;
       yield;
       next = client.next(type === 'ok' ? answer : undefined);
@@ -50,6 +82,7 @@ export function interleaver({ random, stepMs, failRate, onEvent }: Interleaving)
       const at = random.integer(0, running.length - 1);
       nowMs += stepMs;
       if (running[at]?.next().done === true) running.splice(at, 1);
+      if (delayed.length > 0 && !isDown() && random.chance(LATE_CHANCE)) delayed.pop()?.apply(nowMs);
     }
   };
 }
