@@ -7,7 +7,11 @@ import { type Checker, linearizable, undecidable } from './checker.ts';
 
 export const versionedRegister: Checker = {
   model: 'versioned-register',
-  examine: ({ initial: [first] }) => linearizable(new OperationStore(), startsOf(first ?? null).map(versionedRegisterModel)),
+  examine: ({ initial: [first], nilReadIsUnknown }) =>
+    linearizable(
+      new OperationStore(),
+      startsOf(first ?? null).map((start) => versionedRegisterModel(start, nilReadIsUnknown)),
+    ),
 };
 
 /** Returns the possible initial states. `initial` is either a value at any version, or [version, value]. */

@@ -46,6 +46,7 @@ export function anomalyOf(
   model: Model,
   memberValues: MemberValues,
 ): Anomaly | undefined {
+  if (model.name !== 'register') return undefined;
   const { key, stuck, witness } = explanation;
   const changes = operations.filter(({ f }) => f === 'write' || f === 'cas');
   const { f, output = null } = stuck.operation;

@@ -1,10 +1,9 @@
 // Explains why a history is not linearizable, with as few operations as possible.
 
-import type { Model } from '../models/model.ts';
+import type { Conflict, Model } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { Search } from './search.ts';
 import { layOut } from './timeline.ts';
-import type { ZoneConflict } from './zones.ts';
 
 export interface ExplainedOperation {
   readonly operation: Operation;
@@ -50,8 +49,8 @@ export interface Violation {
   readonly optional: readonly Operation[];
   /** The operation at which the search got stuck. All operations that returned before it are known to be linearizable. */
   readonly stuck: Operation | undefined;
-  /** Conflict that was found without a search. */
-  readonly conflict: ZoneConflict | undefined;
+  /** Conflict that was found without the general search. */
+  readonly conflict: Conflict | undefined;
   /** Yields to the event loop. It is awaited regularly, and may throw to stop the explanation. */
   readonly yieldToEventLoop: () => Promise<void>;
 }
@@ -85,14 +84,8 @@ class Explainer {
     this.#violation = violation;
   }
 
-  async explainConflict(conflict: ZoneConflict): Promise<Explanation> {
-    const by = {
-      nothing: 'nothing produces',
-      'one operation': 'only one operation produces',
-      'the beginning': 'nothing brings back',
-    };
-    const note = `${by[conflict.producedBy]} ${conflict.state}`;
-    return this.#explanation(conflict.stuck, conflict, { note, selfContained: false });
+  async explainConflict(conflict: Conflict): Promise<Explanation> {
+    return this.#explanation(conflict.stuck, conflict, { note: conflict.note, selfContained: false });
   }
 
   async explainSearch(): Promise<Explanation> {
@@ -106,7 +99,7 @@ class Explainer {
   }
 
   async #explanation(stuck: Operation, witness: Part, how: Pick<Explanation, 'note' | 'selfContained'>): Promise<Explanation> {
-    const { key, required, optional } = this.#violation;
+    const { model, key, required, optional, conflict } = this.#violation;
     const must = new Set(witness.required);
     const all = this.#inOrder([...witness.required, ...witness.optional]);
     this.#refill();
@@ -114,7 +107,8 @@ class Explainer {
       key,
       operations: required.length + optional.length,
       stuck: this.#explained(stuck, true),
-      prefix: await this.#orderBefore(stuck),
+      // A model has its own way to decide because the general search, which would find this order, is too slow for it.
+      prefix: conflict !== undefined && model.decide !== undefined ? undefined : await this.#orderBefore(stuck),
       witness: all.map((operation) => this.#explained(operation, must.has(operation))),
       ...how,
     };
@@ -209,6 +203,8 @@ class Explainer {
       const all = this.#inOrder([...kept.required, ...kept.optional]);
       for (let begin = all.length; begin > 0 && this.#budget > 0; begin -= chunk) {
         const smaller = this.#without(kept, all.slice(Math.max(0, begin - chunk), begin));
+        // Choosing what to remove reads all operations, also if none can be removed.
+        await this.#spend(all.length);
         if (smaller !== kept && (await this.#isViolated(smaller, anyStart))) kept = smaller;
       }
       if (this.#budget <= 0 || (chunk === 1 && kept === before)) return kept;

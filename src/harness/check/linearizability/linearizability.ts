@@ -10,12 +10,11 @@ import { type FateCounts, type MemberValues, NO_MEMBERS } from '../missing-write
 import { anomalyOf } from './anomaly.ts';
 import type { Explanation } from './explanation.ts';
 import { explainViolation } from './explanation.ts';
-import { ILLEGAL, type Model } from '../models/model.ts';
+import { type Conflict, type Deciding, ILLEGAL, type Model } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import { OperationStore } from './operation-store.ts';
 import { Search } from './search.ts';
 import { layOut } from './timeline.ts';
-import type { ZoneConflict } from './zones.ts';
 import { findZoneConflict } from './zones.ts';
 import { REMEDIES } from '../remedies.ts';
 import { conclude, type Conclusion, type Gap, noEvidence } from '../conclude.ts';
@@ -92,8 +91,9 @@ interface Partition {
    */
   required: Operation[];
   optional: Operation[];
+  deciding: Deciding | undefined;
   search: Search | undefined;
-  conflict: ZoneConflict | undefined;
+  conflict: Conflict | undefined;
 }
 
 class Check {
@@ -128,6 +128,7 @@ class Check {
       operations: this.#store.countOf(key),
       required: [],
       optional: [],
+      deciding: undefined,
       search: undefined,
       conflict: undefined,
     }));
@@ -183,11 +184,24 @@ class Check {
   }
 
   #turn(partition: Partition): 'violated' | 'running' | 'done' {
-    if (partition.search === undefined) {
+    if (partition.search === undefined && partition.deciding === undefined) {
       this.#fill(partition);
       // Preparing the timeline takes time too, so it counts as steps.
       this.#steps += partition.operations;
       if (partition.optional.length === 0 && isPossibleInTurn(this.#model, partition.required)) return this.#finish(partition);
+      partition.deciding = this.#model.decide?.(partition.required, partition.optional);
+    }
+    if (partition.deciding !== undefined) {
+      const decision = this.#goOnDeciding(partition.deciding);
+      if (decision === 'running') return 'running';
+      partition.deciding = undefined;
+      if (decision === 'found') return this.#finish(partition);
+      if (decision !== 'gave up') {
+        partition.conflict = decision;
+        return 'violated';
+      }
+    }
+    if (partition.search === undefined) {
       const timeline = layOut(this.#model, partition.required, partition.optional);
       partition.conflict = findZoneConflict(timeline);
       if (partition.conflict !== undefined) return 'violated';
@@ -195,7 +209,7 @@ class Check {
     }
     const { search } = partition;
     const before = { steps: search.steps, bytes: search.cacheBytes };
-    const status = search.run(TURN_STEPS);
+    const status = search.run(this.#turnSteps());
     this.#steps += search.steps - before.steps;
     this.#cacheBytes += search.cacheBytes - before.bytes;
     if (status === 'violated') return 'violated';
@@ -205,6 +219,19 @@ class Check {
     // The key's search cache is freed now, so it no longer counts towards the memory limit.
     this.#cacheBytes -= search.cacheBytes;
     return this.#finish(partition);
+  }
+
+  #turnSteps(): number {
+    return Math.min(TURN_STEPS, this.#maxSteps - this.#steps);
+  }
+
+  #goOnDeciding(deciding: Deciding): 'running' | 'found' | 'gave up' | Conflict {
+    for (const until = this.#steps + this.#turnSteps(); this.#steps < until;) {
+      const next = deciding.next();
+      if (next.done === true) return next.value;
+      this.#steps += next.value;
+    }
+    return 'running';
   }
 
   #finish(partition: Partition): 'done' {

@@ -5,7 +5,7 @@
 // only values that were written once, so it does not find everything. The cost is linear for a
 // linearizable history.
 
-import type { Flow } from '../models/model.ts';
+import type { Conflict, Flow } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
 import type { Timeline } from './timeline.ts';
 
@@ -20,21 +20,8 @@ interface Cluster {
   last: number;
 }
 
-/** Up to four operations that cannot be ordered, whatever the others do. */
-export interface ZoneConflict {
-  /** The state that the conflict is about, as readable text. */
-  readonly state: string;
-  readonly producedBy: 'nothing' | 'one operation' | 'the beginning';
-  /** Sorted by their calls. */
-  readonly required: readonly Operation[];
-  /** The only possible producer of the state, if its outcome is unknown. */
-  readonly optional: readonly Operation[];
-  /** Operation that needed the state when it was no longer possible. */
-  readonly stuck: Operation;
-}
-
-/** Returns the first conflict, or undefined. Without a conflict, the history may still be wrong. */
-export function findZoneConflict(timeline: Timeline): ZoneConflict | undefined {
+/** Returns the first conflict, of up to four operations, or undefined. Without a conflict, the history may still be wrong. */
+export function findZoneConflict(timeline: Timeline): Conflict | undefined {
   const { flow } = timeline.machine;
   if (flow === undefined) return undefined;
   const clusters = clustersOf(timeline, flow);
@@ -100,14 +87,14 @@ function intruderOf(timeline: Timeline, state: number, { producers, first, last 
   return -1;
 }
 
-function conflictOf(timeline: Timeline, state: number, { producer, first, last }: Cluster, intruder: number): ZoneConflict {
+function conflictOf(timeline: Timeline, state: number, { producer, first, last }: Cluster, intruder: number): Conflict {
   const { operations, requiredCount, machine } = timeline;
   const members = intruder < 0 ? [producer, first] : [producer, first, intruder, last];
   const distinct = [...new Set(members)].filter((operation) => operation >= 0).sort((a, b) => a - b);
   const named = (operation: number) => operations[operation] as Operation;
+  const absent = state === machine.initial ? 'nothing brings back' : 'nothing produces';
   return {
-    state: machine.describeState(state) ?? 'it',
-    producedBy: producer >= 0 ? 'one operation' : state === machine.initial ? 'the beginning' : 'nothing',
+    note: `${producer >= 0 ? 'only one operation produces' : absent} ${machine.describeState(state) ?? 'it'}`,
     required: distinct.filter((operation) => operation < requiredCount).map(named),
     optional: distinct.filter((operation) => operation >= requiredCount).map(named),
     stuck: named(intruder >= 0 ? last : first),

@@ -1,5 +1,6 @@
 // Model of one key in a key-value store of texts: get, put and append.
 
+import { firstWhere } from '../../../runtime/bisect.ts';
 import type { Effect, Machine, Model, Role } from './model.ts';
 import { describeValue, ILLEGAL, Interner } from './model.ts';
 import type { Operation } from '../operation.ts';
@@ -53,6 +54,7 @@ class KvMachine implements Machine {
   readonly #arguments: Int32Array;
   readonly #states = new Interner();
   readonly #appended = new Interner();
+  /** The texts that were read, sorted. Those with the same beginning are therefore next to each other. */
   readonly #read: readonly string[];
   /** Caches the result of each append, keyed by `state * #appended.size + text`. That saves building and hashing long texts. */
   readonly #steps = new Map<number, number>();
@@ -60,7 +62,7 @@ class KvMachine implements Machine {
   constructor(operations: readonly Operation[]) {
     this.#states.intern(undefined);
     const gets = operations.filter(({ f }) => f === 'get');
-    this.#read = [...new Set(gets.map(({ output }) => output ?? ''))] as string[];
+    this.#read = [...new Set(gets.map(({ output }) => (output ?? '') as string))].sort();
     this.initial = this.#stateOf('');
     this.#kinds = new Uint8Array(operations.length);
     this.#arguments = new Int32Array(operations.length);
@@ -73,7 +75,8 @@ class KvMachine implements Machine {
   }
 
   #stateOf(text: string): number {
-    return this.#read.some((read) => read.startsWith(text)) ? this.#states.intern(text) : UNREAD;
+    const next = this.#read[firstWhere(this.#read, (read) => read >= text)];
+    return next?.startsWith(text) === true ? this.#states.intern(text) : UNREAD;
   }
 
   step(state: number, operation: number): number {

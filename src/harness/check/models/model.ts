@@ -1,6 +1,7 @@
 // Defines objects for the linearizability checker, with small integers as states.
 
 import { isSet } from '../../history/value.ts';
+import type { SearchOutcome } from '../conclude.ts';
 import type { Operation } from '../operation.ts';
 
 /** The result of `Machine.step` for an operation that is not possible in the given state. */
@@ -51,12 +52,31 @@ export interface Machine {
   describeState(state: number): string | undefined;
 }
 
+/** Operations that cannot be ordered. */
+export interface Conflict {
+  /** The fact that a reader needs to see that. */
+  readonly note: string;
+  readonly required: readonly Operation[];
+  /** Operations that need not be part of the order, but could have helped. */
+  readonly optional: readonly Operation[];
+  /** The operation that is reported as impossible. */
+  readonly stuck: Operation;
+}
+
+/** A decision in progress. It yields the number of its steps now and then, so that a time limit can stop it. */
+export type Deciding = Generator<number, Exclude<SearchOutcome, 'impossible'> | Conflict>;
+
 export interface Model {
   readonly name: string;
   /** @throws HistoryStructureError for a function or value that the model does not know */
   role(operation: Operation): Role;
   /** Whether an operation is possible in every state and proves nothing. Default: false. */
   readonly isBlind?: (operation: Operation) => boolean;
+  /**
+   * Decides the operations on one key by what is special about the model. The general search runs only if this gives up. Both
+   * lists are sorted by call.
+   */
+  readonly decide?: (required: readonly Operation[], optional: readonly Operation[]) => Deciding;
   compile(operations: readonly Operation[]): Machine;
   describe(operation: Operation): string;
 }

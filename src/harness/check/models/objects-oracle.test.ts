@@ -6,6 +6,7 @@ import type { HistoryEvent, HistoryModel } from '../../history/event.ts';
 import { examine } from '../examination.ts';
 import type { Operation } from '../operation.ts';
 import { Pairing, pairOperations } from '../operation.ts';
+import { drawBudget, judgeWithin } from '../testing/budgets.ts';
 import { isLinearizable, type NaiveModel } from '../testing/oracle.ts';
 
 /** CHECK_SEEDS sets another number. */
@@ -88,17 +89,22 @@ const SUBJECTS: readonly Subject[] = [
     // Six operations cannot reach the answered versions from any other.
     otherInitials: [-6, -5, -4, -3, -2, -1, 1, 2, 3].map((version) => [version, null]),
     step: (state, { f, input, output, outcome }) => {
-      const [version] = state as [number, unknown];
+      const [version, value] = state as [number, unknown];
       if (f === 'read') return outcome !== 'ok' || same(state, output) ? { state } : undefined;
       const answered = outcome === 'ok' ? (output as [number | null, unknown])[0] : null;
       if (answered !== null && answered !== version + 1) return undefined;
-      return { state: [version + 1, (input as [null, unknown])[1]] };
+      const [, argument] = input as [null, unknown];
+      if (f === 'write') return { state: [version + 1, argument] };
+      const [from, to] = argument as [unknown, unknown];
+      return from === value ? { state: [version + 1, to] } : undefined;
     },
     operation: (random) => {
       const value = random.integer(1, 2);
       if (random.chance(0.5))
         return { f: 'read', given: [null, null], answer: random.chance(0.2) ? [0, null] : [random.integer(1, 3), value] };
-      return { f: 'write', given: [null, value], answer: [random.chance(0.5) ? null : random.integer(1, 2), value] };
+      const f = random.pick(['write', 'write', 'cas']);
+      const argument = f === 'write' ? value : [random.pick([null, 1, 2]), value];
+      return { f, given: [null, argument], answer: [random.chance(0.3) ? null : random.integer(1, 2), argument] };
     },
   },
   {
@@ -235,6 +241,9 @@ test.each(SUBJECTS.map((subject) => [subject.model, subject] as const))('%s', { 
     )
       ? 'valid'
       : 'violated';
+    const header = { model, initial: subject.header };
+    for (const budget of [{ maxSteps: 1 }, drawBudget(new Random(seed))])
+      expect([expected, 'unknown'], `seed ${seed}, with a budget`).toContain(await judgeWithin(events, header, budget));
     const verdict = verdicts.includes('violated') ? 'violated' : verdicts.includes('valid') ? 'valid' : 'unknown';
     if (verdict === 'unknown') {
       // There was nothing that could contradict anything.

@@ -1,7 +1,10 @@
 // Small objects: counter, mutex, semaphore, and a register that counts its versions.
 
+import { decideCounter } from '../counter/decide-counter.ts';
 import { describeValue, keyOf, type Model } from './model.ts';
 import { objectModel, roleOfChange } from './object-model.ts';
+import { findExcessHolder } from './permits.ts';
+import { decideVersions } from './versions.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 
@@ -20,7 +23,7 @@ export function counterModel(initial: number, nilIsUnknown: boolean): Model {
     typeof operation.input === 'number'
       ? operation.input
       : refuse(operation, `add needs a number, not ${describeValue(operation.input)}`);
-  return objectModel<number>({
+  const model = objectModel<number>({
     name: 'counter',
     initial,
     role: (operation) => {
@@ -38,13 +41,14 @@ export function counterModel(initial: number, nilIsUnknown: boolean): Model {
     describe: ({ f, input, output, outcome }) =>
       f === 'add' ? `add ${describeValue(input)}` : `read -> ${outcome === 'ok' ? describeValue(output) : '?'}`,
   });
+  return { ...model, decide: (required, optional) => decideCounter(initial, required, optional) };
 }
 
 /** Object with acquire and release of permits, by default one. @param permits total number */
 export function semaphoreModel(name: 'mutex' | 'semaphore', permits: number): Model {
   // A mutex operation may carry another value, such as its owner.
   const permitsOf = ({ input }: Operation) => (name === 'semaphore' && typeof input === 'number' ? input : 1);
-  return objectModel<number>({
+  const model = objectModel<number>({
     name,
     initial: permits,
     role: (operation) => {
@@ -59,7 +63,17 @@ export function semaphoreModel(name: 'mutex' | 'semaphore', permits: number): Mo
     },
     describe: (operation) => (name === 'semaphore' ? `${operation.f} ${permitsOf(operation)}` : operation.f),
   });
+  return {
+    ...model,
+    *decide(required, optional) {
+      yield required.length;
+      return findExcessHolder(permits, permitsOf, required, optional) ?? 'gave up';
+    },
+  };
 }
+
+/** The result of a read that found no value, at an unknown version. */
+const NOTHING = [null, null];
 
 interface Versioned {
   /** The register's version. Null until an operation has shown it. */
@@ -72,7 +86,7 @@ interface Versioned {
  * version, and results may lack it.
  * @param initial the first state; a null version means that the register may begin at any version
  */
-export function versionedRegisterModel(initial: Versioned): Model {
+export function versionedRegisterModel(initial: Versioned, nilIsUnknown: boolean): Model {
   const pairOf = (operation: Operation, value: unknown) =>
     Array.isArray(value) && value.length === 2
       ? (value as [unknown, unknown])
@@ -98,12 +112,15 @@ export function versionedRegisterModel(initial: Versioned): Model {
       initial,
       role: (operation) => {
         if (operation.f === 'read') {
-          if (operation.outcome !== 'ok' || (operation.output ?? null) === null) return 'ignored';
-          return pairOf(operation, operation.output).every((part) => part === null) ? 'ignored' : 'required';
+          if (operation.outcome !== 'ok') return 'ignored';
+          return nilIsUnknown && pairOf(operation, operation.output ?? NOTHING).every((part) => part === null)
+            ? 'ignored'
+            : 'required';
         }
         if (operation.f !== 'write' && operation.f !== 'cas')
           refuse(operation, `an operation on a register must be read, write or cas, not ${operation.f}`);
-        pairOf(operation, operation.input);
+        const [, argument] = pairOf(operation, operation.input);
+        if (operation.f === 'cas') pairOf(operation, argument);
         return roleOfChange(operation);
       },
       isBlind: (operation) => operation.f === 'write' && answeredVersion(operation) === null,
@@ -114,7 +131,8 @@ export function versionedRegisterModel(initial: Versioned): Model {
         const found = foundVersion(operation);
         if (found !== null && found !== (known ?? lowest)) return undefined;
         const version = found ?? known;
-        if (operation.f === 'read') return isSame(pairOf(operation, operation.output)[1], value) ? { version, value } : undefined;
+        if (operation.f === 'read')
+          return isSame(pairOf(operation, operation.output ?? NOTHING)[1], value) ? { version, value } : undefined;
         const next = version === null ? null : version + 1;
         const [, argument] = pairOf(operation, operation.input);
         if (operation.f === 'write') return { version: next, value: argument };
@@ -126,5 +144,6 @@ export function versionedRegisterModel(initial: Versioned): Model {
         return `${f} ${describeValue((input as [unknown, unknown])[1])}${outcome === 'ok' && Array.isArray(output) ? ` -> version ${describeValue(output[0])}` : ''}`;
       },
     });
-  return { ...modelWith(Infinity), compile: (operations) => modelWith(lowestIn(operations)).compile(operations) };
+  const model: Model = { ...modelWith(Infinity), compile: (operations) => modelWith(lowestIn(operations)).compile(operations) };
+  return { ...model, decide: (required, optional) => decideVersions({ model, initial, foundVersion }, required, optional) };
 }

@@ -39,6 +39,8 @@ export interface Interleaving {
 /** The answer of a call that the system refuses. The call is recorded as `fail`. */
 export const REFUSED = Symbol('refused');
 
+/** Share of the calls that an outage only delays, among those that it keeps from taking effect at once. */
+const DELAYED_SHARE = 0.5;
 /** Chance, at each step after an outage, that one of the calls that it has delayed takes effect. */
 const LATE_CHANCE = 0.05;
 
@@ -54,7 +56,7 @@ export function interleaver({ random, stepMs, failRate, isDown = () => false, on
   function applyUnanswered(call: SimulatedCall): void {
     if (call.ifUnanswered === 'dropped') return;
     if (call.ifUnanswered === 'applied' || random.chance(0.5)) call.apply(nowMs);
-    else if (isDown() && random.chance(0.5)) delayed.push(call);
+    else if (isDown() && random.chance(DELAYED_SHARE)) delayed.push(call);
   }
   function* steps(client: SimulatedClient, isReliable: boolean): Generator<void> {
     let process = processes++;

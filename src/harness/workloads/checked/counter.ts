@@ -1,4 +1,5 @@
 import { deferred } from '../../../runtime/deferred.ts';
+import type { Random } from '../../../runtime/random.ts';
 import { integer, notNegative, options } from '../../options/options.ts';
 import { defineWorkload, firstColumn, numberFrom } from './checked-workload.ts';
 import { finalReadOptions } from './promise-options.ts';
@@ -10,6 +11,15 @@ export interface CounterClient {
   increment?(): Promise<unknown>;
   /** Resolves with the total. null and undefined count as 0. */
   read(): Promise<unknown>;
+}
+
+/** With more different amounts, telling which unanswered additions make up a total takes the checker too long. */
+const MAX_AMOUNTS = 5;
+
+/** Returns one of a few evenly spaced amounts, up to `maxDelta`. */
+function drawAmount(random: Random, maxDelta: number): number {
+  const count = Math.min(maxDelta, MAX_AMOUNTS);
+  return random.integer(1, count) * Math.floor(maxDelta / count);
 }
 
 export const counter = defineWorkload({
@@ -48,7 +58,7 @@ export const counter = defineWorkload({
   plan: ({ maxDelta, mix, without = [] }, { random }) => ({
     next: () =>
       random.float() * (mix.add + mix.read) < mix.add
-        ? { operation: 'add', value: without.includes('add') ? 1 : random.integer(1, maxDelta) }
+        ? { operation: 'add', value: without.includes('add') ? 1 : drawAmount(random, maxDelta) }
         : { operation: 'read' },
     finalReads: () => [{ operation: 'read' }],
   }),

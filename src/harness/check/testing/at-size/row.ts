@@ -60,7 +60,7 @@ function play(load: SimulatedLoad, script: Script, anomaly: string | undefined):
     }
   }
   function* client(): SimulatedClient {
-    while (begun < operations) {
+    while (begun < operations || plant !== undefined) {
       const due = begun >= plantAt ? plant : undefined;
       if (due !== undefined) plant = undefined;
       yield* counted((due ?? script.turn)(begun), due !== undefined);
