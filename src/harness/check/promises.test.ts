@@ -46,7 +46,7 @@ describe('a queue', () => {
     ['+1 -1 -1 -', 'violated violated valid violated'],
     ['+1 +2 -1 -', 'violated violated violated valid'],
     ['+1 +2 -1 -1 -', 'violated violated violated violated'],
-    ['+1 +2 ? -1 -', 'unknown unknown unknown valid'],
+    ['+1 +2 ? -1 -', 'valid unknown unknown valid'],
     ['+1 +2 +3 ? -1 -', 'violated violated violated valid'],
     ['+1 +2 -1 - ?', 'violated violated violated valid'],
     ['+1 +2 -1', 'valid unknown unknown valid'],
@@ -82,6 +82,12 @@ describe('a queue', () => {
     expect((await check({ model: 'queue' }, queue('+1 +2 ? ? ? -'))).summary).toContain(
       'undecided: 2 acknowledged but never dequeued (1, 2); the 3 dequeues that got no response may have taken them',
     );
+  });
+
+  test('that is read to its end does not pass while unanswered dequeues may have taken values', async () => {
+    const history = queue('+1 +2 ? -1');
+    expect(await check({ model: 'queue' }, `${history}\n9 invoke dequeue\n9 ok null`)).toMatchObject({ verdict: 'unknown' });
+    expect(await check({ model: 'queue' }, `${history}\n9 invoke dequeue\n9 fail`)).toMatchObject({ verdict: 'unknown' });
   });
 
   test('is not excused by another one', async () => {

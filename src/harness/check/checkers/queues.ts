@@ -1,18 +1,22 @@
 import { DELIVERIES, type Delivery } from '../../history/promises.ts';
 import { checkByKey } from '../linearizability/by-key.ts';
-import { checkFifoQueue } from '../invariants/fifo-queue.ts';
-import { checkQueue } from '../invariants/queue.ts';
-import { type Checker, listed } from './checker.ts';
+import { checkQueue } from '../invariants/check-queue.ts';
+import type { QueueOrder } from '../invariants/queue-search.ts';
+import type { QueuePromise } from '../invariants/queue.ts';
+import { type Checker, type Examination, listed, shareTime } from './checker.ts';
 
 export const queue: Checker<Delivery> = {
   model: 'queue',
-  examine: () => listed(async (operations) => [await checkByKey(operations, checkQueue)]),
+  examine: () => examine('strict-serializable', 'any'),
   weaker: DELIVERIES,
-  examineWeaker: ({ consistency }) =>
-    listed(async (operations) => [await checkByKey(operations, (each) => checkQueue(each, consistency))]),
+  examineWeaker: ({ consistency }) => examine(consistency, 'any'),
 };
 
-export const fifoQueue: Checker = {
-  model: 'fifo-queue',
-  examine: () => listed(async (operations, limits) => [await checkByKey(operations, (each) => checkFifoQueue(each, limits))]),
-};
+export const fifoQueue: Checker = { model: 'fifo-queue', examine: () => examine('strict-serializable', 'fifo') };
+
+function examine(promise: QueuePromise, order: QueueOrder): Examination {
+  return listed(async (operations, limits) => {
+    const remaining = shareTime(limits);
+    return [await checkByKey(operations, (each) => checkQueue(each, promise, order, remaining()))];
+  });
+}

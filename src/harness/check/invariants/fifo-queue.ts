@@ -1,50 +1,16 @@
-// Checks a first-in, first-out queue. If values are unique and all outcomes known, it is enough to run the checks of queue.ts and
-// to check that no value overtakes another (T. Henzinger, A. Sezgin, V. Vafeiadis: Aspect-oriented linearizability proofs, CONCUR
-// 2013). Other histories are decided by a search, if they are small. Without it, repeated values leave the order undecided.
+// Finds a value that overtakes another in a first-in, first-out queue. If values are unique, a queue that passes this and the
+// checks of queue.ts is linearizable (T. Henzinger, A. Sezgin, V. Vafeiadis: Aspect-oriented linearizability proofs, CONCUR 2013).
+// That proof is for answered dequeues. A drain counts as a row of them, and `findUnseenDepartures` gives the unanswered ones the
+// results that excuse the most.
 
-import { isSet } from '../../history/value.ts';
-import type { LinearizabilityOptions } from '../linearizability/linearizability.ts';
-import { describeValue, keyOf } from '../models/model.ts';
+import { keyOf } from '../models/model.ts';
 import type { Operation } from '../operation.ts';
-import { REMEDIES } from '../remedies.ts';
-import { searchOrder } from './fifo-search.ts';
-import { checkQueue, describeQueueOperation, takenBy } from './queue.ts';
-import { type CheckerVerdict, contradicted } from '../verdict.ts';
-import { conclude } from '../conclude.ts';
+import { takenBy } from './queue.ts';
 
-/**
- * Checks `enqueue`, `dequeue` (nil if the queue was empty) and `drain` (all that was left, in its order unless it is a set).
- * @throws HistoryStructureError for other functions
- */
-export async function checkFifoQueue(
-  operations: readonly Operation[],
-  limits: Pick<LinearizabilityOptions, 'signal'> = {},
-): Promise<CheckerVerdict> {
-  const unordered = checkQueue(operations);
-  const { counts } = unordered;
-  if (unordered.verdict === 'violated') return { ...unordered, checker: 'fifo-queue' };
-  const violated = (reason: string, involved: readonly Operation[]): CheckerVerdict => ({
-    checker: 'fifo-queue',
-    counts,
-    ...contradicted(reason, involved, describeQueueOperation),
-  });
+/** Returns the operations of two values that left in the wrong order. Looks only at values that were enqueued once. */
+export function findOvertaking(operations: readonly Operation[]): Operation[] | undefined {
   const passages = passagesOf(operations);
-  const overtaken = findOvertaken(passages) ?? findOvertakenInDrain(passages);
-  if (overtaken !== undefined) return violated('a value was dequeued before one that had been enqueued earlier', overtaken);
-  const repeated = [...groupEnqueues(operations).values()].find((enqueues) => enqueues.length > 1)?.[0];
-  // A set shows a repeated value only once.
-  const hidesValues = repeated !== undefined && operations.some(({ f, output }) => f === 'drain' && isSet(output));
-  const isProven = repeated === undefined && operations.every(({ f, outcome }) => f !== 'drain' && outcome !== 'unknown');
-  const search = isProven || hidesValues ? undefined : await searchOrder(operations, limits);
-  if (search?.verdict === 'violated') return violated('these operations cannot be put in any order', search.witness);
-  if (repeated === undefined || search?.verdict === 'valid' || unordered.verdict === 'unknown')
-    return { ...unordered, checker: 'fifo-queue' };
-  const reason = `${describeValue(repeated.input)} was enqueued more than once, so the order of the values cannot be checked`;
-  return {
-    checker: 'fifo-queue',
-    counts,
-    ...conclude(undefined, [{ unexamined: operations.length, reason, remedy: REMEDIES.uniqueValues }]),
-  };
+  return findOvertaken(passages) ?? findOvertakenInDrain(passages);
 }
 
 /** Groups the enqueues that may have taken effect by their value. */

@@ -5,26 +5,30 @@
 import { sum } from '../../../runtime/sum.ts';
 import { plural } from '../../../runtime/numbers.ts';
 import type { Delivery } from '../../history/promises.ts';
-import { elementsOf } from '../../history/value.ts';
+import { elementsOf, isSet } from '../../history/value.ts';
 import { LOST_OR_STALE } from '../../result/evidence.ts';
 import { describeValue, keyOf } from '../models/model.ts';
 import type { Fate } from '../missing-writes.ts';
 import type { Operation } from '../operation.ts';
 import { HistoryStructureError } from '../operation.ts';
 import { type CheckerVerdict, type Finding, judged, sampleOf } from '../verdict.ts';
+import { findFalseEmpty } from './queue-empties.ts';
 import { REMEDIES } from '../remedies.ts';
 
 export type QueuePromise = Delivery | 'strict-serializable';
 const PROMISES = ['strict-serializable', 'exactly-once', 'at-least-once', 'at-most-once'] as const;
-const KEEPING = ['strict-serializable', 'exactly-once', 'at-least-once'] as const;
+const DELIVERING = ['exactly-once', 'at-least-once'] as const;
+const KEEPING = ['strict-serializable', ...DELIVERING] as const;
 
-interface Item {
+export interface Item {
   readonly value: unknown;
   readonly enqueues: Operation[];
   readonly dequeues: Operation[];
+  /** Whether the value is repeated, and a drain returned it in a set, which does not show how many copies it took. */
+  hidesCopies: boolean;
 }
 
-interface Grouped {
+export interface Grouped {
   readonly all: readonly Item[];
   /** The operations that found the queue empty, in the order of their calls. */
   readonly empties: readonly Operation[];
@@ -32,18 +36,19 @@ interface Grouped {
   readonly unanswered: readonly Operation[];
   /** Whether the last successful removal left the queue empty. */
   readonly isDrained: boolean;
+  /** Whether the history ends with final reads, whose purpose is to show that nothing was lost. */
+  readonly hasFinalReads: boolean;
 }
 
 /**
- * Checks `enqueue`, `dequeue` (nil if the queue was empty) and `drain` (all that was left).
- * @throws HistoryStructureError for other functions
+ * Checks what needs no search. For unique values, that is everything.
+ * @param more the findings of a search
  */
-export function checkQueue(operations: readonly Operation[], promise: QueuePromise = 'strict-serializable'): CheckerVerdict {
-  const grouped = groupByItem(operations);
+export function judgeQueue(grouped: Grouped, promise: QueuePromise, more: readonly Finding[] = []): CheckerVerdict {
   const { all, empties, unanswered } = grouped;
   const duplicated = all.filter(({ enqueues, dequeues }) => enqueues.length > 0 && dequeues.length > enqueues.length);
   const losses = lossesIn(grouped);
-  const findings = [
+  const findings: Finding[] = [
     ...impossibleItems(all),
     ...losses.findings,
     ...duplicated.slice(0, 1).map(({ value, enqueues, dequeues }) => {
@@ -55,8 +60,14 @@ export function checkQueue(operations: readonly Operation[], promise: QueuePromi
         involved: [...enqueues, ...dequeues],
       };
     }),
-    ...(losses.lost > 0 ? [] : falseEmpty(grouped)),
+    ...(losses.lost > 0 ? [] : findFalseEmpty(grouped)),
+    ...more,
   ];
+  const hidden = all.find(({ hidesCopies }) => hidesCopies);
+  if (hidden !== undefined) {
+    const reason = `${describeValue(hidden.value)} was enqueued more than once, and a drain's set does not show how often it came out`;
+    findings.push({ doubts: PROMISES, unexamined: hidden.enqueues.length, reason, remedy: REMEDIES.uniqueValues });
+  }
   const dequeued = sum(all, ({ dequeues }) => dequeues.length);
   if (dequeued + empties.length === 0)
     findings.unshift({ doubts: PROMISES, reason: 'nothing was taken out', remedy: REMEDIES.moreReads });
@@ -81,10 +92,14 @@ export function takenBy({ f, output }: Operation): readonly unknown[] {
   return f === 'drain' ? (elementsOf(output) ?? []) : output === null ? [] : [output];
 }
 
-function groupByItem(operations: readonly Operation[]): Grouped {
+/**
+ * Groups `enqueue`, `dequeue` (nil if the queue was empty) and `drain` (all that was left).
+ * @throws HistoryStructureError for other functions
+ */
+export function groupByItem(operations: readonly Operation[]): Grouped {
   const items = new Map<unknown, Item>();
   const itemOf = (value: unknown) => {
-    const item = items.get(keyOf(value)) ?? { value, enqueues: [], dequeues: [] };
+    const item = items.get(keyOf(value)) ?? { value, enqueues: [], dequeues: [], hidesCopies: false };
     items.set(keyOf(value), item);
     return item;
   };
@@ -105,40 +120,60 @@ function groupByItem(operations: readonly Operation[]): Grouped {
       if (isDrained) empties.push(operation);
     }
   }
-  return { all: [...items.values()], empties, unanswered, isDrained };
+  for (const item of items.values())
+    item.hidesCopies = item.enqueues.length > 1 && item.dequeues.some(({ f, output }) => f === 'drain' && isSet(output));
+  return { all: [...items.values()], empties, unanswered, isDrained, hasFinalReads: operations.some(({ isFinal }) => isFinal) };
 }
 
-/** Finds the first value that came out of the queue without having gone in before. No delivery guarantee allows that. */
+/** Finds the first value that came out of the queue without having gone in before. */
 function impossibleItems(items: readonly Item[]): Finding[] {
+  let repeat: Finding | undefined;
   for (const { value, enqueues, dequeues } of items) {
     if (enqueues.length === 0)
       return [{ breaks: PROMISES, reason: `${describeValue(value)} was dequeued, but never enqueued`, involved: dequeues }];
     const byReturn = dequeues.toSorted((a, b) => a.returnedAt - b.returnedAt);
-    const early = byReturn.find((dequeue, at) => (enqueues[at]?.calledAt ?? -1) > dequeue.returnedAt);
+    const at = byReturn.findIndex((dequeue, place) => (enqueues[place]?.calledAt ?? -1) > dequeue.returnedAt);
+    const early = byReturn[at];
     if (early === undefined) continue;
-    // If this is not the value's first dequeue, it is only a duplicate, which at-least-once delivery allows.
-    const breaks = PROMISES.filter((promise) => early === byReturn[0] || promise !== 'at-least-once');
-    return [{ breaks, reason: `${describeValue(value)} was dequeued before it was enqueued`, involved: [early, ...enqueues] }];
+    const finding = { reason: `${describeValue(value)} was dequeued before it was enqueued`, involved: [early, ...enqueues] };
+    if (at === 0) return [{ ...finding, breaks: PROMISES }];
+    // This is not the value's first dequeue, so it is only a duplicate, which at-least-once delivery allows.
+    repeat ??= { ...finding, breaks: PROMISES.filter((promise) => promise !== 'at-least-once') };
   }
-  return [];
+  return repeat === undefined ? [] : [repeat];
+}
+
+/** Returns the acknowledged enqueues of a value for which no dequeue is left. The last ones are the easiest to excuse. */
+function listLeft(item: Item): Operation[] {
+  if (item.hidesCopies) return [];
+  const acknowledged = item.enqueues.filter(isAcknowledged).sort((a, b) => a.returnedAt - b.returnedAt);
+  if (acknowledged.length <= 1) return acknowledged.slice(item.dequeues.length);
+  // A dequeue that returned before an enqueue was called has not delivered it. It may be the second delivery of another copy.
+  const returns = item.dequeues.map(({ returnedAt }) => returnedAt).sort((a, b) => b - a);
+  let delivered = 0;
+  for (const { calledAt } of item.enqueues.filter(isAcknowledged).reverse())
+    if ((returns[delivered] ?? -1) > calledAt) delivered++;
+  return acknowledged.slice(delivered);
 }
 
 /**
  * Finds acknowledged values that never came out (`missing`). `lost` counts those that dequeues with an unknown outcome
  * cannot explain. Their loss is proven only if the queue ended empty. Otherwise the response "empty" may have been stale.
  */
-function lossesIn({ all, empties, unanswered, isDrained }: Grouped): {
+function lossesIn({ all, empties, unanswered, isDrained, hasFinalReads }: Grouped): {
   missing: number;
   lost: number;
   fate: Fate;
   findings: Finding[];
 } {
   const empty = empties.at(-1);
-  const left = all.flatMap(({ enqueues, dequeues }) => (dequeues.length > 0 ? [] : (enqueues.find(isAcknowledged) ?? [])));
+  const left = all.flatMap(listLeft);
   const missing = left.filter(({ returnedAt }) => returnedAt < (empty?.calledAt ?? -1));
   const earlier = unanswered.filter(({ calledAt }) => calledAt < (empty?.returnedAt ?? -1));
   const excuses = earlier.length;
-  const lost = earlier.some(({ f }) => f === 'drain') ? 0 : Math.max(0, missing.length - excuses);
+  const mayBeDrained = earlier.some(({ f }) => f === 'drain');
+  const hasDelivered = all.some(({ dequeues }) => dequeues.length > 0);
+  const lost = mayBeDrained ? 0 : Math.max(0, missing.length - excuses);
   const fate = isDrained ? 'lost' : LOST_OR_STALE;
   const findings: Finding[] = [];
   const what = `${missing.length} acknowledged but never dequeued ${sampleOf(missing.map(({ input }) => input))}`;
@@ -156,48 +191,18 @@ function lossesIn({ all, empties, unanswered, isDrained }: Grouped): {
     });
   } else if (missing.length > 0) {
     findings.push({
-      doubts: KEEPING,
+      // An order in which unanswered dequeues took the values is linearizable. It does not show that nothing was lost.
+      doubts: hasFinalReads || mayBeDrained || !hasDelivered ? KEEPING : DELIVERING,
+      unexamined: missing.length,
       reason: `${what}; the ${excuses} dequeues that got no response may have taken them`,
       remedy: REMEDIES.moreOperations,
     });
   }
   if (left.length > (isDrained ? missing.length : 0)) {
     const reason = `${left.length} acknowledged but never dequeued, and the queue was not emptied at the end`;
-    findings.push({ doubts: ['exactly-once', 'at-least-once'], reason, remedy: REMEDIES.finalRead });
+    findings.push({ doubts: hasFinalReads ? KEEPING : DELIVERING, unexamined: left.length, reason, remedy: REMEDIES.finalRead });
   }
   return { missing: missing.length, lost, fate, findings };
-}
-
-/**
- * Finds an operation that reported "empty" although the queue had an item during the whole call. An item is certainly in the
- * queue between its enqueue's return and its dequeue's call. Ignores items that were enqueued twice.
- */
-function falseEmpty({ all, empties, unanswered }: Grouped): Finding[] {
-  const spans = all.flatMap((item) => {
-    const [enqueue] = item.enqueues;
-    if (item.enqueues.length !== 1 || enqueue?.outcome !== 'ok') return [];
-    const [dequeue] = item.dequeues;
-    if (dequeue === undefined && unanswered.length > 0) return [];
-    return [{ item, from: enqueue.returnedAt, to: dequeue?.calledAt ?? Number.POSITIVE_INFINITY }];
-  });
-  spans.sort((a, b) => a.from - b.from);
-  let first = 0;
-  for (const empty of empties) {
-    // A drain leaves the queue empty at its end. A dequeue may find it empty at any moment.
-    let moment = empty.calledAt;
-    let last: Item | undefined;
-    while ((spans[first]?.to ?? Number.POSITIVE_INFINITY) <= moment) first++;
-    for (let at = first, span = spans[at]; span !== undefined && span.from <= moment; span = spans[++at]) {
-      // Skip the items that this drain removed itself. They were in the queue until then, which does not contradict its result.
-      if (span.to <= moment || span.item.dequeues.includes(empty)) continue;
-      moment = span.to;
-      last = span.item;
-    }
-    if (last === undefined || moment <= empty.returnedAt) continue;
-    const reason = `a dequeue found the queue empty while ${describeValue(last.value)} was in it`;
-    return [{ breaks: ['strict-serializable'], reason, involved: [...last.enqueues, ...last.dequeues, empty] }];
-  }
-  return [];
 }
 
 export function describeQueueOperation({ f, input, output, outcome }: Operation): string {
