@@ -119,7 +119,8 @@ test('--consistency-model, with the anomaly and the models that hold', async () 
 test('--initial and --nil', async () => {
   const five = file('five.edn', operation('read', 'nil', '5') + operation('write', '6') + operation('read', 'nil', 'nil'));
   expect(await run(five)).toBe(95);
-  expect(await run('--initial', '5', five)).toBe(0);
+  expect(await run('--initial', '5', five)).toBe(96);
+  expect(await run('--initial', '5', '--nil', 'unknown', five)).toBe(0);
   expect(await run('--initial', '5', '--nil', 'absent', five)).toBe(95);
   const permits = file('permits.edn', operation('acquire', '1') + operation('acquire', '1'));
   expect(await run(permits)).toBe(96);
@@ -135,17 +136,15 @@ test('--html to where nothing can be written is refused before the work', async 
   await expect(run('--nil', 'maybe', file('late.edn', BAD))).rejects.toThrow("--nil takes one of absent, unknown, not 'maybe'");
 });
 
-test('reads that answered nil and were left out are named, until --nil says what they mean', async () => {
+test('a verdict that depends on the meaning of nil is undecided, until --nil gives it', async () => {
   const lost = file('lost.edn', operation('write', '1') + operation('read', 'nil'));
   expect(await run(lost)).toBe(96);
-  expect(out).toContain('no successful operation read anything');
-  expect(out).toContain('1 read that returned nil was left out');
+  expect(out).toContain('the history is violated if nil means "there is no value" in 1 read');
   expect(out).toContain('--nil absent');
   out = '';
   expect(await run('--nil', 'unknown', lost)).toBe(96);
   expect(await run('--nil', 'absent', lost)).toBe(95);
   expect(await run(file('found.edn', GOOD))).toBe(0);
-  expect(out).not.toContain('left out');
 });
 
 test('--html draws the violations, and shows what the system answered as text', { tags: 'heavy' }, async () => {

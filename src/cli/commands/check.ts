@@ -49,7 +49,7 @@ const OPTIONS = {
   nil: {
     placeholder: 'absent|unknown',
     description: 'whether a read that returned nil found no value, or has an unknown result',
-    defaultText: "absent in Windtunnel's format and in transactions, else unknown",
+    defaultText: 'absent; a history of another tool is undecided if only that makes it violated',
   },
   'time-limit': {
     placeholder: 'D',

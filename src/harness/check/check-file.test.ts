@@ -41,8 +41,8 @@ describe('checking a file', () => {
     const checked = await checkFile(path, { timeLimitMs: 60_000 });
     expect(checked).toMatchObject({ path, format: 'windtunnel', model: 'register-map', operations: 2_000, verdict: 'valid' });
     expect(checked.summary).toBe('valid: 2,000 operations on 5 keys, model register: all can be put in one order');
-    // Taken as one register, the keys contradict one another.
-    expect(await checkFile(path, { model: 'register' })).toMatchObject({ verdict: 'violated', model: 'register' });
+    // Each key is a register of its own, under either name of the model.
+    expect(await checkFile(path, { model: 'register' })).toMatchObject({ verdict: 'valid', model: 'register' });
   });
 
   test('with an initial value, given or customary', async () => {

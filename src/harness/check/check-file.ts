@@ -16,6 +16,7 @@ import { REPLICA } from '../history/replica-reads.ts';
 import type { HistorySource } from '../history/source.ts';
 import { sourceOf } from '../history/source.ts';
 import { MisfitError } from '../history/translate.ts';
+import { isVerb } from '../history/verbs.ts';
 import { AcknowledgedAppends } from './invariants/acknowledged-appends.ts';
 import type { CheckerResult, Examination, Question } from './checkers/checker.ts';
 import { canShareKeys, examine } from './examination.ts';
@@ -24,7 +25,7 @@ import type { LinearizabilityProgress, LinearizabilityResult } from './lineariza
 import { describeValue } from './models/model.ts';
 import type { Evidence } from './operation.ts';
 import { NO_MEMBERS } from './missing-writes.ts';
-import { OperationList, Pairing } from './operation.ts';
+import { HistoryStructureError, OperationList, Pairing } from './operation.ts';
 import { explain, explainAcknowledgedWrites, explainVerdict } from './output/render.ts';
 import type { Share } from './linearizability/operation-store.ts';
 import { Replicas } from './invariants/replicas.ts';
@@ -39,7 +40,7 @@ export interface AskedOfFile {
   readonly consistency?: Consistency;
   /** Initial value, such as that of a register. Default: depends on the format. */
   readonly initial?: unknown;
-  /** The meaning of nil as the result of a read. Default: depends on the format. */
+  /** The meaning of nil as the result of a read. Default: 'absent', and undecided where the format leaves it open and it matters. */
   readonly nil?: 'absent' | 'unknown';
   /** Time limit for reading and checking together, in milliseconds, above 0. Default: no limit. */
   readonly timeLimitMs?: number;
@@ -82,7 +83,7 @@ export interface CheckedFile {
   readonly verdict: 'valid' | 'violated' | 'unknown';
   /** Why the verdict is `unknown` although no checker says so: too few operations succeeded. */
   readonly reason?: string;
-  /** Says what the verdict leaves out, and how to include it. */
+  /** Names the lines that are no operations, and were skipped. */
   readonly note?: string;
   readonly results: readonly CheckerResult[];
   /** Human-readable text, without a final newline. */
@@ -99,24 +100,48 @@ export interface CheckedFile {
 export async function checkFile(path: string, options: CheckFileOptions = {}): Promise<CheckedFile> {
   refuseBadOptions(options);
   const clock = options.clock ?? systemClock;
-  const { timeLimitMs, signal, onProgress, model = 'register', consistency = 'strict-serializable' } = options;
-  const begin = clock.now();
+  const { timeLimitMs, signal } = options;
+  const beginMs = clock.now();
   signal?.throwIfAborted();
-  const progress: Progress = { format: 'unread', model, consistency, evidence: NO_EVIDENCE };
   const budget = new Budget({ timeLimitMs, mostHeapBytes: options.mostHeapBytes, signal, clock });
   let source: HistorySource | undefined;
-  let history: ExaminedFile;
   try {
     source = sourceOf(path, budget);
-    history = await read(source, options, progress);
-  } catch (error) {
-    if (error instanceof BudgetError) return givenUp({ path, ...progress }, error.message);
-    throw error;
+    const { unclearNils = 0, ...asAbsent } = await checkSource(path, source, options, beginMs);
+    if (unclearNils === 0 || asAbsent.verdict === 'valid') return asAbsent;
+    const without = await checkSource(path, source, { ...options, nil: 'unknown' }, beginMs);
+    if (without.verdict === 'violated') return without;
+    return asAbsent.verdict === 'violated' ? dependingOnNil(asAbsent, unclearNils) : asAbsent;
   } finally {
     budget.close();
     source?.close();
   }
-  const { examination, notes, help, atTheEnd } = history;
+}
+
+/** `unclearNils` counts the reads of nil that were taken as "no value", although the format may mean "result unknown". */
+async function checkSource(
+  path: string,
+  source: HistorySource,
+  options: CheckFileOptions,
+  begin: number,
+): Promise<CheckedFile & { readonly unclearNils?: number }> {
+  const {
+    timeLimitMs,
+    signal,
+    onProgress,
+    clock = systemClock,
+    model = 'register',
+    consistency = 'strict-serializable',
+  } = options;
+  const progress: Progress = { format: 'unread', model, consistency, evidence: NO_EVIDENCE };
+  let history: ExaminedFile;
+  try {
+    history = await read(source, options, progress);
+  } catch (error) {
+    if (error instanceof BudgetError) return givenUp({ path, ...progress }, error.message);
+    throw error;
+  }
+  const { examination, note, unclearNils, help, atTheEnd } = history;
   let results: readonly CheckerResult[];
   try {
     if (examination.sink instanceof OperationList) requireHeapFor(progress.evidence.operations);
@@ -146,7 +171,8 @@ export async function checkFile(path: string, options: CheckFileOptions = {}): P
     operations,
     verdict: isThin ? 'unknown' : worst,
     ...(isThin && { reason }),
-    ...(notes.length > 0 && { note: notes.join('\n') }),
+    ...(note !== undefined && { note }),
+    ...(unclearNils > 0 && { unclearNils }),
     results,
     summary: isThin ? `undecided: ${reason}\n${summary}` : summary,
   };
@@ -164,10 +190,21 @@ function givenUp(file: Progress & Pick<CheckedFile, 'path'>, reason: string): Ch
   return { ...file, operations, verdict: 'unknown', reason, results, summary: `undecided: ${reason}` };
 }
 
-/** Explains why reads of nil were left out. In many recordings, nil means that the result was not recorded. */
-function nilReadsWords(count: number): string {
-  const which = plural(count, 'read that returned nil was', 'reads that returned nil were');
-  return `${which} left out, because nil may mean that the result was not recorded: add --nil absent if it means "there is no value"`;
+/** Takes back a violation that exists only if nil means "no value". In many recordings, nil means that no result was recorded. */
+function dependingOnNil(violated: CheckedFile, count: number): CheckedFile {
+  const reason = `the history is violated if nil means "there is no value" in ${plural(count, 'read')}, but other tools also write nil for a result that they did not record. Add --nil absent or --nil unknown`;
+  return { ...violated, ...givenUp(violated, reason) };
+}
+
+function isNil(result: unknown, model: HistoryModel): boolean {
+  const parts = model === 'versioned-register' && Array.isArray(result) ? (result as unknown[]) : [result];
+  return parts.every((part) => (part ?? null) === null);
+}
+
+/** Checkers skip processes with names. That is right for one that injects faults, but would hide the results of a client. */
+function refuseNamedClient({ process, type, f, index }: HistoryEvent): void {
+  if (type !== 'ok' || process === NEMESIS || process === INITIAL || process === REPLICA || !isVerb(f)) return;
+  throw new HistoryStructureError(index, `process ${describeValue(process)} completes ${f}, so it is a client: give it a number`);
 }
 
 function refuseBadOptions({ model, consistency, timeLimitMs }: CheckFileOptions): void {
@@ -184,8 +221,9 @@ const READS: ReadonlySet<string> = new Set(['read', 'read-all']);
 
 interface ExaminedFile {
   readonly examination: Examination;
-  /** Notes on what was left out. */
-  readonly notes: readonly string[];
+  /** Names the lines that were skipped. */
+  readonly note: string | undefined;
+  readonly unclearNils: number;
   readonly help: Help | undefined;
   /** Returns the verdicts on the final reads. */
   readonly atTheEnd: () => CheckerResult[];
@@ -205,10 +243,10 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
     model: history.model,
     consistency,
     initial: 'initial' in options ? [options.initial] : balances === undefined ? history.initial : [balances],
-    nilReadIsUnknown: nil === undefined ? history.nilReadIsUnknown : nil === 'unknown',
+    nilReadIsUnknown: nil === 'unknown',
     ...(share !== undefined && { share }),
   };
-  const help = canShareKeys(question) && !whole ? options.help?.(askedIn(options)) : undefined;
+  const help = canShareKeys(question) && !whole ? options.help?.({ nil: 'absent', ...askedIn(options) }) : undefined;
   const examination = examine(help === undefined ? question : { ...question, share: help.share });
   const pairing = new Pairing(examination.sink);
   const initial = isOwn ? new InitialState(history.model) : undefined;
@@ -219,7 +257,6 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
   const hasLists = history.model === 'list-append' || (isWeak && (history.model === 'append' || history.model === 'set'));
   const appends = hasLists && isOwn ? new AcknowledgedAppends() : undefined;
   let nilReads = 0;
-  let named: string | undefined;
   try {
     for await (const batch of batches) {
       source.budget.check();
@@ -228,9 +265,8 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
         pairing.add(event);
         replicas?.add(event);
         appends?.add(event);
-        if (event.type !== 'ok' || (isOwn && event.process === REPLICA)) continue;
-        if ((event.value ?? null) === null && READS.has(event.f)) nilReads++;
-        if (typeof event.process === 'string' && event.process !== NEMESIS) named ??= event.process;
+        if (typeof event.process === 'string') refuseNamedClient(event);
+        else if (event.type === 'ok' && READS.has(event.f) && isNil(event.value, history.model)) nilReads++;
       }
       progress.evidence = pairing.evidence;
       onRead?.(progress.evidence.operations);
@@ -241,18 +277,13 @@ async function read(source: HistorySource, options: CheckFileOptions, progress: 
     if (error instanceof MisfitError && !whole) return read(source, options, progress, true);
     throw error;
   }
-  const notes = [
-    nil === undefined && question.nilReadIsUnknown && nilReads > 0 ? nilReadsWords(nilReads) : undefined,
-    history.skipped.note,
-    named &&
-      `the operations of process ${describeValue(named)} were left out, because only processes with a numeric id count as clients. If it is a client, give it a number`,
-  ];
   const operations = examination.sink instanceof OperationList ? examination.sink.operations : [];
   const memberValues = replicas?.valuesOf ?? NO_MEMBERS;
   const check: Examination['check'] = (limits) => examination.check({ ...limits, memberValues });
   const atTheEnd = () =>
     [appends?.verdict(memberValues), replicas?.verdict(operations)].filter((verdict) => verdict !== undefined);
-  return { examination: { ...examination, check }, notes: notes.filter((note) => note !== undefined), help, atTheEnd };
+  const unclearNils = nil === undefined && history.mayNilBeUnknown ? nilReads : 0;
+  return { examination: { ...examination, check }, note: history.skipped.note, unclearNils, help, atTheEnd };
 }
 
 type Batches = OpenedHistory['batches'];

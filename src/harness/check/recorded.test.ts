@@ -44,11 +44,11 @@ describe('recorded histories', () => {
     '%s with one read changed to what was never written is violated, with a read left out still valid',
     { tags: 'heavy' },
     async (file) => {
-      const { batches, initial, nilReadIsUnknown } = await openHistory(join(FOLDER, file));
+      const { batches, initial, mayNilBeUnknown } = await openHistory(join(FOLDER, file));
       const all: HistoryEvent[] = [];
       for await (const batch of batches) all.push(...batch);
       const operations = await pairOperations(all);
-      const model = registerModel({ initial: initial[0], nilReadIsUnknown });
+      const model = registerModel({ initial: initial[0], nilReadIsUnknown: mayNilBeUnknown });
       const reads = operations.filter((operation) => operation.f === 'read' && model.role(operation) === 'required');
       const random = new Random(1);
       for (let round = 0; round < 20; round++) {

@@ -141,9 +141,11 @@ test.each(['index', 'time'])('a line of another process does not cancel the orde
   expect(await check(json([stray, write, written, read, answered] as object[]))).toMatchObject({ verdict: 'violated' });
 });
 
-test('operations of a process with a name are said to be left out', async () => {
+test('a client with a name is refused, and a process that injects faults is not', async () => {
   const named = events(2).map((event, at) => (at < 4 ? event : { ...event, process: 'worker-2' }));
-  expect((await check(HEADER + json(named))).note).toContain('the operations of process "worker-2" were left out');
+  await expect(check(HEADER + json(named))).rejects.toThrow('process "worker-2" completes read, so it is a client');
+  const fault = { process: 'chaos', type: 'ok', f: 'kill', value: null };
+  expect(await check(HEADER + json([...events(1), fault]))).toMatchObject({ verdict: 'valid' });
 });
 
 test('compressed bytes that are cut off, or followed by others, are refused', async () => {

@@ -10,10 +10,10 @@ import { MAX_LINE_CHARACTERS, tooLong } from './lines.ts';
 import type { HistorySource } from './source.ts';
 
 /** Yields events in batches. @throws HistoryFormatError with the line */
-export async function* readEdnHistory(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
+export async function* readEdnHistory(source: HistorySource): AsyncGenerator<readonly HistoryEvent[]> {
   const parser = new Parser(source.name);
   const decoder = new StringDecoder('utf8');
-  for await (const chunk of source.chunks(last)) {
+  for await (const chunk of source.chunks()) {
     const events = parser.add(decoder.write(chunk), false);
     if (events.length > 0) yield events;
   }

@@ -13,8 +13,8 @@ import type { HistorySource } from './source.ts';
  * Reads one operation per line.
  * @throws HistoryFormatError with the line
  */
-export async function* readJsonLines(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
-  for await (const batch of readLineBatches(source, last)) {
+export async function* readJsonLines(source: HistorySource): AsyncGenerator<readonly HistoryEvent[]> {
+  for await (const batch of readLineBatches(source)) {
     yield batch.filter(({ text }) => text.trim() !== '').map((line) => eventAt(source.name, line));
   }
 }
@@ -26,10 +26,10 @@ const MAX_TEXT_BYTES = Math.min(500_000_000, 4 * MAX_LINE_CHARACTERS);
 const BATCH_EVENTS = 1_000;
 
 /** Reads an array, or objects that are not one per line. @throws HistoryFormatError */
-export async function* readJsonObjects(source: HistorySource, last: boolean): AsyncGenerator<readonly HistoryEvent[]> {
+export async function* readJsonObjects(source: HistorySource): AsyncGenerator<readonly HistoryEvent[]> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of source.chunks(last)) {
+  for await (const chunk of source.chunks()) {
     chunks.push(chunk);
     bytes += chunk.length;
     if (bytes <= MAX_TEXT_BYTES) continue;

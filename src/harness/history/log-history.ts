@@ -38,11 +38,7 @@ export function mentionsOperation(line: string): boolean {
  * @throws HistoryFormatError for a line that may be a damaged operation. If that line were skipped, a wrong result would count as
  * a missing one.
  */
-export async function* readLog(
-  source: HistorySource,
-  last: boolean,
-  skipped: SkippedLines,
-): AsyncGenerator<readonly HistoryEvent[]> {
+export async function* readLog(source: HistorySource, skipped: SkippedLines): AsyncGenerator<readonly HistoryEvent[]> {
   // How the log writes its operations. A log with lines of words may also contain multi-line maps, because Jepsen prints its test
   // and its analysis.
   let notation: 'words' | 'maps' | undefined;
@@ -51,7 +47,7 @@ export async function* readLog(
    * words (0 :invoke :write 4).
    */
   let suspect: Line | undefined;
-  for await (const batch of readLineBatches(source, last)) {
+  for await (const batch of readLineBatches(source)) {
     const events: HistoryEvent[] = [];
     for (const line of batch) {
       try {

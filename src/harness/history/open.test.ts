@@ -33,7 +33,7 @@ describe('Windtunnel', () => {
       model: 'register-map',
       seed: 7,
       initial: [3],
-      nilReadIsUnknown: false,
+      mayNilBeUnknown: false,
     });
     expect(history.events).toHaveLength(1);
   });
@@ -57,7 +57,7 @@ describe('the etcd logs of Jepsen', () => {
         'INFO  jepsen.util - 1\t:fail\t:cas\t:timed-out',
       ].join('\n'),
     );
-    expect(history).toMatchObject({ format: 'etcd-log', model: 'register', initial: [null], nilReadIsUnknown: false });
+    expect(history).toMatchObject({ format: 'etcd-log', model: 'register', initial: [null], mayNilBeUnknown: false });
     expect(history.events.map(({ process, type, f, value, error }) => [process, type, f, value, error])).toEqual([
       [0, 'invoke', 'write', 4, undefined],
       [12, 'invoke', 'cas', [4, 0], undefined],
@@ -93,7 +93,7 @@ describe('EDN', () => {
       [{:process 0, :type :invoke, :f :cas, :value [1 2], :time 12, :index 40}
        {:process :nemesis :type :info :f :start :value "cut [:n1 #{:n2}]"}
        {:process 0, :type :info, :f :cas, :value [1 2], :time 99 :error [:timeout 5N]}]`);
-    expect(history).toMatchObject({ format: 'edn', model: 'register', initial: [0, null], nilReadIsUnknown: true });
+    expect(history).toMatchObject({ format: 'edn', model: 'register', initial: [0, null], mayNilBeUnknown: true });
     expect(history.events).toEqual([
       { index: 0, process: 0, type: 'invoke', f: 'cas', value: [1, 2], timeNs: 12 },
       { index: 1, process: 'nemesis', type: 'info', f: 'start', value: 'cut [:n1 #{:n2}]', timeNs: Number.NaN },

@@ -33,8 +33,8 @@ export interface OpenedHistory {
   readonly consistency?: Consistency | undefined;
   /** Possible initial values of the object. */
   readonly initial: readonly unknown[];
-  /** Whether a read of nil means "result unknown" rather than "no value". */
-  readonly nilReadIsUnknown: boolean;
+  /** Whether the format leaves open if a read of nil means "no value" or "result unknown". */
+  readonly mayNilBeUnknown: boolean;
   readonly batches: AsyncIterable<readonly HistoryEvent[]> | Iterable<readonly HistoryEvent[]>;
   /** Lines that are not part of the history. Complete once all batches are read. */
   readonly skipped: SkippedLines;
@@ -65,7 +65,7 @@ export async function openHistory(from: string | HistorySource, options: OpenOpt
   } = beginning;
   if (first === undefined) {
     const model = options.model ?? 'register';
-    return { format: 'empty', model, initial: [null], nilReadIsUnknown: false, batches: [], skipped: new SkippedLines() };
+    return { format: 'empty', model, initial: [null], mayNilBeUnknown: false, batches: [], skipped: new SkippedLines() };
   }
   if (start !== undefined && mentionsHeader(start.text)) return openOwn(source, start, beginning.before, options);
   const [format, read] = formatOf(source, first, beginning);
@@ -81,7 +81,7 @@ async function openOwn(source: HistorySource, line: Line, skipped: SkippedLines,
     ...(header.seed === undefined ? {} : { seed: header.seed }),
     ...(header.consistency !== undefined && { consistency: header.consistency }),
     initial: [header.initial ?? null],
-    nilReadIsUnknown: false,
+    mayNilBeUnknown: false,
     batches: withNamedKeys(readHistoryBatches(source, line.number)),
     skipped,
   };
@@ -94,7 +94,7 @@ async function* withNamedKeys(batches: AsyncIterable<readonly HistoryEvent[]>): 
   }
 }
 
-type FormatReader = (source: HistorySource, last: boolean, skipped: SkippedLines) => AsyncGenerator<readonly HistoryEvent[]>;
+type FormatReader = (source: HistorySource, skipped: SkippedLines) => AsyncGenerator<readonly HistoryEvent[]>;
 
 /** Matches the start of a JSON object. It checks the first value, because {"type" :ok} is EDN. */
 const JSON_OBJECT = /^\[?\s*\{\s*"[^"]*"\s*:\s*(["\d[{-]|true|false|null)/;
@@ -131,7 +131,7 @@ async function openForeign(
   const opened = (workload: Workload, batches: OpenedHistory['batches']): OpenedHistory => {
     return { format, model: workload.model, batches, skipped, ...meaningOf(format, workload.model, seen) };
   };
-  const reading = completed(read(source, whole, skipped));
+  const reading = completed(read(source, skipped));
   const seen: HistoryEvent[] = [];
   let look = whole ? Number.POSITIVE_INFINITY : FIRST_LOOK_EVENTS;
   for (let next = await reading.next(); next.done !== true; next = await reading.next()) {
@@ -202,15 +202,15 @@ function meaningOf(
   format: HistoryFormat,
   model: HistoryModel,
   seen: readonly HistoryEvent[],
-): Pick<OpenedHistory, 'initial' | 'nilReadIsUnknown'> {
+): Pick<OpenedHistory, 'initial' | 'mayNilBeUnknown'> {
   const isTransactional = model === 'list-append' || model === 'rw-register';
-  const nilReadIsUnknown = format !== 'etcd-log' && !isTransactional;
+  const mayNilBeUnknown = format !== 'etcd-log' && !isTransactional;
   // In its recorded histories, Knossos' registers start at 0. Other tools start at nil.
-  if (model === 'register' && format !== 'etcd-log') return { initial: [0, null], nilReadIsUnknown };
+  if (model === 'register' && format !== 'etcd-log') return { initial: [0, null], mayNilBeUnknown };
   // A history with only reads could come from registers, which start at nil, or from counters, which start at 0.
   const isOnlyRead = model === 'register-map' && seen.every((event) => !isClient(event) || is('read', event.f));
   const mayBeZero = isOnlyRead || seen.some((event) => beginsWithZero(model, event));
-  return { initial: mayBeZero ? [null, 0] : [null], nilReadIsUnknown };
+  return { initial: mayBeZero ? [null, 0] : [null], mayNilBeUnknown };
 }
 
 /** Whether the event's tool starts registers at 0 rather than nil. */

@@ -6,7 +6,7 @@ import { type Checker, type Examination, linearizable, listed, type Question } f
 
 export const register: Checker = {
   model: 'register',
-  examine: (question) => linearizable(new OperationStore(true), modelsOf(question)),
+  examine: (question) => linearizable(new OperationStore(), modelsOf(question)),
   examineWeaker: examineAsTransactions,
 };
 
